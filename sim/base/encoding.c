@@ -1,4 +1,5 @@
-#include "base/encoding.h"
+/* encoding.c - see encoding.h. */
+#include "sim/base/encoding.h"
 
 #include <stdbool.h>
 #include <string.h>

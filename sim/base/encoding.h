@@ -1,6 +1,7 @@
-/* The encoding of input files. ccsim reads UTF-8, with or without a byte order mark. Some Windows programs save text
+/* encoding.h - input files. ccsim reads UTF-8, with or without a byte order mark. Some Windows programs save text
  * as UTF-16; every reader recognises such a file and refuses it with the same message. */
-#pragma once
+#ifndef CCSIM_BASE_ENCODING_H
+#define CCSIM_BASE_ENCODING_H
 
 #include <stddef.h>
 
@@ -11,3 +12,5 @@ size_t encoding_mark_length(const char *bytes, size_t length);
 /* Returns a message if `bytes`, the start of a file, is UTF-16 with or without a byte order mark. Otherwise returns
  * NULL. The first line is enough. The caller puts "FILE:1: " before the message. */
 const char *encoding_problem(const char *bytes, size_t length);
+
+#endif
