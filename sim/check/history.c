@@ -259,15 +259,31 @@ static void change_row(struct builder *builder, uint32_t life, const struct sche
     write_row(builder, life, row, step->predicate, after);
 }
 
+/* Notes the first omission of the current step. */
+static void omit(struct builder *builder, uint32_t life, enum caveat_kind kind) {
+    struct history *history = builder->history;
+    size_t count = history->omissions.count;
+    if (count == 0 || history->omissions.items[count - 1].step != builder->step) {
+        struct history_omission omission = {.kind = kind, .life = life, .step = builder->step};
+        vector_push(&history->omissions, omission);
+    }
+}
+
+static bool is_skipped(struct builder *builder, uint32_t life, const struct schedule_step *step, uint32_t row) {
+    return (step->nowait || step->skip) && is_held(builder, life, row, step->kind == SCHEDULE_UPDATE_LOCK);
+}
+
 /* One row of a statement; false: it was passed over. */
 static bool visit(struct builder *builder, uint32_t life, const struct schedule_step *step, uint32_t row) {
     bool locks = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
-    bool exclusive = step->kind == SCHEDULE_UPDATE_LOCK;
-    if (locks) {
-        if ((step->nowait || step->skip) && is_held(builder, life, row, exclusive)) {
-            return false;
+    if (is_skipped(builder, life, step, row)) {
+        if (step->skip) { /* NOWAIT reports an error instead of an incomplete result */
+            omit(builder, life, CAVEAT_SKIPPED_ROWS);
         }
-        lock(builder, life, row, exclusive);
+        return false;
+    }
+    if (locks) {
+        lock(builder, life, row, step->kind == SCHEDULE_UPDATE_LOCK);
     }
     if (locks || step->kind == SCHEDULE_READ || step->kind == SCHEDULE_QUERY) {
         read_row(builder, life, row, step->predicate, true);
@@ -280,28 +296,49 @@ static bool visit(struct builder *builder, uint32_t life, const struct schedule_
     return true;
 }
 
-/* The row as it would be without the unfinished transaction that wrote it last. */
-static void miss(struct builder *builder, uint32_t life, uint32_t predicate, uint32_t row) {
-    struct history *history = builder->history;
+/* Whether the row would match without the unfinished transaction that wrote it last. */
+static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate, uint32_t row) {
+    const struct history *history = builder->history;
     uint32_t top = top_of(builder, row), below = top;
     uint32_t writer = top == HISTORY_NONE ? life : history->ops[top].life;
     if (writer == life || history->lives[writer].state != HISTORY_ACTIVE) {
-        return;
+        return false;
     }
     while (below != HISTORY_NONE && (history->ops[below].gone != HISTORY_NONE || history->ops[below].life == writer)) {
         below = history->ops[below].seen;
         builder->visits++;
     }
-    if (history_match(history, predicate, row, history_image_of(history, row, below)) != HISTORY_NO) {
-        uint32_t op = add(builder, HISTORY_MISS, life, row, predicate);
-        history->ops[op].seen = top;
-    }
+    return history_match(history, predicate, row, history_image_of(history, row, below)) != HISTORY_NO;
 }
 
-/* What a scan meets is judged unless it may leave matching rows out: LIMIT, SKIP LOCKED. */
+/* Whether the scan will neither skip a locked row nor reach its limit. Notes the omission otherwise. A row that another
+ * transaction is changing counts as skipped even if its new value does not match. */
+static bool is_whole(struct builder *builder, uint32_t life, const struct schedule_step *step) {
+    const struct history *history = builder->history;
+    uint32_t matches = 0;
+    for (size_t i = 0; i < history->schedule->row_count; i++) {
+        uint32_t row = history->by_id[i];
+        bool match = history_match(history, step->predicate, row, current(builder, row)) != HISTORY_NO;
+        if (is_skipped(builder, life, step, row) && (match || is_missed(builder, life, step->predicate, row))) {
+            if (step->skip) {
+                omit(builder, life, CAVEAT_SKIPPED_ROWS);
+            }
+            return false;
+        }
+        if (match && ++matches == step->limit) {
+            if (matches <= i) {
+                omit(builder, life, CAVEAT_LIMITED_SCAN);
+            }
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The predicate of a whole scan is judged. Any other scan only reads the rows that it obtains. */
 static void scan(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     struct history *history = builder->history;
-    bool whole = step->limit == 0 && !step->skip && !step->nowait;
+    bool whole = (step->limit == 0 && !step->skip && !step->nowait) || is_whole(builder, life, step);
     uint32_t obtained = 0;
     if (whole) {
         uint32_t op = add(builder, HISTORY_SCAN, life, SCHEDULE_NONE, step->predicate);
@@ -313,8 +350,9 @@ static void scan(struct builder *builder, uint32_t life, const struct schedule_s
         uint32_t row = history->by_id[i];
         if (history_match(history, step->predicate, row, current(builder, row)) != HISTORY_NO) {
             obtained += visit(builder, life, step, row);
-        } else if (whole) {
-            miss(builder, life, step->predicate, row);
+        } else if (whole && is_missed(builder, life, step->predicate, row)) {
+            uint32_t op = add(builder, HISTORY_MISS, life, row, step->predicate);
+            history->ops[op].seen = top_of(builder, row);
         }
     }
 }
@@ -467,34 +505,8 @@ void history_free(struct history *history) {
     mem_free(history->ops);
     mem_free(history->lives);
     mem_free(history->touches);
+    vector_free(&history->omissions);
     mem_free(history->start);
     mem_free(history->by_id);
     *history = (struct history){0};
-}
-
-bool history_order(struct schedule_book *book, const char *source, const struct schedule *schedule) {
-    enum { NEW, RUNNING, DONE, ROLLED_BACK, TOLD }; /* told: once is enough */
-    char *states = mem_new(schedule->txn_count, 1);
-    size_t before = book->mistake_count;
-    for (size_t i = 0; i < schedule->step_count; i++) {
-        const struct schedule_step *step = &schedule->steps[i];
-        char *state = &states[step->txn];
-        long long number = (long long)schedule->txns[step->txn];
-        bool begins = step->kind == SCHEDULE_BEGIN;
-        if (*state == DONE) {
-            schedule_mistake(book, source, step->line, step->column,
-                             "T%lld has committed: what follows needs another number", number);
-        } else if (*state == ROLLED_BACK && !begins) {
-            schedule_mistake(book, source, step->line, step->column,
-                             "T%lld has been rolled back: to begin it anew write b%lld", number, number);
-        } else if (*state == RUNNING && begins) {
-            schedule_mistake(book, source, step->line, step->column, "T%lld has begun already", number);
-        } else if (*state != TOLD) {
-            *state = step->kind == SCHEDULE_COMMIT ? DONE : step->kind == SCHEDULE_ROLLBACK ? ROLLED_BACK : RUNNING;
-            continue;
-        }
-        *state = TOLD;
-    }
-    mem_free(states);
-    return book->mistake_count == before;
 }

@@ -9,6 +9,8 @@
 #ifndef CCSIM_CHECK_HISTORY_H
 #define CCSIM_CHECK_HISTORY_H
 
+#include "sim/base/memory.h"
+#include "sim/check/caveat.h"
 #include "sim/check/schedule.h"
 
 #define HISTORY_NONE UINT32_MAX /* no operation: for reads the row as it was at the start; for ends: never */
@@ -58,6 +60,12 @@ struct history_touch {
     struct history_image last_read; /* what r, u, s, q returned last; not known before that */
 };
 
+/* A step that passed over rows for which the history has no operation. */
+struct history_omission {
+    enum caveat_kind kind;
+    uint32_t life, step;
+};
+
 struct history {
     const struct schedule *schedule;
     struct history_op *ops;
@@ -66,6 +74,7 @@ struct history {
     size_t life_count, life_capacity;
     struct history_touch *touches;
     size_t touch_count, touch_capacity;
+    VECTOR(struct history_omission) omissions;
     struct history_image *start; /* of each row */
     uint32_t *by_id;             /* the rows in order of their ids */
     bool commits_at_end;         /* no transaction has an end: all commit */

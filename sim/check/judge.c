@@ -65,6 +65,29 @@ static void count_lives(const struct history *history, struct verdict *verdict) 
     }
 }
 
+static void note_caveats(const struct history *history, struct caveats *caveats) {
+    for (size_t i = 0; i < history->omissions.count; i++) {
+        const struct history_omission *omission = &history->omissions.items[i];
+        if (history->lives[omission->life].state == HISTORY_COMMITTED) {
+            caveats_note_step(caveats, omission->kind, history->schedule, omission->step);
+        }
+    }
+    if (history->commits_at_end) {
+        caveats_note_assumed_commits(caveats);
+    }
+    for (size_t i = 0; i < history->life_count; i++) {
+        if (history->lives[i].state == HISTORY_ACTIVE) {
+            caveats_note_unfinished(caveats, history->schedule->txns[history->lives[i].txn], NULL);
+        }
+    }
+}
+
+enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_property property) {
+    enum judge_answer answer = verdict->properties[property];
+    bool needs_all_rows = property == JUDGE_CONFLICT_SERIALIZABLE || property == JUDGE_VIEW_SERIALIZABLE;
+    return answer == JUDGE_YES && needs_all_rows && caveats_leave_open(&verdict->caveats) ? JUDGE_OPEN : answer;
+}
+
 bool judge(struct verdict *verdict, const struct schedule *schedule) {
     struct history history;
     struct judge_graph graph;
@@ -74,6 +97,7 @@ bool judge(struct verdict *verdict, const struct schedule *schedule) {
         return false;
     }
     count_lives(&history, verdict);
+    note_caveats(&history, &verdict->caveats);
     judge_graph_build(&graph, &history);
     verdict->members = mem_new(graph.node_count, sizeof *verdict->members);
     for (size_t i = 0; i < graph.node_count; i++) {
@@ -99,6 +123,7 @@ void verdict_free(struct verdict *verdict) {
     for (size_t i = 0; i < JUDGE_LEVELS; i++) {
         text_free(&verdict->broken[i].witness);
     }
+    caveats_free(&verdict->caveats);
     mem_free(verdict->order);
     mem_free(verdict->members);
     *verdict = (struct verdict){0};

@@ -12,6 +12,7 @@
 
 #include "sim/base/text.h"
 #include "sim/check/anomaly.h"
+#include "sim/check/caveat.h"
 #include "sim/check/schedule.h"
 
 enum { JUDGE_VIEW_MAX = 8 };
@@ -46,7 +47,11 @@ struct verdict {
     size_t order_count;
     int64_t *members;                          /* the committed transactions, the smallest number first */
     size_t committed, rolled_back, unfinished; /* transactions; an attempt that was rolled back counts as one */
+    struct caveats caveats;                    /* what the fields above leave out or assume */
 };
+
+/* The answer to report. It is JUDGE_OPEN ("not judged") instead of a "yes" for serializability that leaves rows out. */
+enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_property property);
 
 /* Judges; false: the schedule's predicates visit too many rows, see HISTORY_OPS_MAX. */
 bool judge(struct verdict *verdict, const struct schedule *schedule);
