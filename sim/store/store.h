@@ -86,6 +86,9 @@ struct table {
     int64_t committed_sum; /* invariant 4 */
     int64_t committed_rows;
     int64_t *initial_values; /* NULL, or one a dense row (small tables, such as a schedule's) */
+    /* Keys vacant_from .. vacant_to - 1 hold no row, unless `refilled`. Scans skip them: exec/vacancy.h. */
+    int64_t vacant_from, vacant_to;
+    bool refilled;
 };
 
 enum { STORE_TABLES_MAX = 16 };
