@@ -504,6 +504,20 @@ static size_t mix_type_count(const void *values) { return mix_of(values)->types.
 
 static const char *mix_type_name(const void *values, size_t type) { return mix_of(values)->types.items[type].name; }
 
+bool mix_may_find_no_row(const void *options) {
+    const struct mix *mix = mix_of(options);
+    for (size_t t = 0; t < mix->types.count; t++) {
+        for (size_t at = 0; at < mix->types.items[t].program.count; at++) {
+            const struct mix_instruction *i = &mix->types.items[t].program.items[at];
+            if (i->code == MIX_STATEMENT &&
+                (i->form.scan || i->form.kind == STEP_INSERT || i->form.patience == PATIENCE_NOWAIT)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static size_t mix_type_of(const void *memory, const void *arguments) {
     (void)memory;
     return ((const struct mix_arguments *)arguments)->type;

@@ -269,6 +269,9 @@ bool mix_tells(const struct mix_type *type);
 size_t mix_plan(const struct mix *mix, const struct mix_type *type, struct table *const *tables, const int64_t *values,
                 struct planned *out, size_t most);
 
+/* mix.c: whether the mix has a scan, or a statement that can fail (an insert, or NOWAIT). */
+bool mix_may_find_no_row(const void *options);
+
 /* mix_audit.c */
 /* `commits` by type. */
 void mix_audit(const struct mix *mix, const struct store *store, const uint64_t *commits, struct workload_audit *audit);
