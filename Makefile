@@ -161,11 +161,12 @@ $(BUILD)/objects: force
 	$(call remember,$(COMMON) $(TEST_OBJECTS))
 $(BUILD)/tests/groups.c: force
 	@mkdir -p $(@D); scripts/test_groups.sh $(GROUPS) > $@.new; cmp -s $@.new $@ && rm $@.new || mv $@.new $@
-$(BUILD)/tests/tutorial.c: docs/tutorial.md scripts/doc_blocks.awk # the algorithm that the tutorial writes
-	@mkdir -p $(@D); awk -v kind=c -f scripts/doc_blocks.awk $< > $@
+# The tutorial's algorithm is tested under another symbol: a reader may have added it to sim/cc/ as well.
+$(BUILD)/tests/tutorial.c: docs/tutorial.md scripts/doc_blocks.awk
+	@mkdir -p $(@D); awk -v kind=c -f scripts/doc_blocks.awk $< | sed 's/cc_cautious/tutorial_algorithm/' > $@
 $(BUILD)/libraries: scripts/need.sh $(BUILD)/flags
-	@scripts/need.sh build $(CC) gsl/gsl_rng.h ini.h jansson.h uthash.h && touch $@
+	@scripts/need.sh build '$(CC)' gsl/gsl_rng.h ini.h jansson.h uthash.h && touch $@
 $(BUILD)/libraries-test: scripts/need.sh $(BUILD)/flags
-	@scripts/need.sh test $(CC) cmocka.h && touch $@
+	@scripts/need.sh test '$(CC)' cmocka.h && touch $@
 
 -include $(patsubst %.o,%.d,$(COMMON) $(TEST_OBJECTS) $(call objects,$(MAIN) $(BENCHES) $(FUZZERS)))

@@ -6,9 +6,10 @@
 # Works as root or through sudo. Asks first when a person is at the terminal.
 set -eu
 
-build=(gcc libc6-dev make libgsl-dev libinih-dev libjansson-dev uthash-dev gnuplot-nox fonts-dejavu-core help2man)
+build=(gcc libc6-dev make libgsl-dev libinih-dev libjansson-dev uthash-dev gnuplot-nox fonts-dejavu-core fontconfig
+    help2man)
 test=(libcmocka-dev bats datamash miller shellcheck clang clang-tidy clang-format cppcheck valgrind gcovr graphviz
-    libclang-rt-dev)
+    libclang-rt-dev jq patch)
 cluster=(slurm-wlm munge parallel openmpi-bin mpich)
 
 case "${1-}" in

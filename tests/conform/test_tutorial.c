@@ -2,7 +2,7 @@
 #include "tests/support/harness.h"
 #include "tests/support/wild.h"
 
-extern const struct cc_ops cc_cautious;
+extern const struct cc_ops tutorial_algorithm;
 
 /* A deadlock, a lost wake-up and a wrong answer of any kind end a random world with a failure. */
 static void it_holds_in_random_worlds(void **state) {
@@ -11,7 +11,7 @@ static void it_holds_in_random_worlds(void **state) {
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         struct wild_world world;
         struct run_result result;
-        wild_world_draw(&world, &cc_cautious, seed, NULL);
+        wild_world_draw(&world, &tutorial_algorithm, seed, NULL);
         wild_world_run(&world, &result);
         assert_false(result.promise_broken);
         assert_int_equal(result.aborts_by_reason[REASON_DEADLOCK], 0);
