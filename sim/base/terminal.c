@@ -31,7 +31,7 @@ static size_t width_of_utf8(const char *bytes, size_t count) {
     if (utf8 == NULL && (utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL)) == NULL) {
         return count;
     }
-    locale_t previous = uselocale(utf8);
+    locale_t previous = uselocale(utf8); /* lint: uselocale, a fixed locale and not the user's */
     size_t width = 0;
     for (size_t at = 0; at < count;) {
         wchar_t character;
@@ -42,7 +42,7 @@ static size_t width_of_utf8(const char *bytes, size_t count) {
         width += columns < 0 ? 1 : (size_t)columns;
         at += valid ? length : 1;
     }
-    uselocale(previous);
+    uselocale(previous); /* lint: uselocale, restores the locale */
     return width;
 }
 

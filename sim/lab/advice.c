@@ -9,6 +9,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/metrics.h"
 
 #define WIDE_SHARE      0.1  /* of the mean: where no precision was asked for */
@@ -129,79 +130,128 @@ void advice_look(struct advice *advice, const struct experiment_facts *facts, si
     close_row(&row);
 }
 
-/* `ccsim: warning: 3 of 42 points WHAT; the worst is algorithm=occ system.terminals=8, ` */
-static void print_start(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
-                        const char *what, FILE *out) {
-    size_t points = experiment_facts(experiment)->points, count = advice->kinds[kind].points;
-    struct text words = {0};
-    experiment_tell(experiment, advice->kinds[kind].worst_point, &words);
-    fprintf(out, "ccsim: warning: %zu of %zu point%s %s", count, points, points == 1 ? "" : "s", what);
-    if (points > 1) {
-        fprintf(out, ", %s%s", count > 1 ? "most of all" : "which is", text_string(&words));
-    }
-    text_free(&words);
+static double read_mean(const void *row, const char *column) {
+    return metric_find(column) != NULL ? estimate_of(row, metric_number(column)).mean : (double)NAN;
 }
 
-static void print_wide(const struct advice *advice, const struct experiment *experiment, FILE *out) {
+void advice_look_for_starvation(struct advice *advice, const struct experiment *experiment, size_t point,
+                                const char *summary_row, struct text *sentence) {
+    struct looked_at row;
+    struct point settings;
+    open_row(&row, summary_row);
+    experiment_point(experiment, point, &settings);
+    struct starvation starvation = starvation_judge(read_mean, &row, (double)settings.spec.system.terminals);
+    if (starvation.kind != STARVATION_NONE) {
+        enum advice_kind kind = starvation.kind == STARVATION_NO_COMMITS ? ADVICE_NO_COMMITS : ADVICE_ONE_TERMINAL;
+        note(advice, kind, point, read_mean(&row, "aborts"), 0, 0);
+        if (advice->kinds[kind].worst_point == point) {
+            advice->kinds[kind].starvation = starvation;
+        }
+        starvation_add_sentence(&starvation, sentence);
+    }
+    point_free(&settings);
+    close_row(&row);
+}
+
+/* Adds `ccsim: warning: WHAT at 3 of 42 points (worst: algorithm=occ system.terminals=8)`. */
+static void add_start(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
+                      const char *what, struct text *out) {
+    size_t points = experiment_facts(experiment)->points, count = advice->kinds[kind].points;
+    text_add(out, "ccsim: warning: %s at %zu of %zu point%s", what, count, points, points == 1 ? "" : "s");
+    if (points > 1) {
+        struct text words = {0};
+        experiment_tell(experiment, advice->kinds[kind].worst_point, &words);
+        const char *place = text_string(&words);
+        text_add(out, " (%s%s)", count > 1 ? "worst: " : "", place + strspn(place, " "));
+        text_free(&words);
+    }
+}
+
+static const char *remedy_of(const struct starvation *starvation) {
+    switch (starvation->cause) {
+    case STARVATION_ABORTED:
+        return starvation->kind == STARVATION_ONE_TERMINAL
+                   ? "Set system.think_time, or a longer one, so that the winning terminal pauses between transactions."
+                   : "Set restart.delay to adaptive or to a longer random time, or lower system.mpl.";
+    case STARVATION_ROLLED_BACK: return "Check the options and steps of the workload that roll transactions back.";
+    case STARVATION_BLOCKED: return "Run `ccsim trace' to see what they wait for, or set a longer duration.";
+    case STARVATION_UNFINISHED: return "Set a longer duration, or check the units of the costs.";
+    case STARVATION_IDLE: break;
+    }
+    return "Set a longer duration, a shorter system.think_time or a higher system.arrival_rate.";
+}
+
+static void add_starved(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
+                        struct text *out) {
+    const struct starvation *starvation = &advice->kinds[kind].starvation;
+    add_start(advice, kind, experiment, starvation_fact(starvation->kind), out);
+    text_add(out, ", because ");
+    starvation_add_reason(starvation, out);
+    text_add(out, ". %s", remedy_of(starvation));
+}
+
+static void add_wide(const struct advice *advice, const struct experiment *experiment, struct text *out) {
     const struct experiment_facts *facts = experiment_facts(experiment);
     size_t count;
-    double precision = facts->precision > 0 ? facts->precision : WIDE_SHARE;
+    double precision = facts->precision > 0 ? facts->precision : WIDE_SHARE, needed = advice->kinds[ADVICE_WIDE].remedy;
     char what[160], asked[32];
-    text_number(asked, 100 * precision);
-    snprintf(what, sizeof what, "cannot tell %s to within %s%%", metrics_all(&count)[facts->precision_metric].name,
-             asked);
-    print_start(advice, ADVICE_WIDE, experiment, what, out);
-    double needed = advice->kinds[ADVICE_WIDE].remedy;
-    if (isnan(needed)) {
-        fprintf(out, ": it has no value there\n");
+    snprintf(what, sizeof what, "%s is not precise enough", metrics_all(&count)[facts->precision_metric].name);
+    add_start(advice, ADVICE_WIDE, experiment, what, out);
+    if (!isfinite(needed)) {
+        text_add(out, ": %s there. Set experiment.precision_of to another metric.", isnan(needed) ? "it has no value" : "its mean is 0");
         return;
     }
-    fprintf(out, " (+-%.3g%%): ", 100 * advice->kinds[ADVICE_WIDE].worst);
-    if (facts->batches > 0) {
-        fprintf(out, "a duration %.3g times as long would", needed);
-    } else if (isfinite(needed)) {
-        fprintf(out, "about %.0f replications would, or %.3g times the duration", needed,
-                ceil(10 * needed / (double)advice->kinds[ADVICE_WIDE].replications) / 10);
-        if (facts->precision > 0) {
-            fprintf(out, "; replications_max = %" PRId64 " was the limit", facts->replications_most);
-        }
-    } else {
-        fprintf(out, "its mean is 0");
+    text_add(out, ": it has +-%.3g%%, and a precision of %s%% needs +-%.3g%%. Set ", 100 * advice->kinds[ADVICE_WIDE].worst,
+             text_number(asked, 100 * precision), 100 * precision / (1 + precision));
+    if (facts->batches == 0) {
+        text_add(out, "experiment.replications%s = %.0f, or ", facts->precision > 0 ? "_max" : "", needed);
     }
-    fprintf(out, "\n");
+    text_add(out, "a duration %.9g times as long.", ceil(10 * needed / (double)advice->kinds[ADVICE_WIDE].replications) / 10);
+    if (facts->batches == 0 && facts->precision > 0) {
+        text_add(out, " The limit was replications_max = %" PRId64 ".", facts->replications_most);
+    }
+}
+
+static void add_warning(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
+                        struct text *out) {
+    double worst = advice->kinds[kind].worst;
+    switch (kind) {
+    case ADVICE_NO_COMMITS:
+    case ADVICE_ONE_TERMINAL: add_starved(advice, kind, experiment, out); break;
+    case ADVICE_WIDE: add_wide(advice, experiment, out); break;
+    case ADVICE_UNSETTLED:
+        add_start(advice, kind, experiment, "the pilot run reached no steady state", out);
+        text_add(out, ": it lasted %.9g s, so %.9g s were used as the warm-up. Set experiment.series = 1s and look at "
+                 "series.csv. Then set a longer duration or a fixed warmup.", worst, worst / 2);
+        break;
+    case ADVICE_DRIFT:
+        add_start(advice, kind, experiment, "the system was not in a steady state", out);
+        text_add(out, ": the commits in the two halves of the measured time differ by %.3g%%. Set a longer warmup, or "
+                 "warmup = auto. If the difference remains, set a longer duration.", 100 * worst);
+        break;
+    case ADVICE_SATURATED:
+        add_start(advice, kind, experiment, "the system is overloaded", out);
+        text_add(out, ": %.4g transactions arrive per second, and the backlog grows by %.3g per second. The response time "
+                 "there depends on the length of the run. Lower system.arrival_rate, or remove the bottleneck.",
+                 advice->kinds[kind].remedy, worst);
+        break;
+    case ADVICE_CORRELATED:
+        add_start(advice, kind, experiment, "the batches are correlated", out);
+        text_add(out, ": neighbours have a correlation of %.2f, so the confidence intervals are too narrow. Set a longer "
+                 "duration or fewer batches, or use replications instead.", worst);
+        break;
+    case ADVICE_KINDS: break;
+    }
+    text_add(out, "\n");
 }
 
 void advice_print(const struct advice *advice, const struct experiment *experiment, FILE *out) {
-    if (advice->kinds[ADVICE_WIDE].points > 0) {
-        print_wide(advice, experiment, out);
+    struct text warnings = {0};
+    for (int kind = 0; kind < ADVICE_KINDS; kind++) {
+        if (advice->kinds[kind].points > 0) {
+            add_warning(advice, (enum advice_kind)kind, experiment, &warnings);
+        }
     }
-    if (advice->kinds[ADVICE_UNSETTLED].points > 0) {
-        print_start(advice, ADVICE_UNSETTLED, experiment, "did not settle down", out);
-        fprintf(out,
-                ": the pilot of %.9g s saw no end of the warm-up, and half of that had to serve; is there one? Look at "
-                "series.csv (series = 1s), and give a longer duration or a warmup by hand\n",
-                advice->kinds[ADVICE_UNSETTLED].worst);
-    }
-    if (advice->kinds[ADVICE_SATURATED].points > 0) {
-        print_start(advice, ADVICE_SATURATED, experiment, "got more than could be done", out);
-        fprintf(out,
-                ": of %.4g transactions a second %.3g stayed behind, so the response time is a matter of how long one "
-                "looks; lower system.arrival_rate or find what limits it\n",
-                advice->kinds[ADVICE_SATURATED].remedy, advice->kinds[ADVICE_SATURATED].worst);
-    }
-    if (advice->kinds[ADVICE_DRIFT].points > 0) {
-        print_start(advice, ADVICE_DRIFT, experiment, "had not settled down", out);
-        fprintf(
-            out,
-            ": commits of the two halves of the time differ by %.3g%%; a longer warmup is needed (auto finds one), or a "
-            "longer duration if it keeps wandering\n",
-            100 * advice->kinds[ADVICE_DRIFT].worst);
-    }
-    if (advice->kinds[ADVICE_CORRELATED].points > 0) {
-        print_start(advice, ADVICE_CORRELATED, experiment, "had batches that depend on one another", out);
-        fprintf(out,
-                " (correlation %.2f from one to the next): their intervals are too narrow; a longer duration or fewer "
-                "batches make them longer, replications do without\n",
-                advice->kinds[ADVICE_CORRELATED].worst);
-    }
+    terminal_print_wrapped(out, text_string(&warnings), 2);
+    text_free(&warnings);
 }

@@ -7,9 +7,12 @@
 #include <stdio.h>
 
 #include "sim/lab/experiment.h"
+#include "sim/lab/starvation.h"
 #include "sim/lab/table.h"
 
 enum advice_kind {
+    ADVICE_NO_COMMITS, /* nothing committed */
+    ADVICE_ONE_TERMINAL, /* one terminal made nearly all commits */
     ADVICE_WIDE,       /* an interval is wider than was asked for, or than a tenth of the mean */
     ADVICE_UNSETTLED,  /* a pilot did not find the end of the warm-up; worst: the longest pilot, in seconds */
     ADVICE_DRIFT,      /* the second half of the time is unlike the first */
@@ -24,15 +27,19 @@ struct advice {
         double worst;        /* what makes it the worst: the larger */
         double remedy;       /* of the worst: how many replications, or arrivals per second */
         size_t replications; /* of the worst */
+        struct starvation starvation; /* of the worst, for the first two kinds */
     } kinds[ADVICE_KINDS];
 };
 
 /* Looks at a row of summary.csv; `batches`: NULL unless the intervals come from them. */
 void advice_look(struct advice *advice, const struct experiment_facts *facts, size_t point, const char *summary_row,
                  const struct table_batches *batches);
+/* Judges whether the point starves. If it does, notes a warning and adds the fact and its reason to `sentence`. */
+void advice_look_for_starvation(struct advice *advice, const struct experiment *experiment, size_t point,
+                                const char *summary_row, struct text *sentence);
 void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds);
 
-/* A sentence for each kind that there is. */
+/* Prints one warning for each kind that was found, wrapped to the width of `out`. */
 void advice_print(const struct advice *advice, const struct experiment *experiment, FILE *out);
 
 /* Is half the width of the interval small enough for a relative precision? A half-width of g / (1 + g) of the estimated

@@ -8,23 +8,20 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/label.h"
+#include "sim/lab/report_grid.h"
+#include "sim/lab/starvation.h"
 #include "sim/lab/table.h"
 
 /* spread: of the number before it; count: a number that is shown only if it is not 0 everywhere */
 enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT };
 
-struct column {
-    size_t cell; /* its place in the record */
-    char heading[64];
-    enum kind kind;
-    int decimals, width;
-};
-
 struct sheet {
-    char **cells; /* row after row */
+    char **cells; /* row after row; row 0 is the header */
     size_t width, rows;
-    VECTOR(struct column) columns;
+    size_t starvation; /* the place of REPORT_STARVATION, or `width` */
+    struct grid grid;
 };
 
 /* What is shown behind the axes. */
@@ -64,56 +61,61 @@ static void sheet_read(struct sheet *sheet, char *summary) {
     }
 }
 
-/* How the column's cells are shown: percentages and numbers alike in the whole column. */
-static void column_fit(const struct sheet *sheet, struct column *column) {
-    double largest = 0;
-    size_t defined = 0;
-    for (size_t r = 1; r < sheet->rows; r++) {
-        const char *cell = cell_of(sheet, r, column->cell);
-        double value = fabs(table_value(cell));
-        largest = isfinite(value) && value > largest ? value : largest;
-        defined += cell[0] != '\0';
+static bool any_filled(const struct sheet *sheet, size_t cell) {
+    for (size_t r = 1; r < sheet->rows && cell < sheet->width; r++) {
+        if (cell_of(sheet, r, cell)[0] != '\0') {
+            return true;
+        }
     }
-    column->decimals = column->kind == KIND_PERCENT ? 1
-                       : largest >= 1e5             ? 0
-                       : largest >= 100             ? 1
-                       : largest >= 10              ? 2
-                                                    : 3;
-    if (column->kind == KIND_SPREAD) {
-        column->decimals = sheet->columns.items[sheet->columns.count - 1].decimals;
-    }
-    column->width = defined > 0 ? (int)strlen(column->heading) : 0;
+    return false;
 }
 
-static void cell_show(const struct sheet *sheet, size_t row, const struct column *column, struct text *out) {
-    const char *cell = cell_of(sheet, row, column->cell);
+static int decimals_of(const struct sheet *sheet, size_t cell) {
+    double largest = 0;
+    for (size_t r = 1; r < sheet->rows; r++) {
+        double value = fabs(table_value(cell_of(sheet, r, cell)));
+        largest = isfinite(value) && value > largest ? value : largest;
+    }
+    return largest >= 1e5 ? 0 : largest >= 100 ? 1 : largest >= 10 ? 2 : 3;
+}
+
+static void cell_show(const char *cell, enum kind kind, int decimals, struct text *out) {
     double value = table_value(cell);
     if (cell[0] == '\0') {
         text_add(out, "-");
-    } else if (column->kind == KIND_TEXT || !isfinite(value)) {
+    } else if (kind == KIND_TEXT || !isfinite(value)) {
         text_add(out, "%s", strcmp(cell, "inf") == 0 ? "unlimited" : cell);
-    } else if (column->kind == KIND_PERCENT) {
-        text_add(out, "%.*f%%", column->decimals, 100 * value);
+    } else if (kind == KIND_PERCENT) {
+        text_add(out, "%.1f%%", 100 * value);
     } else {
-        text_add(out, "%.*f", column->decimals, value);
+        text_add(out, "%.*f", decimals, value);
     }
 }
 
 static void column_add(struct sheet *sheet, size_t cell, const char *heading, const char *unit, enum kind kind) {
-    struct column column = {.cell = cell, .kind = kind};
-    snprintf(column.heading, sizeof column.heading, "%s%s%s", heading, unit[0] != '\0' ? " " : "", unit);
-    column_fit(sheet, &column);
-    if (column.width == 0 && kind != KIND_TEXT) {
-        return; /* nothing to show in any row */
+    bool filled = any_filled(sheet, cell);
+    if (!filled && kind != KIND_TEXT) {
+        return;
     }
-    struct text text = {0};
+    struct text title = {0};
+    text_add(&title, "%s%s%s", heading, unit[0] != '\0' ? " " : "", unit);
+    struct grid_column column = {.heading = title.bytes,
+                                 .cells = mem_new(sheet->rows, sizeof(char *)),
+                                 .words = cell == 0 || !filled,
+                                 .attached = kind == KIND_SPREAD};
+    int decimals = decimals_of(sheet, kind == KIND_SPREAD ? cell - 1 : cell);
+    bool marked = kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, 0, cell)) && any_filled(sheet, sheet->starvation);
     for (size_t r = 1; r < sheet->rows; r++) {
-        text_clear(&text);
-        cell_show(sheet, r, &column, &text);
-        column.width = column.width > (int)text.length ? column.width : (int)text.length;
+        const char *content = cell_of(sheet, r, cell);
+        struct text text = {0};
+        cell_show(content, kind, decimals, &text);
+        if (marked) {
+            text_add(&text, "%s", cell_of(sheet, r, sheet->starvation)[0] != '\0' ? "*" : " ");
+        }
+        column.cells[r - 1] = text.bytes;
+        column.words = column.words || (content[0] != '\0' && isnan(table_value(content)));
     }
-    text_free(&text);
-    vector_push(&sheet->columns, column);
+    vector_push(&sheet->grid.columns, column);
 }
 
 static size_t cell_named(const struct sheet *sheet, const char *name) {
@@ -153,6 +155,7 @@ static void columns_choose(struct sheet *sheet) {
         const char *name = cell_of(sheet, 0, i), *workload = cell_of(sheet, sheet->rows > 1 ? 1 : 0, 1);
         column_add(sheet, i, label_short(name), label_unit(name, workload), KIND_TEXT);
     }
+    sheet->grid.keys = sheet->grid.columns.count;
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
         size_t cell = cell_named(sheet, shown[i].column);
         CHECK(cell < sheet->width);
@@ -162,7 +165,9 @@ static void columns_choose(struct sheet *sheet) {
         column_add(sheet, cell, shown[i].heading, "", shown[i].kind);
     }
     for (size_t cell = cell_named(sheet, "digest") + 1; cell < sheet->width; cell++) {
-        column_add(sheet, cell, cell_of(sheet, 0, cell), "", KIND_TEXT);
+        if (cell != sheet->starvation) {
+            column_add(sheet, cell, cell_of(sheet, 0, cell), "", KIND_TEXT);
+        }
     }
 }
 
@@ -179,56 +184,46 @@ static size_t cell_of_groups(const struct sheet *sheet) {
     return best;
 }
 
-/* Numbers to the right, words to the left; the last column is not filled up. */
-static void add_padded(const char *cell, const struct column *column, bool left, bool last, struct text *out) {
-    text_add(out, "%*s%s", left ? 0 : column->width - (int)strlen(cell), "", cell);
-    if (left && !last) {
-        text_add(out, "%*s", column->width - (int)strlen(cell), "");
+static void rows_group(struct sheet *sheet) {
+    size_t cell = cell_of_groups(sheet);
+    sheet->grid.rows = sheet->rows - 1;
+    sheet->grid.starts_group = mem_new(sheet->rows, sizeof(bool));
+    for (size_t r = 2; r < sheet->rows && cell < sheet->width; r++) {
+        sheet->grid.starts_group[r - 1] = strcmp(cell_of(sheet, r, cell), cell_of(sheet, r - 1, cell)) != 0;
     }
-    text_add(out, last ? "\n" : "  ");
 }
 
-static bool is_words(const struct sheet *sheet, const struct column *column) {
+/* Adds one note for each algorithm and reason. */
+static void add_starvation_notes(const struct sheet *sheet, size_t width, struct text *out) {
+    struct text notes = {0}, note = {0};
+    bool has_times = false;
+    size_t response = cell_named(sheet, "response_p50_ms");
     for (size_t r = 1; r < sheet->rows; r++) {
-        const char *cell = cell_of(sheet, r, column->cell);
-        if (cell[0] != '\0' && isnan(table_value(cell))) {
-            return true;
+        const char *sentence = cell_of(sheet, r, sheet->starvation);
+        text_clear(&note);
+        text_add(&note, "\n* %s: %s.", cell_of(sheet, r, 0), sentence);
+        if (sentence[0] != '\0' && strstr(text_string(&notes), note.bytes) == NULL) {
+            text_add(&notes, "%s", note.bytes);
+            has_times = has_times || cell_of(sheet, r, response)[0] != '\0';
         }
     }
-    return column->kind == KIND_TEXT && column->cell == 0;
-}
-
-static void rows_show(const struct sheet *sheet, struct text *out) {
-    size_t groups = cell_of_groups(sheet), columns = sheet->columns.count;
-    bool *words = mem_new(columns, sizeof *words);
-    for (size_t c = 0; c < columns; c++) {
-        words[c] = is_words(sheet, &sheet->columns.items[c]);
-    }
-    struct text cell = {0};
-    for (size_t r = 0; r < sheet->rows; r++) {
-        bool new_group =
-            groups < sheet->width && r >= 2 && strcmp(cell_of(sheet, r, groups), cell_of(sheet, r - 1, groups)) != 0;
-        text_add(out, new_group ? "\n" : "");
-        for (size_t c = 0; c < columns; c++) {
-            const struct column *column = &sheet->columns.items[c];
-            text_clear(&cell);
-            if (r == 0) {
-                text_add(&cell, "%s", column->heading);
-            } else {
-                cell_show(sheet, r, column, &cell);
-            }
-            add_padded(text_string(&cell), column, words[c], c + 1 == columns, out);
-        }
-    }
-    text_free(&cell);
-    mem_free(words);
+    text_add(&notes, "\n%s", has_times ? "  The marked times are too low: they omit transactions that never committed.\n" : "");
+    terminal_add_wrapped(out, notes.bytes, 2, width);
+    text_free(&notes);
+    text_free(&note);
 }
 
 void report_add(char *summary, struct text *out) {
     struct sheet sheet = {0};
+    size_t width = terminal_width(stdout);
     sheet_read(&sheet, summary);
+    sheet.starvation = cell_named(&sheet, REPORT_STARVATION);
     columns_choose(&sheet);
-    rows_show(&sheet, out);
-    vector_free(&sheet.columns);
+    rows_group(&sheet);
+    grid_add(&sheet.grid, width, out);
+    if (any_filled(&sheet, sheet.starvation)) {
+        add_starvation_notes(&sheet, width, out);
+    }
+    grid_free(&sheet.grid);
     mem_free(sheet.cells);
 }

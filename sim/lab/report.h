@@ -4,7 +4,12 @@
 
 #include "sim/base/text.h"
 
-/* `summary`: the content of summary.csv, header included; taken apart in place. */
+/* The name of an optional column behind `digest`. If a row has a sentence there (starvation.h), its times are marked,
+ * and the sentence is printed below the table. */
+#define REPORT_STARVATION "starvation"
+
+/* Adds the table, fitted to the width of standard output. `summary` is the content of summary.csv, header included, and
+ * is taken apart in place. Columns that were added behind `digest` are shown too. */
 void report_add(char *summary, struct text *out);
 
 #endif

@@ -93,11 +93,11 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
     run --separate-stderr "$ccsim" run small.ini --no-plot -o out --set experiment.precision=0.1% \
         --set experiment.replications_max=4
     [ "$status" -eq 0 ]
-    [[ "$stderr" == *"ccsim: warning: "*" of 4 points cannot tell throughput_tps to within 0.1%, most of all algorithm="*"; replications_max = 4 was the limit"* ]]
+    [[ "$stderr" == *"ccsim: warning: throughput_tps is not precise enough at "*" of 4 points (worst: algorithm="*"a precision of 0.1% needs"*"The limit was replications_max = 4."* ]]
     run --separate-stderr "$ccsim" run small.ini --no-plot -o out
     [ -z "$(grep warning <<<"$stderr")" ]
     run --separate-stderr "$ccsim" run small.ini --no-plot -o out --set experiment.precision=5% --set experiment.precision_of=backlog_growth_tps
-    [[ "$stderr" == *"4 of 4 points cannot tell backlog_growth_tps to within 5%, most of all algorithm="*": it has no value there"* ]]
+    [[ "$stderr" == *"backlog_growth_tps is not precise enough at 4 of 4 points (worst: algorithm="*": it has no value there"* ]]
 }
 
 @test "a pilot finds the warm-up, the same for all replications of a point" {
@@ -116,23 +116,23 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
 
 @test "an open system that cannot keep up is told, one that can is not" {
     run --separate-stderr "$ccsim" run open.ini --no-plot -o out --set system.arrival_rate=300/s
-    [[ "$stderr" == *"1 of 1 point got more than could be done: of "*" transactions a second "*" stayed behind"* ]]
+    [[ "$stderr" == *"overloaded at 1 of 1 point: "*" transactions arrive per second, and the backlog grows by "* ]]
     run --separate-stderr "$ccsim" run open.ini --no-plot -o out --set system.arrival_rate=300/s --set experiment.warmup=auto \
         --set experiment.duration=2s --fresh
-    [[ "$stderr" == *"1 of 1 point did not settle down: the pilot of 8 s saw no end of the warm-up"* ]]
+    [[ "$stderr" == *"the pilot run reached no steady state at 1 of 1 point: it lasted 8 s, so 4 s were used"* ]]
     [ "$(cells out/runs.csv warmup_s | sort -u)" = 4 ]
     run --separate-stderr "$ccsim" run open.ini --no-plot -o out
-    [[ "$stderr" != *"got more"* && "$stderr" != *"settle"* ]]
+    [[ "$stderr" != *"overloaded"* && "$stderr" != *"steady state"* ]]
     [ "$(cells out/runs.csv backlog_growth_tps | awk '$1 * $1 < 1' | wc -l)" = 3 ]
 }
 
 @test "a start that is not over is told" {
     sed 's/^arrival_rate.*/terminals = 50\nthink_time = 1s\nstart_within = 10s/; s/^warmup.*/warmup = 0/' open.ini >start.ini
     run --separate-stderr "$ccsim" run start.ini --no-plot -o out
-    [[ "$stderr" == *"1 of 1 point had not settled down: commits of the two halves of the time differ by "* ]]
+    [[ "$stderr" == *"not in a steady state at 1 of 1 point: the commits in the two halves of the measured time differ by "* ]]
     [ "$(cells out/runs.csv drift | awk '$1 > 0.2' | wc -l)" = 3 ]
     run --separate-stderr "$ccsim" run start.ini --no-plot -o out --set experiment.warmup=auto --set experiment.duration=40s
-    [[ "$stderr" != *"settle"* ]]
+    [[ "$stderr" != *"steady state"* ]]
     [ "$(cells out/runs.csv warmup_s | awk '$1 > 5 && $1 < 15' | wc -l)" = 3 ]
 }
 
@@ -162,7 +162,7 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
 @test "batches that depend on one another are told" {
     run --separate-stderr "$ccsim" run open.ini --no-plot -o out --set experiment.replications=1 --set experiment.batches=1000 \
         --set experiment.duration=2s --set system.arrival_rate=200/s
-    [[ "$stderr" == *"1 of 1 point had batches that depend on one another (correlation "* ]]
+    [[ "$stderr" == *"the batches are correlated at 1 of 1 point: neighbours have a correlation of "* ]]
 }
 
 @test "algorithms are compared pair by pair" {
