@@ -2,16 +2,16 @@
 #include "sim/cli/cli.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/lab.h"
 #include "sim/lab/manual.h"
 
 enum { SUGGESTION_BYTES = 160, KEY_OPTIONS = 256, KEY_METRICS };
 
 struct help {
-    const char *word;
+    struct text words;
     void (*page)(struct text *out);
 };
 
@@ -27,10 +27,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_OPTIONS: help->page = manual_options_markdown; return 0;
     case KEY_METRICS: help->page = manual_metrics_markdown; return 0;
     case ARGP_KEY_ARG:
-        if (help->word != NULL) {
-            cli_bad_usage("ccsim help", "one word at a time: `%s' is one too many", argument);
-        }
-        help->word = argument;
+        text_add(&help->words, "%s%s", help->words.length > 0 ? " " : "", argument);
         return 0;
     default: return ARGP_ERR_UNKNOWN;
     }
@@ -39,15 +36,15 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 static const struct argp parser = {
     .options = help_options,
     .parser = take,
-    .args_doc = "[WORD]",
-    .doc =
-        "The manual entry of a command, a section or key of a config, an algorithm, a workload, a metric, a reason or an "
-        "anomaly.",
+    .args_doc = "[WORD...]",
+    .doc = "Explains a command, a section or key of a config, an algorithm, a workload, a metric, or a term such as SER "
+           "or write skew. Letter case does not matter. If a word has no entry, the entries that mention it are "
+           "listed. `ccsim help glossary' prints all terms.",
 };
 
 static const struct cli_command *find_command(const char *word) {
     for (size_t i = 0; i < cli_command_count; i++) {
-        if (strcmp(cli_commands[i].name, word) == 0) {
+        if (manual_same_name(word, cli_commands[i].name)) {
             return &cli_commands[i];
         }
     }
@@ -65,16 +62,28 @@ static int describe_command(const struct cli_command *command) {
     return code;
 }
 
+static void print_overview_line(const char *name, const char *summary) {
+    struct text line = {0};
+    text_add(&line, "  %-12s ", name);
+    size_t indent = line.length;
+    text_add(&line, "%s\n", summary);
+    terminal_print_wrapped(stdout, line.bytes, indent);
+    text_free(&line);
+}
+
 static void print_overview(void) {
     puts("Commands (ccsim help COMMAND):");
     for (size_t i = 0; i < cli_command_count; i++) {
-        printf("  %-12s %s\n", cli_commands[i].name, cli_commands[i].summary);
+        print_overview_line(cli_commands[i].name, cli_commands[i].summary);
     }
-    puts("\nSections of a config (ccsim help SECTION, KEY or SECTION.KEY):");
+    terminal_print_wrapped(stdout, "\nSections of a config (ccsim help SECTION, KEY or SECTION.KEY):\n", 0);
     for (size_t i = 0; i < catalog_section_count; i++) {
-        printf("  %-12s %s\n", catalog_sections[i].name, catalog_sections[i].help);
+        print_overview_line(catalog_sections[i].name, catalog_sections[i].help);
     }
-    puts("\nccsim list names the algorithms, workloads, metrics, options and reasons: each has an entry.");
+    terminal_print_wrapped(stdout,
+                           "\n`ccsim list' names the algorithms, workloads, metrics, options and reasons.\n"
+                           "`ccsim help WORD' explains each of them, and terms such as SER or fairness.\n"
+                           "`ccsim help glossary' prints all terms.\n", 0);
 }
 
 static int unknown_word(const char *word) {
@@ -96,8 +105,17 @@ static int print_entry(const char *word) {
     if (command != NULL) {
         return describe_command(command);
     }
-    bool found = manual_entry(word, &entry);
-    fputs(text_string(&entry), stdout);
+    if (manual_same_name(word, "glossary")) {
+        manual_glossary(&entry);
+    }
+    bool found = entry.length > 0 || manual_entry(word, &entry);
+    if (!found) {
+        text_add(&entry, "`%s' has no entry of its own. These entries mention it (ccsim help NAME):\n", word);
+        found = manual_search(word, &entry);
+    }
+    if (found) {
+        terminal_print_wrapped(stdout, entry.bytes, 2);
+    }
     text_free(&entry);
     return found ? LAB_DONE : unknown_word(word);
 }
@@ -105,16 +123,17 @@ static int print_entry(const char *word) {
 int cli_help(int argc, char **argv) {
     struct help help = {0};
     cli_parse(&parser, argc, argv, &help);
+    int code = LAB_DONE;
     if (help.page != NULL) {
         struct text page = {0};
         help.page(&page);
         fputs(text_string(&page), stdout);
         text_free(&page);
-        return LAB_DONE;
+    } else if (help.words.length > 0) {
+        code = print_entry(help.words.bytes);
+    } else {
+        print_overview();
     }
-    if (help.word != NULL) {
-        return print_entry(help.word);
-    }
-    print_overview();
-    return LAB_DONE;
+    text_free(&help.words);
+    return code;
 }

@@ -7,13 +7,14 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/lab.h"
 #include "sim/lab/manual.h"
 #include "sim/lab/metrics.h"
 #include "sim/store/level.h"
 #include "sim/store/reason.h"
 
-enum { SUGGESTION_BYTES = 160, KEY_JSON = 256, WIDTH_MAX = 40 };
+enum { SUGGESTION_BYTES = 160, KEY_JSON = 256, WIDTH_MAX = 40, SUMMARY_WIDTH_MIN = 45, SUMMARY_INDENT = 4 };
 
 /* --- the kinds --- */
 
@@ -111,27 +112,37 @@ static int name_width(const json_t *list) {
     return width < WIDTH_MAX ? width : WIDTH_MAX;
 }
 
+static void add_summary(const json_t *object, struct text *out) {
+    const char *fallback = field(object, "default"), *lock_point = field(object, "lock_point");
+    text_add(out, "%s", field(object, "summary"));
+    if (fallback[0] != '\0') {
+        text_add(out, " [%s]", fallback);
+    }
+    if (lock_point[0] != '\0') {
+        text_add(out, " [lock point: %s]", lock_point);
+    }
+}
+
+/* A summary stands beside its name, or below it if the terminal leaves too little room. */
 static void print_lines(const json_t *list, const char *indent) {
     int width = name_width(list);
+    bool below = strlen(indent) + (size_t)width + SUMMARY_WIDTH_MIN > terminal_width(stdout);
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *object = json_array_get(list, i);
-        struct text name = {0};
+        const char *promise = field(object, "promises");
+        struct text name = {0}, line = {0};
         add_name(object, &name);
-        const char *promise = field(object, "promises"), *fallback = field(object, "default");
-        const char *lock_point = field(object, "lock_point"); /* of a workload */
-        printf("%s%-*s  ", indent, width, text_string(&name));
+        text_add(&line, "%s%-*s", indent, below ? 0 : width, text_string(&name));
         if (promise[0] != '\0') {
-            printf("%-3s  ", promise);
+            text_add(&line, "  %-*s", below ? 0 : 3, promise);
         }
-        printf("%s", field(object, "summary"));
-        if (fallback[0] != '\0') {
-            printf(" [%s]", fallback);
-        }
-        if (lock_point[0] != '\0') {
-            printf(" [lock point: %s]", lock_point);
-        }
-        printf("\n");
+        size_t column = below ? strlen(indent) + SUMMARY_INDENT : line.length + 2;
+        text_add(&line, "%s%*s", below ? "\n" : "", below ? (int)column : 2, "");
+        add_summary(object, &line);
+        terminal_print_wrapped(stdout, line.bytes, column);
+        putchar('\n');
         text_free(&name);
+        text_free(&line);
     }
 }
 
@@ -183,7 +194,7 @@ static const struct kind *find_kind(const char *word) {
     const char *names[KINDS];
     for (size_t i = 0; i < KINDS; i++) {
         names[i] = kinds[i].name;
-        if (strcmp(names[i], word) == 0) {
+        if (manual_same_name(word, names[i])) {
             return &kinds[i];
         }
     }

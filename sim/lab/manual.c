@@ -6,7 +6,9 @@
 #include <strings.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/check/anomaly.h"
+#include "sim/lab/glossary.h"
 #include "sim/lab/metrics.h"
 #include "sim/store/level.h"
 #include "sim/store/reason.h"
@@ -87,23 +89,22 @@ void manual_default(const struct option *option, struct text *out) {
     text_add(out, "%s%s", prefix, option->fallback);
 }
 
-/* Paragraphs are indented and wrapped to a terminal's width. */
-static void add_paragraph(const char *words, struct text *out) {
-    enum { WIDTH = 78, INDENT = 4 };
-    size_t column = 0;
-    for (const char *at = words; *at != '\0';) {
-        size_t length = strcspn(at, " ");
-        if (column == 0 || column + 1 + length > WIDTH) {
-            text_add(out, "%s%*s%.*s", column == 0 ? "" : "\n", INDENT, "", (int)length, at);
-            column = INDENT + length;
-        } else {
-            text_add(out, " %.*s", (int)length, at);
-            column += 1 + length;
-        }
-        at += length;
-        at += strspn(at, " ");
-    }
+void manual_add_paragraph(const char *words, struct text *out) {
+    enum { WIDTH_MAX = 78, INDENT = 4 };
+    size_t width = terminal_width(stdout);
+    text_add(out, "%*s", INDENT, "");
+    terminal_add_wrapped(out, words, INDENT, width < WIDTH_MAX ? width : WIDTH_MAX);
     text_add(out, "\n");
+}
+
+bool manual_same_name(const char *word, const char *name) {
+    for (;; word++, name++) {
+        word += strspn(word, " -_");
+        name += strspn(name, " -_");
+        if (*word == '\0' || strncasecmp(word, name, 1) != 0) {
+            return *word == *name;
+        }
+    }
 }
 
 static void add_option_entry(const struct manual_option *entry, struct text *out) {
@@ -117,8 +118,8 @@ static void add_option_entry(const struct manual_option *entry, struct text *out
     option_bounds(entry->option, &bounds);
     text_add(&line, "%s%s; default: ", bounds.length > 0 ? "; " : "", text_string(&bounds));
     manual_default(entry->option, &line);
-    add_paragraph(text_string(&line), out);
-    add_paragraph(entry->option->help, out);
+    manual_add_paragraph(text_string(&line), out);
+    manual_add_paragraph(entry->option->help, out);
     text_free(&line);
     text_free(&bounds);
 }
@@ -132,7 +133,7 @@ static void visit_option(const struct manual_option *entry, void *user) {
     const struct search *search = user;
     struct text key = {0};
     manual_key(entry, &key);
-    if (strcmp(search->word, text_string(&key)) == 0 || strcmp(search->word, entry->option->name) == 0) {
+    if (manual_same_name(search->word, text_string(&key)) || manual_same_name(search->word, entry->option->name)) {
         add_option_entry(entry, search->out);
     }
     text_free(&key);
@@ -155,16 +156,16 @@ static void add_table(const char *section, const char *owner, const struct optio
 
 static void add_named_section(const struct workload_section *section, struct text *out) {
     text_add(out, "[%s]\n", manual_section_title(section));
-    add_paragraph(section->help, out);
+    manual_add_paragraph(section->help, out);
     add_table(manual_section_title(section), NULL, section->options, out);
 }
 
 static void find_sections(const char *word, struct text *out) {
     for (size_t i = 0; i < catalog_section_count; i++) {
         const struct catalog_section *section = &catalog_sections[i];
-        if (strcmp(word, section->name) == 0) {
+        if (manual_same_name(word, section->name)) {
             text_add(out, "[%s]\n", section->name);
-            add_paragraph(section->help, out);
+            manual_add_paragraph(section->help, out);
             add_table(section->name, NULL, section->options, out);
         }
     }
@@ -173,34 +174,38 @@ static void find_sections(const char *word, struct text *out) {
         {"figure", true, &figure_options, "a figure that is drawn of the results"},
     };
     for (size_t i = 0; i < sizeof named / sizeof named[0]; i++) {
-        if (strcmp(word, named[i].name) == 0) {
+        if (manual_same_name(word, named[i].name)) {
             add_named_section(&named[i], out);
         }
     }
 }
 
-static void find_algorithms(const char *word, struct text *out) {
-    const struct cc_ops *ops = cc_find(word);
-    if (ops == NULL) {
-        return;
-    }
+static void add_algorithm(const struct cc_ops *ops, struct text *out) {
     struct text promise = {0};
     text_add(out, "%s, an algorithm of concurrency control\n", ops->name);
-    add_paragraph(ops->summary, out);
+    manual_add_paragraph(ops->summary, out);
     text_add(&promise, "It promises %s%s.", level_names[ops->level],
              ops->unrecoverable != NULL ? ", and without recoverability only for what was committed" : "");
-    add_paragraph(text_string(&promise), out);
+    manual_add_paragraph(text_string(&promise), out);
     if (ops->paper != NULL) {
-        add_paragraph(ops->paper, out);
+        manual_add_paragraph(ops->paper, out);
     }
     add_table(ops->name, NULL, ops->options, out);
     text_free(&promise);
 }
 
+static void find_algorithms(const char *word, struct text *out) {
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        if (manual_same_name(word, cc_registry[i]->name)) {
+            add_algorithm(cc_registry[i], out);
+        }
+    }
+}
+
 /* The sections in which the workload is written: that of this name, or all (NULL). */
 static void add_own_sections(const struct workload_ops *ops, const char *name, struct text *out) {
     for (const struct workload_section *section = ops->sections; section != NULL && section->name != NULL; section++) {
-        if (name == NULL || strcmp(name, section->name) == 0) {
+        if (name == NULL || manual_same_name(name, section->name)) {
             text_add(out, "%s", name == NULL ? "\n" : "");
             add_named_section(section, out);
         }
@@ -208,11 +213,14 @@ static void add_own_sections(const struct workload_ops *ops, const char *name, s
 }
 
 static void find_workloads(const char *word, struct text *out) {
-    const struct workload_ops *ops = workload_find(word);
-    if (ops != NULL) {
+    for (size_t i = 0; i < workload_registry_count; i++) {
+        const struct workload_ops *ops = workload_registry[i];
+        if (!manual_same_name(word, ops->name)) {
+            continue;
+        }
         text_add(out, "%s, a workload\n", ops->name);
-        add_paragraph(ops->summary, out);
-        add_paragraph(ops->tells_last_lock
+        manual_add_paragraph(ops->summary, out);
+        manual_add_paragraph(ops->tells_last_lock
                           ? "Its programs say which statement takes their last lock."
                           : "Its programs do not say which statement takes their last lock: they reach "
                             "the lock point when they commit.",
@@ -229,73 +237,110 @@ static void find_own_sections(const char *word, struct text *out) {
 }
 
 static void find_metrics(const char *word, struct text *out) {
-    const struct metric *metric = metric_find(word);
-    if (metric != NULL) {
-        text_add(out, "%s, a metric%s%s\n", metric->name, metric->unit[0] != '\0' ? " in " : "", metric->unit);
-        add_paragraph(metric->help, out);
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    for (const struct metric *metric = metrics; metric < metrics + count; metric++) {
+        if (manual_same_name(word, metric->name)) {
+            text_add(out, "%s, a metric%s%s\n", metric->name, metric->unit[0] != '\0' ? " in " : "", metric->unit);
+            manual_add_paragraph(metric->help, out);
+        }
     }
     for (size_t i = 0; i < manual_column_count; i++) {
-        if (strcmp(word, manual_columns[i].name) == 0) {
+        if (manual_same_name(word, manual_columns[i].name)) {
             text_add(out, "%s, a column of runs.csv\n", manual_columns[i].name);
-            add_paragraph(manual_columns[i].sentence, out);
+            manual_add_paragraph(manual_columns[i].sentence, out);
         }
     }
 }
 
 static void find_reasons(const char *word, struct text *out) {
-    for (size_t i = 0; i < REASON_COUNT; i++) {
-        if (strcmp(word, reason_texts[i].name) == 0) {
+    for (size_t i = REASON_NONE + 1; i < REASON_COUNT; i++) {
+        if (manual_same_name(word, reason_texts[i].name)) {
             text_add(out, "%s, a reason of an abort\n", reason_texts[i].name);
-            add_paragraph(reason_texts[i].sentence, out);
+            manual_add_paragraph(reason_texts[i].sentence, out);
         }
     }
 }
 
-/* G-single is g_single, p4 is P4. */
-static bool is_anomaly(const char *word, const char *name) {
-    for (; *word != '\0' && *name != '\0'; word++, name++) {
-        bool hyphens = strchr("-_", *word) != NULL && strchr("-_", *name) != NULL;
-        if (strncasecmp(word, name, 1) != 0 && !hyphens) {
-            return false;
+/* Adds the first `most` names of a list that is separated by commas. */
+static void split_names(const char *list, size_t most, struct catalog_names *names) {
+    char *rest = mem_string(list);
+    vector_push(&names->own, rest);
+    for (size_t i = 0; i < most && rest != NULL; i++) {
+        const char *name = text_trim(strsep(&rest, ","));
+        vector_push(names, name);
+    }
+}
+
+static bool is_among(const char *word, const char *list, size_t most) {
+    struct catalog_names names = {0};
+    bool found = false;
+    split_names(list, most, &names);
+    for (size_t i = 0; i < names.count; i++) {
+        found = found || manual_same_name(word, names.items[i]);
+    }
+    catalog_names_free(&names);
+    return found;
+}
+
+static void add_term(const struct glossary_term *term, struct text *out) {
+    struct text see = {0};
+    text_add(out, "%s\n", term->names);
+    manual_add_paragraph(term->meaning, out);
+    text_add(&see, "See also: %s", term->see);
+    manual_add_paragraph(text_string(&see), out);
+    text_free(&see);
+}
+
+static void find_terms(const char *word, struct text *out) {
+    for (size_t i = 0; i < glossary_term_count; i++) {
+        if (is_among(word, glossary_terms[i].names, SIZE_MAX)) {
+            add_term(&glossary_terms[i], out);
         }
     }
-    return *word == *name;
+}
+
+void manual_glossary(struct text *out) {
+    for (size_t i = 0; i < glossary_term_count; i++) {
+        text_add(out, "%s", i > 0 ? "\n" : "");
+        add_term(&glossary_terms[i], out);
+    }
 }
 
 /* What schedules are judged by, with an example to try. */
 static void add_judged(const struct anomaly_text *judged, struct text *out) {
     struct text example = {0};
     text_add(out, "%s, %s\n", judged->name, judged->title);
-    add_paragraph(judged->paragraph, out);
+    manual_add_paragraph(judged->paragraph, out);
     text_add(&example, "Example: ccsim check '%s'", judged->example);
-    add_paragraph(text_string(&example), out);
+    manual_add_paragraph(text_string(&example), out);
     text_free(&example);
 }
 
 static void find_anomalies(const char *word, struct text *out) {
     size_t before = out->length;
     for (size_t i = 0; i < ANOMALY_COUNT; i++) {
-        if (is_anomaly(word, anomaly_texts[i].name)) {
+        if (manual_same_name(word, anomaly_texts[i].name) || is_among(word, anomaly_texts[i].title, 1)) {
             add_judged(&anomaly_texts[i], out);
         }
     }
     for (size_t i = 0; i < property_text_count; i++) {
-        if (is_anomaly(word, property_texts[i].name)) {
+        if (manual_same_name(word, property_texts[i].name)) {
             add_judged(&property_texts[i], out);
         }
     }
     for (size_t i = 0; i < manual_anomaly_count && out->length == before; i++) {
-        if (is_anomaly(word, manual_anomalies[i].name)) {
+        if (manual_same_name(word, manual_anomalies[i].name)) {
             text_add(out, "%s, an anomaly\n", manual_anomalies[i].name);
-            add_paragraph(manual_anomalies[i].sentence, out);
+            manual_add_paragraph(manual_anomalies[i].sentence, out);
         }
     }
 }
 
-bool manual_entry(const char *word, struct text *out) {
+static void find_all(const char *word, struct text *out) {
     static void (*const find[])(const char *word, struct text *out) = {
         find_sections, find_own_sections, find_algorithms, find_workloads,
-        find_options,  find_metrics,      find_reasons,    find_anomalies,
+        find_options,  find_metrics,      find_reasons,    find_anomalies, find_terms,
     };
     size_t before = out->length;
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {
@@ -307,28 +352,59 @@ bool manual_entry(const char *word, struct text *out) {
         }
         text_free(&entry);
     }
+}
+
+bool manual_entry(const char *word, struct text *out) {
+    static const struct {
+        const char *letters, *meaning; /* with a meaning, it is the ending of a metric */
+    } endings[] = {
+        {"s", NULL},
+        {"_ci95", "_ci95: half the width of the 95% confidence interval of the mean."},
+        {"_difference", "_difference: the value minus that of the algorithm in compared_to."},
+        {"_difference_ci95", "_difference_ci95: half the width of the 95% confidence interval of the difference."},
+        {"_ratio", "_ratio: the value divided by that of the algorithm in compared_to."},
+        {"_ratio_ci95", "_ratio_ci95: half the width of the 95% confidence interval of the ratio."},
+        {"_narrower", "_narrower: the factor by which pairing the runs narrows the confidence interval."},
+    };
+    size_t length = strlen(word), before = out->length;
+    find_all(word, out);
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0] && out->length == before; i++) {
+        size_t ending = strlen(endings[i].letters);
+        if (length <= ending || strcasecmp(word + length - ending, endings[i].letters) != 0) {
+            continue;
+        }
+        struct text stem = {0};
+        text_add_bytes(&stem, word, length - ending);
+        (endings[i].meaning != NULL ? find_metrics : find_all)(stem.bytes, out);
+        if (out->length > before && endings[i].meaning != NULL) {
+            manual_add_paragraph(endings[i].meaning, out);
+        }
+        text_free(&stem);
+    }
     return out->length > before;
 }
 
-static void add_option_names(const struct manual_option *entry, void *user) {
+static void add_full_key(const struct manual_option *entry, void *user) {
     struct catalog_names *names = user;
     struct text key = {0};
     manual_key(entry, &key);
     vector_push(&names->own, key.bytes);
     vector_push(names, key.bytes);
-    vector_push(names, entry->option->name);
 }
 
-void manual_names(struct catalog_names *names) {
+void manual_titles(struct catalog_names *names) {
     size_t metrics_count;
     const struct metric *metrics = metrics_all(&metrics_count);
     catalog_add_sections(names);
+    for (size_t i = 0; i < glossary_term_count; i++) {
+        split_names(glossary_terms[i].names, 1, names);
+    }
     catalog_add_workloads(names);
-    manual_each_option(add_option_names, names);
+    manual_each_option(add_full_key, names);
     for (size_t i = 0; i < metrics_count; i++) {
         vector_push(names, metrics[i].name);
     }
-    for (size_t i = 0; i < REASON_COUNT; i++) {
+    for (size_t i = REASON_NONE + 1; i < REASON_COUNT; i++) {
         vector_push(names, reason_texts[i].name);
     }
     for (size_t i = 0; i < manual_anomaly_count; i++) {
@@ -339,5 +415,18 @@ void manual_names(struct catalog_names *names) {
     }
     for (size_t i = 0; i < property_text_count; i++) {
         vector_push(names, property_texts[i].name);
+    }
+}
+
+static void add_short_key(const struct manual_option *entry, void *user) {
+    struct catalog_names *names = user;
+    vector_push(names, entry->option->name);
+}
+
+void manual_names(struct catalog_names *names) {
+    manual_titles(names);
+    manual_each_option(add_short_key, names);
+    for (size_t i = 0; i < glossary_term_count; i++) {
+        split_names(glossary_terms[i].names, SIZE_MAX, names);
     }
 }

@@ -38,10 +38,22 @@ void manual_key(const struct manual_option *option, struct text *out);
 /* "exp(1ms)", "none, for example 16", "required, for example 2pl". */
 void manual_default(const struct option *option, struct text *out);
 
-/* Adds the entries of all things of that name: options (with or without their section), sections, algorithms,
- * workloads, metrics, reasons, anomalies. False: there is none. */
+/* Whether two names are equal apart from letter case, blanks, hyphens and underscores. */
+bool manual_same_name(const char *word, const char *name);
+/* Adds an indented paragraph that fits the terminal. */
+void manual_add_paragraph(const char *words, struct text *out);
+
+/* Adds all entries of that name: options (with or without their section), sections, algorithms, workloads, metrics,
+ * reasons, anomalies and terms of the glossary. Also accepts a plural, and a metric with an ending such as _ci95.
+ * Returns false if there is no entry. */
 bool manual_entry(const char *word, struct text *out);
-/* Every name that has an entry. */
+/* Adds a paragraph that names the entries which mention `word`. Returns false if there are none. */
+bool manual_search(const char *word, struct text *out);
+/* Adds all terms of the glossary. */
+void manual_glossary(struct text *out);
+/* Adds the main name of each entry. */
+void manual_titles(struct catalog_names *names);
+/* Adds the main names, the short keys and the synonyms. */
 void manual_names(struct catalog_names *names);
 
 void manual_options_markdown(struct text *out);

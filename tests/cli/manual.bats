@@ -99,3 +99,45 @@ setup() {
     diff -u once.ini twice.ini
     grep -Fx '; 4 points, 5 replications: 20 runs, into results/c' once.ini
 }
+
+# Fails unless every line of standard input has an entry of its own.
+all_explained() {
+    local word count=0
+    while read -r word; do
+        "$ccsim" help "$word" >entry
+        [[ "$(<entry)" != *"no entry of its own"* ]] || { echo "no entry of $word" && false; }
+        count=$((count + 1))
+    done
+    [ "$count" -gt 0 ]
+}
+
+@test "every heading of the table and every column of the files has an entry" {
+    printf '[experiment]\nalgorithm = 2pl si\nwarmup = 0\nduration = 1s\n[system]\nterminals = 2\n[workload]\nname = hot_row\n' >c.ini
+    COLUMNS='' "$ccsim" run c.ini -o out >table
+    all_explained < <(grep '^algorithm' table | sed 's/   */\n/g')
+    "$ccsim" run c.ini -o out --set experiment.compare=2pl --set experiment.series=1s --set experiment.histograms=yes
+    all_explained < <(head -qn 1 out/*.csv | tr , '\n' | sort -u)
+}
+
+@test "every level and every cross-reference of the glossary has an entry" {
+    all_explained < <("$ccsim" list algorithms --json | sed -n 's/.*"promises": "\(.*\)".*/\1/p' | sort -u)
+    all_explained < <("$ccsim" help glossary | awk -v RS= '{ sub(/.*See also: /, ""); gsub(/\n */, " "); print }' | tr , '\n' | sort -u)
+}
+
+@test "letter case, separators and a plural do not matter" {
+    for pair in ser:SER fairness:Fairness write_conflict:'WRITE CONFLICT' 2pl:2PL tpcc:TPC-C run:RUN \
+        system.cpus:System.CPUs abort_rate:Abort-Rate 'gap lock:gap locks' 'P1:dirty read'; do
+        "$ccsim" help "${pair%:*}" >plain
+        "$ccsim" help "${pair#*:}" | diff plain -
+    done
+    "$ccsim" help write skew | grep '^A5B'
+}
+
+@test "a word without an entry is searched for" {
+    "$ccsim" help thomas >found
+    grep 'no entry of its own' found
+    grep 'to-thomas' found
+    run "$ccsim" help livelok
+    [ "$status" -eq 2 ]
+    [[ "$output" == *"did you mean livelock?" ]]
+}
