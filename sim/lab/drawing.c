@@ -281,7 +281,7 @@ static void add_y_axis(const struct drawing *drawing, struct text *out) {
 
 void drawing_head(const struct figure *figure, const char *title, struct text *out) {
     picture_head(figure->name, figure_sources[figure->source], out);
-    text_add(out, "set datafile columnheaders\n");
+    text_add(out, "set key autotitle columnheader\n"); /* gnuplot 5.2 has no `set datafile columnheaders` */
     text_add(out, "set title ");
     drawing_add_quoted(out, title);
     text_add(out, " font ',24'\nset xlabel ");

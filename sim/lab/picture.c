@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/lab/font.h"
 #include "sim/lab/outfile.h"
 
 /* What gnuplot calls the formats. */
@@ -19,7 +20,7 @@ static const struct {
     {"pdf", "pdfcairo size 12.8in,8in font \"Sans,20\" noenhanced dashlength 0.7 linewidth 1.5"}};
 
 void picture_head(const char *name, const char *source, struct text *out) {
-    text_add(out, "# Draws %s.svg from %s.csv; edit it and run: gnuplot %s.gp\n", name, source, name);
+    text_add(out, "# Draws %s.svg from %s.csv; edit it and run: gnuplot -d ./%s.gp\nset encoding utf8\n", name, source, name);
     text_add(out, "if (!exists('picture')) picture = '%s.svg'\n", name);
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
         text_add(out, "if (strstrt(picture, '.%s') > 0) set terminal %s\n", formats[i].ending, formats[i].terminal);
@@ -47,8 +48,7 @@ static void sign(struct text *script) {
     text_add(script, "# %016" PRIx64 ": as ccsim wrote it; who edits it keeps it\n", digest);
 }
 
-/* Is there such a script, without the last line that belongs to the others? */
-static bool is_edited(const char *path) {
+bool picture_is_edited(const char *path) {
     char *content = outfile_load(path);
     char *last = content != NULL ? strrchr(content, '#') : NULL;
     struct text rest = {0};
@@ -65,9 +65,9 @@ static bool is_edited(const char *path) {
 bool picture_write_script(const char *folder, const char *file_name, struct text *script) {
     struct text path = {0};
     text_add(&path, "%s/%s", folder, file_name);
-    bool edited = is_edited(text_string(&path)), good = true;
+    bool edited = picture_is_edited(text_string(&path)), good = true;
     if (edited) {
-        fprintf(stderr, "ccsim: %s was edited, and draws as it stands; without it there will be a new one\n",
+        fprintf(stderr, "ccsim: %s was edited and is used unchanged. Delete it to get a new script.\n",
                 text_string(&path));
     } else {
         sign(script);
@@ -79,14 +79,16 @@ bool picture_write_script(const char *folder, const char *file_name, struct text
 
 enum { STATUS_NOT_FOUND = 127 };
 
+/* `./` keeps a name that starts with a dash from being read as an option. -d makes gnuplot skip ~/.gnuplot. */
 static void execute(enum picture_program program, const char *script, const char *format, const char *temporary) {
-    struct text argument = {0};
+    struct text argument = {0}, path = {0};
+    text_add(&path, "./%s", script);
     if (program == PICTURE_GNUPLOT) {
         text_add(&argument, "picture = '%s'", temporary);
-        execlp("gnuplot", "gnuplot", "-e", text_string(&argument), script, (char *)NULL);
+        execlp("gnuplot", "gnuplot", "-d", "-e", text_string(&argument), text_string(&path), (char *)NULL);
     } else {
         text_add(&argument, "-T%s", format);
-        execlp("dot", "dot", text_string(&argument), "-o", temporary, script, (char *)NULL);
+        execlp("dot", "dot", text_string(&argument), "-o", temporary, text_string(&path), (char *)NULL);
     }
 }
 
@@ -119,8 +121,33 @@ static bool is_whole(const char *path, const char *format) {
     return good && memmem(tail, TAIL, ending, strlen(ending)) != NULL;
 }
 
+/* SVG needs no fonts here: it stores text as text, and the viewer draws it. */
+static bool has_fonts(enum picture_program program, const char *folder, const char *name, const char *format,
+                      const char *again) {
+    if (strcmp(format, "svg") == 0) {
+        return true;
+    }
+    struct text path = {0}, error = {0};
+    text_add(&path, "%s/%s.%s", folder, name, programs[program].ending);
+    char *script = outfile_load(text_string(&path));
+    enum font_coverage coverage = font_check(script != NULL ? script : "", &error);
+    if (coverage == FONT_MISSING) {
+        fprintf(stderr, "ccsim: %s/%s.%s was not drawn: %s; then: %s\n", folder, name, format, text_string(&error), again);
+    } else if (coverage == FONT_UNKNOWN) {
+        fprintf(stderr, "ccsim: warning: the fonts for %s/%s.%s were not checked, because fc-list could not be run "
+                "(Debian: apt-get install fontconfig).\n", folder, name, format);
+    }
+    mem_free(script);
+    text_free(&path);
+    text_free(&error);
+    return coverage != FONT_MISSING;
+}
+
 bool picture_draw(enum picture_program program, const char *folder, const char *name, const char *format,
                   const char *again, FILE *list) {
+    if (!has_fonts(program, folder, name, format, again)) {
+        return false;
+    }
     struct text script = {0}, temporary = {0}, picture = {0}, unfinished = {0};
     text_add(&script, "%s.%s", name, programs[program].ending);
     text_add(&temporary, "%s.%s.tmp", name, format);

@@ -19,9 +19,11 @@ bool picture_write(const char *folder, const char *file_name, const struct text 
 /* The same for a script, which people may edit: one that they have edited since it was written stays, as stderr then says. Its
  * last line, a comment that is added here, tells. */
 bool picture_write_script(const char *folder, const char *file_name, struct text *script);
+/* Whether the script exists and no longer matches the digest in its last line. */
+bool picture_is_edited(const char *path);
 
 /* Draws NAME.format from NAME.gp or NAME.dot; says so on `list` (NULL: does not). False with a message on stderr that ends
- * with the command `again`. */
+ * with the command `again`. A PNG or PDF is not drawn if the installed fonts do not cover its text. */
 bool picture_draw(enum picture_program program, const char *folder, const char *name, const char *format,
                   const char *again, FILE *list);
 

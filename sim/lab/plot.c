@@ -70,7 +70,8 @@ static enum lab_exit figure_draw(const struct figure *figure, const struct drawi
     } else {
         struct text script_name = {0}, again = {0};
         text_add(&script_name, "%s.gp", figure->name);
-        text_add(&again, "ccsim plot %s", folder);
+        text_add(&again, "ccsim plot ");
+        text_add_shell_word(&again, folder);
         bool good = picture_write_script(folder, text_string(&script_name), &script) &&
                     picture_draw(PICTURE_GNUPLOT, folder, figure->name, format, text_string(&again), list);
         end = good ? LAB_DONE : LAB_INCOMPLETE;

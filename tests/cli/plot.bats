@@ -105,7 +105,7 @@ absent() { ! grep "$@"; }
     cp out/throughput.gp mine.gp
     run "$ccsim" plot out --format png
     [ "$status" -eq 0 ]
-    [ "${lines[0]}" = "ccsim: out/throughput.gp was edited, and draws as it stands; without it there will be a new one" ]
+    [ "${lines[0]}" = "ccsim: out/throughput.gp was edited and is used unchanged. Delete it to get a new script." ]
     [ "$(head -c 4 out/throughput.png | tail -c 3)" = PNG ]
     small --quiet --fresh
     cmp mine.gp out/throughput.gp
