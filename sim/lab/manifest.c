@@ -249,6 +249,8 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     out->runs_finished = (size_t)json_integer_value(json_object_get(root, "runs_finished"));
     out->runs_refused = (size_t)json_integer_value(json_object_get(root, "runs_refused"));
     out->command = words_of(root, "command");
+    out->config = words_of(root, "config");
+    out->title = words_of(root, "title");
     json_decref(root);
     if (!is_good) {
         text_add(error, "%s/manifest.json: its `figures` are not what `ccsim run` writes", folder);
@@ -267,5 +269,7 @@ void manifest_figures_free(struct manifest_figures *figures) {
     }
     mem_free(figures->figures);
     mem_free(figures->command);
+    mem_free(figures->config);
+    mem_free(figures->title);
     *figures = (struct manifest_figures){0};
 }

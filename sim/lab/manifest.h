@@ -33,7 +33,7 @@ struct manifest_figures {
     struct figure *figures; /* labels are always set */
     size_t count;
     size_t runs, runs_finished, runs_refused;
-    char *command;
+    char *command, *config, *title; /* NULL if missing */
 };
 
 /* False, with a sentence, if there is no manifest or it does not read as one. */
