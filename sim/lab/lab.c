@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "sim/base/check.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/lab_parts.h"
 #include "sim/lab/manifest.h"
 #include "sim/lab/plot.h"
@@ -73,19 +74,22 @@ static void print_method(const struct lab *lab) {
     char duration[32], warmup[32];
     text_number(duration, (double)facts->duration_ns / 1e9);
     text_number(warmup, (double)facts->warmup_ns / 1e9);
-    printf("%s\n%s, ", facts->title, lab->workload);
+    struct text out = {0};
+    text_add(&out, "%s\n%s, ", facts->title, lab->workload);
     if (least < most) {
-        printf("%" PRIu32 " to ", least);
+        text_add(&out, "%" PRIu32 " to ", least);
     }
-    printf("%" PRIu32 " replication%s of %s s after ", most, most == 1 ? "" : "s", duration);
+    text_add(&out, "%" PRIu32 " replication%s of %s s after ", most, most == 1 ? "" : "s", duration);
     if (facts->warmup_ns == OPTION_AUTO) {
-        printf("a warm-up as pilots found it");
+        text_add(&out, "a warm-up as pilots found it");
     } else {
-        printf("%s s of warm-up", warmup);
+        text_add(&out, "%s s of warm-up", warmup);
     }
-    printf(", seed %" PRIu64 "%s%s\n\n", facts->seed,
-           most > 1 || facts->batches > 0 ? "; +- half the 95% confidence interval" : "",
-           most == 1 && facts->batches > 0 ? ", from batches" : "");
+    text_add(&out, ", seed %" PRIu64 "%s%s\n\n", facts->seed,
+             most > 1 || facts->batches > 0 ? "; +- half the 95% confidence interval" : "",
+             most == 1 && facts->batches > 0 ? ", from batches" : "");
+    terminal_print_wrapped(stdout, text_string(&out), 0);
+    text_free(&out);
 }
 
 static int by_value(const void *left, const void *right) {
@@ -100,10 +104,13 @@ static void print_narrower(struct lab *lab) {
     if (count > 0) {
         qsort(factors, count, sizeof *factors, by_value);
         double median = factors[count / 2];
-        printf("against %s: throughput, pair by pair, as all face the same transactions; %s (half-widths of unpaired "
-               "means: %.3g times those, the median of %zu points)\n\n",
-               lab->facts->compare, median > 1 ? "that narrows the intervals" : "here that gains nothing", median,
-               count);
+        struct text out = {0};
+        text_add(&out,
+                 "against %s: the difference in throughput, from pairs of runs with the same transactions. Without "
+                 "pairing, the intervals would be %.3g times as wide (median of %zu points).\n\n",
+                 lab->facts->compare, median, count);
+        terminal_print_wrapped(stdout, text_string(&out), 2);
+        text_free(&out);
     }
 }
 
@@ -131,9 +138,10 @@ static enum lab_exit table_print(struct lab *lab) {
     printf("\n");
     print_narrower(lab);
     print_files(lab);
+    int error = fflush(stdout) != 0 ? errno : 0; /* first, so that the warnings follow the table in a shared log */
     advice_print(&lab->results.advice, lab->experiment, stderr);
-    if (fflush(stdout) != 0 && errno != EPIPE) {
-        fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(errno), lab->folder);
+    if (error != 0 && error != EPIPE) {
+        fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(error), lab->folder);
         return LAB_INCOMPLETE;
     }
     return LAB_DONE;

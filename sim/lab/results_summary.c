@@ -1,6 +1,7 @@
 /* results_summary.c - what is made of all runs of each point: summary.csv, compare.csv, the table's text, the advice. */
 #include <math.h>
 
+#include "sim/lab/report.h"
 #include "sim/lab/results.h"
 #include "sim/lab/table.h"
 
@@ -55,16 +56,14 @@ static void compare(struct results *results, size_t point, const struct rows *ro
     rows_free(&base_rows);
 }
 
-/* The table on the terminal has a column more than the file, if algorithms are compared. */
-static void report_line(struct results *results, const struct text *row, const char *words) {
-    text_add_bytes(&results->report, row->bytes, row->length);
+/* The table on the terminal has more columns than the file: starvation, and the comparison if there is one. */
+static void report_line(struct results *results, const struct text *row, const char *starvation, const char *words) {
+    text_add_bytes(&results->report, row->bytes, row->length - 1); /* without the line's end */
+    table_cell(&results->report, starvation);
     if (experiment_facts(results->experiment)->compare != NULL) {
-        struct text cell = {0};
-        table_cell(&cell, words);
-        results->report.bytes[--results->report.length] = '\0'; /* the line's end */
-        text_add(&results->report, ",%s\n", text_string(&cell));
-        text_free(&cell);
+        table_cell(&results->report, words);
     }
+    text_add(&results->report, "\n");
 }
 
 static void header_write(struct results *results) {
@@ -73,7 +72,7 @@ static void header_write(struct results *results) {
     results_add_header(results->experiment, table_summary_header, &row);
     outfile_write(&results->summary, row.bytes, row.length);
     text_add(&words, "against %s", base != NULL ? base : "");
-    report_line(results, &row, text_string(&words));
+    report_line(results, &row, REPORT_STARVATION, text_string(&words));
     if (base != NULL) {
         text_clear(&row);
         results_add_header(results->experiment, table_compare_header, &row);
@@ -94,9 +93,12 @@ static void point_write(struct results *results, size_t point, const struct rows
     if (facts->compare != NULL) {
         compare(results, point, rows, &words);
     }
+    struct text starvation = {0};
+    advice_look_for_starvation(&results->advice, results->experiment, point, text_string(&row), &starvation);
     if (point < RESULTS_REPORT_POINTS) {
-        report_line(results, &row, text_string(&words));
+        report_line(results, &row, text_string(&starvation), text_string(&words));
     }
+    text_free(&starvation);
     text_free(&row);
     text_free(&words);
 }
