@@ -6,6 +6,7 @@
 #include "sim/exec/ahead.h"
 #include "sim/exec/plain.h"
 #include "sim/exec/report.h"
+#include "sim/exec/waits.h"
 #include "sim/exec/world.h"
 
 static __attribute__((noinline)) void handle_other(struct world *world, uint32_t slot) {
@@ -75,35 +76,6 @@ static void handle_plain(struct world *world) { handle_all(world, PLAIN); }
 static void handle_crowded(struct world *world) { handle_all(world, CROWDED); }
 static void handle_traced(struct world *world) { handle_all(world, TRACED); }
 
-/* The first whom it waits for, or NULL if it can go on by itself: it runs, or a timer ends its wait. */
-static struct txn *first_blocker(struct world *world, struct txn *txn) {
-    if (txn->state != TXN_WAITING || actor_of(txn)->wait_event != EVENT_NONE) {
-        return NULL;
-    }
-    struct txn_list *list = &world->cc.search;
-    list->count = 0;
-    world->ops->blockers(&world->cc, txn, list, 1);
-    return list->count > 0 ? list->items[0] : NULL;
-}
-
-/* Law 3: a circle of waiters lasts only as long as a timer of the algorithm's will look for it. Each is followed to the first whom
- * it waits for, which is cheap, and misses a circle that needs another edge until nobody goes on any more. */
-static void check_no_circle(struct world *world) {
-    if (world->timer_due_ns[TIMER_DEADLOCK] != INT64_MAX) {
-        return;
-    }
-    uint64_t before = world->cc.search_count;
-    for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
-        uint64_t walk = ++world->cc.search_count;
-        struct txn *txn = from;
-        while (txn != NULL && txn->search_mark <= before) {
-            txn->search_mark = walk;
-            txn = first_blocker(world, txn);
-        }
-        CHECK_MSG(txn == NULL || txn->search_mark != walk, "transactions wait for one another, and nobody ends it");
-    }
-}
-
 /* Handles every event up to and at `limit_ns`. */
 static void run_until(struct world *world, int64_t limit_ns) {
     if (!world->stopped) {
@@ -113,12 +85,10 @@ static void run_until(struct world *world, int64_t limit_ns) {
     if (!world->stopped && world->agenda.now_ns < limit_ns) {
         world->agenda.now_ns = limit_ns; /* nothing is pending any more: time passes all the same */
     }
+    waits_check_all(world); /* also after a stop: a lost wake-up can cause a backlog or endless restarts */
     if (!world->stopped) {
-        check_no_circle(world);
+        waits_check_cycles(world);
     }
-    /* The agenda is not empty as long as anybody can go on: whoever waits with nothing pending was forgotten. */
-    bool dry = !world->stopped && !agenda_any(&world->agenda);
-    CHECK_MSG(!dry || world->cc.waiting_first == NULL, "the event queue ran dry while a transaction waits");
 }
 
 /* All transactions have ended: nothing of them may be left anywhere. */

@@ -9,6 +9,7 @@
  *     a statement      STATEMENT -> [SOURCE -> its price] -> LOCATE -> [RANGE] -> READ -> [CLAIM] -> LATCH -> DISK
  *                      -> CPU -> ROW_DONE -> LOCATE ...
  *                      -> STATEMENT_END -> NEXT
+ *                      (an empty scan or a failed statement ends, then pays: LATCH -> DISK -> CPU -> ROW_DONE -> NEXT)
  *     a plain access   (plain.h) [PLAIN_READ, if it has to wait] -> CPU -> PLAIN_DONE or PLAIN_TOLD -> NEXT
  *     think            -> NEXT
  *     savepoint        SAVEPOINT -> NEXT ; ROLLBACK_TO -> NEXT
@@ -27,6 +28,7 @@
 #include "sim/base/inline.h"
 #include "sim/exec/ahead.h"
 #include "sim/exec/report.h"
+#include "sim/exec/waits.h"
 #include "sim/exec/world.h"
 #include "sim/kit/lock.h"
 
@@ -56,17 +58,10 @@ static void unlink_waiting(struct cc *cc, struct txn *txn) {
     }
 }
 
-static __attribute__((noinline)) void look_for_cause(struct world *world, struct actor *actor) {
-    struct txn_list *list = &world->cc.search;
-    list->count = 0;
-    world->ops->blockers(&world->cc, &actor->txn, list, 1);
-    CHECK_MSG(list->count > 0, "a transaction waits for nobody");
-}
-
-/* Law 3: who waits has somebody to wait for, or a timer. */
+/* Law 3: a waiting transaction has a blocker or a timer. */
 static inline void check_has_cause(struct world *world, struct actor *actor) {
     if (actor->wait_event == EVENT_NONE && !lock_is_held_off(&actor->txn)) {
-        look_for_cause(world, actor);
+        waits_check_one(world, actor);
     }
 }
 
@@ -296,6 +291,7 @@ static bool phase_release(struct world *world, struct actor *actor) {
     if (world_publishes_early(world)) {
         durable_answer(world, actor);
     }
+    waits_sample(world);
     return traffic_finish(world, actor, true);
 }
 
@@ -358,6 +354,7 @@ static void undo_attempt(struct world *world, struct actor *actor) {
     tally_versions(world);
     txn->state = TXN_IDLE;
     txn->doomed = false;
+    waits_sample(world);
 }
 
 static bool phase_rollback(struct world *world, struct actor *actor) {

@@ -5,6 +5,7 @@
 
 #include "sim/base/check.h"
 #include "sim/exec/report.h"
+#include "sim/exec/waits.h"
 #include "sim/kit/versions.h"
 
 /* ---- The harness ---- */
@@ -27,6 +28,7 @@ static bool harness_doom(void *context, struct txn *txn, int reason) {
     if (txn->doomed && txn->back_to == 0) {
         return true;
     }
+    waits_check_victim(world, txn, (enum reason)reason);
     struct actor *actor = actor_of(txn);
     txn->doomed = true;
     txn->back_to = 0;
@@ -74,6 +76,7 @@ void world_timer(struct world *world) {
     } else {
         world->ops->timer(&world->cc, NULL, timer);
     }
+    waits_sample(world);
 }
 
 static void harness_timer(void *context, struct txn *txn, int64_t delay_ns, int tag) {
@@ -281,6 +284,7 @@ static void init_algorithm(struct world *world) {
                             .state = mem_new(1, ops->state_size),
                             .rows_per_page = world->spec->system.rows_per_page,
                             .seed = world->spec->seed,
+                            .prices_searches = !distribution_is_zero(&world->spec->cost.cpu_detect),
                             .blockers = ops->blockers};
     if (ops->start != NULL) {
         ops->start(&world->cc);
@@ -375,6 +379,7 @@ void world_free(struct world *world) {
     mem_free(world->cc.search.items);
     mem_free(world->cc.frames.items);
     mem_free(world->cc.condemned.items);
+    vector_free(&world->blockers);
     vector_free(&world->plan);
     store_free(&world->store);
     free_stations(world);

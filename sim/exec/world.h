@@ -248,6 +248,10 @@ struct world {
     bool stopped;
     bool is_crowded; /* the actors do not fit a second-level cache */
     struct ahead ahead;
+    int64_t waits_countdown;  /* calls of waits_sample until it checks all waiters (waits.h) */
+    struct txn_list blockers; /* scratch list of waits.c; the algorithm may be walking cc.search */
+    /* Called for a lost wake-up, perhaps several times for the same one. NULL: the process aborts with a message. */
+    void (*on_lost_wake)(struct world *world, const struct actor *actor);
 };
 
 enum { SLOT_ALGORITHM, SLOT_ARRIVAL, SLOT_ACTORS };
