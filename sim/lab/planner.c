@@ -8,6 +8,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/metrics.h"
 #include "sim/lab/planner_parts.h"
 #include "sim/lab/statistics.h"
@@ -195,7 +196,7 @@ static enum lab_exit tell(const struct planner *planner) {
     if (planner->request->json) {
         planner_add_json(planner, &out);
     } else {
-        planner_add_report(planner, &out);
+        planner_add_report(planner, terminal_width(stdout), &out);
     }
     fputs(text_string(&out), stdout);
     text_free(&out);

@@ -15,7 +15,10 @@
  *
  * An open system must also keep up: a backlog that grows is a failed objective. So is giving up (restart.max_attempts) by
  * more than one in a hundred transactions, unless an objective speaks of gave_up. Where the search comes to its bounds
- * before it finds an edge it says so: nothing is extrapolated. */
+ * before it finds an edge it says so: nothing is extrapolated.
+ *
+ * A run that crashes or is stopped says nothing about the objectives. Its point gets no answer, and no point is
+ * recommended. A point at which terminals starve (starvation.h) gets a warning and ranks last. */
 #ifndef CCSIM_LAB_PLANNER_H
 #define CCSIM_LAB_PLANNER_H
 

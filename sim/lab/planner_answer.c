@@ -105,11 +105,48 @@ static void find_binding(const struct planner *planner, struct answer *answer) {
     }
 }
 
+static bool has_failed(const struct probe *probe) {
+    return probe->outcome.end == PROBE_LOST || probe->outcome.end == PROBE_REFUSED;
+}
+
+/* The search turns back at a failed run, so the edge that it found may be the edge of the failures. */
+static void find_failures(const struct planner *planner, struct answer *answer) {
+    for (size_t i = 0; i < planner->probes.count; i++) {
+        const struct probe *probe = &planner->probes.items[i];
+        if (probe->point == answer->point && has_failed(probe)) {
+            answer->failed_runs++;
+            answer->failed = answer->failed == NULL || probe->value < answer->failed->value ? probe : answer->failed;
+        }
+    }
+    if (answer->failed != NULL) {
+        answer->found = answer->open_end = answer->fitted = false;
+        answer->other_end = 0;
+    }
+}
+
+static double read_metric(const void *metrics, const char *name) {
+    return metric_find(name) != NULL ? ((const double *)metrics)[metric_number(name)] : (double)NAN;
+}
+
+static void find_starvation(const struct planner *planner, struct answer *answer) {
+    struct point point;
+    experiment_point(planner->experiment, answer->point, &point);
+    planner_put(planner->request->vary, answer->value, &point.spec);
+    for (size_t r = 1; r <= (size_t)planner->facts->replications && answer->starvation.kind == STARVATION_NONE; r++) {
+        const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
+        if (outcome->end == PROBE_OK) {
+            answer->starvation = starvation_judge(read_metric, outcome->metrics, (double)point.spec.system.terminals);
+        }
+    }
+    point_free(&point);
+}
+
 static struct rung rung_of(const struct planner *planner, size_t point, double value) {
     struct rung rung = {.value = value, .met = true};
     size_t throughput = metric_number("throughput_tps"), response = metric_number("response_mean_ms"), count = 0;
     for (size_t r = 1; r <= (size_t)planner->facts->replications; r++) {
         const struct probe *probe = planner_find(planner, point, r, value);
+        rung.failed = rung.failed || has_failed(probe);
         rung.met = rung.met && planner_meets(planner, &probe->outcome);
         if (probe->outcome.end == PROBE_OK) {
             rung.throughput += probe->outcome.metrics[throughput];
@@ -144,4 +181,6 @@ void planner_measure(struct planner *planner, struct answer *answer) {
     find_binding(planner, answer);
     measure_rungs(planner, answer);
     planner_find_limits(planner, answer);
+    find_failures(planner, answer);
+    find_starvation(planner, answer);
 }

@@ -51,6 +51,7 @@ static json_t *rungs_of(const struct answer *answer) {
         json_t *object = json_object();
         json_object_set_new(object, "value", number(rung->value));
         json_object_set_new(object, "met", json_boolean(rung->met));
+        json_object_set_new(object, "failed", json_boolean(rung->failed));
         json_object_set_new(object, "throughput_tps", number(rung->throughput));
         json_object_set_new(object, "response_mean_ms", number(rung->response_ms));
         json_array_append_new(list, object);
@@ -82,12 +83,26 @@ static json_t *law_of(const struct answer *answer) {
     return object;
 }
 
+static json_t *starvation_of(const struct answer *answer) {
+    if (answer->starvation.kind == STARVATION_NONE) {
+        return json_null();
+    }
+    struct text sentence = {0};
+    starvation_add_sentence(&answer->starvation, &sentence);
+    json_t *value = string(&sentence);
+    text_free(&sentence);
+    return value;
+}
+
 static json_t *answer_of(const struct planner *planner, const struct answer *answer) {
     json_t *object = json_object();
     json_object_set_new(object, "place", string(&answer->place));
     json_object_set_new(object, "algorithm", json_string(answer->algorithm));
     json_object_set_new(object, "found", json_boolean(answer->found));
     json_object_set_new(object, "search_ended", json_boolean(answer->open_end));
+    json_object_set_new(object, "failed_runs", json_integer((json_int_t)answer->failed_runs));
+    json_object_set_new(object, "failed_at", answer->failed != NULL ? number(answer->failed->value) : json_null());
+    json_object_set_new(object, "starvation", starvation_of(answer));
     json_object_set_new(object, "value", answer->found ? number(answer->value) : json_null());
     json_object_set_new(object, "edge", answer->found ? number(answer->estimate) : json_null());
     json_object_set_new(object, "low", answer->found ? number(answer->low) : json_null());
@@ -101,7 +116,7 @@ static json_t *answer_of(const struct planner *planner, const struct answer *ans
     json_object_set_new(object, "metrics", metrics_of(answer));
     json_object_set_new(object, "limits", limits_of(answer));
     json_object_set_new(object, "sweep", rungs_of(answer));
-    if (answer->rung_count > 0 && !isnan(answer->rungs[answer->peak].throughput)) {
+    if (answer->failed == NULL && answer->rung_count > 0 && !isnan(answer->rungs[answer->peak].throughput)) {
         json_object_set_new(object, "peak", number(answer->rungs[answer->peak].value));
         json_object_set_new(object, "knee", number(answer->rungs[answer->knee].value));
     }
@@ -126,6 +141,7 @@ void planner_add_json(const struct planner *planner, struct text *out) {
     }
     const struct answer *best = planner_best(planner);
     json_object_set_new(object, "sentence", string(&sentence));
+    json_object_set_new(object, "complete", json_boolean(planner_is_complete(planner)));
     json_object_set_new(object, "varied", json_string(planner_keys[planner->request->vary]));
     json_object_set_new(object, "from", number(planner->least));
     json_object_set_new(object, "to", number(planner->most));

@@ -9,6 +9,7 @@
 #include "sim/exec/toll.h"
 #include "sim/lab/planner.h"
 #include "sim/lab/progress.h"
+#include "sim/lab/starvation.h"
 #include "sim/lab/usl.h"
 
 enum { PLANNER_METRICS_MAX = 128, PLANNER_LIMITS_MAX = 8, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
@@ -68,7 +69,8 @@ struct limit {
 /* A value at which every replication was tried. */
 struct rung {
     double value;
-    bool met; /* in every replication */
+    bool met;    /* in every replication */
+    bool failed; /* a run crashed or was stopped */
     double throughput, response_ms;
 };
 
@@ -92,6 +94,9 @@ struct answer {
     struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the same to fit a law to */
     bool fitted;
     struct usl usl;
+    size_t failed_runs;           /* runs that crashed or were stopped; with any of them, `found` is false */
+    const struct probe *failed;   /* the failed run with the lowest value, or NULL */
+    struct starvation starvation; /* at `value`, in the first replication that shows any */
 };
 
 struct planner {
@@ -173,11 +178,13 @@ void planner_find_limits(const struct planner *planner, struct answer *answer);
 
 /* --- planner_report.c, planner_json.c --- */
 
-const struct answer *planner_best(const struct planner *planner); /* NULL: nothing meets the objectives */
+const struct answer *
+planner_best(const struct planner *planner);             /* NULL: nothing meets the objectives, or a run failed */
+bool planner_is_complete(const struct planner *planner); /* no run crashed or was stopped */
 void planner_add_value(const struct planner *planner, double value, struct text *out); /* "98.2/s", "12 CPUs" */
 double planner_headroom(const struct planner *planner, const struct answer *answer);   /* NAN: compared with nothing */
 void planner_add_sentence(const struct planner *planner, struct text *out);
-void planner_add_report(const struct planner *planner, struct text *out);
+void planner_add_report(const struct planner *planner, size_t width, struct text *out);
 void planner_add_json(const struct planner *planner, struct text *out);
 
 #endif

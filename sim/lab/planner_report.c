@@ -6,11 +6,13 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/lab/metrics.h"
+#include "sim/lab/panels.h"
 #include "sim/lab/planner_parts.h"
 #include "sim/lab/statistics.h"
 
-enum { SHOWN_DIGITS = 4 };
+enum { SHOWN_DIGITS = 4, LIST_INDENT = 4 };
 #define WIDE .1 /* of an edge: an interval that is wider is worth a warning */
 
 /* --- words --- */
@@ -60,8 +62,13 @@ static bool is_repeated(const struct planner *planner, size_t objective) {
 
 /* --- the sentence --- */
 
+static bool starves(const struct answer *answer) { return answer->starvation.kind != STARVATION_NONE; }
+
 /* Does the first carry more than the second? Of CPUs: does it need fewer? Of admission limits: is there more throughput? */
 static bool is_better(const struct planner *planner, const struct answer *first, const struct answer *second) {
+    if (starves(first) != starves(second)) {
+        return starves(second);
+    }
     double a = first->value, b = second->value;
     if (planner->request->vary == PLANNER_MPL) {
         a = first->rungs[first->peak].throughput;
@@ -84,7 +91,11 @@ static const struct answer *best_but(const struct planner *planner, const struct
     return best;
 }
 
-const struct answer *planner_best(const struct planner *planner) { return best_but(planner, NULL); }
+bool planner_is_complete(const struct planner *planner) { return !planner->lost && !planner->refused; }
+
+const struct answer *planner_best(const struct planner *planner) {
+    return planner_is_complete(planner) ? best_but(planner, NULL) : NULL;
+}
 
 /* Of what a system carries, how much more than the config's; of the CPUs it needs, how much more than these the config has:
  * what is below 0 is missing. */
@@ -171,7 +182,38 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
     text_add(out, ".");
 }
 
-void planner_add_sentence(const struct planner *planner, struct text *out) {
+static void add_failures(const struct planner *planner, struct text *out) {
+    text_add(out, "No recommendation, because runs failed.");
+    for (size_t i = 0; i < planner->answers.count; i++) {
+        const struct answer *answer = &planner->answers.items[i];
+        if (answer->failed != NULL) {
+            text_add(out, " %s has no answer: a run %s at %s=%.9g (%zu failed in all).", text_string(&answer->place),
+                     answer->failed->outcome.end == PROBE_LOST ? "crashed" : "was stopped",
+                     planner_keys[planner->request->vary], answer->failed->value, answer->failed_runs);
+        }
+    }
+    text_add(out, " Remove the cause that the error messages give, or avoid these runs with --from, --to or --only.");
+}
+
+static void add_starvation(const struct planner *planner, struct text *out) {
+    bool unfair = false;
+    for (size_t i = 0; i < planner->answers.count; i++) {
+        const struct answer *answer = &planner->answers.items[i];
+        if (starves(answer)) {
+            text_add(out, " Warning: under %s with ", text_string(&answer->place));
+            planner_add_value(planner, answer->value, out);
+            text_add(out, ", ");
+            starvation_add_sentence(&answer->starvation, out);
+            text_add(out, ".");
+            unfair = unfair || (answer->found && answer->starvation.kind == STARVATION_ONE_TERMINAL);
+        }
+    }
+    if (unfair) {
+        text_add(out, " Response times cover only the commits. To exclude such points, add --slo 'fairness_jain>0.9'.");
+    }
+}
+
+static void add_recommendation(const struct planner *planner, struct text *out) {
     const struct answer *best = planner_best(planner);
     if (best == NULL) {
         add_nothing_found(planner, out);
@@ -200,43 +242,28 @@ void planner_add_sentence(const struct planner *planner, struct text *out) {
     text_add(out, ".");
 }
 
-/* --- tables --- */
+void planner_add_sentence(const struct planner *planner, struct text *out) {
+    if (planner_is_complete(planner)) {
+        add_recommendation(planner, out);
+    } else {
+        add_failures(planner, out);
+    }
+    add_starvation(planner, out);
+}
 
-/* Cells row by row; the first row is the heading; the first and last columns lean left. */
-struct grid {
-    VECTOR(char *) cells;
-    size_t width;
-};
+/* --- tables --- */
 
 static struct text *cell(struct text *scratch) {
     text_clear(scratch);
     return scratch;
 }
 
-static void grid_add(struct grid *grid, const struct text *content) {
-    vector_push(&grid->cells, mem_string(text_string(content)));
-}
+static void add_cell(struct panels *table, const struct text *content) { panels_add(table, text_string(content)); }
 
-static void grid_add_words(struct grid *grid, const char *words) { vector_push(&grid->cells, mem_string(words)); }
-
-static void grid_end(struct grid *grid, struct text *out) {
-    for (size_t i = 0; i < grid->cells.count; i++) {
-        size_t column = i % grid->width, most = 0;
-        for (size_t k = column; k < grid->cells.count; k += grid->width) {
-            size_t length = strlen(grid->cells.items[k]);
-            most = length > most ? length : most;
-        }
-        bool last = column + 1 == grid->width;
-        if (last) {
-            text_add(out, "  %s\n", grid->cells.items[i]);
-        } else {
-            text_add(out, "%s%*s", column > 0 ? "  " : "", column > 0 ? (int)most : -(int)most, grid->cells.items[i]);
-        }
-    }
-    for (size_t i = 0; i < grid->cells.count; i++) {
-        mem_free(grid->cells.items[i]);
-    }
-    vector_free(&grid->cells);
+/* Moves `prose` to `out`, wrapped. */
+static void flush_prose(struct text *prose, size_t indent, size_t width, struct text *out) {
+    terminal_add_wrapped(out, text_string(prose), indent, width);
+    text_free(prose);
 }
 
 /* Has the objective's metric a column of its own? */
@@ -255,44 +282,45 @@ static bool shows_other_end(const struct planner *planner) {
     return any;
 }
 
-static void add_heading(const struct planner *planner, struct grid *grid) {
+static void add_heading(const struct planner *planner, struct panels *table) {
     static const char *const before[] = {"plan with", "edge", "95% interval", "headroom", "commits/s"};
     static const char *const behind[] = {"aborted", "CPU busy", "CPU useful", "limit"};
     size_t count;
     const struct metric *metrics = metrics_all(&count);
-    grid_add_words(grid, "");
+    panels_add(table, "");
     if (shows_other_end(planner)) {
-        grid_add_words(grid, planner_wants_least(planner) ? "met up to" : "met from");
+        panels_add(table, planner_wants_least(planner) ? "met up to" : "met from");
     }
     for (size_t i = 0; i < sizeof before / sizeof before[0]; i++) {
         bool whole = i == 2 && planner_is_whole(planner);
-        grid_add_words(grid, whole ? "replications" : before[i]);
+        panels_add(table, whole ? "replications" : before[i]);
     }
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (has_column(planner, i)) {
-            grid_add_words(grid, metrics[planner->request->objectives[i].metric].name);
+            panels_add(table, metrics[planner->request->objectives[i].metric].name);
         }
     }
     for (size_t i = 0; i < sizeof behind / sizeof behind[0]; i++) {
-        grid_add_words(grid, behind[i]);
+        panels_add(table, behind[i]);
     }
-    grid->width = grid->cells.count;
+    table->columns = table->cells.count;
+    table->text_column = table->columns - 1;
 }
 
-static void add_edge(const struct planner *planner, const struct answer *answer, struct grid *grid,
+static void add_edge(const struct planner *planner, const struct answer *answer, struct panels *table,
                      struct text *scratch) {
     if (shows_other_end(planner)) {
         add_number(answer->other_end > 0 ? answer->other_end : (double)NAN, cell(scratch));
-        grid_add(grid, scratch);
+        add_cell(table, scratch);
     }
     add_number(answer->found ? answer->value : (double)NAN, cell(scratch));
-    grid_add(grid, scratch);
+    add_cell(table, scratch);
     cell(scratch);
     if (answer->found) {
         text_add(scratch, "%s", !answer->open_end ? "" : planner->request->vary == PLANNER_CPUS ? "<= " : ">= ");
     }
     add_number(answer->found ? answer->estimate : (double)NAN, scratch);
-    grid_add(grid, scratch);
+    add_cell(table, scratch);
     cell(scratch);
     if (answer->found && !answer->open_end && (planner_is_whole(planner) || planner->facts->replications > 1)) {
         add_number(answer->low, scratch);
@@ -301,7 +329,7 @@ static void add_edge(const struct planner *planner, const struct answer *answer,
     } else {
         text_add(scratch, "-");
     }
-    grid_add(grid, scratch);
+    add_cell(table, scratch);
     double headroom = planner_headroom(planner, answer);
     cell(scratch);
     if (!isnan(headroom)) {
@@ -309,28 +337,37 @@ static void add_edge(const struct planner *planner, const struct answer *answer,
     } else {
         text_add(scratch, "-");
     }
-    grid_add(grid, scratch);
+    add_cell(table, scratch);
 }
 
-static void add_row(const struct planner *planner, const struct answer *answer, struct grid *grid) {
+static const char *limit_of(const struct answer *answer) {
+    if (!answer->found) {
+        return answer->failed != NULL ? "unknown: runs failed" : "not met even there";
+    }
+    if (starves(answer)) {
+        return starvation_fact(answer->starvation.kind);
+    }
+    return answer->limit_count > 0 ? answer->limits[0].name : "none";
+}
+
+static void add_row(const struct planner *planner, const struct answer *answer, struct panels *table) {
     struct text scratch = {0};
-    grid_add(grid, &answer->place);
-    add_edge(planner, answer, grid, &scratch);
+    add_cell(table, &answer->place);
+    add_edge(planner, answer, table, &scratch);
     add_number(metric_of(answer, "throughput_tps"), cell(&scratch));
-    grid_add(grid, &scratch);
+    add_cell(table, &scratch);
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (has_column(planner, i)) {
             add_number(answer->metrics[planner->request->objectives[i].metric], cell(&scratch));
-            grid_add(grid, &scratch);
+            add_cell(table, &scratch);
         }
     }
     static const char *const shares[] = {"abort_rate", "cpu_utilization", "cpu_useful"};
     for (size_t i = 0; i < sizeof shares / sizeof shares[0]; i++) {
         add_percent(metric_of(answer, shares[i]), cell(&scratch));
-        grid_add(grid, &scratch);
+        add_cell(table, &scratch);
     }
-    bool named = answer->found && answer->limit_count > 0;
-    grid_add_words(grid, named ? answer->limits[0].name : answer->found ? "none" : "not met even there");
+    panels_add(table, limit_of(answer));
     text_free(&scratch);
 }
 
@@ -350,6 +387,10 @@ static void add_warning(const struct planner *planner, struct text *out) {
 
 static void add_limits(const struct answer *answer, struct text *out) {
     text_add(out, "  %s: ", text_string(&answer->place));
+    if (answer->failed != NULL) {
+        text_add(out, "%s\n", limit_of(answer));
+        return;
+    }
     for (size_t i = 0; i < answer->limit_count; i++) {
         text_add(out, "%s%s ", i > 0 ? "; " : "", answer->limits[i].name);
         add_number(answer->limits[i].ms, out);
@@ -365,6 +406,10 @@ static double tidy(double value) { return fabs(value) < 1e-9 ? 0 : value; }
 
 static void add_law(const struct answer *answer, struct text *out) {
     const struct usl *usl = &answer->usl;
+    if (answer->failed != NULL) {
+        text_add(out, "  %s: no law is fitted, because runs failed (?)\n", text_string(&answer->place));
+        return;
+    }
     if (isnan(answer->rungs[answer->peak].throughput)) {
         text_add(out, "  %s: keeps up at none of them\n", text_string(&answer->place));
         return;
@@ -393,57 +438,61 @@ static void add_law(const struct answer *answer, struct text *out) {
     }
 }
 
-static void add_sweep(const struct planner *planner, struct text *out) {
-    struct grid grid = {.width = planner->answers.count + 2};
-    struct text scratch = {0};
-    text_add(out, "\nCommits/s over %s (* meets the objective), and the universal scalability law:\n",
+static void add_sweep(const struct planner *planner, size_t width, struct text *out) {
+    struct panels table = {.columns = planner->answers.count + 1};
+    struct text scratch = {0}, prose = {0};
+    text_add(&prose, "\nCommits/s over %s (* meets the objective), and the universal scalability law:\n",
              planner_keys[planner->request->vary]);
-    grid_add_words(&grid, "");
+    panels_add(&table, "");
     for (size_t i = 0; i < planner->answers.count; i++) {
-        grid_add(&grid, &planner->answers.items[i].place);
+        add_cell(&table, &planner->answers.items[i].place);
     }
-    grid_add_words(&grid, "");
     for (size_t r = 0; r < planner->rung_count; r++) {
         text_add(cell(&scratch), "%8g", planner->rungs[r]);
-        grid_add(&grid, &scratch);
+        add_cell(&table, &scratch);
         for (size_t i = 0; i < planner->answers.count; i++) {
             const struct rung *rung = &planner->answers.items[i].rungs[r];
             add_number(rung->throughput, cell(&scratch));
-            text_add(&scratch, "%s", rung->met ? " *" : "  ");
-            grid_add(&grid, &scratch);
+            text_add(&scratch, "%s", rung->failed ? " ?" : rung->met ? " *" : "  ");
+            add_cell(&table, &scratch);
         }
-        grid_add_words(&grid, "");
     }
-    grid_end(&grid, out);
+    flush_prose(&prose, 0, width, out);
+    panels_end(&table, width, out);
     for (size_t i = 0; i < planner->answers.count; i++) {
-        add_law(&planner->answers.items[i], out);
+        add_law(&planner->answers.items[i], &prose);
     }
+    flush_prose(&prose, LIST_INDENT, width, out);
     text_free(&scratch);
 }
 
-void planner_add_report(const struct planner *planner, struct text *out) {
+void planner_add_report(const struct planner *planner, size_t width, struct text *out) {
     const struct experiment_facts *facts = planner->facts;
     char warmup[64] = "a warm-up as pilots find it";
     if (facts->warmup_ns != OPTION_AUTO) {
         snprintf(warmup, sizeof warmup, "%g s of warm-up", (double)facts->warmup_ns / 1e9);
     }
-    planner_add_sentence(planner, out);
-    text_add(out, "\n\n%s\nvaried: %s, %g to %g; %" PRId64 " replication%s of %g s after %s, seed %" PRIu64 "%s\n\n",
+    struct text prose = {0};
+    planner_add_sentence(planner, &prose);
+    text_add(&prose, "\n\n%s\nvaried: %s, %g to %g; %" PRId64 " replication%s of %g s after %s, seed %" PRIu64 "%s\n\n",
              facts->title, planner_keys[planner->request->vary], planner->least, planner->most, facts->replications,
              facts->replications == 1 ? "" : "s", (double)facts->duration_ns / 1e9, warmup, facts->seed,
              facts->replications == 1 ? "; no interval from one replication: --set experiment.replications=5" : "");
-    struct grid grid = {0};
-    add_heading(planner, &grid);
+    struct panels table = {0};
+    add_heading(planner, &table);
     for (size_t i = 0; i < planner->answers.count; i++) {
-        add_row(planner, &planner->answers.items[i], &grid);
+        add_row(planner, &planner->answers.items[i], &table);
     }
-    grid_end(&grid, out);
-    add_warning(planner, out);
-    text_add(out, "\nTime lost a commit where one would plan, the worst first (the parts overlap):\n");
+    flush_prose(&prose, 0, width, out);
+    panels_end(&table, width, out);
+    add_warning(planner, &prose);
+    text_add(&prose, "\nTime lost a commit where one would plan, the worst first (the parts overlap):\n");
+    flush_prose(&prose, 0, width, out);
     for (size_t i = 0; i < planner->answers.count; i++) {
-        add_limits(&planner->answers.items[i], out);
+        add_limits(&planner->answers.items[i], &prose);
     }
+    flush_prose(&prose, LIST_INDENT, width, out);
     if (planner_is_whole(planner)) {
-        add_sweep(planner, out);
+        add_sweep(planner, width, out);
     }
 }

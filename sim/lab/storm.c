@@ -12,6 +12,8 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
+#include "sim/lab/panels.h"
 #include "sim/lab/progress.h"
 #include "sim/lab/storm_world.h"
 #include "sim/lab/workers.h"
@@ -217,6 +219,8 @@ static void take_loss(void *context, size_t job, int wait_status) {
     }
     if (signal_number == SIGALRM) {
         text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MOST);
+    } else if (signal_number == SIGABRT) {
+        text_add(&wrong, "crashed: a check failed; its message is above\n");
     } else if (signal_number != 0) {
         text_add(&wrong, "crashed: %s\n", strsignal(signal_number));
     } else {
@@ -234,7 +238,8 @@ static void show_world(const struct storm *storm) {
         struct text text = {0};
         draw_world(storm, i, &world);
         storm_world_tell(&world, &text);
-        printf("%s\n", text_string(&text));
+        text_add(&text, "\n");
+        terminal_print_wrapped(stdout, text_string(&text), 2);
         storm_world_free(&world);
         text_free(&text);
     }
@@ -242,37 +247,45 @@ static void show_world(const struct storm *storm) {
     fflush(stdout);
 }
 
-static int name_width(const struct storm_request *request) {
-    int width = (int)sizeof "algorithm" - 1;
-    for (size_t i = 0; i < request->algorithm_count; i++) {
-        int length = (int)strlen(request->algorithms[i]->name);
-        width = length > width ? length : width;
+static void show_table(const struct storm *storm) {
+    static const char *const headings[] = {"algorithm", "promises",  "worlds",    "transactions",
+                                           "aborts",    "anomalies", "violations"};
+    struct panels table = {.columns = sizeof headings / sizeof headings[0], .text_column = 1};
+    struct text text = {0};
+    for (size_t i = 0; i < table.columns; i++) {
+        panels_add(&table, headings[i]);
     }
-    return width;
+    for (size_t i = 0; i < storm->request->algorithm_count; i++) {
+        const struct score *score = &storm->scores[i];
+        const struct cc_ops *algorithm = storm->request->algorithms[i];
+        const uint64_t counts[] = {score->worlds, score->commits, score->aborts, score->anomalies, score->violations};
+        panels_add(&table, algorithm->name);
+        panels_add(&table, is_canary(algorithm) ? "nothing" : level_names[algorithm->level]);
+        for (size_t k = 0; k < sizeof counts / sizeof counts[0]; k++) {
+            text_add(&text, "%" PRIu64, counts[k]);
+            panels_add(&table, text_string(&text));
+            text_clear(&text);
+        }
+    }
+    panels_end(&table, terminal_width(stdout), &text);
+    fputs(text_string(&text), stdout);
+    text_free(&text);
 }
 
-static void show_summary(const struct storm *storm) {
-    const struct storm_request *request = storm->request;
-    int width = name_width(request);
+static void add_totals(const struct storm *storm, struct text *out) {
     uint64_t repeated = 0;
-    printf("%-*s  promises  worlds  transactions    aborts  anomalies  violations\n", width, "algorithm");
-    for (size_t i = 0; i < request->algorithm_count; i++) {
-        const struct score *score = &storm->scores[i];
-        const struct cc_ops *algorithm = request->algorithms[i];
-        printf("%-*s  %-8s  %6" PRIu64 "  %12" PRIu64 "  %8" PRIu64 "  %9" PRIu64 "  %10" PRIu64 "\n", width,
-               algorithm->name, is_canary(algorithm) ? "nothing" : level_names[algorithm->level], score->worlds,
-               score->commits, score->aborts, score->anomalies, score->violations);
-        repeated += score->repeated;
+    for (size_t i = 0; i < storm->request->algorithm_count; i++) {
+        repeated += storm->scores[i].repeated;
     }
-    printf("\n%" PRIu64 " violations in %.1f s; %" PRIu64 " runs were repeated\n", storm->violations,
-           seconds_since_start(storm), repeated);
+    text_add(out, "\n%" PRIu64 " violations in %.1f s; %" PRIu64 " runs were repeated\n", storm->violations,
+             seconds_since_start(storm), repeated);
     if (storm->violations >= VIOLATIONS_MOST) {
-        printf("stopped early: that is enough to look at\n");
+        text_add(out, "stopped early: that is enough to look at\n");
     }
 }
 
 /* False if a canary sang in no world. A single world need not be one that shows. */
-static bool show_canaries(const struct storm *storm) {
+static bool add_canaries(const struct storm *storm, struct text *out) {
     const struct storm_request *request = storm->request;
     bool good = true;
     for (size_t i = 0; i < request->algorithm_count; i++) {
@@ -282,14 +295,16 @@ static bool show_canaries(const struct storm *storm) {
         }
         const char *name = request->algorithms[i]->name;
         if (score->cut_off > 0) {
-            printf("%s was cut off after %d s in %" PRIu64 " worlds\n", name, WORLD_SECONDS_MOST, score->cut_off);
+            text_add(out, "%s was cut off after %d s in %" PRIu64 " worlds\n", name, WORLD_SECONDS_MOST,
+                     score->cut_off);
         }
         if (score->caught > 0) {
-            printf("%s, which must be caught, was: in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
-                   ", after %.2f s\n",
-                   name, score->caught, score->worlds, score->first_caught, score->first_seconds);
+            text_add(out,
+                     "%s, which must be caught, was: in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
+                     ", after %.2f s\n",
+                     name, score->caught, score->worlds, score->first_caught, score->first_seconds);
         } else if (request->world == 0) {
-            printf("%s, which must be caught, was NOT: in none of %" PRIu64 " worlds\n", name, score->worlds);
+            text_add(out, "%s, which must be caught, was NOT: in none of %" PRIu64 " worlds\n", name, score->worlds);
             good = false;
         }
     }
@@ -328,8 +343,12 @@ enum lab_exit storm_run(const struct storm_request *request) {
     if (end == WORKERS_NO_PROCESS) {
         fprintf(stderr, "ccsim storm: cannot start a process\n");
     }
-    show_summary(&storm);
-    bool caught = show_canaries(&storm);
+    struct text summary = {0};
+    show_table(&storm);
+    add_totals(&storm, &summary);
+    bool caught = add_canaries(&storm, &summary);
+    terminal_print_wrapped(stdout, text_string(&summary), 2);
+    text_free(&summary);
     mem_free(storm.scores);
     return exit_code(end, caught && storm.violations == 0);
 }

@@ -120,3 +120,11 @@ refused() {
     refused "there is no option \`--secondo'; did you mean --seconds?" --secondo 3
     refused "\`now' is one argument too many" now
 }
+
+@test "the summary and the description of a world fit the terminal" {
+    for width in 60 80; do
+        COLUMNS=$width "$ccsim" storm --seed 1 --world 2 --algorithm none,2pl-conservative >out
+        [ "$(wc -L <out)" -le "$width" ]
+        grep -q ' violations$' out
+    done
+}
