@@ -93,7 +93,7 @@ echo "$(sha256sum <whole/runs.csv | cut -c1-16)  whole"
 for shard in 1 2 3; do "$ccsim" run sweep.ini --shard $shard/3 -o shards --quiet; done
 expect_same shards
 
-parallel --joblog parallel.log --resume "$ccsim" run sweep.ini --shard '{}/4' -o parallel --quiet ::: 1 2 3 4
+parallel --joblog parallel.log --resume-failed "$ccsim" run sweep.ini --shard '{}/4' -o parallel --quiet ::: 1 2 3 4
 expect_same parallel
 
 for mpi in openmpi mpich; do

@@ -2,6 +2,7 @@
 #include "sim/cli/cli.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -64,7 +65,23 @@ static int deliver(int end) {
     return LAB_INCOMPLETE;
 }
 
+/* If a standard descriptor is closed, the next file that is opened gets its number and receives the messages. So /dev/null
+ * takes the number first. It is opened in the opposite direction, so that using the descriptor still fails. */
+static bool reserve_standard_descriptors(void) {
+    for (int descriptor = STDIN_FILENO; descriptor <= STDERR_FILENO; descriptor++) {
+        if (fcntl(descriptor, F_GETFD) < 0 &&
+            open("/dev/null", descriptor == STDIN_FILENO ? O_WRONLY : O_RDONLY) != descriptor) {
+            return false;
+        }
+    }
+    return true;
+}
+
 int main(int argc, char **argv) {
+    if (!reserve_standard_descriptors()) {
+        fprintf(stderr, "ccsim: a standard descriptor is closed, and /dev/null cannot replace it: %s\n", strerror(errno));
+        return LAB_INCOMPLETE;
+    }
     static char name[] = "ccsim";
     argp_err_exit_status = LAB_USAGE;
     argp_program_version_hook = print_version;

@@ -23,7 +23,7 @@ static const struct argp_option options[] = {
     {"shard", KEY_SHARD, "K/N|auto", 0,
      "compute the K-th of N parts of the experiment, for `ccsim merge'; auto: as the launcher says (Slurm, mpirun, Kubernetes)",
      0},
-    {"fresh", KEY_FRESH, NULL, 0, "compute again what is known from earlier", 0},
+    {"fresh", KEY_FRESH, NULL, 0, "set the stored runs aside and compute all runs again", 0},
     {"dry-run", KEY_DRY_RUN, NULL, 0, "show what would be run: points, axes and the effective config", 0},
     {"quiet", 'q', NULL, 0, "neither progress nor table", 0},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "draw no figures", 0},

@@ -1,6 +1,10 @@
-/* journal.c - see the header. A line is `CHECKSUM header BUILD PLAN K/N NAME COMMAND CONFIG` or `CHECKSUM run KEY OUTCOME`:
- * numbers in 16 hexadecimal digits, one blank between fields, and in the last fields blanks, newlines and backslashes
- * escaped. */
+/* journal.c - see the header. The two kinds of lines are
+ *
+ *     CHECKSUM header BUILD PLAN K/N NAME COMMAND CONFIG COLUMNS
+ *     CHECKSUM run KEY OUTCOME REVISION
+ *
+ * Numbers have 16 hexadecimal digits. Blanks, newlines and backslashes in a field are escaped. A missing field at the end
+ * is empty, and further fields are ignored, so a later version can append fields. */
 #include "sim/lab/journal.h"
 
 #include <dirent.h>
@@ -175,7 +179,6 @@ static void take_words(struct rest found, struct text *out) {
     add_unescaped(out, found.at, (size_t)(found.end - found.at));
 }
 
-/* What another build has computed counts no more. */
 static void take_header(struct journal *journal, struct rest rest) {
     struct journal_header header = {0};
     bool good = hexadecimal(field(&rest), &header.build) && hexadecimal(field(&rest), &header.plan) &&
@@ -190,7 +193,11 @@ static void take_header(struct journal *journal, struct rest rest) {
     header.name = text_string(&journal->name);
     header.command = text_string(&journal->command);
     header.config = text_string(&journal->config);
-    journal->runs.count = header.build == journal->header.build ? journal->runs.count : 0;
+    struct text columns = {0};
+    take_words(field(&rest), &columns);
+    struct journal_writer writer = {header.build, columns.bytes};
+    vector_push(&journal->writers, writer);
+    header.columns = writer.columns;
     journal->header = header;
 }
 
@@ -203,8 +210,8 @@ static void take_line(struct journal *journal, const char *line, const char *end
     struct rest kind = field(&rest);
     if (is_word(kind, "header")) {
         take_header(journal, rest);
-    } else if (is_word(kind, "run") && hexadecimal(field(&rest), &key)) {
-        struct journal_run run = {key, (size_t)(rest.at - journal->content), (size_t)(rest.end - rest.at)};
+    } else if (is_word(kind, "run") && journal->writers.count > 0 && hexadecimal(field(&rest), &key)) {
+        struct journal_run run = {key, (size_t)(rest.at - journal->content), (size_t)(rest.end - rest.at), journal->writers.count - 1};
         vector_push(&journal->runs, run);
     }
 }
@@ -212,20 +219,6 @@ static void take_line(struct journal *journal, const char *line, const char *end
 static int by_key(const void *left, const void *right) {
     const struct journal_run *a = left, *b = right;
     return a->key != b->key ? (a->key < b->key ? -1 : 1) : (a->offset > b->offset) - (a->offset < b->offset);
-}
-
-static void order_runs(struct journal *journal) {
-    if (journal->runs.count == 0) {
-        return;
-    }
-    qsort(journal->runs.items, journal->runs.count, sizeof *journal->runs.items, by_key);
-    size_t kept = 1;
-    for (size_t i = 1; i < journal->runs.count; i++) {
-        if (journal->runs.items[i].key != journal->runs.items[kept - 1].key) {
-            journal->runs.items[kept++] = journal->runs.items[i];
-        }
-    }
-    journal->runs.count = kept;
 }
 
 /* Returns the length up to the end of the last whole line. */
@@ -236,7 +229,9 @@ static size_t take_lines(struct journal *journal) {
         take_line(journal, journal->content + whole, end);
         whole = (size_t)(end + 1 - journal->content);
     }
-    order_runs(journal);
+    if (journal->runs.count > 0) {
+        qsort(journal->runs.items, journal->runs.count, sizeof *journal->runs.items, by_key);
+    }
     return whole;
 }
 
@@ -305,7 +300,7 @@ static bool write_header(struct journal *journal, const struct journal_header *h
     struct text line = {0};
     text_add(&line, "header %016" PRIx64 " %016" PRIx64 " %" PRIu32 "/%" PRIu32 " ", header->build, header->plan,
              header->shard.number, header->shard.count);
-    const char *const words[] = {header->name, header->command, header->config};
+    const char *const words[] = {header->name, header->command, header->config, header->columns};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         text_add(&line, "%s", i > 0 ? " " : "");
         add_escaped(&line, words[i], strlen(words[i]));
@@ -315,8 +310,7 @@ static bool write_header(struct journal *journal, const struct journal_header *h
     return good;
 }
 
-bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
-                  struct text *error) {
+static bool open_locked(struct journal *journal, const char *path, struct text *error) {
     *journal = (struct journal){.path = mem_string(path), .descriptor = -1};
     journal->descriptor = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, FILE_MODE);
     if (journal->descriptor < 0) {
@@ -326,25 +320,44 @@ bool journal_open(struct journal *journal, const char *path, const struct journa
         text_add(error, "%s: another ccsim is writing there", path);
         return false;
     }
-    if (!map_descriptor(journal, journal->descriptor, error)) {
+    bool good = map_descriptor(journal, journal->descriptor, error);
+    journal->is_new = good && journal->length == 0;
+    return good;
+}
+
+/* Sets the open file aside and opens an empty one. */
+static bool start_again(struct journal *journal, const char *path, struct text *error) {
+    struct text place = {0};
+    bool good = outfile_set_aside(path, &place) || explain(path, error);
+    journal_close(journal);
+    good = good && open_locked(journal, path, error);
+    journal->set_aside = place;
+    return good;
+}
+
+bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
+                  struct text *error) {
+    if (!open_locked(journal, path, error)) {
         return false;
     }
     size_t whole = take_lines(journal);
-    if (fresh || journal->header.build != header->build) {
-        journal->runs.count = whole = 0;
-        journal->header = (struct journal_header){0};
+    if ((journal->length > 0 && journal->writers.count == 0) || (fresh && journal->runs.count > 0)) {
+        if (!start_again(journal, path, error)) {
+            return false;
+        }
+        whole = take_lines(journal);
     }
     const struct journal_header *last = &journal->header;
     bool same = last->command != NULL && last->build == header->build && last->plan == header->plan &&
                 last->shard.number == header->shard.number && last->shard.count == header->shard.count &&
-                strcmp(last->command, header->command) == 0;
+                strcmp(last->command, header->command) == 0 && strcmp(last->columns, header->columns) == 0;
     if (ftruncate(journal->descriptor, (off_t)whole) != 0 || (!same && !write_header(journal, header))) {
         return explain(path, error);
     }
     return true;
 }
 
-bool journal_find(const struct journal *journal, uint64_t key, struct text *outcome) {
+bool journal_find(const struct journal *journal, uint64_t key, size_t skip, struct journal_entry *entry) {
     size_t low = 0, high = journal->runs.count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
@@ -354,19 +367,29 @@ bool journal_find(const struct journal *journal, uint64_t key, struct text *outc
             high = middle;
         }
     }
-    text_clear(outcome);
-    if (low == journal->runs.count || journal->runs.items[low].key != key) {
+    if (low + skip >= journal->runs.count || journal->runs.items[low + skip].key != key) {
         return false;
     }
-    add_unescaped(outcome, journal->content + journal->runs.items[low].offset, journal->runs.items[low].length);
+    const struct journal_run *run = &journal->runs.items[low + skip];
+    struct rest rest = {journal->content + run->offset, journal->content + run->offset + run->length};
+    take_words(field(&rest), &entry->outcome);
+    take_words(field(&rest), &entry->revision);
+    entry->writer = &journal->writers.items[run->writer];
     return true;
 }
 
-bool journal_add(struct journal *journal, uint64_t key, const char *outcome, size_t length) {
+void journal_entry_free(struct journal_entry *entry) {
+    text_free(&entry->outcome);
+    text_free(&entry->revision);
+}
+
+bool journal_add(struct journal *journal, uint64_t key, const char *revision, const char *outcome, size_t length) {
     CHECK(journal->descriptor >= 0);
     struct text line = {0};
     text_add(&line, "run %016" PRIx64 " ", key);
     add_escaped(&line, outcome, length);
+    text_add(&line, " ");
+    add_escaped(&line, revision, strlen(revision));
     bool good = write_line(journal->descriptor, &line);
     int failure = errno;
     text_free(&line);
@@ -375,7 +398,7 @@ bool journal_add(struct journal *journal, uint64_t key, const char *outcome, siz
 }
 
 void journal_discard(struct journal *journal) {
-    if (journal->descriptor >= 0 && journal->runs.count == 0) {
+    if (journal->is_new) {
         unlink(journal->path);
     }
 }
@@ -390,6 +413,11 @@ void journal_close(struct journal *journal) {
     text_free(&journal->name);
     text_free(&journal->command);
     text_free(&journal->config);
+    text_free(&journal->set_aside);
+    for (size_t i = 0; i < journal->writers.count; i++) {
+        mem_free(journal->writers.items[i].columns);
+    }
+    vector_free(&journal->writers);
     vector_free(&journal->runs);
     mem_free(journal->path);
     *journal = (struct journal){.descriptor = -1};

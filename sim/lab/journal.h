@@ -1,14 +1,11 @@
-/* journal.h - finished runs on disk, a line each, written the moment they finish: what was computed once is not computed
- * again, whatever ended the program.
+/* journal.h - finished runs on disk. Each run is appended as one line when it finishes, so a crash loses no run.
  *
- * A journal is a part file: `.runs.part` in a results folder, or `runs-K-of-N.part` of one shard of an experiment. A run
- * is found by its key (experiment_run_key), so a journal serves any experiment that has runs in common with it: the same
- * one after an interruption, with more replications, with a longer sweep. It holds the work of one build of the
- * program; another build starts it anew, since nobody knows what differs.
+ * A journal is a part file: `.runs.part` in a results folder, or `runs-K-of-N.part` for a shard. A run is found by its
+ * key (experiment_run_key), so any experiment that contains the run can use it. One journal can hold the same run in
+ * several revisions (revision.h). No finished run is ever removed.
  *
- * Lines: a checksum, then `header` (build, plan, shard, command and config of those who write from here on) or `run` (key,
- * what came out). Each is written by one call, so that only the last one can be torn; a line whose checksum does not fit
- * is passed over. Opening for writing cuts a torn end off. */
+ * A line is a header or a run. A header describes the writer of the runs that follow it. Each line has a checksum and
+ * is written by one call, so only the last line can be torn. Readers skip lines with a wrong checksum. */
 #ifndef CCSIM_LAB_JOURNAL_H
 #define CCSIM_LAB_JOURNAL_H
 
@@ -20,17 +17,29 @@
 #include "sim/base/text.h"
 #include "sim/lab/shard.h"
 
-/* Who writes. */
 struct journal_header {
     uint64_t build, plan;
     struct shard shard;
     const char *name, *command, *config; /* of the experiment; what computes all of it; as effective */
+    const char *columns; /* of the outcomes (outcome_columns); "" in journals of version 0.1.0 */
 };
 
-/* A run that a journal holds: where its outcome stands, still escaped. */
+/* The place of a run in the file. */
 struct journal_run {
     uint64_t key;
     size_t offset, length;
+    size_t writer; /* index into the journal's writers */
+};
+
+struct journal_writer {
+    uint64_t build;
+    char *columns;
+};
+
+/* A run as journal_find returns it. Start with {0}, and free it with journal_entry_free. */
+struct journal_entry {
+    struct text outcome, revision;
+    const struct journal_writer *writer;
 };
 
 struct journal {
@@ -39,8 +48,11 @@ struct journal {
     size_t length;
     struct journal_header header;      /* the last one found; build 0: there is none */
     struct text name, command, config; /* of that header */
-    VECTOR(struct journal_run) runs;   /* ordered by key, each once */
+    VECTOR(struct journal_run) runs;   /* ordered by key, then by place */
+    VECTOR(struct journal_writer) writers; /* one for each header */
+    struct text set_aside; /* where journal_open moved the previous file; empty if it did not */
     int descriptor;                    /* -1: only read */
+    bool is_new; /* this process has locked the file and found it empty */
 };
 
 /* The name of the part file of a shard. */
@@ -59,19 +71,20 @@ struct journals {
 };
 bool journal_read_folder(const char *folder, const char *except, struct journals *journals, struct text *error);
 
-/* Reads the part file and makes it ready for more of the same build; one of another build, or any if `fresh`, starts
- * anew. False with a sentence. Close it in any case. */
+/* Reads the part file, cuts off a torn last line and opens the file for appending. If the format is unknown, or if
+ * `fresh` is set, the file is set aside and a new one is started. False with a sentence. Close it in any case. */
 bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
                   struct text *error);
 
-/* Sets `outcome` to what came out of the run of that key; false if there is none. Those added since it was opened are
- * not found. */
-bool journal_find(const struct journal *journal, uint64_t key, struct text *outcome);
+/* Reads the run with this key, after skipping `skip` runs with the same key. False if there is none. Runs that were
+ * added since the journal was opened are not found. */
+bool journal_find(const struct journal *journal, uint64_t key, size_t skip, struct journal_entry *entry);
+void journal_entry_free(struct journal_entry *entry);
 
-/* Adds what came out of a run. False with errno set. */
-bool journal_add(struct journal *journal, uint64_t key, const char *outcome, size_t length);
+/* Appends a run. False with errno set. */
+bool journal_add(struct journal *journal, uint64_t key, const char *revision, const char *outcome, size_t length);
 
-/* Nothing was added that is worth keeping: a file that holds no run vanishes. */
+/* Removes the file if journal_open created it. Call it only if no run was added. */
 void journal_discard(struct journal *journal);
 
 void journal_close(struct journal *journal);

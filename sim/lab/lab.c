@@ -206,6 +206,7 @@ static enum lab_exit run_all(struct lab *lab) {
         fprintf(stderr, "ccsim: %zu of %zu runs are known from %s%s\n", lab->known, lab->known + lab->todo.count,
                 lab->folder, lab->request->fresh ? "" : " (--fresh computes them again)");
     }
+    lab_report_stored(lab);
     switch (lab_compute(lab)) {
     case WORKERS_DONE: return lab->request->shard.count > 0 ? conclude_shard(lab) : lab_conclude(lab);
     case WORKERS_INTERRUPTED: return keep_finished(lab);
@@ -271,40 +272,6 @@ static bool history_is_possible(const struct experiment_facts *facts, const stru
     return false;
 }
 
-/* The other part files of the folder: of shards, or of the whole. Those of another build are none of ours. */
-static bool read_others(struct lab *lab) {
-    struct text own = {0};
-    journal_name(lab->request->shard, &own);
-    bool good = journal_read_folder(lab->folder, text_string(&own), &lab->others, &lab->error);
-    for (size_t i = 0; i < lab->others.count; i++) {
-        struct journal *other = &lab->others.items[i];
-        other->runs.count = other->header.build == journal_build() ? other->runs.count : 0;
-    }
-    text_free(&own);
-    return good;
-}
-
-/* The journal that this program writes, and those it may look into. */
-static bool open_journals(struct lab *lab) {
-    struct text path = {0}, config = {0}, command = {0};
-    experiment_echo(lab->experiment, &config);
-    text_add(&command, "%s%s", lab->request->command, lab->request->selection);
-    struct journal_header header = {.build = journal_build(),
-                                    .plan = text_digest(0, text_string(&config)),
-                                    .shard = lab->request->shard,
-                                    .name = lab->facts->stem,
-                                    .command = text_string(&command),
-                                    .config = text_string(&config)};
-    text_add(&path, "%s/", lab->folder);
-    journal_name(lab->request->shard, &path);
-    bool good = journal_open(&lab->journal, text_string(&path), &header, lab->request->fresh, &lab->error) &&
-                (lab->request->fresh || read_others(lab));
-    text_free(&path);
-    text_free(&config);
-    text_free(&command);
-    return good;
-}
-
 /* A shard writes its own file only; others may be at work beside it. */
 static bool open_shard(struct lab *lab) {
     bool created;
@@ -320,7 +287,7 @@ static bool open_all(struct lab *lab) {
     return (whole
                 ? results_open(&lab->results, lab->experiment, lab->folder, lab->request->only_replication, &lab->error)
                 : open_shard(lab)) &&
-           open_journals(lab);
+           lab_open_journals(lab);
 }
 
 void lab_begin(struct lab *lab, const struct experiment *experiment, const struct lab_request *request) {
@@ -332,21 +299,16 @@ void lab_begin(struct lab *lab, const struct experiment *experiment, const struc
                         .results = {.folder_lock = -1},
                         .jobs = results_jobs(experiment, request->only_replication),
                         .started = time(NULL)};
+    outcome_columns(&lab->columns);
     clock_gettime(CLOCK_MONOTONIC, &lab->began);
 }
 
 void lab_end(struct lab *lab) {
-    if (lab->known + lab->computed == 0) {
-        journal_discard(&lab->journal);
-    }
-    journal_close(&lab->journal);
-    for (size_t i = 0; i < lab->others.count; i++) {
-        journal_close(&lab->others.items[i]);
-    }
-    vector_free(&lab->others);
+    lab_close_journals(lab);
     vector_free(&lab->todo);
     results_close(&lab->results);
     text_free(&lab->error);
+    text_free(&lab->columns);
     mem_free(lab->keys);
     mem_free(lab->points);
     mem_free(lab->values);

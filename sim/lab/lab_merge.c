@@ -8,77 +8,6 @@
 #include "sim/base/memory.h"
 #include "sim/lab/lab_parts.h"
 
-/* All part files must be of one plan and one build. False with the sentence on stderr. */
-static bool are_of_one_plan(const struct journals *parts) {
-    CHECK(parts->count > 0 && parts->items != NULL);
-    const struct journal *first = &parts->items[0];
-    for (size_t i = 0; i < parts->count; i++) {
-        const struct journal *part = &parts->items[i];
-        if (part->header.build == 0) {
-            fprintf(stderr, "ccsim: %s: it does not begin as a part file does\n", part->path);
-            return false;
-        }
-        if (part->header.plan != first->header.plan) {
-            fprintf(stderr, "ccsim: %s and %s are of two experiments: their configs differ\n", first->path, part->path);
-            return false;
-        }
-        if (part->header.build != first->header.build) {
-            fprintf(stderr,
-                    "ccsim: %s and %s were computed by two builds of ccsim, of which nobody knows whether they do the "
-                    "same: compute one of them again with the other's\n",
-                    first->path, part->path);
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Another build's parts are whole and good, but their runs have other keys here if options have come or gone. */
-static bool is_our_build(const struct journals *parts) {
-    if (parts->items[0].header.build == journal_build()) {
-        return true;
-    }
-    fprintf(stderr, "ccsim: %s was computed by another build of ccsim: merge it with that one\n", parts->items[0].path);
-    return false;
-}
-
-/* What a run of the whole experiment left there may be of another one: with shards about, it is not looked at. */
-static void keep_shards(struct journals *parts) {
-    size_t shards = 0;
-    for (size_t i = 0; i < parts->count; i++) {
-        shards += parts->items[i].header.shard.count > 0;
-    }
-    size_t kept = 0;
-    for (size_t i = 0; i < parts->count; i++) {
-        if (shards > 0 && parts->items[i].header.build != 0 && parts->items[i].header.shard.count == 0) {
-            journal_close(&parts->items[i]);
-        } else {
-            parts->items[kept++] = parts->items[i];
-        }
-    }
-    parts->count = kept;
-}
-
-static bool read_parts(const struct merge_request *request, struct journals *parts) {
-    struct text error = {0};
-    bool good = true;
-    for (size_t i = 0; i < request->folder_count && good; i++) {
-        size_t before = parts->count;
-        good = journal_read_folder(request->folders[i], NULL, parts, &error);
-        if (good && parts->count == before) {
-            text_add(&error, "%s: there is no part file in it; `ccsim run --shard K/N` writes them",
-                     request->folders[i]);
-            good = false;
-        }
-    }
-    if (!good) {
-        fprintf(stderr, "ccsim: %s\n", text_string(&error));
-    }
-    text_free(&error);
-    keep_shards(parts);
-    return good && are_of_one_plan(parts) && is_our_build(parts);
-}
-
 static struct experiment *load(const struct journal_header *header) {
     struct text errors = {0};
     struct experiment_request request = {.files = &header->name, .file_count = 1, .text = header->config};
@@ -88,6 +17,81 @@ static struct experiment *load(const struct journal_header *header) {
     }
     text_free(&errors);
     return experiment;
+}
+
+/* The digest of the config as this program writes it, or 0. Another version may list other options with their defaults. */
+static uint64_t plan_of(const struct journal_header *header) {
+    struct experiment *experiment = load(header);
+    if (experiment == NULL) {
+        return 0;
+    }
+    struct text config = {0};
+    experiment_echo(experiment, &config);
+    uint64_t plan = text_digest(0, text_string(&config));
+    text_free(&config);
+    experiment_free(experiment);
+    return plan;
+}
+
+/* All part files must be of one plan. False with the sentence on stderr. */
+static bool are_of_one_plan(const struct journals *parts) {
+    CHECK(parts->count > 0 && parts->items != NULL);
+    const struct journal *first = &parts->items[0];
+    for (size_t i = 0; i < parts->count; i++) {
+        const struct journal *part = &parts->items[i];
+        if (part->header.build == 0) {
+            fprintf(stderr, "ccsim: %s: it does not begin as a part file does\n", part->path);
+            return false;
+        }
+        if (part->header.plan != first->header.plan && plan_of(&part->header) != plan_of(&first->header)) {
+            fprintf(stderr, "ccsim: %s and %s are of two experiments: their configs differ\n", first->path, part->path);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Drops empty files, which shards leave if they are killed at the start. If there are shards, it also drops the journal of
+ * an unsharded run, which may belong to another experiment. */
+static void keep_shards(struct journals *parts) {
+    size_t shards = 0;
+    for (size_t i = 0; i < parts->count; i++) {
+        shards += parts->items[i].header.shard.count > 0;
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < parts->count; i++) {
+        const struct journal *part = &parts->items[i];
+        if (part->length == 0 || (shards > 0 && part->header.build != 0 && part->header.shard.count == 0)) {
+            journal_close(&parts->items[i]);
+        } else {
+            parts->items[kept++] = parts->items[i];
+        }
+    }
+    parts->count = kept;
+}
+
+static void report_no_parts(const char *folder) {
+    fprintf(stderr, "ccsim: %s: there is no part file in it; `ccsim run --shard K/N` writes them\n", folder);
+}
+
+/* Sets `*bare` to a folder without part files, if there is one. Its shard may have had nothing to do, so such a folder is
+ * an error only if runs are missing. */
+static bool read_parts(const struct merge_request *request, struct journals *parts, const char **bare) {
+    struct text error = {0};
+    bool good = true;
+    for (size_t i = 0; i < request->folder_count && good; i++) {
+        size_t before = parts->count;
+        good = journal_read_folder(request->folders[i], NULL, parts, &error);
+        *bare = parts->count == before ? request->folders[i] : *bare;
+    }
+    keep_shards(parts);
+    if (!good) {
+        fprintf(stderr, "ccsim: %s\n", text_string(&error));
+    } else if (parts->count == 0) {
+        report_no_parts(request->folders[0]);
+    }
+    text_free(&error);
+    return good && parts->count > 0 && are_of_one_plan(parts);
 }
 
 /* The part file of that shard, or NULL. */
@@ -126,7 +130,7 @@ static void tell_shard(const struct lab *lab, const struct merge_request *reques
     if (shard.count == 0) {
         fprintf(stderr, "ccsim: %zu of %zu runs are missing: %s\n", missing, size, text_string(&command));
     } else if (part == NULL) {
-        fprintf(stderr, "ccsim: shard %" PRIu32 " of %" PRIu32 " is missing, %zu runs: %s\n", shard.number, shard.count,
+        fprintf(stderr, "ccsim: shard %" PRIu32 " of %" PRIu32 " is missing (%zu runs). Compute it, then merge again: %s\n", shard.number, shard.count,
                 missing, text_string(&command));
     } else {
         fprintf(stderr,
@@ -162,14 +166,18 @@ static void tell_missing(const struct lab *lab, const struct merge_request *requ
     mem_free(missing);
 }
 
-static enum lab_exit join(struct lab *lab, const struct merge_request *request) {
+static enum lab_exit join(struct lab *lab, const struct merge_request *request, const char *bare) {
     if (!results_open(&lab->results, lab->experiment, lab->folder, 0, &lab->error) || !lab_look_up(lab, NULL)) {
         fprintf(stderr, "ccsim: %s; nothing was written\n", text_string(&lab->error));
         return LAB_INCOMPLETE;
     }
+    lab_report_stored(lab);
     if (lab->todo.count > 0) {
+        if (bare != NULL) {
+            report_no_parts(bare);
+        }
         tell_missing(lab, request);
-        return LAB_INCOMPLETE;
+        return bare != NULL ? LAB_USAGE : LAB_INCOMPLETE;
     }
     return lab_draw(lab, lab_conclude(lab));
 }
@@ -186,7 +194,7 @@ static void add_merge_command(const struct merge_request *request, struct text *
     }
 }
 
-static enum lab_exit merge_parts(const struct merge_request *request, struct journals *parts) {
+static enum lab_exit merge_parts(const struct merge_request *request, struct journals *parts, const char *bare) {
     const struct journal_header *header = &parts->items[0].header;
     struct experiment *experiment = load(header);
     if (experiment == NULL) {
@@ -207,7 +215,7 @@ static enum lab_exit merge_parts(const struct merge_request *request, struct jou
     lab.folder = text_string(&folder);
     lab.others = *parts;
     *parts = (struct journals){0};
-    enum lab_exit end = join(&lab, request);
+    enum lab_exit end = join(&lab, request, bare);
     lab_end(&lab);
     text_free(&folder);
     text_free(&again);
@@ -217,7 +225,8 @@ static enum lab_exit merge_parts(const struct merge_request *request, struct jou
 
 enum lab_exit lab_merge(const struct merge_request *request) {
     struct journals parts = {0};
-    enum lab_exit end = read_parts(request, &parts) ? merge_parts(request, &parts) : LAB_USAGE;
+    const char *bare = NULL;
+    enum lab_exit end = read_parts(request, &parts, &bare) ? merge_parts(request, &parts, bare) : LAB_USAGE;
     for (size_t i = 0; i < parts.count; i++) {
         journal_close(&parts.items[i]);
     }

@@ -23,6 +23,15 @@ struct lab_point {
     bool is_mine;             /* not another shard's */
     bool has_pilot;
     struct pilot pilot;
+    char *revision; /* of its runs (revision.h); NULL until it is needed */
+};
+
+/* What the user must be told about the stored runs that were looked up. */
+struct lab_stored {
+    size_t foreign, unusable; /* runs of another build that were used; runs that were not used */
+    struct text reason;       /* why the first unusable run was not used */
+    VECTOR(const char *) paths; /* the journals with unusable runs */
+    struct text lacking;      /* columns that used runs lack (outcome_convert) */
 };
 
 struct lab {
@@ -34,6 +43,8 @@ struct lab {
     struct results results; /* of a shard: not open */
     struct journal journal; /* that finished runs are added to */
     struct journals others; /* where finished runs are looked for as well */
+    struct text columns; /* outcome_columns */
+    struct lab_stored stored;
     struct {
         size_t *items;
         size_t count, capacity;
@@ -83,10 +94,22 @@ enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t num
                           bool (*done)(void *context, size_t number, const char *answer, size_t length),
                           void (*lost)(void *context, size_t number, int wait_status));
 
-/* Is the outcome of that key in a journal? It points into `found`. What a shard finds elsewhere it keeps. */
-bool lab_find(struct lab *lab, uint64_t key, struct text *found, struct outcome *outcome);
+/* Adds the outcome of a finished run of the point, as outcome_add writes it. */
+void lab_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out);
+
+/* --- lab_journals.c --- */
+
+/* Opens the journal that this process writes and reads the other journals of the folder. False with lab->error set. */
+bool lab_open_journals(struct lab *lab);
+void lab_close_journals(struct lab *lab);
+
+/* Looks for a run with this key and the point's revision. `outcome` points into `found` and has this program's columns. */
+bool lab_find(struct lab *lab, size_t point, uint64_t key, struct text *found, struct outcome *outcome);
 /* Adds an outcome to the journal. False, with lab->error set, if it cannot be written. */
-bool lab_keep(struct lab *lab, uint64_t key, const char *bytes, size_t length);
+bool lab_keep(struct lab *lab, size_t point, uint64_t key, const char *bytes, size_t length);
+
+/* Prints lab->stored on stderr. */
+void lab_report_stored(const struct lab *lab);
 
 /* --- lab_rounds.c: warmup = auto, precision --- */
 

@@ -44,7 +44,7 @@ void lab_find_pilots(struct lab *lab) {
     struct text found = {0};
     struct outcome outcome;
     for (size_t point = 0; point < lab->facts->points && lab->facts->warmup_ns == OPTION_AUTO; point++) {
-        if (lab->points[point].is_mine && lab_find(lab, pilot_key(lab, point), &found, &outcome)) {
+        if (lab->points[point].is_mine && lab_find(lab, point, pilot_key(lab, point), &found, &outcome)) {
             take_pilot(lab, point, &outcome);
         }
     }
@@ -69,7 +69,7 @@ static bool pilot_landed(void *context, size_t number, const char *bytes, size_t
     size_t point = lab->round.points[number];
     struct outcome outcome;
     CHECK(outcome_read(bytes, length, &outcome) && take_pilot(lab, point, &outcome));
-    return lab_keep(lab, pilot_key(lab, point), bytes, length);
+    return lab_keep(lab, point, pilot_key(lab, point), bytes, length);
 }
 
 /* The point's runs fly their own, and will be lost as it was: that is told then. */

@@ -92,8 +92,7 @@ static struct outcome_part part_of(const struct text *text) {
     return (struct outcome_part){text_string(text), text->length};
 }
 
-static void add_outcome(const struct lab *lab, const struct point *point, const struct run_result *result,
-                        struct text *out) {
+void lab_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out) {
     struct text tables[OUTCOME_TABLES] = {{0}}, broken = {0};
     struct outcome outcome = {.refused = result->status != RUN_OK, .sentence = part_of(&result->message)};
     if (!outcome.refused) {
@@ -101,7 +100,7 @@ static void add_outcome(const struct lab *lab, const struct point *point, const 
         table_types_cells(point->spec.workload, point->workload_options, result, &tables[OUTCOME_TYPES]);
         table_series_cells(&result->samples, &tables[OUTCOME_SERIES]);
         table_series_cells(&result->batches, &tables[OUTCOME_BATCHES]);
-        if (lab->facts->histograms) {
+        if (histograms) {
             table_histograms_cells(result, &tables[OUTCOME_HISTOGRAMS]);
         }
         outcome.broken = add_broken(point, result, &broken);
@@ -137,7 +136,7 @@ static void simulate(void *context, size_t number, struct text *out) {
     point.spec.history = open_history(lab);
     run_simulate(&point.spec, &result);
     close_history(lab, point.spec.history);
-    add_outcome(lab, &point, &result, out);
+    lab_add_outcome(&point, &result, lab->facts->histograms, out);
     run_result_free(&result);
     point_free(&point);
     text_free(&replay);
@@ -200,7 +199,7 @@ static bool run_done(void *context, size_t number, const char *bytes, size_t len
     size_t job = lab->todo.items[lab->round.first + number];
     struct outcome outcome;
     CHECK(outcome_read(bytes, length, &outcome));
-    if (!lab_keep(lab, lab->keys[job], bytes, length)) {
+    if (!lab_keep(lab, lab_point_of(lab, job), lab->keys[job], bytes, length)) {
         return false;
     }
     lab->computed++;
@@ -231,37 +230,12 @@ static void run_tick(void *context) {
     progress_show(&lab->progress, lab->computed - lab->round.computed_before);
 }
 
-static bool find_in(const struct journal *journal, uint64_t key, struct text *found, struct outcome *outcome) {
-    return journal_find(journal, key, found) && outcome_read(found->bytes, found->length, outcome);
-}
-
-bool lab_keep(struct lab *lab, uint64_t key, const char *bytes, size_t length) {
-    if (!journal_add(&lab->journal, key, bytes, length)) {
-        text_add(&lab->error, "%s: %s", lab->journal.path, strerror(errno));
-        return false;
-    }
-    return true;
-}
-
-bool lab_find(struct lab *lab, uint64_t key, struct text *found, struct outcome *outcome) {
-    if (find_in(&lab->journal, key, found, outcome)) {
-        return true;
-    }
-    for (size_t i = 0; i < lab->others.count; i++) {
-        if (find_in(&lab->others.items[i], key, found, outcome)) {
-            /* a shard's file holds all of the shard: it may be merged without the other */
-            return lab->request->shard.count == 0 || lab_keep(lab, key, found->bytes, found->length);
-        }
-    }
-    return false;
-}
-
 bool lab_want(struct lab *lab, size_t job) {
     struct text found = {0};
     struct outcome outcome;
     bool good = true;
     lab->keys[job] = experiment_run_key(lab->experiment, lab_point_of(lab, job), replication_of(lab, job));
-    if (lab->request->history == NULL && lab_find(lab, lab->keys[job], &found, &outcome)) {
+    if (lab->request->history == NULL && lab_find(lab, lab_point_of(lab, job), lab->keys[job], &found, &outcome)) {
         lab->known++;
         good = settle(lab, job, &outcome);
     } else {

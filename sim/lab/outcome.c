@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PARTS = OUTCOME_TABLES + 1 };
+/* Another version may have stored fewer or more tables. The sentence is always the last part. */
+enum { PARTS_MOST = 32 };
 
 void outcome_add(const struct outcome *outcome, struct text *out) {
     text_add(out, "%s", outcome->refused ? "refused" : outcome->broken ? "broken" : "ok");
@@ -43,22 +44,28 @@ bool outcome_read(const char *bytes, size_t length, struct outcome *outcome) {
     if (!outcome->refused && !outcome->broken && !take_word(&at, end, "ok")) {
         return false;
     }
-    struct outcome_part *parts[PARTS];
-    for (int i = 0; i < PARTS; i++) {
-        parts[i] = i < OUTCOME_TABLES ? &outcome->tables[i] : &outcome->sentence;
-        if (!take_word(&at, end, " ") || !take_length(&at, end, &parts[i]->length)) {
+    size_t lengths[PARTS_MOST], count = 0;
+    while (count < PARTS_MOST && take_word(&at, end, " ")) {
+        if (!take_length(&at, end, &lengths[count++])) {
             return false;
         }
     }
-    if (at == end || *at++ != ':') {
+    if (count == 0 || at == end || *at++ != ':') {
         return false;
     }
-    for (int i = 0; i < PARTS; i++) {
-        if ((size_t)(end - at) < parts[i]->length) {
+    for (size_t i = 0; i < OUTCOME_TABLES; i++) {
+        outcome->tables[i].bytes = at;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if ((size_t)(end - at) < lengths[i]) {
             return false;
         }
-        parts[i]->bytes = at;
-        at += parts[i]->length;
+        if (i + 1 == count) {
+            outcome->sentence = (struct outcome_part){at, lengths[i]};
+        } else if (i < OUTCOME_TABLES) {
+            outcome->tables[i] = (struct outcome_part){at, lengths[i]};
+        }
+        at += lengths[i];
     }
     return at == end;
 }

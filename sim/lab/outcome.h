@@ -10,7 +10,7 @@
 
 #include "sim/base/text.h"
 
-/* The result files with rows of single runs. */
+/* The result files with rows of single runs. Journals store the tables in this order: append new ones. */
 enum outcome_table { OUTCOME_RUNS, OUTCOME_TYPES, OUTCOME_SERIES, OUTCOME_HISTOGRAMS, OUTCOME_BATCHES, OUTCOME_TABLES };
 
 struct outcome_part {
@@ -29,5 +29,17 @@ void outcome_add(const struct outcome *outcome, struct text *out);
 
 /* Parts point into the bytes. False if they are no outcome. */
 bool outcome_read(const char *bytes, size_t length, struct outcome *outcome);
+
+/* --- outcome_columns.c --- */
+
+/* Adds the column names of this program's outcomes: one line for each table, with commas between the names. */
+void outcome_columns(struct text *out);
+
+/* Adds the outcome as outcome_add does, converted from the columns `from` to the columns `to`. An empty `from` means the
+ * columns of version 0.1.0. Cells are matched by name. An abort reason that `from` lacks has the count 0. Any other column
+ * that it lacks stays empty and is added to `lacking` once, after a blank.
+ * False if a row does not have the columns `from`. */
+bool outcome_convert(const struct outcome *outcome, const char *from, const char *to, struct text *out,
+                     struct text *lacking);
 
 #endif

@@ -161,6 +161,35 @@ bool outfile_make_folder(const char *folder, bool *created) {
     return failure == 0;
 }
 
+/* mkdir fails if the folder exists, so two processes never get the same number. */
+static bool make_place(const char *folder, int length, struct text *place) {
+    text_add(place, "%.*s/set-aside", length, folder);
+    bool made = mkdir(text_string(place), FOLDER_MODE) == 0 || errno == EEXIST;
+    for (unsigned number = 1; made; number++) {
+        text_clear(place);
+        text_add(place, "%.*s/set-aside/%u", length, folder, number);
+        if (mkdir(text_string(place), FOLDER_MODE) == 0) {
+            return true;
+        }
+        made = errno == EEXIST;
+    }
+    text_clear(place);
+    return false;
+}
+
+bool outfile_set_aside(const char *path, struct text *place) {
+    const char *slash = strrchr(path, '/');
+    CHECK(slash != NULL);
+    if (place->length == 0 && !make_place(path, (int)(slash - path), place)) {
+        return false;
+    }
+    char *target = joined(text_string(place), slash + 1, "");
+    int failure = rename(path, target) == 0 ? 0 : errno;
+    mem_free(target);
+    errno = failure;
+    return failure == 0;
+}
+
 char *outfile_load(const char *path) {
     int descriptor = open(path, O_RDONLY | O_CLOEXEC);
     if (descriptor < 0) {

@@ -43,6 +43,10 @@ bool outfile_lock(int descriptor);
 /* Makes the folder and those above it. `created` says whether the last one is new. False with errno set on failure. */
 bool outfile_make_folder(const char *folder, bool *created);
 
+/* Moves FOLDER/NAME into the folder `place`. If `place` is empty, a new folder FOLDER/set-aside/N is created first and
+ * stored there. False with errno set. */
+bool outfile_set_aside(const char *path, struct text *place);
+
 /* The whole file, terminated, to be freed with mem_free; NULL with errno set on failure. */
 char *outfile_load(const char *path);
 

@@ -8,6 +8,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/lab/folder.h"
 #include "sim/lab/manifest.h"
 #include "sim/lab/table.h"
 #include "workloads/workload.h"
@@ -59,7 +60,7 @@ bool results_all_well(struct results *results, struct text *error) {
     return true;
 }
 
-static results_header *const table_headers[OUTCOME_TABLES] = {[OUTCOME_RUNS] = table_runs_header,
+results_header *const results_table_headers[OUTCOME_TABLES] = {[OUTCOME_RUNS] = table_runs_header,
                                                               [OUTCOME_TYPES] = table_types_header,
                                                               [OUTCOME_SERIES] = table_series_header,
                                                               [OUTCOME_HISTOGRAMS] = table_histograms_header,
@@ -82,7 +83,7 @@ static bool table_open(struct results *results, enum outcome_table table) {
         return false;
     }
     struct text header = {0};
-    results_add_header(results->experiment, table_headers[table], &header);
+    results_add_header(results->experiment, results_table_headers[table], &header);
     bool good = outfile_write(file, header.bytes, header.length);
     text_free(&header);
     return good;
@@ -229,26 +230,17 @@ bool results_step_aside(struct results *results, struct text *error) {
     return good;
 }
 
-/* The file takes its name; where there is none, one of an earlier experiment goes. */
-static bool file_commit(struct results *results, int number) {
-    if (file_of(results, number)->path != NULL) {
-        return outfile_commit(file_of(results, number));
-    }
-    struct text path = {0};
-    text_add(&path, "%s/%s", results->folder, file_name(number));
-    unlink(text_string(&path));
-    text_free(&path);
-    return true;
-}
-
 bool results_commit(struct results *results, const struct text *manifest, struct text *error) {
     outfile_write(&results->manifest, text_string(manifest), manifest->length);
     bool good = true;
     for (int i = 0; i < FILES && good; i++) {
         good = file_of(results, i)->path == NULL || outfile_finish(file_of(results, i));
     }
+    if (good && !folder_prepare(results->folder, text_string(manifest), results->summary.temporary, error)) {
+        return false;
+    }
     for (int i = 0; i < FILES && good; i++) {
-        good = file_commit(results, i);
+        good = file_of(results, i)->path == NULL || outfile_commit(file_of(results, i));
     }
     results->folder_is_new = results->folder_is_new && !good;
     return good || results_all_well(results, error);

@@ -66,6 +66,7 @@ size_t results_rows_of_point(struct results *results, size_t point, char **rows)
 void results_write_all(struct results *results);
 /* Adds the header of a table that has the axes of the experiment. */
 typedef void results_header(const char *const *axes, size_t axis_count, struct text *row);
+extern results_header *const results_table_headers[OUTCOME_TABLES];
 void results_add_header(const struct experiment *experiment, results_header *writer, struct text *row);
 /* The sentence about the first file that failed; true if none has. */
 bool results_all_well(struct results *results, struct text *error);
@@ -74,7 +75,7 @@ bool results_all_well(struct results *results, struct text *error);
  * is to be said of it. False if something cannot be read or written. (results_summary.c) */
 bool results_summarize(struct results *results, struct text *error);
 
-/* Puts the files in place, `manifest` with this content. */
+/* Puts the files in place, `manifest` with this content. Outdated files are cleared away first (folder.h). */
 bool results_commit(struct results *results, const struct text *manifest, struct text *error);
 
 /* An interrupted experiment does not replace a complete one but goes into a folder `interrupted` in its folder. */

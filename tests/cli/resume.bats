@@ -173,7 +173,7 @@ INI
     sweep -o parts --shard 1/3
     sweep -o parts --shard 3/3
     run -3 "$ccsim" merge parts
-    [ "$output" = "ccsim: shard 2 of 3 is missing, 6 runs: ccsim run sweep.ini --shard 2/3 -o parts" ]
+    [ "$output" = "ccsim: shard 2 of 3 is missing (6 runs). Compute it, then merge again: ccsim run sweep.ini --shard 2/3 -o parts" ]
     [ ! -e parts/runs.csv ]
     sweep -o parts --shard 2/3
     truncate -s -5 parts/runs-1-of-3.part
@@ -189,7 +189,7 @@ INI
     printf '[figure throughput]\nx = system.terminals\ny = throughput_tps\n' >>sweep.ini
     sweep -o parts --shard 1/2
     run -3 "$ccsim" merge parts
-    [ "$output" = "ccsim: shard 2 of 2 is missing, 9 runs: ccsim run sweep.ini --shard 2/2 -o parts" ]
+    [ "$output" = "ccsim: shard 2 of 2 is missing (9 runs). Compute it, then merge again: ccsim run sweep.ini --shard 2/2 -o parts" ]
 }
 
 @test "what does not belong together does not merge" {

@@ -9,20 +9,13 @@
 
 #include "tests/support/harness.h"
 
-static char folder[64], path[80];
+static char path[4200];
 
-static int make_folder(void **state) {
+static int choose_path(void **state) {
     (void)state;
-    snprintf(folder, sizeof folder, "/tmp/ccsim-journal-XXXXXX");
-    assert_non_null(mkdtemp(folder));
-    snprintf(path, sizeof path, "%s/runs.part", folder);
-    return 0;
-}
-
-static int remove_folder(void **state) {
-    (void)state;
+    snprintf(path, sizeof path, "%s/runs.part", test_directory());
     unlink(path);
-    return rmdir(folder);
+    return 0;
 }
 
 static const struct journal_header ours = {.build = 7,
@@ -30,7 +23,8 @@ static const struct journal_header ours = {.build = 7,
                                            .shard = {2, 3},
                                            .name = "a b",
                                            .command = "ccsim run a\\b.ini --set 'x=1 2'",
-                                           .config = "[experiment]\nseed = 1\n"};
+                                           .config = "[experiment]\nseed = 1\n",
+ .columns = "a,b\nc\n"};
 
 static void open_journal(struct journal *journal, const struct journal_header *header, bool fresh) {
     struct text error = {0};
@@ -41,17 +35,17 @@ static void open_journal(struct journal *journal, const struct journal_header *h
 }
 
 static void assert_holds(const struct journal *journal, uint64_t key, const char *expected) {
-    struct text outcome = {0};
-    bool found = journal_find(journal, key, &outcome);
+    struct journal_entry entry = {0};
+    bool found = journal_find(journal, key, 0, &entry);
     assert_int_equal(found, expected != NULL);
     if (found) {
-        assert_string_equal(text_string(&outcome), expected);
+        assert_string_equal(text_string(&entry.outcome), expected);
     }
-    text_free(&outcome);
+    journal_entry_free(&entry);
 }
 
 static void add(struct journal *journal, uint64_t key, const char *outcome) {
-    assert_true(journal_add(journal, key, outcome, strlen(outcome)));
+    assert_true(journal_add(journal, key, "", outcome, strlen(outcome)));
 }
 
 static const char awkward[] = "a b  c\\n\\_d\\\\\ne\n\n\"f\" \\";
@@ -64,10 +58,10 @@ static void what_was_added_is_found_by_the_next(void **state) {
     add(&journal, 30, awkward);
     add(&journal, 10, "");
     add(&journal, UINT64_MAX, "last");
-    add(&journal, 10, "a second of the same key is not looked at");
+    add(&journal, 10, "a second of the same key comes after the first");
     journal_close(&journal);
     open_journal(&journal, &ours, false);
-    assert_int_equal(journal.runs.count, 3);
+    assert_int_equal(journal.runs.count, 4);
     assert_holds(&journal, 30, awkward);
     assert_holds(&journal, 10, "");
     assert_holds(&journal, UINT64_MAX, "last");
@@ -145,33 +139,31 @@ static void a_spoilt_line_is_passed_over(void **state) {
     }
 }
 
-static void another_build_or_fresh_starts_anew(void **state) {
+static void each_run_keeps_its_revision_and_writer(void **state) {
     (void)state;
     struct journal journal;
-    struct journal_header other = ours;
-    for (int fresh = 0; fresh <= 1; fresh++) {
-        open_journal(&journal, &ours, false);
-        add(&journal, 1, "one");
-        journal_close(&journal);
-        other.build = fresh ? ours.build : ours.build + 1;
-        open_journal(&journal, &other, fresh);
-        assert_holds(&journal, 1, NULL);
-        journal_close(&journal);
-        open_journal(&journal, &ours, false);
-        assert_int_equal(journal.runs.count, 0);
+    struct journal_header headers[] = {ours, ours};
+    const char *const revisions[] = {"", "kernel=1,algorithm.a b=2"};
+    headers[1].build++;
+    headers[1].plan++;
+    headers[1].columns = "a,new,b\nc\n";
+    for (size_t i = 0; i < 2; i++) {
+        open_journal(&journal, &headers[i], false);
+        assert_true(journal_add(&journal, 1, revisions[i], awkward, strlen(awkward)));
         journal_close(&journal);
     }
-    other = ours;
-    other.plan++;
+    struct journal_entry entry = {0};
     open_journal(&journal, &ours, false);
-    add(&journal, 1, "one");
-    journal_close(&journal);
-    open_journal(&journal, &other, false); /* another plan may have runs in common */
-    assert_holds(&journal, 1, "one");
-    journal_close(&journal);
-    struct text error = {0};
-    assert_true(journal_read(&journal, path, &error));
-    assert_int_equal(journal.header.plan, other.plan);
+    assert_int_equal(journal.header.plan, headers[1].plan);
+    for (size_t i = 0; i < 2; i++) {
+        assert_true(journal_find(&journal, 1, i, &entry));
+        assert_string_equal(text_string(&entry.outcome), awkward);
+        assert_string_equal(text_string(&entry.revision), revisions[i]);
+        assert_string_equal(entry.writer->columns, headers[i].columns);
+        assert_int_equal(entry.writer->build, headers[i].build);
+    }
+    assert_false(journal_find(&journal, 1, 2, &entry));
+    journal_entry_free(&entry);
     journal_close(&journal);
 }
 
@@ -182,6 +174,8 @@ static void two_cannot_write_at_once(void **state) {
     open_journal(&first, &ours, false);
     assert_false(journal_open(&second, path, &ours, false, &error));
     assert_contains(text_string(&error), "another ccsim is writing there");
+    journal_discard(&second);
+    assert_int_equal(access(path, F_OK), 0);
     journal_close(&second);
     journal_close(&first);
     text_free(&error);
@@ -193,7 +187,7 @@ static void the_build_is_what_the_program_is(void **state) {
     assert_int_equal(journal_build(), journal_build());
 }
 
-#define WITH_FOLDER(test) cmocka_unit_test_setup_teardown(test, make_folder, remove_folder)
+#define WITH_FOLDER(test) cmocka_unit_test_setup(test, choose_path)
 TEST_GROUP(journal, WITH_FOLDER(what_was_added_is_found_by_the_next), WITH_FOLDER(a_torn_end_is_cut_off),
-           WITH_FOLDER(a_spoilt_line_is_passed_over), WITH_FOLDER(another_build_or_fresh_starts_anew),
+           WITH_FOLDER(a_spoilt_line_is_passed_over), WITH_FOLDER(each_run_keeps_its_revision_and_writer),
            WITH_FOLDER(two_cannot_write_at_once), cmocka_unit_test(the_build_is_what_the_program_is))

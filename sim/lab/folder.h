@@ -1,0 +1,16 @@
+/* folder.h - clears a results folder of the files that new results make outdated.
+ *
+ * The manifest in the folder says which files belong to the previous results. No other file is touched. A file that may
+ * hold a user's work is moved to set-aside/N instead of being deleted. docs/results.md lists the rules. */
+#ifndef CCSIM_LAB_FOLDER_H
+#define CCSIM_LAB_FOLDER_H
+
+#include <stdbool.h>
+
+#include "sim/base/text.h"
+
+/* Call this just before the new files get their names. `manifest` is the text of the new manifest, and `summary_path` is
+ * the finished new summary. Reports on stderr what was set aside. False with a sentence if a file cannot be moved. */
+bool folder_prepare(const char *name, const char *manifest, const char *summary_path, struct text *error);
+
+#endif

@@ -1,0 +1,302 @@
+/* test_revisions.c - an outcome may change only if a revision that concerns it was raised (sim/lab/revision.h).
+ *
+ * The cases are short runs, generated from the registries and the option tables. digests.txt begins with the columns
+ * that its digests cover, so new columns change no outcome. After an empty line, each line is `CASE: KEY DIGEST REVISION`.
+ * With CCSIM_GOLDEN set, the test writes the file again, unless a case has changed without a raised revision. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cc/cc.h"
+#include "sim/lab/lab_parts.h"
+#include "sim/lab/picture.h"
+#include "sim/lab/revision.h"
+#include "tests/support/harness.h"
+#include "workloads/workload.h"
+
+#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+
+static const char common_config[] = "[experiment]\nreplications = 1\nwarmup = 10ms\nduration = 150ms\nseries = 75ms\n"
+                                    "[system]\nterminals = 8\ncpus = 4\nthink_time = exp(1ms)\n"
+                                    "[restart]\ndelay = exp(2ms)\n";
+
+/* Small tables make conflicts frequent. Workloads that are not listed run with their defaults. */
+static const char *const workload_configs[][2] = {
+    {"hot_row", "rows = 60\naccesses = 4\nwrite_fraction = 30%\n"},
+    {"bank", "rows = 12\naudit_fraction = 5%\n"},
+    {"acl87", "rows = 60\n"},
+    {"ycsb", "rows = 60\nrequests = 4\nscan_length = 5\n"},
+    {"job_queue", "jobs = 10\nproducers = 2\nwork_time = 2ms\n"},
+    {"edit_form", "rows = 6\nediting = exp(5ms)\n"},
+    {"seats", "seats = 20\n"},
+    {"smallbank", "customers = 30\nhot_customers = 5\n"},
+    {"report", "rows = 20\nchunk = 5\n"},
+    {"tpcc", "scale = 1%\n"},
+    {"mix", "[table t]\nrows = 8\n[transaction add]\nweight = 4\nlet a = uniform(t)\nlet b = uniform(t) not a\n"
+            "steps = r(t a) u(t b) w(t a, $a+1) w(t b, +=1)\n[transaction sum]\nsteps = q(t *)\n"},
+};
+
+/* Settings that add_values does not produce, or that have an effect only together. */
+static const char *const combinations[] = {
+    "system.arrival_rate=400/s",
+    "cost.cpu_lock=50us cost.latch=yes",
+    "cost.io_access=exp(1ms) cost.io_write=1ms system.disks=2 system.io_miss=50%",
+    "cost.io_access=exp(1ms) system.disks=2 system.disk_queues=shared",
+    "cost.log_force=2ms system.log_devices=1",
+    "cost.log_force=2ms system.log_devices=1 system.log_group=yes",
+    "system.mpl=3 restart.keeps_slot=no",
+    "cost.cpu_access=uniform(1ms,2ms)",
+    "experiment.certify=no",
+    "experiment.warmup=auto",
+    "experiment.batches=10",
+};
+
+struct fingerprint {
+    uint64_t key, digest;
+    char revision[512];
+};
+
+enum verdict { VERDICT_SAME, VERDICT_UNRECORDED, VERDICT_OUTCOME_CHANGED, VERDICT_KEY_CHANGED, VERDICTS };
+
+static const char *const advice[VERDICTS] = {
+    [VERDICT_UNRECORDED] = "the case or its revision is new. Run `make golden`.",
+    [VERDICT_OUTCOME_CHANGED] = "the outcome changed, but no revision was raised. See sim/lab/revision.h.",
+    [VERDICT_KEY_CHANGED] = "the key changed, so stored runs are not found. A new option needs OPTION_ADDED."};
+
+struct survey {
+    char *recorded; /* the content of digests.txt */
+    struct text recorded_columns, columns, next;
+    size_t verdicts[VERDICTS];
+    bool rewrites;
+};
+
+static const char *next_item(const char *list) {
+    list += strcspn(list, ",");
+    return *list == ',' ? list + 1 : list;
+}
+
+/* The number in `revision` that has the name of `item` (`name=...`), or 0. */
+static long number_of(const char *revision, const char *item) {
+    size_t length = strcspn(item, "=") + 1;
+    for (; *revision != '\0'; revision = next_item(revision)) {
+        if (strncmp(revision, item, length) == 0) {
+            return strtol(revision + length, NULL, 10);
+        }
+    }
+    return 0;
+}
+
+static enum verdict judge(const struct fingerprint *before, const struct fingerprint *after) {
+    if (before->key != after->key) {
+        return VERDICT_KEY_CHANGED;
+    }
+    bool raised = false;
+    for (const char *item = after->revision; strchr(item, '=') != NULL; item = next_item(item)) {
+        raised = raised || number_of(item, item) > number_of(before->revision, item);
+    }
+    if (before->digest != after->digest && !raised) {
+        return VERDICT_OUTCOME_CHANGED;
+    }
+    return strcmp(before->revision, after->revision) == 0 ? VERDICT_SAME : VERDICT_UNRECORDED;
+}
+
+static bool find_record(const struct survey *survey, const char *name, struct fingerprint *record) {
+    struct text start = {0};
+    text_add(&start, "\n%s: ", name);
+    const char *line = strstr(survey->recorded, text_string(&start));
+    if (line != NULL) {
+        assert_int_equal(sscanf(line + start.length, "%" SCNx64 " %" SCNx64 " %511s", &record->key, &record->digest, record->revision), 3);
+    }
+    text_free(&start);
+    return line != NULL;
+}
+
+/* The wording of a message is not part of the digest. */
+static uint64_t digest_in(const struct survey *survey, const struct text *bytes, const struct text *columns) {
+    struct outcome outcome;
+    struct text converted = {0}, lacking = {0};
+    assert_true(outcome_read(bytes->bytes, bytes->length, &outcome));
+    outcome.sentence.length = 0;
+    assert_true(outcome_convert(&outcome, text_string(&survey->columns), text_string(columns), &converted, &lacking));
+    uint64_t digest = text_digest(outcome.broken, strchr(text_string(&converted), ':'));
+    text_free(&converted);
+    text_free(&lacking);
+    return digest;
+}
+
+static void run_case(struct survey *survey, const char *name, const struct experiment *experiment) {
+    enum { MESSAGES_MOST = 20 };
+    struct point point;
+    struct run_result result;
+    struct text outcome = {0}, revision = {0};
+    experiment_point(experiment, 0, &point);
+    revisions_add(&revisions_now, &point.spec, &revision);
+    point.spec.replay = name;
+    point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
+    run_simulate(&point.spec, &result);
+    lab_add_outcome(&point, &result, true, &outcome);
+    struct fingerprint before, after = {.key = experiment_run_key(experiment, 0, 1),
+                                   .digest = digest_in(survey, &outcome, &survey->recorded_columns)};
+    snprintf(after.revision, sizeof after.revision, "%s", revision.length > 0 ? revision.bytes : "0");
+    enum verdict verdict = find_record(survey, name, &before) ? judge(&before, &after) : VERDICT_UNRECORDED;
+    verdict = survey->rewrites && verdict == VERDICT_UNRECORDED ? VERDICT_SAME : verdict;
+    if (survey->verdicts[verdict]++ < MESSAGES_MOST && verdict != VERDICT_SAME) {
+        print_error("%s: %s\n", name, advice[verdict]);
+    }
+    text_add(&survey->next, "%s: %016" PRIx64 " %016" PRIx64 " %s\n", name, after.key,
+             digest_in(survey, &outcome, &survey->columns), after.revision);
+    run_result_free(&result);
+    point_free(&point);
+    text_free(&outcome);
+    text_free(&revision);
+}
+
+static struct experiment *load(const char *algorithm, const char *workload, const char *settings, struct text *errors) {
+    struct text config = {0};
+    text_add(&config, "%s[sweep]\nalgorithm = %s\n[workload]\nname = %s\n", common_config, algorithm, workload);
+    for (size_t i = 0; i < COUNT(workload_configs); i++) {
+        text_add(&config, "%s", strcmp(workload_configs[i][0], workload) == 0 ? workload_configs[i][1] : "");
+    }
+    const char *sets[8];
+    struct experiment_request request = {.files = &workload, .file_count = 1, .text = config.bytes, .sets = sets};
+    char *words = mem_string(settings), *rest;
+    for (char *word = strtok_r(words, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
+        assert_true(request.set_count < COUNT(sets));
+        sets[request.set_count++] = word;
+    }
+    struct experiment *experiment = experiment_load(&request, errors);
+    mem_free(words);
+    text_free(&config);
+    return experiment;
+}
+
+/* Skips drafts and invalid configs, and returns false for the latter. A recorded case must stay valid. */
+static bool try_case(struct survey *survey, const char *algorithm, const char *workload, const char *settings) {
+    if (cc_find(algorithm)->draft || workload_find(workload)->draft) {
+        return true;
+    }
+    struct text name = {0}, errors = {0};
+    struct fingerprint record;
+    text_add(&name, "%s %s%s%s", algorithm, workload, settings[0] != '\0' ? " " : "", settings);
+    struct experiment *experiment = load(algorithm, workload, settings, &errors);
+    bool valid = experiment != NULL;
+    if (valid) {
+        run_case(survey, name.bytes, experiment);
+    } else if (find_record(survey, name.bytes, &record)) {
+        fail_msg("%s is refused: %s", name.bytes, text_string(&errors));
+    }
+    experiment_free(experiment);
+    text_free(&name);
+    text_free(&errors);
+    return valid;
+}
+
+/* Adds a choice with values for its arguments: `period(duration)` becomes `period(3ms)`. */
+static void add_choice(const char *choice, struct text *out) {
+    char *copy = mem_string(choice), *name, *arguments[OPTION_CALL_ARGUMENTS];
+    int count = text_split_call(copy, &name, arguments, OPTION_CALL_ARGUMENTS);
+    text_add(out, " %s", name);
+    for (int i = 0; i < count; i++) {
+        bool is_time = strcmp(arguments[i], "duration") == 0 || strcmp(arguments[i], "distribution") == 0;
+        text_add(out, "%s%d%s%s", i == 0 ? "(" : ",", 3 * (i + 1), is_time ? "ms" : "", i + 1 == count ? ")" : "");
+    }
+    mem_free(copy);
+}
+
+/* Adds the values to try, separated by blanks. */
+static void add_values(const struct option *option, struct text *out) {
+    static const char *const by_type[] = {[OPTION_BOOL] = "yes no", [OPTION_COUNT] = "2", [OPTION_NUMBER] = "0.8",
+        [OPTION_SHARE] = "30%", [OPTION_SIZE] = "4KiB", [OPTION_DURATION] = "3ms", [OPTION_DISTRIBUTION] = "exp(300us)"};
+    text_add(out, "%s", option->type < COUNT(by_type) ? by_type[option->type] : "");
+    for (const char *const *choice = option->choices; choice != NULL && *choice != NULL; choice++) {
+        add_choice(*choice, out);
+    }
+}
+
+static void try_options(struct survey *survey, const char *algorithm, const char *workload, const char *section,
+                        const struct option_table *table) {
+    for (size_t i = 0; table != NULL && i < table->count; i++) {
+        const struct option *option = &table->options[i];
+        struct text values = {0}, setting = {0};
+        char *rest;
+        add_values(option, &values);
+        for (char *value = strtok_r(values.bytes, " ", &rest); value != NULL; value = strtok_r(NULL, " ", &rest)) {
+            text_clear(&setting);
+            text_add(&setting, "%s.%s=%s", section, option->name, value);
+            if (option->fallback == NULL || strcmp(value, option->fallback) != 0) {
+                try_case(survey, algorithm, workload, setting.bytes);
+            }
+        }
+        text_free(&values);
+        text_free(&setting);
+    }
+}
+
+static void try_all(struct survey *survey) {
+    for (size_t a = 0; a < cc_registry_count; a++) {
+        const char *algorithm = cc_registry[a]->name;
+        for (size_t w = 0; w < workload_registry_count; w++) {
+            bool valid = try_case(survey, algorithm, workload_registry[w]->name, "");
+            assert_true(valid || strcmp(algorithm, "2pl") != 0);
+        }
+        try_options(survey, algorithm, "wild", algorithm, cc_registry[a]->options);
+        try_options(survey, algorithm, "wild", "cost", &cost_options);
+    }
+    static const char *const families[] = {"2pl", "occ", "ssi"};
+    for (size_t a = 0; a < COUNT(families); a++) {
+        try_options(survey, families[a], "hot_row", families[a], cc_find(families[a])->options);
+        try_options(survey, families[a], "hot_row", "cost", &cost_options);
+        try_options(survey, families[a], "hot_row", "system", &system_options);
+        try_options(survey, families[a], "hot_row", "restart", &restart_options);
+        for (size_t i = 0; i < COUNT(combinations); i++) {
+            assert_true(try_case(survey, families[a], "hot_row", combinations[i]));
+        }
+    }
+    for (size_t w = 0; w < workload_registry_count; w++) {
+        try_options(survey, "2pl", workload_registry[w]->name, "workload", workload_registry[w]->options);
+    }
+}
+
+static void outcomes_change_only_with_a_revision(void **state) {
+    (void)state;
+    struct survey survey = {.recorded = outfile_load("tests/golden/digests.txt"), .rewrites = getenv("CCSIM_GOLDEN") != NULL};
+    assert_non_null(survey.recorded);
+    const char *gap = strstr(survey.recorded, "\n\n");
+    assert_non_null(gap);
+    text_add_bytes(&survey.recorded_columns, survey.recorded, (size_t)(gap + 1 - survey.recorded));
+    outcome_columns(&survey.columns);
+    text_add(&survey.next, "%s\n", survey.columns.bytes);
+    try_all(&survey);
+    assert_int_equal(survey.verdicts[VERDICT_KEY_CHANGED], 0);
+    assert_int_equal(survey.verdicts[VERDICT_OUTCOME_CHANGED], 0);
+    assert_int_equal(survey.verdicts[VERDICT_UNRECORDED], 0);
+    assert_true(!survey.rewrites || picture_write("tests/golden", "digests.txt", &survey.next));
+    mem_free(survey.recorded);
+    text_free(&survey.recorded_columns);
+    text_free(&survey.columns);
+    text_free(&survey.next);
+}
+
+static void only_a_raised_number_allows_another_digest(void **state) {
+    (void)state;
+    const struct fingerprint before = {1, 1, "kernel=2,price=1"};
+    static const struct {
+        struct fingerprint after;
+        enum verdict verdict;
+    } cases[] = {
+        {{1, 1, "kernel=2,price=1"}, VERDICT_SAME},
+        {{1, 2, "kernel=2,price=1"}, VERDICT_OUTCOME_CHANGED},
+        {{1, 2, "kernel=1,price=1"}, VERDICT_OUTCOME_CHANGED},
+        {{1, 2, "0"}, VERDICT_OUTCOME_CHANGED},
+        {{1, 2, "kernel=2,price=2"}, VERDICT_UNRECORDED},
+        {{1, 2, "kernel=2,algorithm.si=1,price=1"}, VERDICT_UNRECORDED},
+        {{2, 1, "kernel=3,price=1"}, VERDICT_KEY_CHANGED},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        assert_int_equal(judge(&before, &cases[i].after), cases[i].verdict);
+    }
+}
+
+TEST_GROUP(revisions, cmocka_unit_test(outcomes_change_only_with_a_revision),
+           cmocka_unit_test(only_a_raised_number_allows_another_digest))
