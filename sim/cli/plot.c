@@ -3,14 +3,17 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/base/text.h"
 #include "sim/cli/cli.h"
 
-static const struct argp_option options[] = {{"format", 'f', "svg|png|pdf", 0, "what to draw (default: svg)", 0}, {0}};
+static const struct argp_option options[] = {{"format", 'f', "svg|png|pdf", 0, "what to draw (default: svg)", 0},
+{"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0}, {0}};
 
 struct plot_arguments {
     const char *folder, *format, *command;
+    VECTOR(const char *) sets;
 };
 
 static void take_format(struct plot_arguments *arguments, const char *text) {
@@ -27,10 +30,19 @@ static void take_format(struct plot_arguments *arguments, const char *text) {
                   text_suggestion(suggestion, sizeof suggestion, text, plot_formats, count));
 }
 
+static void take_set(struct plot_arguments *arguments, const char *text) {
+    text += strspn(text, " ");
+    if (strncasecmp(text, "figure.", strlen("figure.")) != 0) {
+        cli_bad_usage(arguments->command, "--set %s: plot accepts only figure.NAME.KEY=VALUE. To change the experiment, use ccsim run", text);
+    }
+    vector_push(&arguments->sets, text);
+}
+
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct plot_arguments *arguments = state->input;
     switch (key) {
     case 'f': take_format(arguments, text); break;
+    case CLI_SET: take_set(arguments, text); break;
     case ARGP_KEY_ARG:
         if (arguments->folder != NULL) {
             cli_bad_usage(arguments->command, "one folder at a time: %s or %s", arguments->folder, text);
@@ -54,6 +66,7 @@ static const struct argp argp = {
 int cli_plot(int argc, char **argv) {
     struct plot_arguments arguments = {.format = plot_formats[0], .command = argv[0]};
     cli_parse(&argp, argc, argv, &arguments);
-    enum lab_exit drawn = plot_folder(arguments.folder, arguments.format, stdout);
+    enum lab_exit drawn = plot_draw(&(struct plot_request){.folder = arguments.folder, .format = arguments.format, .sets = arguments.sets.items, .set_count = arguments.sets.count, .list = stdout});
+    vector_free(&arguments.sets);
     return drawn != LAB_DONE ? (int)drawn : (int)plot_completeness(arguments.folder);
 }

@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/option_value.h"
 #include "sim/cli/cli.h"
+#include "sim/lab/caption.h"
 #include "sim/lab/experiment.h"
 #include "sim/lab/lab.h"
 #include "sim/lab/outfile.h"
@@ -143,7 +144,11 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     point.spec.series_ns = 0;
     point.spec.warmup_ns = arguments->from_ns >= 0 ? arguments->from_ns : pilot_warmup_ns(&point.spec);
     point.spec.duration_ns = arguments->for_ns;
-    struct timeline_words words = {.title = experiment_facts(experiment)->title, .algorithm = point.algorithm};
+    struct text changes = {0};
+    for (size_t i = 0; i < arguments->config.sets.count; i++) {
+        caption_add_change(arguments->config.sets.items[i], &changes);
+    }
+    struct timeline_words words = {.title = experiment_facts(experiment)->title, .algorithm = point.algorithm, .changes = text_string(&changes)};
     int end = LAB_DONE;
     if (arguments->at_ns >= 0 &&
         (arguments->at_ns < point.spec.warmup_ns || arguments->at_ns > point.spec.warmup_ns + point.spec.duration_ns)) {
@@ -162,6 +167,7 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     trace_free(&trace);
     point_free(&point);
     text_free(&error);
+    text_free(&changes);
     text_free(&folder);
     return end;
 }

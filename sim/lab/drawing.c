@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
-#include "sim/lab/label.h"
 #include "sim/lab/picture.h"
 #include "sim/lab/table.h"
 
@@ -33,7 +32,7 @@ struct drawing {
     VECTOR(size_t) keys; /* columns whose values tell curves apart; the group first */
     VECTOR(struct curve) curves;
     VECTOR(size_t) x_rows; /* rows in which a value of x first appears */
-    bool x_is_number, has_ci;
+    bool x_is_number, has_ci, has_points;
     double x_min, x_max, y_min, y_max; /* y_max: of the error bars' ends */
 };
 
@@ -43,14 +42,6 @@ size_t drawing_column(const struct drawing_data *data, const char *name) {
         column++;
     }
     return column;
-}
-
-void drawing_add_quoted(struct text *out, const char *words) {
-    text_add(out, "'");
-    for (const char *p = words; *p != '\0'; p++) {
-        text_add_bytes(out, *p == '\'' ? "''" : *p == '\n' ? " " : p, *p == '\'' ? 2 : 1);
-    }
-    text_add(out, "'");
 }
 
 bool drawing_varies(const struct drawing_data *data, size_t column) {
@@ -89,22 +80,6 @@ static bool same_curve(const struct drawing *drawing, size_t row, size_t other) 
     return true;
 }
 
-const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
-
-static void curve_label(const struct drawing *drawing, size_t row, struct text *label) {
-    for (size_t k = 0; k < drawing->keys.count; k++) {
-        size_t column = drawing->keys.items[k];
-        const char *name = drawing_cell(drawing->data, 0, column), *value = drawing_cell(drawing->data, row, column);
-        text_add(label, "%s", k > 0 ? ", " : "");
-        if (strcmp(name, "algorithm") != 0 && strcmp(name, "workload") != 0) {
-            text_add(label, "%s ", label_short(name));
-        }
-        const char *unit = isfinite(table_value(value)) ? label_unit(name, drawing_cell(drawing->data, row, 1)) : "";
-        text_add(label, "%s%s%s", drawing_shown(value), unit[0] != '\0' && strcmp(unit, "share") != 0 ? " " : "",
-                 strcmp(unit, "share") != 0 ? unit : "");
-    }
-}
-
 /* Histograms of other things stand in the file as well. */
 static bool is_drawn(const struct drawing *drawing, size_t row) {
     return drawing->metric == drawing->data->width ||
@@ -119,7 +94,7 @@ static void curves_find(struct drawing *drawing) {
         }
         if (c == drawing->curves.count) {
             struct curve curve = {.row = r};
-            curve_label(drawing, r, &curve.label);
+            drawing_add_label(drawing->data, drawing->keys.items, drawing->keys.count, r, &curve.label);
             vector_push(&drawing->curves, curve);
         }
     }
@@ -152,6 +127,7 @@ static void ranges_find(struct drawing *drawing) {
         double x = table_value(drawing_cell(data, r, drawing->x)), y = table_value(drawing_cell(data, r, drawing->y));
         double ci = drawing->ci < data->width ? table_value(drawing_cell(data, r, drawing->ci)) : (double)NAN;
         x_row_note(drawing, r);
+        drawing->has_points = drawing->has_points || (!isnan(y) && drawing_cell(data, r, drawing->x)[0] != '\0');
         drawing->x_min = x < drawing->x_min ? x : drawing->x_min;
         drawing->x_max = x > drawing->x_max ? x : drawing->x_max;
         bool shows = isfinite(y) && (y > 0 || !drawing->figure->log_y);
@@ -279,12 +255,12 @@ static void add_y_axis(const struct drawing *drawing, struct text *out) {
     text_add(out, "set format y '%s'\n", known && drawing->y_max >= 1e4 ? "%.0f" : "%g");
 }
 
-void drawing_head(const struct figure *figure, const char *title, struct text *out) {
+void drawing_head(const struct figure *figure, const struct drawing_data *data, const char *title, struct text *out) {
     picture_head(figure->name, figure_sources[figure->source], out);
     text_add(out, "set key autotitle columnheader\n"); /* gnuplot 5.2 has no `set datafile columnheaders` */
-    text_add(out, "set title ");
-    drawing_add_quoted(out, title);
-    text_add(out, " font ',24'\nset xlabel ");
+    drawing_add_title(title, data->changes, out);
+    drawing_add_caption(data->caption, out);
+    text_add(out, "set xlabel ");
     drawing_add_quoted(out, figure->x_label);
     text_add(out, "\nset ylabel ");
     drawing_add_quoted(out, figure->y_label);
@@ -297,7 +273,7 @@ static void add_settings(const struct drawing *drawing, struct text *out) {
     if (drawing->curves.count > CURVES_MOST) {
         text_add(&title, " (the first %d of %zu curves)", CURVES_MOST, drawing->curves.count);
     }
-    drawing_head(drawing->figure, text_string(&title), out);
+    drawing_head(drawing->figure, drawing->data, text_string(&title), out);
     text_free(&title);
     bool crowded = drawing->curves.count > CURVES_EASY;
     text_add(out, "set grid linecolor rgb '#DDDDDD' linetype 1\n");
@@ -394,14 +370,37 @@ static void add_title(const struct drawing *drawing, const struct curve *curve, 
     bool is_missing =
         drawing->figure->source == FIGURE_SUMMARY && drawing->figure->log_y && is_nought(drawing, curve);
     struct text title = {0};
-    text_add(&title, "%s%s", text_string(&curve->label), is_missing ? " (0)" : "");
+    bool is_marked = drawing->figure->source != FIGURE_SUMMARY && drawing_misleads(drawing->data, curve->row);
+    text_add(&title, "%s%s%s", text_string(&curve->label), is_missing ? " (0)" : "", is_marked ? " *" : "");
     text_add(out, " title ");
     drawing_add_quoted(out, text_string(&title));
     text_free(&title);
 }
 
+/* If the values of x are words, the points of the curves stand side by side. */
+static double x_offset(const struct drawing *drawing, size_t curve, size_t count) {
+    return drawing->x_is_number ? 0 : 0.6 * ((double)curve + 0.5) / (double)count - 0.3;
+}
+
+/* Crosses out the misleading points of a curve. */
+static void add_crosses(const struct drawing *drawing, size_t curve, size_t count, struct text *out) {
+    struct text rows = {0};
+    char offset[32];
+    for (size_t r = 1; r < drawing->data->rows; r++) {
+        if (drawing_misleads(drawing->data, r) && same_curve(drawing, r, drawing->curves.items[curve].row)) {
+            text_add(&rows, "%zu ", r - 1);
+        }
+    }
+    if (rows.length > 0) {
+        text_add(out,
+                 ", \\\n    'summary.csv' using (strstrt(' %s', sprintf(' %%d ', int(column(0)))) > 0 ? x_of(0) + %s : NaN)"
+                 ":(y_of(0)) with points pointtype 2 pointsize 3 linewidth 2 linecolor rgb '#000000' notitle",
+                 text_string(&rows), text_number(offset, x_offset(drawing, curve, count)));
+    }
+    text_free(&rows);
+}
+
 static void add_curves(const struct drawing *drawing, struct text *out) {
-    bool lines = drawing->x_is_number;
     char number[32];
     size_t count = drawing->curves.count < CURVES_MOST ? drawing->curves.count : CURVES_MOST;
     for (size_t i = 0; i < count; i++) {
@@ -413,9 +412,8 @@ static void add_curves(const struct drawing *drawing, struct text *out) {
     text_add(out, "plot");
     for (size_t i = 0; i < count; i++) {
         const struct curve *curve = &drawing->curves.items[i];
-        double aside = lines ? 0 : 0.6 * ((double)i + 0.5) / (double)count - 0.3; /* words along x: side by side */
         text_add(out, "%s '%s.csv' using (in_%zu(0) ? x_of(0) + %s : NaN):(y_of(0))", i > 0 ? ", \\\n    " : "",
-                 figure_sources[drawing->figure->source], i + 1, text_number(number, aside));
+                 figure_sources[drawing->figure->source], i + 1, text_number(number, x_offset(drawing, i, count)));
         add_style(drawing, out);
         double under = count > 1 ? 1 - (double)i / (double)(count - 1) : 0; /* shows around what covers it */
         text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %zu", drawing_colours[i % DRAWING_COLOURS],
@@ -423,11 +421,10 @@ static void add_curves(const struct drawing *drawing, struct text *out) {
         if (drawing->figure->source == FIGURE_SUMMARY) {
             text_add(out, " pointtype %d pointsize %.1f", point_types[i % POINT_TYPES], 1.3 + under);
         }
-        if (curve->label.length > 0) {
-            add_title(drawing, curve, out);
-        } else {
-            text_add(out, " notitle");
-        }
+        add_title(drawing, curve, out);
+    }
+    for (size_t i = 0; drawing->figure->source == FIGURE_SUMMARY && i < count; i++) {
+        add_crosses(drawing, i, count, out);
     }
     text_add(out, "\n");
 }
@@ -435,9 +432,14 @@ static void add_curves(const struct drawing *drawing, struct text *out) {
 static void curves_script(const struct figure *figure, const struct drawing_data *data, struct text *script) {
     struct drawing drawing;
     drawing_make(&drawing, figure, data);
+    if (drawing.has_points) {
     add_settings(&drawing, script);
     add_functions(&drawing, script);
     add_curves(&drawing, script);
+    } else {
+    drawing_head(figure, data, figure->title, script);
+    drawing_add_empty_plot(script);
+    }
     drawing_free(&drawing);
 }
 

@@ -71,7 +71,7 @@ static void ranking(const struct map *map, size_t x, size_t y, size_t *best, siz
     for (size_t row = 1; row < map->data->rows; row++) {
         bool is_here = place_of(map, map->x_rows.items, map->x_rows.count, map->x, row) == x &&
                        place_of(map, map->y_rows.items, map->y_rows.count, map->y, row) == y &&
-                       isfinite(number_in(map, row, map->value));
+                       isfinite(number_in(map, row, map->value)) && !drawing_misleads(map->data, row);
         if (is_here && (*best == 0 || is_better(map, row, *best))) {
             *second = *best;
             *best = row;
@@ -136,6 +136,10 @@ static void add_tics(const struct map *map, const char *axis, const size_t *rows
 }
 
 static void add_plots(const struct map *map, struct text *out) {
+    if (memchr(map->wins, true, map->groups.count) == NULL) {
+        drawing_add_empty_plot(out);
+        return;
+    }
     text_add(out, "plot ");
     for (size_t i = 0; i < map->groups.count; i++) {
         if (map->wins[i]) {
@@ -171,7 +175,7 @@ bool drawing_map(const struct figure *figure, const struct drawing_data *data, s
     if (good) {
         values_find(&map);
         map.wins = mem_new(map.groups.count, sizeof *map.wins);
-        drawing_head(figure, figure->title, script);
+        drawing_head(figure, data, figure->title, script);
         text_add(script, "set key outside right top vertical Left reverse samplen 1.5 spacing 1.6\n");
         add_cells(&map, script);
         add_tics(&map, "x", map.x_rows.items, map.x_rows.count, map.x, script);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/lab/label.h"
 #include "sim/lab/metrics.h"
 #include "sim/lab/plan.h"
 #include "sim/lab/table.h"
@@ -114,13 +115,54 @@ static void complete_all(struct figure_settings *settings) {
     }
 }
 
+/* The value of a full key as it was typed, or its default. NULL if the key is unknown or has no value. */
+static const char *value_of(const struct experiment *plan, const char *key) {
+    const struct axis *axis = plan_find_axis(plan, key);
+    if (axis != NULL) {
+        return axis->text;
+    }
+    struct target target;
+    struct text error = {0};
+    bool known = plan_key(plan, key, &target, &error) && target.option != NULL;
+    text_free(&error);
+    if (!known || (target.scope != NULL && target.area != AREA_ALGORITHM)) {
+        return NULL;
+    }
+    const struct catalog_section *fixed = catalog_section_of(target.area);
+    const char *section = fixed != NULL ? fixed->name : target.scope != NULL ? target.scope : target.section;
+    const struct setting *setting = section != NULL ? plan_find(plan, section, label_short(key)) : NULL;
+    bool has_default = fixed != NULL && (target.option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
+    return setting != NULL ? setting->value : has_default ? target.option->fallback : NULL;
+}
+
+/* Replaces each {section.key} by the key's value. Other text in braces stays. */
+static char *title_of(const struct experiment *plan, const char *pattern) {
+    struct text title = {0}, key = {0};
+    for (const char *at = pattern; *at != '\0'; at++) {
+        const char *end = *at == '{' ? strchr(at, '}') : NULL, *value = NULL;
+        if (end != NULL) {
+            text_clear(&key);
+            text_add_bytes(&key, at + 1, (size_t)(end - at - 1));
+            value = value_of(plan, text_string(&key));
+        }
+        if (value != NULL) {
+            text_add(&title, "%s", value);
+            at = end;
+        } else {
+            text_add_bytes(&title, at, 1);
+        }
+    }
+    text_free(&key);
+    return title.bytes != NULL ? title.bytes : mem_string("");
+}
+
 static void add_figure(struct experiment *plan, const char *name, const struct figure_settings *settings) {
     bool is_map = settings->kind == FIGURE_MAP;
     bool is_summary = settings->source == FIGURE_SUMMARY;
     struct figure figure = {
         .kind = (enum figure_kind)settings->kind,
         .name = mem_string(name),
-        .title = mem_string(settings->title[0] != '\0' ? settings->title : plan->title),
+        .title = title_of(plan, settings->title[0] != '\0' ? settings->title : plan->title),
         .source = (enum figure_source)settings->source,
         .x = is_summary ? column_name(plan, settings->x) : text_or_null(settings->x),
         .y = is_map ? column_name(plan, settings->y) : text_or_null(settings->y),

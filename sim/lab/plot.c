@@ -4,10 +4,13 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/lab/caption.h"
 #include "sim/lab/drawing.h"
+#include "sim/lab/label.h"
 #include "sim/lab/manifest.h"
 #include "sim/lab/outfile.h"
 #include "sim/lab/picture.h"
@@ -48,7 +51,7 @@ static bool data_load(struct data *data, const char *folder, enum figure_source 
         }
     }
     data->parts.cells = cells.items;
-    if (good && data->parts.rows < 2) {
+    if (good && data->parts.rows < 2 && source == FIGURE_SUMMARY) { /* histograms are empty if nothing commits */
         fprintf(stderr, "ccsim: %s has no rows\n", text_string(&path));
         good = false;
     }
@@ -61,51 +64,207 @@ static void data_free(struct data *data) {
     mem_free(data->content);
 }
 
-static enum lab_exit figure_draw(const struct figure *figure, const struct drawing_data *data, const char *folder,
-                                 const char *format, FILE *list) {
-    struct text script = {0}, error = {0};
-    enum lab_exit end = LAB_USAGE;
-    if (!drawing_script(figure, data, &script, &error)) {
+struct plot {
+    const struct plot_request *request;
+    struct manifest_figures manifest;
+    struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
+    VECTOR(char *) sets; /* every KEY=VALUE of the run's command, then of the request */
+    struct data data[FIGURE_SOURCES];
+    struct starvation *judged; /* by row of summary.csv */
+};
+
+/* ---- What --set changed ---- */
+
+/* Reads one word as text_add_shell_word wrote it. Returns the start of the next word. */
+static const char *shell_word_read(const char *at, struct text *word) {
+    text_clear(word);
+    for (bool quoted = false; *at != '\0' && (quoted || *at != ' '); at++) {
+        if (*at == '\'') {
+            quoted = !quoted;
+        } else {
+            at += !quoted && at[0] == '\\' && at[1] != '\0';
+            text_add_bytes(word, at, 1);
+        }
+    }
+    return at + strspn(at, " ");
+}
+
+/* The stored config holds only the resulting values, so the changes are read from the stored command. */
+static void sets_collect(struct plot *plot) {
+    struct text word = {0};
+    for (const char *at = plot->manifest.command; at != NULL && *at != '\0';) {
+        at = shell_word_read(at, &word);
+        if (strcmp(text_string(&word), "--set") == 0) {
+            at = shell_word_read(at, &word);
+            vector_push(&plot->sets, mem_string(text_string(&word)));
+        }
+    }
+    for (size_t i = 0; i < plot->request->set_count; i++) {
+        vector_push(&plot->sets, mem_string(plot->request->sets[i]));
+    }
+    text_free(&word);
+}
+
+/* Each argument is KEY or KEY=VALUE. `other` may be NULL. */
+static bool same_key(const char *set, const char *other) {
+    size_t length = strcspn(set, "= ");
+    return other != NULL && strcspn(other, "= ") == length && strncasecmp(set, other, length) == 0;
+}
+
+static bool is_set_from(const struct plot *plot, size_t first, const char *key) {
+    while (first < plot->sets.count && !same_key(plot->sets.items[first], key)) {
+        first++;
+    }
+    return first < plot->sets.count;
+}
+
+/* Skips the axes that the figure shows. A title from the command line is up to date and gets no changes. */
+static void add_changes(const struct plot *plot, const struct figure *figure, struct text *out) {
+    struct text title_key = {0};
+    text_add(&title_key, "figure.%s.title", figure->name);
+    bool has_new_title = is_set_from(plot, 0, text_string(&title_key));
+    for (size_t i = 0; !has_new_title && i < plot->sets.count; i++) {
+        const char *set = plot->sets.items[i];
+        bool is_shown = same_key(set, figure->x) || same_key(set, figure->y) || same_key(set, figure->group);
+        if (!is_shown && !is_set_from(plot, i + 1, set)) {
+            caption_add_change(set, out);
+        }
+    }
+    text_free(&title_key);
+}
+
+/* ---- Drawing ---- */
+
+static void add_command(const struct plot_request *request, struct text *out) {
+    text_add(out, "ccsim plot %s", request->folder[0] == '-' ? "./" : "");
+    text_add_shell_word(out, request->folder);
+    if (strcmp(request->format, plot_formats[0]) != 0) {
+        text_add(out, " --format %s", request->format);
+    }
+    for (size_t i = 0; i < request->set_count; i++) {
+        text_add(out, " --set ");
+        text_add_shell_word(out, request->sets[i]);
+    }
+}
+
+static bool script_make(const struct plot *plot, const struct figure *figure, struct text *script) {
+    const struct drawing_data *summary = &plot->data[FIGURE_SUMMARY].parts;
+    struct drawing_data data = plot->data[figure->source].parts;
+    struct text changes = {0}, caption = {0}, error = {0};
+    bool *misleading = caption_misleading_rows(figure, &data, summary, plot->judged);
+    add_changes(plot, figure, &changes);
+    caption_add(figure, summary, plot->judged, &caption);
+    data.misleading = misleading;
+    data.changes = changes.bytes;
+    data.caption = caption.bytes;
+    bool good = drawing_script(figure, &data, script, &error);
+    if (!good) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
-    } else {
-        struct text script_name = {0}, again = {0};
+    }
+    mem_free(misleading);
+    text_free(&changes);
+    text_free(&caption);
+    text_free(&error);
+    return good;
+}
+
+static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure) {
+    const struct plot_request *request = plot->request;
+    if (!data_load(&plot->data[FIGURE_SUMMARY], request->folder, FIGURE_SUMMARY) ||
+        !data_load(&plot->data[figure->source], request->folder, figure->source)) {
+        return LAB_INCOMPLETE;
+    }
+    if (plot->judged == NULL) {
+        plot->judged = caption_judge(&plot->data[FIGURE_SUMMARY].parts, plot->experiment);
+    }
+    struct text script = {0}, script_name = {0}, again = {0};
+    enum lab_exit end = LAB_USAGE;
+    if (script_make(plot, figure, &script)) {
         text_add(&script_name, "%s.gp", figure->name);
-        text_add(&again, "ccsim plot ");
-        text_add_shell_word(&again, folder);
-        bool good = picture_write_script(folder, text_string(&script_name), &script) &&
-                    picture_draw(PICTURE_GNUPLOT, folder, figure->name, format, text_string(&again), list);
+        add_command(request, &again);
+        bool good = picture_write_script(request->folder, text_string(&script_name), &script) &&
+                    picture_draw(PICTURE_GNUPLOT, request->folder, figure->name, request->format, text_string(&again), request->list);
         end = good ? LAB_DONE : LAB_INCOMPLETE;
-        text_free(&script_name);
-        text_free(&again);
     }
     text_free(&script);
+    text_free(&script_name);
+    text_free(&again);
+    return end;
+}
+
+/* Draws a figure of the reloaded config. Unlike a figure of the manifest, it may lack its title and labels. */
+static enum lab_exit figure_complete_and_draw(struct plot *plot, struct figure figure) {
+    struct text x_label = {0}, y_label = {0};
+    label_add(figure.x, experiment_workload(plot->experiment, 0), &x_label);
+    label_add(figure.y, experiment_workload(plot->experiment, 0), &y_label);
+    figure.x_label = figure.x_label != NULL ? figure.x_label : x_label.bytes;
+    figure.y_label = figure.y_label != NULL ? figure.y_label : y_label.bytes;
+    if (plot->manifest.title != NULL && strcmp(figure.title, experiment_facts(plot->experiment)->stem) == 0) {
+        figure.title = plot->manifest.title;
+    }
+    enum lab_exit end = figure_draw(plot, &figure);
+    text_free(&x_label);
+    text_free(&y_label);
+    return end;
+}
+
+static enum lab_exit figures_draw(struct plot *plot) {
+    const struct experiment_facts *changed = plot->request->set_count > 0 ? experiment_facts(plot->experiment) : NULL;
+    size_t count = changed != NULL ? changed->figure_count : plot->manifest.count;
+    enum lab_exit end = LAB_DONE;
+    for (size_t i = 0; end != LAB_INCOMPLETE && i < count; i++) {
+        enum lab_exit its_end = changed != NULL ? figure_complete_and_draw(plot, changed->figures[i])
+                                                : figure_draw(plot, &plot->manifest.figures[i]);
+        end = its_end > end ? its_end : end;
+    }
+    return end;
+}
+
+/* Without --set the config is optional, so that results of an algorithm that this build lacks can be drawn. */
+static bool config_load(struct plot *plot, struct text *errors) {
+    const char *name = "the config in manifest.json";
+    struct experiment_request request = {.files = &name,
+                                         .file_count = 1,
+                                         .text = plot->manifest.config != NULL ? plot->manifest.config : "\n",
+                                         .sets = plot->request->sets,
+                                         .set_count = plot->request->set_count};
+    plot->experiment = experiment_load(&request, errors);
+    return plot->experiment != NULL || request.set_count == 0;
+}
+
+static void plot_free(struct plot *plot) {
+    for (int source = 0; source < FIGURE_SOURCES; source++) {
+        data_free(&plot->data[source]);
+    }
+    for (size_t i = 0; i < plot->sets.count; i++) {
+        mem_free(plot->sets.items[i]);
+    }
+    vector_free(&plot->sets);
+    mem_free(plot->judged);
+    experiment_free(plot->experiment);
+    manifest_figures_free(&plot->manifest);
+}
+
+enum lab_exit plot_draw(const struct plot_request *request) {
+    struct plot plot = {.request = request};
+    struct text error = {0};
+    enum lab_exit end = LAB_INCOMPLETE;
+    if (!manifest_read_figures(request->folder, &plot.manifest, &error)) {
+        fprintf(stderr, "ccsim: %s\n", text_string(&error));
+    } else if (!config_load(&plot, &error)) {
+        fputs(text_string(&error), stderr);
+        end = LAB_USAGE;
+    } else {
+        sets_collect(&plot);
+        end = figures_draw(&plot);
+    }
+    plot_free(&plot);
     text_free(&error);
     return end;
 }
 
 enum lab_exit plot_folder(const char *folder, const char *format, FILE *list) {
-    struct manifest_figures plan;
-    struct data data[FIGURE_SOURCES] = {0};
-    struct text error = {0};
-    enum lab_exit end = LAB_DONE;
-    if (!manifest_read_figures(folder, &plan, &error)) {
-        fprintf(stderr, "ccsim: %s\n", text_string(&error));
-        end = LAB_INCOMPLETE;
-    }
-    for (size_t i = 0; end != LAB_INCOMPLETE && i < plan.count; i++) {
-        enum figure_source source = plan.figures[i].source;
-        enum lab_exit its_end = LAB_INCOMPLETE;
-        if (data_load(&data[source], folder, source)) {
-            its_end = figure_draw(&plan.figures[i], &data[source].parts, folder, format, list);
-        }
-        end = its_end > end ? its_end : end;
-    }
-    for (int source = 0; source < FIGURE_SOURCES; source++) {
-        data_free(&data[source]);
-    }
-    manifest_figures_free(&plan);
-    text_free(&error);
-    return end;
+    return plot_draw(&(struct plot_request){.folder = folder, .format = format, .list = list});
 }
 
 enum lab_exit plot_completeness(const char *folder) {

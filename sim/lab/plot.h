@@ -11,8 +11,17 @@
 
 extern const char *const plot_formats[]; /* NULL-terminated; the first is the default */
 
-/* Draws all figures; names the pictures on `list` (NULL: does not), one a line; messages go to stderr. LAB_USAGE if a
+struct plot_request {
+    const char *folder, *format;
+    const char *const *sets; /* figure.NAME.KEY=VALUE */
+    size_t set_count;
+    FILE *list; /* receives the path of each picture; may be NULL */
+};
+
+/* Draws all figures. Messages go to stderr. LAB_USAGE if a setting is wrong or a
  * figure names a column that is not there; LAB_INCOMPLETE if a file cannot be read or written, or gnuplot fails. */
+enum lab_exit plot_draw(const struct plot_request *request);
+/* Draws the figures as the manifest describes them. */
 enum lab_exit plot_folder(const char *folder, const char *format, FILE *list);
 
 /* LAB_INCOMPLETE, and the command that completes them, if results are missing from the folder. */

@@ -126,9 +126,8 @@ void timeline_script(const struct trace *trace, const struct timeline_words *wor
         text_add(&title, " (the first %" PRIu32 " of %" PRIu32 ")", lanes, trace->lanes);
     }
     picture_head("timeline", "trace", out);
-    text_add(out, "set title ");
-    drawing_add_quoted(out, text_string(&title));
-    text_add(out, " font ',24'\nset xlabel 'simulated time (ms)'\nset ylabel '%s'\n",
+    drawing_add_title(text_string(&title), words->changes, out);
+    text_add(out, "set xlabel 'simulated time (ms)'\nset ylabel '%s'\n",
              trace->spans.count > 0 && trace->spans.items[0].who.terminal > 0 ? "terminal" : "place");
     text_add(out, "set xrange [%.6f:%.6f]\nset format x '%%.10g'\n", (double)trace->from_ns / 1e6,
              (double)trace->to_ns / 1e6);
@@ -225,6 +224,8 @@ void timeline_graph(const struct trace *trace, const struct timeline_words *word
     uint32_t lanes = (uint32_t)trace->open.count;
     text_add(out, "digraph waits {\n  label=\"");
     add_escaped(words->title, out);
+    text_add(out, words->changes[0] != '\0' ? "\\n" : "");
+    add_escaped(words->changes, out);
     text_add(out, "\\n%s, at %.10g ms: who waits for whom%s\";\n", words->algorithm, (double)trace->at_ns / 1e6,
              trace->edges.count > 0 ? "" : " - nobody");
     text_add(out, "  labelloc=t; fontname=Helvetica; fontsize=16; rankdir=LR;\n"

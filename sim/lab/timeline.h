@@ -16,6 +16,7 @@
 /* What the three are called by people: the experiment's title and the algorithm. */
 struct timeline_words {
     const char *title, *algorithm;
+    const char *changes; /* the line under the title (caption.h); "" if there is none */
 };
 
 void timeline_csv(const struct trace *trace, struct text *out);

@@ -101,7 +101,7 @@ absent() { ! grep "$@"; }
 
 @test "who edits a script keeps it, in every format" {
     small --quiet
-    sed -i "s/^set title .*/set title 'By hand'/" out/throughput.gp
+    sed -i "s/^set label 1 .*/set title 'By hand'/" out/throughput.gp
     cp out/throughput.gp mine.gp
     run "$ccsim" plot out --format png
     [ "$status" -eq 0 ]

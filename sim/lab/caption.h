@@ -1,0 +1,23 @@
+/* caption.h - the text around a figure: what --set changed, and which points starved (starvation.h). */
+#ifndef CCSIM_LAB_CAPTION_H
+#define CCSIM_LAB_CAPTION_H
+
+#include "sim/lab/drawing.h"
+#include "sim/lab/starvation.h"
+
+/* Adds one KEY=VALUE of --set to the line under a title, unless the key only concerns titles or figures. */
+void caption_add_change(const char *set, struct text *changes);
+
+/* Judges every row of summary.csv; free the array with mem_free. The experiment supplies the number of terminals
+ * where that is not a column. It may be NULL. */
+struct starvation *caption_judge(const struct drawing_data *summary, const struct experiment *experiment);
+
+/* For each row of `data`, whether the figure would show a misleading time there. Free the array with mem_free. */
+bool *caption_misleading_rows(const struct figure *figure, const struct drawing_data *data,
+                              const struct drawing_data *summary, const struct starvation *judged);
+
+/* Adds one line for each curve and reason, or nothing if no point starved. */
+void caption_add(const struct figure *figure, const struct drawing_data *summary, const struct starvation *judged,
+                 struct text *out);
+
+#endif
