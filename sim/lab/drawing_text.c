@@ -10,11 +10,16 @@
 /* Characters that fit on a line of the picture, in the title's font and in the small font. */
 enum { TITLE_COLUMNS = 68, NOTE_COLUMNS = 125 };
 
-/* gnuplot substitutes nothing inside single quotes. */
+/* gnuplot substitutes nothing inside single quotes. It misreads a doubled quote at the start of a string, so each
+ * quote becomes a string of its own. */
 void drawing_add_quoted(struct text *out, const char *words) {
     text_add(out, "'");
     for (const char *p = words; *p != '\0'; p++) {
-        text_add_bytes(out, *p == '\'' ? "''" : *p == '\n' ? " " : p, *p == '\'' ? 2 : 1);
+        if (*p == '\'') {
+            text_add(out, "' . \"'\" . '");
+        } else {
+            text_add_bytes(out, *p == '\n' ? " " : p, 1);
+        }
     }
     text_add(out, "'");
 }

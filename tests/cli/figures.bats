@@ -184,7 +184,7 @@ only_fonts() { # FILE...
     printf '%s\n' '[figure shares]' 'source = histograms' '[figure trade]' 'x = response_p95_ms' 'y = throughput_tps' \
         '[figure best]' 'kind = map' 'x = system.terminals' 'y = workload.rows' 'group = algorithm' \
         'value = response_p95_ms' >>swept.ini
-    "$ccsim" run swept.ini -o out --quiet --set 'cost.cpu_access=const(10s)' --set experiment.histograms=yes \
+    "$ccsim" run swept.ini -o out --quiet --set cost.cpu_access=10s --set experiment.histograms=yes \
         --set 'workload.rows=100 200'
     for figure in response throughput shares trade best; do
         [[ "$(words out/$figure.svg)" == *"nothing committed, because"* ]]
