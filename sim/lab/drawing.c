@@ -445,6 +445,11 @@ static void curves_script(const struct figure *figure, const struct drawing_data
 
 bool drawing_script(const struct figure *figure, const struct drawing_data *data, struct text *script,
                     struct text *error) {
+    if (data->rows == 0) {
+        drawing_head(figure, data, figure->title, script);
+        drawing_add_empty_plot(script);
+        return true;
+    }
     if (!has_columns(figure, data, error)) {
         return false;
     }

@@ -56,7 +56,7 @@ void drawing_add_title(const char *title, const char *changes, struct text *out)
 void drawing_add_caption(const char *caption, struct text *out) {
     if (caption != NULL && caption[0] != '\0') {
         text_add(out, "set label 3 ");
-        double height = 0.027 * add_lines(caption, NOTE_COLUMNS, out);
+        double height = 0.028 * add_lines(caption, NOTE_COLUMNS, out);
         text_add(out, " at screen 0.02, %.3f left font ',13'\nset bmargin at screen %.3f\n", height, height + 0.16);
     }
 }

@@ -51,7 +51,7 @@ static bool data_load(struct data *data, const char *folder, enum figure_source 
         }
     }
     data->parts.cells = cells.items;
-    if (good && data->parts.rows < 2 && source == FIGURE_SUMMARY) { /* histograms are empty if nothing commits */
+    if (good && data->parts.rows < 2) {
         fprintf(stderr, "ccsim: %s has no rows\n", text_string(&path));
         good = false;
     }
@@ -168,14 +168,26 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     return good;
 }
 
-static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure) {
-    const struct plot_request *request = plot->request;
-    if (!data_load(&plot->data[FIGURE_SUMMARY], request->folder, FIGURE_SUMMARY) ||
-        !data_load(&plot->data[figure->source], request->folder, figure->source)) {
-        return LAB_INCOMPLETE;
+/* Loads the summary and the source. If nothing committed, the run wrote no histograms, and their data stay empty. */
+static bool sources_load(struct plot *plot, enum figure_source source) {
+    struct data *summary = &plot->data[FIGURE_SUMMARY];
+    if (!data_load(summary, plot->request->folder, FIGURE_SUMMARY)) {
+        return false;
     }
     if (plot->judged == NULL) {
-        plot->judged = caption_judge(&plot->data[FIGURE_SUMMARY].parts, plot->experiment);
+        plot->judged = caption_judge(&summary->parts, plot->experiment);
+    }
+    bool is_empty = source == FIGURE_HISTOGRAMS;
+    for (size_t row = 1; is_empty && row < summary->parts.rows; row++) {
+        is_empty = plot->judged[row].kind == STARVATION_NO_COMMITS;
+    }
+    return is_empty || data_load(&plot->data[source], plot->request->folder, source);
+}
+
+static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure) {
+    const struct plot_request *request = plot->request;
+    if (!sources_load(plot, figure->source)) {
+        return LAB_INCOMPLETE;
     }
     struct text script = {0}, script_name = {0}, again = {0};
     enum lab_exit end = LAB_USAGE;

@@ -39,7 +39,7 @@ words() { sed -n '/<text/s/<[^>]*>//gp' "$1" | tr -s '\t\n' ' '; }
 
 # x and y of the points in the last element of a figure's plot command.
 last_points() {
-    (cd out && gnuplot -d -e "set table 'points'" "$1.gp")
+    (cd out && gnuplot -d -e "picture = 'unused.svg'; set table 'points'" "$1.gp")
     awk '/^# Curve [0-9]/ { all = "" } $NF == "i" { all = all sprintf("%s %.1f\n", $1, $2) } END { printf "%s", all }' out/points
 }
 
