@@ -8,6 +8,7 @@
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
 #include "sim/base/option_value.h"
+#include "sim/base/spelling.h"
 
 static void add_bound(const struct option *option, double bound, struct text *out) {
     char buffer[32];
@@ -173,7 +174,7 @@ static bool parse_profile_part(char *text, struct option_profile *profile, struc
         duration = text_trim(duration);
     }
     if (profile->count == OPTION_PROFILE_PARTS) {
-        text_add(error, "a profile has at most %d rates", OPTION_PROFILE_PARTS);
+        text_add(error, "a profile has at most %d rates. Use fewer, longer steps", OPTION_PROFILE_PARTS);
         return false;
     }
     double per_second;
@@ -250,10 +251,34 @@ static bool parse_trimmed(const struct option *option, const char *text, void *f
     return false;
 }
 
+/* Returns true and adds a message if `text` has the right type once its commas are points. */
+static bool has_decimal_comma(const struct option *option, const char *text, struct text *error) {
+    union option_any *scratch = mem_new(1, sizeof *scratch);
+    struct option unbounded = *option;
+    unbounded.min = unbounded.max = 0;
+    struct text ignored = {0};
+    char *pointed = spelling_with_points(text);
+    bool has_one = pointed != NULL && parse_trimmed(&unbounded, pointed, scratch, &ignored);
+    if (has_one) {
+        spelling_refuse_comma(text, error);
+    }
+    mem_free(pointed);
+    text_free(&ignored);
+    mem_free(scratch);
+    return has_one;
+}
+
 bool option_parse(const struct option *option, const char *text, void *values, struct text *error) {
-    char *copy = mem_string(text);
-    bool ok = parse_trimmed(option, text_trim(copy), (char *)values + option->offset, error);
-    mem_free(copy);
+    struct text reason = {0};
+    char *standard = option_spelling(option, text);
+    text = text_trim(standard);
+    bool ok = parse_trimmed(option, text, (char *)values + option->offset, &reason);
+    if (!ok && (option->type == OPTION_TEXT ||
+                (!spelling_has_digit_groups(text, error) && !has_decimal_comma(option, text, error)))) {
+        text_add(error, "%s", text_string(&reason));
+    }
+    text_free(&reason);
+    mem_free(standard);
     return ok;
 }
 
@@ -326,7 +351,7 @@ static void column_trimmed(const struct option *option, const char *text, struct
 }
 
 void option_column(const struct option *option, const char *text, struct text *out) {
-    char *copy = mem_string(text);
+    char *copy = option_spelling(option, text);
     column_trimmed(option, text_trim(copy), out);
     mem_free(copy);
 }

@@ -30,7 +30,8 @@ enum option_type {
 
 #define OPTION_UNLIMITED INT64_MAX
 #define OPTION_AUTO      (-1)
-enum { OPTION_TEXT_SIZE = 512, OPTION_CALL_ARGUMENTS = 3, OPTION_PROFILE_PARTS = 64 };
+enum { OPTION_TEXT_SIZE = 512, OPTION_CALL_ARGUMENTS = 3 };
+enum { OPTION_PROFILE_PARTS = 2016 }; /* a day by the minute needs 1440; a week in steps of 5 minutes needs 2016 */
 
 /* OPTION_CALL: a choice such as "period(duration)" or "backoff(duration, number, duration)" declares its arguments'
  * types by the words duration, number, count, distribution. One choice may be the bare word "distribution": then any
@@ -49,6 +50,16 @@ struct option_profile {
         double per_second;
         int64_t duration_ns;
     } part[OPTION_PROFILE_PARTS];
+};
+
+/* Room for one value of any type. */
+union option_any {
+    int64_t integer;
+    double number;
+    struct distribution distribution;
+    struct option_call call;
+    struct option_profile profile;
+    char text[OPTION_TEXT_SIZE];
 };
 
 enum option_flag {
@@ -91,6 +102,10 @@ void options_default(const struct option_table *table, void *values);
  * without a full stop, such as "`5` has no unit (ns, us, ms, s, min, h)" or "`lrg` is none of wait, period(duration);
  * did you mean ..?". */
 bool option_parse(const struct option *option, const char *text, void *values, struct text *error);
+
+/* Returns a value of the option, or a list of values, in the standard spelling (spelling.h): `True` becomes `yes`.
+ * Values of OPTION_TEXT stay unchanged. option_parse accepts every spelling. Free the result with mem_free. */
+char *option_spelling(const struct option *option, const char *text);
 
 /* How a column of a result file spells a value typed as `text`: durations in ms, shares as fractions, sizes in bytes,
  * `unlimited` as inf, all else as typed. `text` must parse. */

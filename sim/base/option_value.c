@@ -100,7 +100,7 @@ bool option_value_duration(const char *text, int64_t *value_ns, struct text *err
         return mistake(error, text, "is not a duration (such as 250us, 1.5ms, 2s)");
     }
     if (strchr(text, ' ') != NULL) {
-        return mistake(error, text, "has a blank in it: a duration is written 2s, not 2 s");
+        return mistake(error, text, "is not one number with a unit (" DURATION_UNITS ")");
     }
     return mistake(error, text,
                    has_duration_unit(text) ? "is out of bounds (0 or 1ns .. 1000000000s)"
@@ -159,8 +159,7 @@ void option_value_duration_text(double seconds, struct text *out) {
     text_add(out, "%s%s", text_number(buffer, seconds / units[unit].seconds), units[unit].name);
 }
 
-/* The forms of a distribution, as choices with arguments. */
-static const char *const distribution_forms[] = {"duration",
+const char *const option_distribution_forms[] = {"duration",
                                                  "exp(duration)",
                                                  "uniform(duration, duration)",
                                                  "erlang(count, duration)",
@@ -215,7 +214,7 @@ static bool none_of(const char *text, const char *name, const char *const *choic
     add_names(choices, forms, names, &count, NAMES_MAX);
     for (int i = 0; choices[i] != NULL; i++) {
         if (is_bare_distribution(choices[i])) {
-            add_names(distribution_forms, forms, names, &count, NAMES_MAX);
+            add_names(option_distribution_forms, forms, names, &count, NAMES_MAX);
         }
     }
     char suggestion[SUGGESTION_SIZE];
@@ -289,7 +288,7 @@ static bool read_bare(const char *text, const char *name, const char *const *cho
             *found = true;
             return option_value_duration(text, &call->integer[0], error);
         }
-        if (is_bare_distribution(choices[i]) && (number || form_find(distribution_forms, name, &form) >= 0)) {
+        if (is_bare_distribution(choices[i]) && (number || form_find(option_distribution_forms, name, &form) >= 0)) {
             *found = true;
             return option_value_distribution(text, &call->distribution, error);
         }
@@ -329,7 +328,7 @@ bool option_value_call(const char *text, const char *const *choices, struct opti
 
 bool option_value_distribution(const char *text, struct distribution *value, struct text *error) {
     struct option_call call;
-    if (!option_value_call(text, distribution_forms, &call, error)) {
+    if (!option_value_call(text, option_distribution_forms, &call, error)) {
         return false;
     }
     switch ((enum distribution_form)call.choice) {

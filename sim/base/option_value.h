@@ -22,6 +22,9 @@ bool option_value_duration(const char *text, int64_t *value_ns, struct text *err
 bool option_value_rate(const char *text, double *per_second, struct text *error);    /* 0 .. 10^9 */
 bool option_value_distribution(const char *text, struct distribution *value, struct text *error);
 
+/* The forms of a distribution, as choices with arguments. NULL-terminated. */
+extern const char *const option_distribution_forms[];
+
 /* The index of the choice that `text` is. */
 bool option_value_choice(const char *text, const char *const *choices, int *value, struct text *error);
 

@@ -1,5 +1,6 @@
 /* config.c - what the commands that read configs have in common: CONFIG..., --set, --only, --seed and -o. */
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "sim/cli/cli.h"
 #include "sim/lab/lab.h"
@@ -27,6 +28,16 @@ error_t cli_take_config(struct cli_config *config, int key, char *text) {
     return 0;
 }
 
+/* A command may load its configs several times. The same notes are printed once. */
+static void print_notes(const char *lines) {
+    static uint64_t printed;
+    uint64_t digest = text_digest(0, lines);
+    if (digest != printed) {
+        fputs(lines, stderr);
+    }
+    printed = digest;
+}
+
 struct experiment_request cli_request(const struct cli_config *config) {
     return (struct experiment_request){.files = config->files.items,
                                        .file_count = config->files.count,
@@ -34,6 +45,7 @@ struct experiment_request cli_request(const struct cli_config *config) {
                                        .set_count = config->sets.count,
                                        .onlys = config->onlys.items,
                                        .only_count = config->onlys.count,
+                                       .note = print_notes,
                                        .has_seed = config->has_seed,
                                        .seed = (uint64_t)config->seed};
 }

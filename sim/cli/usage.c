@@ -10,6 +10,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/text.h"
+#include "sim/cli/flags.h"
 #include "sim/lab/lab.h"
 
 const struct cli_command cli_commands[] = {
@@ -85,6 +86,26 @@ static _Noreturn void unknown_option(const struct argp *argp, const char *comman
                   nearest != NULL ? nearest : "", nearest != NULL ? "?" : "");
 }
 
+struct parsing {
+    const struct argp *argp;
+    const char *command;
+    void *input;
+};
+
+/* Calls the command's own parser with the flag's value in the standard spelling. */
+static error_t parse_flag(int key, char *text, struct argp_state *state) {
+    struct parsing *parsing = state->input;
+    for (const struct argp_option *o = parsing->argp->options; text != NULL && !is_end(o); o++) {
+        if (o->key == key && o->name != NULL && o->arg != NULL) {
+            text = flags_spelling(parsing->command, o->name, text);
+        }
+    }
+    state->input = parsing->input;
+    error_t result = parsing->argp->parser(key, text, state);
+    state->input = parsing;
+    return result;
+}
+
 void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
         if (strncmp(argv[i], "--", 2) == 0) {
@@ -97,7 +118,10 @@ void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
             i += option->arg != NULL && name[length] == '\0'; /* what follows is its argument */
         }
     }
-    if (argp_parse(argp, argc, argv, 0, NULL, input) != 0) {
+    struct parsing parsing = {argp, argv[0], input};
+    struct argp wrapped = *argp;
+    wrapped.parser = argp->parser != NULL ? parse_flag : NULL;
+    if (argp_parse(&wrapped, argc, argv, 0, NULL, &parsing) != 0) {
         exit(LAB_USAGE);
     }
 }

@@ -42,6 +42,7 @@ static void free_settings(struct experiment *plan) {
         mem_free(plan->settings.items[i].section);
         mem_free(plan->settings.items[i].key);
         mem_free(plan->settings.items[i].value);
+        mem_free(plan->settings.items[i].replaced);
         vector_free(&plan->settings.items[i].pieces);
     }
     for (size_t i = 0; i < plan->sections.count; i++) {
@@ -89,6 +90,7 @@ void experiment_free(struct experiment *experiment) {
     }
     vector_free(&experiment->others);
     mistakes_free(&experiment->mistakes);
+    mistakes_free(&experiment->notes);
     mem_free(experiment->title);
     mem_free(experiment->stem);
     mem_free(experiment);
@@ -135,6 +137,12 @@ static struct experiment *load_one(const struct experiment_request *request, con
     plan_make_figures(plan);
     plan_make_candidates(plan);
     plan_check_method(plan);
+    if (plan->notes.count > 0 && request->note != NULL) {
+        struct text notes = {0};
+        mistakes_print(&plan->notes, (const char *const *)plan->sources.items, &notes);
+        request->note(text_string(&notes));
+        text_free(&notes);
+    }
     if (plan->mistakes.count > 0) {
         mistakes_print(&plan->mistakes, (const char *const *)plan->sources.items, errors);
         experiment_free(plan);

@@ -69,6 +69,7 @@ struct experiment_request {
     size_t only_count;
     bool has_seed;
     uint64_t seed;
+    void (*note)(const char *lines); /* receives the notes about ambiguous input; may be NULL */
 };
 enum { EXPERIMENT_POINTS_MAX = 1000000 }; /* points x replications; more is refused with the count */
 

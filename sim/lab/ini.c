@@ -12,7 +12,9 @@
 #include <string.h>
 
 #include "sim/base/check.h"
+#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
+#include "sim/base/spelling.h"
 
 struct reader {
     FILE *stream;
@@ -25,27 +27,35 @@ struct reader {
     bool expects_call; /* the line must bring a call of the handler */
     bool drops;        /* the key was refused; so are the lines that go on with it */
     size_t column;     /* of the line's value */
+    struct text text;  /* the line, without its comment */
+    struct text value; /* of the last entry, which owns the bytes */
+    int open_brackets; /* in that value; inside brackets, `word =` is not a key */
 };
 
 static struct place here(const struct reader *reader) {
     return (struct place){.source = reader->source, .line = reader->line};
 }
 
-/* Reads a line of any length; keeps at most `room` bytes without the line feed. Returns its true length, or -1 at the
- * end of the file. */
-static long read_raw_line(FILE *stream, char *line, size_t room) {
-    long length = 0;
+/* Reads a line that ends with LF, CR LF or CR, and keeps at most LINE_ROOM bytes. Returns false at the end of the file. */
+static bool read_raw_line(FILE *stream, struct text *line) {
+    enum { LINE_ROOM = INI_LINE_BYTES + 8 }; /* a longer line is still too long without its byte order mark */
+    text_clear(line);
+    text_add_bytes(line, "", 0);
     int byte = getc(stream);
-    if (byte == EOF) {
-        return -1;
-    }
-    for (; byte != EOF && byte != '\n'; byte = getc(stream)) {
-        if ((size_t)length < room) {
-            line[length] = (char)byte;
+    for (; byte != EOF && byte != '\n' && byte != '\r'; byte = getc(stream)) {
+        if (line->length < LINE_ROOM) {
+            text_add_bytes(line, &(char){(char)byte}, 1);
+        } else if (byte == 0) {
+            break; /* binary data may have no line end */
         }
-        length++;
     }
-    return length;
+    if (byte == '\r') {
+        int next = getc(stream);
+        if (next != '\n' && next != EOF) {
+            ungetc(next, stream);
+        }
+    }
+    return byte != EOF || line->length > 0;
 }
 
 static bool is_text_byte(unsigned char byte) { return byte == '\t' || byte == '\r' || (byte >= 0x20 && byte != 0x7f); }
@@ -82,10 +92,22 @@ static int binary_byte(const char *line, size_t length, bool cut) {
 
 static bool is_blank(char c) { return isspace((unsigned char)c) != 0; }
 
-/* Ends the text where a comment starts: at a `;` after a blank. */
-static void cut_comment(char *text) {
-    for (char *at = text; *at != '\0'; at++) {
-        if (*at == ';' && at > text && is_blank(at[-1])) {
+/* Where the value behind the `=` (or `:`, for the library) begins. */
+static size_t column_of_value(const char *line) {
+    size_t at = strcspn(line, "=:");
+    at += line[at] != '\0';
+    return at + strspn(line + at, " \t") + 1;
+}
+
+/* Ends the line where its comment starts. A `;` inside a value that is quoted as a whole starts no comment. */
+static void cut_comment(char *line) {
+    char *first = line + strspn(line, " \t"), *value = line + column_of_value(line) - 1;
+    const char *closed = value + spelling_quoted_length(value);
+    const char *behind = closed + strspn(closed, " \t");
+    bool is_quoted = *behind == '\0' || *behind == ';';
+    for (char *at = first; *at != '\0'; at++) {
+        bool is_mark = *at == ';' || (*at == '#' && (at == first || *first == '['));
+        if (is_mark && (at == first || is_blank(at[-1])) && !(is_quoted && at >= value && at < closed)) {
             *at = '\0';
             return;
         }
@@ -102,20 +124,6 @@ static bool looks_like_key(const char *text) {
     return length > 0 && *behind == '=';
 }
 
-/* Is a bracket of the value above still open? Then what follows is in it, and no key. */
-static bool is_in_bracket(const struct reader *reader) {
-    const struct ini *ini = reader->ini;
-    int depth = 0;
-    if (reader->drops || ini->entries.count == 0) {
-        return false;
-    }
-    for (const char *at = ini->entries.items[ini->entries.count - 1].value; *at != '\0'; at++) {
-        depth += *at == '(';
-        depth -= *at == ')';
-    }
-    return depth > 0;
-}
-
 /* Opens the section; what stands under a header that is wrong belongs to a section without a name. */
 static bool open_section(struct reader *reader, const char *name, const char *mistake) {
     if (mistake != NULL) {
@@ -126,11 +134,8 @@ static bool open_section(struct reader *reader, const char *name, const char *mi
     return mistake == NULL;
 }
 
-/* Takes the header that starts at `text`. */
-static bool take_section(struct reader *reader, const char *text) {
-    char header[INI_LINE_BYTES + 2];
-    snprintf(header, sizeof header, "%.*s", (int)sizeof header - 1, text);
-    cut_comment(header);
+/* Takes a section header. Cuts `header` in place. */
+static bool take_section(struct reader *reader, char *header) {
     char *end = strchr(header, ']');
     if (end == NULL) {
         return open_section(reader, "", "the section header has no `]`");
@@ -152,20 +157,13 @@ static bool take_continuation(struct reader *reader, const char *text) {
         mistakes_add(reader->mistakes, here(reader), "a section header must stand at the beginning of its line");
         return false;
     }
-    if (!is_in_bracket(reader) && looks_like_key(text)) {
+    if (reader->open_brackets <= 0 && looks_like_key(text)) {
         mistakes_add(reader->mistakes, here(reader),
                      "an indented line goes on with the value above; a key must stand at the beginning of its line");
         return false;
     }
     reader->continues = true;
     return true;
-}
-
-/* Where the value behind the `=` (or `:`, for the library) begins. */
-static size_t column_of_value(const char *line) {
-    size_t at = strcspn(line, "=:");
-    at += line[at] != '\0';
-    return at + strspn(line + at, " \t") + 1;
 }
 
 /* Decides what the line is; false: it is wrong, and reported. */
@@ -175,7 +173,7 @@ static bool take_line(struct reader *reader, const char *line) {
         text++;
     }
     reader->continues = reader->expects_call = false;
-    if (*text == '\0' || *text == '#' || *text == ';') {
+    if (*text == '\0') {
         return true;
     }
     if (text > line && reader->has_key) {
@@ -184,7 +182,10 @@ static bool take_line(struct reader *reader, const char *line) {
         return take_continuation(reader, text);
     }
     if (*text == '[') {
-        return take_section(reader, text);
+        char *header = mem_string(text);
+        bool good = take_section(reader, header);
+        mem_free(header);
+        return good;
     }
     reader->expects_call = true;
     reader->column = column_of_value(line);
@@ -199,58 +200,75 @@ static void settle(struct reader *reader) {
     reader->expects_call = false;
 }
 
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
-enum { MARK_BYTES = sizeof BYTE_ORDER_MARK - 1, LINE_ROOM = INI_LINE_BYTES + 1 + MARK_BYTES };
-
-/* The line without a byte order mark, at most LINE_ROOM bytes of it; its true length, or -1: the file ends here. */
-static long next_line(struct reader *reader, char line[LINE_ROOM + 1]) {
-    long length = reader->ended ? -1 : read_raw_line(reader->stream, line, LINE_ROOM);
-    if (length < 0) {
-        reader->ended = true;
-        return -1;
+/* Removes byte order marks. Before the value, it also turns the no-break spaces of web pages into blanks. */
+static void clean_line(char *line) {
+    static const char no_break[] = "\u00a0";
+    const char *end = line + strlen(line), *value = line + column_of_value(line) - 1;
+    char *to = line;
+    for (const char *from = line; from < end;) {
+        size_t mark = encoding_mark_length(from, (size_t)(end - from));
+        if (mark > 0) {
+            from += mark;
+        } else if (from <= value && strncmp(from, no_break, strlen(no_break)) == 0) {
+            *to++ = ' ';
+            from += strlen(no_break);
+        } else {
+            *to++ = *from++;
+        }
     }
-    reader->line++;
-    if (reader->line == 1 && length >= MARK_BYTES && memcmp(line, BYTE_ORDER_MARK, MARK_BYTES) == 0) {
-        length -= MARK_BYTES;
-        memmove(line, line + MARK_BYTES, LINE_ROOM - MARK_BYTES);
-    }
-    return length;
+    *to = '\0';
 }
 
-/* libinih's reader: a line with its line feed, like fgets. */
+/* Reads the next line into reader->text. Returns false at the end of the file, or if the rest cannot be read. */
+static bool next_line(struct reader *reader) {
+    struct text *line = &reader->text;
+    if (!read_raw_line(reader->stream, line)) {
+        return false;
+    }
+    reader->line++;
+    const char *problem = encoding_problem(line->bytes, line->length);
+    int binary = strlen(line->bytes) < line->length ? binary_byte(line->bytes, line->length, false) : -1;
+    if (line->length <= INI_LINE_BYTES) {
+        clean_line(line->bytes);
+    }
+    cut_comment(line->bytes);
+    line->length = strlen(line->bytes);
+    binary = binary >= 0 ? binary : binary_byte(line->bytes, line->length, line->length > INI_LINE_BYTES);
+    if (problem != NULL) {
+        mistakes_add(reader->mistakes, here(reader), "%s", problem);
+    } else if (reader->line > INI_LINES_MAX) {
+        mistakes_add(reader->mistakes, here(reader), "a config has at most %d lines", INI_LINES_MAX);
+    } else if (reader->ini->entries.count + reader->ini->sections.count > INI_NAMES_MAX) {
+        mistakes_add(reader->mistakes, here(reader), "a config has at most %d keys and sections", INI_NAMES_MAX);
+    } else if (binary >= 0x80) {
+        mistakes_add(reader->mistakes, here(reader), "the byte 0x%02x is not valid UTF-8. Save the file as UTF-8",
+                     binary);
+    } else if (binary >= 0) {
+        mistakes_add(reader->mistakes, here(reader), "this is no text: the line has the byte 0x%02x", binary);
+    } else {
+        return true;
+    }
+    return false;
+}
+
+/* libinih's reader, like fgets. The library gets only as much of the line as its buffer holds. */
 static char *read_line(char *buffer, int size, void *user) {
     struct reader *reader = user;
-    char line[LINE_ROOM + 1] = {0};
     settle(reader);
-    long length = next_line(reader, line);
-    if (length < 0) {
+    reader->ended = reader->ended || !next_line(reader);
+    if (reader->ended) {
         return NULL;
     }
-    bool is_long = length > INI_LINE_BYTES;
-    size_t kept = is_long ? INI_LINE_BYTES : (size_t)length;
-    int binary = binary_byte(line, kept, is_long);
-    bool is_endless = reader->line > INI_LINES_MAX;
-    if (binary >= 0 || is_endless) {
-        if (is_endless) {
-            mistakes_add(reader->mistakes, here(reader), "a config has at most %d lines", INI_LINES_MAX);
-        } else {
-            mistakes_add(reader->mistakes, here(reader), "this is no text: the line has the byte 0x%02x", binary);
-        }
-        reader->ended = true;
-        return NULL;
-    }
-    line[kept] = '\0';
-    bool usable = !is_long && take_line(reader, line);
+    bool is_long = reader->text.length > INI_LINE_BYTES;
+    bool usable = !is_long && take_line(reader, reader->text.bytes);
     if (is_long) {
         mistakes_add(reader->mistakes, here(reader),
-                     "the line has %ld bytes, at most %d are read; a long value goes on in indented lines", length,
-                     INI_LINE_BYTES);
+                     "the line is longer than %d bytes. Continue the value on indented lines", INI_LINE_BYTES);
     }
     if (!usable) {
         reader->expects_call = reader->continues = false;
     }
-    CHECK((size_t)size > kept + 1);
-    snprintf(buffer, (size_t)size, "%s\n", usable ? line : "");
+    snprintf(buffer, (size_t)size, "%.*s\n", size - 2, usable ? reader->text.bytes : "");
     return buffer;
 }
 
@@ -289,24 +307,24 @@ static bool admit_key(struct reader *reader, const char *key) {
     return true;
 }
 
+/* Appends one line's part to the value of the last entry. */
 static void extend(struct reader *reader, const char *more) {
     struct ini_entry *entry = &reader->ini->entries.items[reader->ini->entries.count - 1];
-    char *text = mem_string(more);
-    struct ini_piece piece = {strlen(entry->value) + (entry->value[0] != '\0'), reader->line, reader->column};
-    vector_push(&entry->pieces, piece);
-    cut_comment(text);
-    struct text joined = {0};
-    text_add(&joined, "%s%s%s", entry->value, entry->value[0] != '\0' ? " " : "", text_trim(text));
-    mem_free(entry->value);
-    entry->value = mem_string(text_string(&joined));
-    text_free(&joined);
-    mem_free(text);
+    text_add_bytes(&reader->value, " ", reader->value.length > 0);
+    vector_push(&entry->pieces, ((struct ini_piece){reader->value.length, reader->line, reader->column}));
+    text_add_bytes(&reader->value, more, strlen(more));
+    entry->value = reader->value.bytes;
+    for (; *more != '\0'; more++) {
+        reader->open_brackets += (*more == '(') - (*more == ')');
+    }
 }
 
-/* libinih's handler; the section is ours, for the library cuts long names. */
-static int take_entry(void *user, const char *section, const char *key, const char *value) {
+/* libinih's handler; the reader supplies the section and the value, because the library truncates them. */
+static int take_entry(void *user, const char *section, const char *key, const char *truncated) {
     (void)section;
+    (void)truncated;
     struct reader *reader = user;
+    const char *value = text_trim(reader->text.bytes + reader->column - 1);
     struct ini *ini = reader->ini;
     reader->expects_call = false;
     if (reader->continues) {
@@ -316,14 +334,16 @@ static int take_entry(void *user, const char *section, const char *key, const ch
         return 1;
     }
     reader->has_key = true;
+    reader->value = (struct text){0};
+    reader->open_brackets = 0;
     reader->drops = !admit_key(reader, key);
     if (!reader->drops) {
         struct ini_entry entry = {.section = ini->sections.count - 1,
                                   .key = mem_string(key),
-                                  .value = mem_string(value),
+
                                   .line = reader->line};
-        vector_push(&entry.pieces, ((struct ini_piece){0, reader->line, reader->column}));
         vector_push(&ini->entries, entry);
+        extend(reader, value);
     }
     return 1;
 }
@@ -335,6 +355,7 @@ void ini_read_stream(struct ini *ini, FILE *stream, size_t source, struct mistak
     if (ferror(stream)) {
         mistakes_add(mistakes, (struct place){.source = source}, "cannot be read: %s", strerror(errno));
     }
+    text_free(&reader.text);
 }
 
 void ini_read(struct ini *ini, const char *path, size_t source, struct mistakes *mistakes) {

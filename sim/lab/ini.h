@@ -1,9 +1,9 @@
 /* ini.h - a config file as a list of sections and entries with their line numbers.
  *
  * The grammar is libinih's: `[section]`, `key = value`, comments from `;` after a blank and from `#` or `;` at the
- * start of a line, a value that goes on in indented lines (joined here by one blank). libinih takes its lines from a
- * reader; ours counts them and notices what the library would pass over in silence: lines it would split, bytes that
- * are no text, lines without `=`, keys given twice. */
+ * start of a line, a value that goes on in indented lines (joined here by one blank). A quoted value may contain
+ * `;`. Our reader counts the lines for libinih and reports what the library would ignore: invalid bytes, lines without
+ * `=` and repeated keys. The reader also keeps the value, because the library's buffer holds only 200 bytes. */
 #ifndef CCSIM_LAB_INI_H
 #define CCSIM_LAB_INI_H
 
@@ -14,9 +14,10 @@
 #include "sim/lab/mistakes.h"
 
 enum {
-    INI_LINE_BYTES = 198, /* the longest line that libinih takes whole */
-    INI_NAME_BYTES = 49,  /* and the longest name */
-    INI_LINES_MAX = 10000
+    INI_LINE_BYTES = 65536, /* the longest line, not counting its comment */
+    INI_NAME_BYTES = 49,    /* the longest name that libinih accepts */
+    INI_LINES_MAX = 200000,
+    INI_NAMES_MAX = 10000 /* keys and section headers together; they are found by linear search */
 };
 
 struct ini_section {

@@ -22,6 +22,7 @@
 struct setting {
     enum area area;
     char *section, *key, *value;
+    char *replaced; /* the value from a file that the command line replaced, or NULL */
     struct place place;
     struct ini_pieces pieces; /* of the value, if it stands in a file */
 };
@@ -85,6 +86,7 @@ struct experiment {
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
     struct mistakes mistakes;
+    struct mistakes notes; /* about valid input that the user may have meant differently */
     bool malformed; /* a file is not even well-formed: what seems to be missing may stand in a line that was dropped */
     struct {
         struct setting *items;
@@ -133,7 +135,7 @@ struct experiment {
     struct experiment_facts facts;
 };
 
-/* --- plan_read.c: files and --set --- */
+/* --- plan_read.c: files and keys --- */
 
 /* `workload`: the one of several that this plan is for; NULL: the first. */
 void plan_read(struct experiment *plan, const struct experiment_request *request, const char *workload);
@@ -153,6 +155,35 @@ bool plan_algorithm_key(const struct experiment *plan, const char *scope, const 
 bool target_may_differ(const struct target *target);
 struct place plan_whole(void); /* of the first file */
 
+/* --- plan_set.c: --set and --seed --- */
+
+/* Applies either the --set of workload.name or all others. The workload comes first, because the keys depend on it. */
+void plan_take_sets(struct experiment *plan, const struct experiment_request *request, bool names_workload);
+void plan_take_seed(struct experiment *plan, const struct experiment_request *request);
+
+/* --- plan_spelling.c: case, quotes and units --- */
+
+/* Convert ccsim's own words to lower case, in place. For a full key, `section` is "". */
+void plan_fold_header(char *header);
+void plan_fold_key(const struct experiment *plan, const char *section, char *key, const char *value);
+/* Returns a copy of a list of names in the standard spelling. The plan's variants keep their case; it may be NULL. */
+char *plan_fold_names(const struct experiment *plan, const char *names);
+/* Rewrites the value if it names algorithms, workloads, metrics or keys. */
+void plan_spell_names(const struct experiment *plan, struct setting *setting);
+/* Rewrites all other values. The workload and the variants must be known. */
+void plan_spell_values(struct experiment *plan);
+
+/* --- plan_list.c: lists and decimal commas --- */
+
+/* Whether `text` is a list or a range rather than one value of the option. */
+bool plan_is_list(const struct option *option, const char *text);
+/* Whether every value of the list is valid for the option. */
+bool plan_list_fits(const struct option *option, const char *text);
+/* Returns false with a message if the list has a decimal comma or a thousands separator. `option` may be NULL. */
+bool plan_commas_fit(const struct option *option, const char *text, struct text *error);
+/* Adds a note if the list could also be a number with a decimal comma. */
+void plan_note_commas(struct experiment *plan, const struct option *option, const char *text, struct place place);
+
 /* --- plan_several.c: several workloads --- */
 
 /* Finds out which workloads there are, and makes one of them (NULL: the first) the plan's own. */
@@ -167,6 +198,8 @@ const struct experiment *plan_part(const struct experiment *plan, size_t *number
 void plan_check_sections(struct experiment *plan);
 /* Parses a value of the option into a struct that is thrown away. */
 bool plan_value_fits(const struct option *option, const char *value, struct text *error);
+/* The option that the setting sets or sweeps, or NULL if it is unknown. */
+const struct option *plan_option_of(const struct experiment *plan, const struct setting *setting);
 const struct variant *plan_variant(const struct experiment *plan, const char *name);
 
 /* --- plan_axes.c: the grid --- */

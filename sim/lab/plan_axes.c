@@ -8,6 +8,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/base/spelling.h"
 #include "sim/lab/plan.h"
 
 enum { SUGGESTION_BYTES = 160, COMPARED_MAX = 3000 };
@@ -133,7 +134,7 @@ static void add_axis(struct experiment *plan, const char *key, const char *text,
                      const struct target *target) {
     struct axis axis = {.key = mem_string(key), .target = *target, .text = text, .place = place};
     struct text error = {0};
-    if (!axis_parse(text, &axis.values, &error)) {
+    if (!plan_commas_fit(target->option, text, &error) || !axis_parse(text, &axis.values, &error)) {
         axis_mistake(plan, &axis, &error);
     } else if (check_values(plan, &axis)) {
         check_repeats(plan, &axis);
@@ -278,11 +279,15 @@ static void add_dimensions(struct experiment *plan) {
 /* --- --only --- */
 
 /* Marks the values that are spelled, or mean, what `value` says. */
-static bool keep_value(struct axis *axis, const char *value) {
+static bool keep_value(const struct experiment *plan, struct axis *axis, const char *value) {
     struct text wanted = {0}, cell = {0};
     bool some = false;
     value_column(axis, value, &wanted);
     for (size_t i = 0; i < axis->values.count; i++) {
+        if (plan->mistakes.count > 0 && !value_fits(plan, axis, axis->values.items[i], &cell)) {
+            some = true; /* the invalid value of the axis has been reported */
+            continue;
+        }
         text_clear(&cell);
         value_column(axis, axis->values.items[i], &cell);
         if (strcmp(text_string(&cell), text_string(&wanted)) == 0) {
@@ -303,18 +308,31 @@ static bool keep_values(const struct experiment *plan, struct axis *axis, const 
         vector_push(&values, mem_string(text));
     } else {
         text_clear(error);
-        good = axis_parse(text, &values, error);
+        good = plan_commas_fit(option, text, error) && axis_parse(text, &values, error);
     }
     for (size_t i = 0; i < values.count && good; i++) {
         const char *value = values.items[i];
         good = value_fits(plan, axis, value, error);
-        if (good && !keep_value(axis, value)) {
+        if (good && !keep_value(plan, axis, value)) {
             text_add(error, "matches nothing: `%s` is no value of the axis %s", value, axis->key);
             good = false;
         }
     }
     axis_free(&values);
     return good;
+}
+
+/* Returns the values of an --only in the standard spelling. */
+static char *spell_only(struct experiment *plan, const struct axis *axis, const char *text, struct place place) {
+    const struct option *option = axis->target.option;
+    if (is_algorithm(axis)) {
+        return plan_fold_names(plan, text);
+    }
+    if (option == NULL || option->type == OPTION_TEXT) {
+        return spelling_unquoted(text);
+    }
+    plan_note_commas(plan, option, text, place);
+    return option_spelling(option, text);
 }
 
 /* `only` is cut in place. */
@@ -325,7 +343,8 @@ static void take_only(struct experiment *plan, char *only, struct place place) {
         return;
     }
     *equals = '\0';
-    const char *key = text_trim(only);
+    char *key = text_trim(only);
+    plan_fold_key(plan, "", key, equals + 1);
     const struct axis *found = plan_find_axis(plan, key);
     struct text error = {0};
     if (found == NULL && plan->workload_names.count > 1 &&
@@ -342,15 +361,17 @@ static void take_only(struct experiment *plan, char *only, struct place place) {
     }
     struct axis *axis = &plan->axes.items[found - plan->axes.items];
     axis->restricted = true;
-    if (!keep_values(plan, axis, text_trim(equals + 1), &error)) {
+    char *values = spell_only(plan, axis, text_trim(equals + 1), place);
+    if (!keep_values(plan, axis, values, &error)) {
         mistakes_add(&plan->mistakes, place, "%s", text_string(&error));
     }
+    mem_free(values);
     text_free(&error);
 }
 
 static void take_onlys(struct experiment *plan, const struct experiment_request *request) {
     for (size_t i = 0; i < request->only_count; i++) {
-        char *copy = mem_string(request->onlys[i]);
+        char *copy = spelling_unquoted(request->onlys[i]);
         take_only(plan, copy, (struct place){.source = plan->file_count + request->set_count + i});
         mem_free(copy);
     }

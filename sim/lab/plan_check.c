@@ -21,17 +21,8 @@ bool plan_value_fits(const struct option *option, const char *value, struct text
     /* A struct that holds any one value, however far into its own struct the option lies. */
     struct option alone = *option;
     alone.offset = 0;
-    union any {
-        int64_t integer;
-        double number;
-        struct distribution distribution;
-        struct option_call call;
-        struct option_profile profile;
-        char text[OPTION_TEXT_SIZE];
-    } *any = mem_new(1, sizeof *any);
-    bool fits = option_parse(&alone, value, any, error);
-    mem_free(any);
-    return fits;
+    union option_any any;
+    return option_parse(&alone, value, &any, error);
 }
 
 /* --- sections --- */
@@ -171,6 +162,23 @@ static bool setting_option(const struct experiment *plan, const struct setting *
     }
     unknown_in_section(setting, head, options, error);
     return false;
+}
+
+const struct option *plan_option_of(const struct experiment *plan, const struct setting *setting) {
+    const struct option *option = NULL;
+    const struct workload_section *kind;
+    struct target target;
+    struct text ignored = {0};
+    if (setting->area == AREA_SWEEP) {
+        option = plan_key(plan, setting->key, &target, &ignored) ? target.option : NULL;
+    } else if (setting->area == AREA_PROGRAM) {
+        const struct workload_ops *workload = catalog_program(setting->section, &kind);
+        option = workload->section_option(kind->name, setting->key);
+    } else if (setting->area != AREA_UNKNOWN) {
+        setting_option(plan, setting, &option, &ignored);
+    }
+    text_free(&ignored);
+    return option;
 }
 
 /* What the type of an option does not say. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/spelling.h"
 #include "sim/lab/plan.h"
 
 enum { KEY_WIDTH = 14, LINE_WIDTH = 110 };
@@ -15,7 +16,7 @@ enum { KEY_WIDTH = 14, LINE_WIDTH = 110 };
 static void add_wrapped(struct text *out, const char *value, size_t column) {
     while (*value != '\0') {
         size_t word = strcspn(value, " ");
-        if (column + word > LINE_WIDTH && column > 4) {
+        if (column + word > LINE_WIDTH && column > 4 && strchr("#[", *value) == NULL) {
             text_add(out, "\n   ");
             column = 4;
         }
@@ -27,8 +28,22 @@ static void add_wrapped(struct text *out, const char *value, size_t column) {
     text_add(out, "\n");
 }
 
+/* Whether reading the bare value again would remove a comment or quotes from it. */
+static bool needs_quotes(const char *value) {
+    return value[0] == ';' || strstr(value, " ;") != NULL || strstr(value, "\t;") != NULL ||
+           (value[0] != '\0' && spelling_quoted_length(value) == strlen(value));
+}
+
 static void add_line(struct text *out, const char *key, const char *value) {
     text_add(out, "%-*s =", KEY_WIDTH, key);
+    if (needs_quotes(value)) {
+        text_add(out,
+                 strchr(value, '"') == NULL    ? " \"%s\"\n"
+                 : strchr(value, '\'') == NULL ? " '%s'\n"
+                                               : " “%s”\n",
+                 value);
+        return;
+    }
     size_t width = strlen(key) > KEY_WIDTH ? strlen(key) : KEY_WIDTH;
     add_wrapped(out, value, width + 2);
 }

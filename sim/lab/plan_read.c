@@ -1,8 +1,4 @@
-/* plan_read.c - from files and --set to a plan's settings.
- *
- * A later file replaces what an earlier one set. --set replaces what the files set: an axis stays an axis, though
- * perhaps of one value; several values make an axis of a key that was none. */
-#include <inttypes.h>
+/* plan_read.c - reads the files into a plan's settings, and resolves keys. A later file replaces what an earlier one set. */
 #include <stdio.h>
 #include <string.h>
 
@@ -11,7 +7,7 @@
 #include "sim/lab/ini.h"
 #include "sim/lab/plan.h"
 
-enum { SUGGESTION_BYTES = 160 };
+enum { SUGGESTION_BYTES = 160, KEY_BYTES = 200 };
 
 struct place plan_whole(void) {
     return (struct place){.source = 0, .line = 0};
@@ -36,6 +32,9 @@ struct setting *plan_put(struct experiment *plan, const char *section, const cha
                          struct place place) {
     struct setting *setting = plan_find(plan, section, key);
     if (setting != NULL) {
+        if (setting->place.source < plan->file_count && place.source >= plan->file_count) {
+            replace(&setting->replaced, setting->value);
+        }
         replace(&setting->value, value);
         setting->place = place;
         setting->pieces.count = 0;
@@ -56,6 +55,7 @@ void plan_drop(struct experiment *plan, struct setting *setting) {
     mem_free(setting->section);
     mem_free(setting->key);
     mem_free(setting->value);
+    mem_free(setting->replaced);
     vector_free(&setting->pieces);
     memmove(setting, setting + 1, (plan->settings.count - index - 1) * sizeof *setting);
     plan->settings.count--;
@@ -83,20 +83,24 @@ static const char *canonical_key(const char *section, const char *key) {
 
 static void take_entry(struct experiment *plan, const struct ini *ini, const struct ini_entry *entry, size_t source) {
     const char *section = ini->sections.items[entry->section].name;
+    plan_fold_key(plan, section, entry->key, entry->value);
     const char *key = canonical_key(section, entry->key);
     struct place place = {.source = source, .line = entry->line};
     const struct setting *old = plan_find(plan, section, key);
     if (old != NULL && old->place.source == source) { /* two spellings of one key; the same one is ini.c's business */
-        mistakes_add(&plan->mistakes, place, "`%s` is an axis already, since line %zu", entry->key, old->place.line);
+        mistakes_add(&plan->mistakes, place, "`%s` is %s already, since line %zu", entry->key,
+                     old->area == AREA_SWEEP ? "an axis" : "set", old->place.line);
         return;
     }
     struct setting *setting = plan_put(plan, section, key, entry->value, place);
     for (size_t i = 0; i < entry->pieces.count; i++) {
         vector_push(&setting->pieces, entry->pieces.items[i]);
     }
+    plan_spell_names(plan, setting);
 }
 
-static void read_file(struct experiment *plan, const struct experiment_request *request, size_t source) {
+/* Reads a file and adds its sections. */
+static struct ini read_file(struct experiment *plan, const struct experiment_request *request, size_t source) {
     struct ini ini = {0};
     size_t before = plan->mistakes.count;
     if (request->text == NULL) {
@@ -108,15 +112,29 @@ static void read_file(struct experiment *plan, const struct experiment_request *
     for (size_t i = 0; i < ini.sections.count; i++) {
         const struct ini_section *section = &ini.sections.items[i];
         if (section->name[0] != '\0') {
+            plan_fold_header(section->name);
             add_section(plan, section->name, (struct place){.source = source, .line = section->line});
         }
     }
-    for (size_t i = 0; i < ini.entries.count; i++) {
-        if (ini.sections.items[ini.entries.items[i].section].name[0] != '\0') {
-            take_entry(plan, &ini, &ini.entries.items[i], source);
-        }
+    return ini;
+}
+
+/* The sections of all files come first, because a key may name a variant that a later file defines. */
+static void read_files(struct experiment *plan, const struct experiment_request *request) {
+    struct ini *files = mem_new(request->file_count, sizeof *files);
+    for (size_t source = 0; source < request->file_count; source++) {
+        files[source] = read_file(plan, request, source);
     }
-    ini_free(&ini);
+    for (size_t source = 0; source < request->file_count; source++) {
+        struct ini *ini = &files[source];
+        for (size_t i = 0; i < ini->entries.count; i++) {
+            if (ini->sections.items[ini->entries.items[i].section].name[0] != '\0') {
+                take_entry(plan, ini, &ini->entries.items[i], source);
+            }
+        }
+        ini_free(ini);
+    }
+    mem_free(files);
 }
 
 /* --- keys --- */
@@ -162,8 +180,8 @@ static void add_all_keys(const struct experiment *plan, struct catalog_names *na
 /* Is what stands before the dot a section? Then the key alone is wrong, and its owner is what helps. */
 static bool names_section(const struct experiment *plan, const char *key) {
     const char *ignored, *dot = strchr(key, '.');
-    char section[INI_LINE_BYTES + 1];
-    if (dot == NULL || dot - key > INI_LINE_BYTES) {
+    char section[KEY_BYTES + 1];
+    if (dot == NULL || dot - key > KEY_BYTES) {
         return dot == NULL;
     }
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
@@ -236,8 +254,8 @@ static bool fixed_key(const struct experiment *plan, enum area area, const char 
 /* `transaction.transfer.weight`. False without a sentence: it is no key of a section that the workload has. */
 static bool program_key(const struct experiment *plan, const char *key, struct target *target) {
     const char *dot = strrchr(key, '.');
-    char section[INI_LINE_BYTES + 1], word[INI_LINE_BYTES + 1];
-    if (!plan_has_program(plan) || dot == NULL || dot - key > INI_LINE_BYTES) {
+    char section[KEY_BYTES + 1], word[KEY_BYTES + 1];
+    if (!plan_has_program(plan) || dot == NULL || dot - key > KEY_BYTES) {
         return false;
     }
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
@@ -258,8 +276,8 @@ bool plan_key(const struct experiment *plan, const char *key, struct target *tar
         key = "experiment.algorithm";
     }
     const char *name, *dot = strchr(key, '.');
-    char section[INI_LINE_BYTES + 1];
-    if (dot == NULL || dot - key > INI_LINE_BYTES) {
+    char section[KEY_BYTES + 1];
+    if (dot == NULL || dot - key > KEY_BYTES) {
         return unknown_key(plan, key, error);
     }
     snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
@@ -273,123 +291,6 @@ bool plan_key(const struct experiment *plan, const char *key, struct target *tar
     }
     return ops != NULL ? plan_algorithm_key(plan, ops->name, ops, dot + 1, target, error)
                        : unknown_key(plan, key, error);
-}
-
-/* --- --set --- */
-
-/* Several values where one is no value of the option by itself. */
-static bool is_list(const struct option *option, const char *value) {
-    struct text error = {0};
-    struct axis_values values = {0};
-    bool fits = plan_value_fits(option, value, &error);
-    bool several = !fits && axis_parse(value, &values, &error) && values.total > 1;
-    bool is_range = !fits && strstr(value, "..") != NULL;
-    axis_free(&values);
-    text_free(&error);
-    return several || is_range;
-}
-
-/* Where the key stands in a file: `section` and `key` point into `full` or to what outlives it. */
-static void split_key(const struct target *target, const char *full, const char **section, const char **key) {
-    const char *dot = target->section != NULL && target->scope == NULL ? strrchr(full, '.') : strchr(full, '.');
-    *section = target->scope != NULL     ? target->scope
-               : target->section != NULL ? target->section
-                                         : catalog_section_of(target->area)->name;
-    *key = dot != NULL ? dot + 1 : full;
-}
-
-/* terminals and arrival_rate exclude each other: --set of one takes the other away. */
-static void drop_alternative(struct experiment *plan, const char *key) {
-    static const char *const pair[2] = {"system.terminals", "system.arrival_rate"};
-    const char *other = strcmp(key, pair[0]) == 0 ? pair[1] : strcmp(key, pair[1]) == 0 ? pair[0] : NULL;
-    if (other == NULL) {
-        return;
-    }
-    struct setting *plain = plan_find(plan, "system", strchr(other, '.') + 1);
-    if (plain != NULL && plain->place.source < plan->file_count) {
-        plan_drop(plan, plain);
-    }
-    struct setting *swept = plan_find(plan, "sweep", other);
-    if (swept != NULL && swept->place.source < plan->file_count) {
-        plan_drop(plan, swept);
-        plan->alternative = other;
-    }
-}
-
-static void set_key(struct experiment *plan, const char *full, const char *value, struct place place) {
-    struct target target;
-    struct text error = {0};
-    const char *section, *key;
-    if (!plan_key(plan, full, &target, &error)) {
-        mistakes_add(&plan->mistakes, place, "%s", text_string(&error));
-        text_free(&error);
-        return;
-    }
-    text_free(&error);
-    const char *column = strcmp(full, "experiment.algorithm") == 0 ? "algorithm" : full;
-    bool is_algorithm = strcmp(column, "algorithm") == 0;
-    bool sweeps = plan_find(plan, "sweep", column) != NULL ||
-                  (!is_algorithm && target.option != NULL && is_list(target.option, value));
-    split_key(&target, full, &section, &key);
-    plan_put(plan, sweeps ? "sweep" : section, sweeps ? column : key, value, place);
-    drop_alternative(plan, full);
-}
-
-/* What a config could not hold either. */
-static bool set_is_sound(const char *value, struct text *error) {
-    for (const char *at = value; *at != '\0'; at++) {
-        if ((unsigned char)*at < 0x20 || *at == 0x7f) {
-            text_add(error, "the value has a control character");
-            return false;
-        }
-        if (*at == ';' && (at == value || at[-1] == ' ')) {
-            text_add(error, "a value cannot have a `;` after a blank: a comment would start there");
-            return false;
-        }
-    }
-    return true;
-}
-
-/* `set` is cut in place. The workload's name is set apart, before all others, for the keys depend on it. */
-static void take_set(struct experiment *plan, char *set, struct place place, bool names_workload) {
-    struct text error = {0};
-    char *equals = strchr(set, '=');
-    if (equals != NULL) {
-        *equals = '\0';
-    }
-    char *key = text_trim(set);
-    if ((strcmp(key, "workload.name") == 0) == names_workload) {
-        char *value = equals != NULL ? text_trim(equals + 1) : NULL;
-        if (key[0] == '\0') {
-            mistakes_add(&plan->mistakes, place, "there is no key: expected KEY=VALUE");
-        } else if (value == NULL) {
-            mistakes_add(&plan->mistakes, place, "there is no `=`: expected KEY=VALUE");
-        } else if (!set_is_sound(value, &error)) {
-            mistakes_add(&plan->mistakes, place, "%s", text_string(&error));
-        } else {
-            set_key(plan, key, value, place);
-        }
-    }
-    text_free(&error);
-}
-
-static void take_sets(struct experiment *plan, const struct experiment_request *request, bool names_workload) {
-    for (size_t i = 0; i < request->set_count; i++) {
-        char *copy = mem_string(request->sets[i]);
-        take_set(plan, copy, (struct place){.source = plan->file_count + i}, names_workload);
-        mem_free(copy);
-    }
-}
-
-static void take_seed(struct experiment *plan, const struct experiment_request *request) {
-    if (!request->has_seed) {
-        return;
-    }
-    struct text value = {0};
-    struct place place = {.source = plan->sources.count - 1};
-    text_add(&value, "%" PRIu64, request->seed);
-    plan_put(plan, "experiment", "seed", text_string(&value), place);
-    text_free(&value);
 }
 
 /* --- all of it --- */
@@ -431,12 +332,11 @@ static void find_variants(struct experiment *plan) {
 void plan_read(struct experiment *plan, const struct experiment_request *request, const char *workload) {
     CHECK(request->file_count > 0);
     name_sources(plan, request);
-    for (size_t i = 0; i < request->file_count; i++) {
-        read_file(plan, request, i);
-    }
+    read_files(plan, request);
     find_variants(plan);
-    take_sets(plan, request, true);
+    plan_take_sets(plan, request, true);
     plan_choose_workload(plan, workload);
-    take_sets(plan, request, false);
-    take_seed(plan, request);
+    plan_take_sets(plan, request, false);
+    plan_take_seed(plan, request);
+    plan_spell_values(plan);
 }

@@ -24,7 +24,7 @@ static const char *name_in(const char *header) {
 
 static void split(const char *value, struct experiment *plan) {
     char *copy = mem_string(value), *rest = NULL;
-    for (char *word = strtok_r(copy, " \t", &rest); word != NULL; word = strtok_r(NULL, " \t", &rest)) {
+    for (char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
         vector_push(&plan->workload_names, mem_string(word));
     }
     mem_free(copy);
@@ -66,7 +66,11 @@ static void merge_sections(struct experiment *plan, const char *own) {
         if (strcmp(name, own) == 0) {
             char *key = mem_string(setting->key), *value = mem_string(setting->value);
             struct place place = setting->place;
-            plan_put(plan, "workload", key, value, place);
+            struct ini_pieces pieces = setting->pieces;
+            setting->pieces = (struct ini_pieces){0};
+            struct setting *merged = plan_put(plan, "workload", key, value, place);
+            vector_free(&merged->pieces);
+            merged->pieces = pieces;
             mem_free(key);
             mem_free(value);
             setting = &plan->settings.items[i];
@@ -111,11 +115,11 @@ void plan_choose_workload(struct experiment *plan, const char *chosen) {
 }
 
 bool plan_keep_workload(struct experiment *plan, const char *values, struct text *error) {
-    char *copy = mem_string(values), *rest = NULL;
+    char *copy = plan_fold_names(NULL, values), *rest = NULL;
     const char *own = plan_find(plan, "workload", "name") != NULL ? plan_find(plan, "workload", "name")->value : "";
     bool good = true;
     plan->left_out = true;
-    for (const char *word = strtok_r(copy, " \t", &rest); word != NULL; word = strtok_r(NULL, " \t", &rest)) {
+    for (const char *word = strtok_r(copy, " \t,", &rest); word != NULL; word = strtok_r(NULL, " \t,", &rest)) {
         if (!is_among(plan, word)) {
             text_add(error, "matches nothing: `%s` is not among the workloads of this experiment", word);
             good = false;

@@ -71,16 +71,16 @@ empty.ini: neither system.terminals nor system.arrival_rate is given' run --dry-
     printf '\177ELF\n' >c.ini
     refuses 'c.ini:1: this is no text: the line has the byte 0x7f'
     printf '[experiment]\ntitle = caf\351\n' >c.ini
-    refuses 'c.ini:2: this is no text: the line has the byte 0xe9'
+    refuses 'c.ini:2: the byte 0xe9 is not valid UTF-8. Save the file as UTF-8'
 }
 
 @test "a line that is too long" {
-    line 9 "workload.hot_rows = $(seq -s ' ' 1 100)"
-    refuses 'c.ini:9: the line has 311 bytes, at most 198 are read; a long value goes on in indented lines'
+    line 9 "workload.hot_rows = $(seq -s ' ' 1 15000)"
+    refuses 'c.ini:9: the line is longer than 65536 bytes. Continue the value on indented lines'
 }
 
-@test "a line of 198 bytes, and a long list in indented lines, are taken" {
-    line 9 "workload.hot_rows = 1$(printf '%177s' '')"
+@test "a line of 65536 bytes, and a long list in indented lines, are taken" {
+    line 9 "workload.hot_rows = 1$(printf '%65515s' '')"
     sed -i 's| *$|&|' c.ini
     accepts
     printf '    %s\n' '2 3 ; a comment' '4' '# not a value' '5' >>c.ini
@@ -470,8 +470,6 @@ Try `ccsim list --help'\'' for more information.' list algoritms
     says 2 'ccsim list: one list at a time: `metrics'\'' is one too many
 Try `ccsim list --help'\'' for more information.' list options metrics
     says 2 'ccsim help: there is no entry `hot_rwo'\''; did you mean hot_row?' help hot_rwo
-    says 2 'ccsim help: one word at a time: `b'\'' is one too many
-Try `ccsim help --help'\'' for more information.' help a b
 }
 
 @test "standard input" {

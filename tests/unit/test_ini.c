@@ -120,10 +120,9 @@ static void long_lines_are_taken_whole_or_refused(void **state) {
     assert_string_equal(read_text(whole), expected);
     char *over = long_line("[a]\nx = ", INI_LINE_BYTES - 3, "\ny = 1\n");
     assert_string_equal(read_text(over),
-                        "3 [a] y=1\n!:2: the line has 199 bytes, at most 198 are read; a long value goes on "
-                        "in indented lines\n");
+                        "3 [a] y=1\n!:2: the line is longer than 65536 bytes. Continue the value on indented lines\n");
     char *far = long_line("[a]\nx = ", 100000, "");
-    assert_contains(read_text(far), "!:2: the line has 100004 bytes");
+    assert_contains(read_text(far), "!:2: the line is longer than 65536 bytes");
     char *key = long_line("[a]\n", INI_NAME_BYTES + 1, " = 1\ny = 2\n");
     assert_string_equal(read_text(key), "3 [a] y=2\n!:2: a key has at most 49 bytes\n");
     char *name = long_line("[", INI_NAME_BYTES + 1, "]\ny = 2\n");
@@ -141,8 +140,10 @@ static void what_is_no_text_is_found(void **state) {
     assert_string_equal(read_text("[a]\nx = \x1b[31m\n"), "!:2: this is no text: the line has the byte 0x1b\n");
     assert_string_equal(read_text("[a]\nx = \xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80\n"),
                         "2 [a] x=\xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80\n");
-    assert_string_equal(read_text("[a]\nx = \xc3\n"), "!:2: this is no text: the line has the byte 0xc3\n");
-    assert_string_equal(read_text("[a]\nx = \xff\xfe\n"), "!:2: this is no text: the line has the byte 0xff\n");
+    assert_string_equal(read_text("[a]\nx = \xc3\n"),
+                        "!:2: the byte 0xc3 is not valid UTF-8. Save the file as UTF-8\n");
+    assert_string_equal(read_text("[a]\nx = \xff\xfe\n"),
+                        "!:2: the byte 0xff is not valid UTF-8. Save the file as UTF-8\n");
 }
 
 static void files_that_cannot_be_read(void **state) {

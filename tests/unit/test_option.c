@@ -170,7 +170,7 @@ static void profiles_are_parsed(void **state) {
 static const struct {
     const char *name, *text, *message;
 } mistakes[] = {
-    {"latch", "true", "`true` is neither yes nor no"},
+    {"latch", "maybe", "`maybe` is neither yes nor no"},
     {"latch", "", "the value is missing"},
     {"terminals", "0", "`0` is out of bounds (1 .. 1000000)"},
     {"terminals", "-3", "`-3` is out of bounds (1 .. 1000000)"},
@@ -194,8 +194,8 @@ static const struct {
     {"size", "100", "`100` is out of bounds (512 .. 65536)"},
     {"size", "-5", "`-5` is negative"},
     {"timeout", "5", "`5` has no unit (ns, us, ms, s, min, h)"},
-    {"timeout", "5sec", "`5sec` has no known unit (ns, us, ms, s, min, h)"},
-    {"timeout", "5 ms", "`5 ms` has a blank in it: a duration is written 2s, not 2 s"},
+    {"timeout", "5m", "`5m` has no known unit (ns, us, ms, s, min, h)"},
+    {"timeout", "0,5 ms", "`0,5ms` has a decimal comma. Write a point: `0.5ms`"},
     {"timeout", "-5ms", "`-5ms` is negative"},
     {"timeout", "0", "`0` is out of bounds (1ms .. 1min)"},
     {"timeout", "2h", "`2h` is out of bounds (1ms .. 1min)"},
@@ -278,7 +278,7 @@ static void long_input_is_refused(void **state) {
     }
     text_clear(&error);
     assert_false(parse("rate", text_string(&profile), &values, &error));
-    assert_string_equal(text_string(&error), "a profile has at most 64 rates");
+    assert_string_equal(text_string(&error), "a profile has at most 2016 rates. Use fewer, longer steps");
     text_free(&profile);
     text_free(&error);
 }

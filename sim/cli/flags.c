@@ -1,0 +1,86 @@
+/* flags.c - see flags.h. Values of flags that the table does not list, such as file names, stay as they were typed.
+ * The plan converts --set and --only of a config, because only the plan knows the user's names. */
+#include "sim/cli/flags.h"
+
+#include <string.h>
+
+#include "sim/base/memory.h"
+#include "sim/base/spelling.h"
+#include "sim/cli/cli.h"
+#include "sim/lab/plan.h"
+
+static char *spell_names(const char *text) { return plan_fold_names(NULL, text); }
+
+static char *spell_quantity(const char *text) {
+    char *standard = spelling_standard(text);
+    spelling_lower(standard, strlen(standard));
+    return standard;
+}
+
+/* KEY=VALUE for an option of an algorithm. */
+static char *spell_setting(const char *text) {
+    char *key = spelling_standard(text), *equals = strchr(key, '=');
+    if (equals == NULL) {
+        return key;
+    }
+    struct text setting = {0};
+    *equals = '\0';
+    plan_fold_key(NULL, "", key, equals + 1);
+    text_add(&setting, "%s=%s", text_trim(key), text_trim(equals + 1));
+    mem_free(key);
+    return setting.bytes;
+}
+
+static const struct flag {
+    const char *name;
+    char *(*spell)(const char *text);
+    const char *command; /* NULL: in every command */
+} flags[] = {
+    {"algorithm", spell_names, NULL},
+    {"at", spell_quantity, NULL},
+    {"for", spell_quantity, NULL},
+    {"format", spell_names, NULL},
+    {"from", spell_quantity, NULL},
+    {"jobs", spell_quantity, NULL},
+    {"max-abort-rate", spell_quantity, NULL},
+    {"require", spell_names, NULL},
+    {"seconds", spell_quantity, NULL},
+    {"seed", spell_quantity, NULL},
+    {"set", spell_setting, "ccsim play"},
+    {"set", spell_setting, "ccsim storm"},
+    {"shard", spell_quantity, NULL},
+    {"slo", spell_quantity, NULL},
+    {"to", spell_quantity, NULL},
+    {"vary", spell_names, NULL},
+    {"world", spell_quantity, NULL},
+    {"worlds", spell_quantity, NULL},
+};
+
+static void refuse_commas(const char *command, const char *flag, const char *text) {
+    struct text error = {0};
+    char *pointed = spelling_with_points(text);
+    if (!spelling_has_digit_groups(text, &error) && pointed != NULL) {
+        spelling_refuse_comma(text, &error);
+    }
+    mem_free(pointed);
+    if (error.length > 0) {
+        cli_bad_usage(command, "--%s: %s", flag, error.bytes);
+    }
+}
+
+char *flags_spelling(const char *command, const char *flag, char *text) {
+    static struct {
+        char **items;
+        size_t count, capacity;
+    } kept; /* commands keep pointers to the values, as they do with argv */
+    for (const struct flag *row = flags; row < flags + sizeof flags / sizeof flags[0]; row++) {
+        if (strcmp(row->name, flag) == 0 && (row->command == NULL || strcmp(row->command, command) == 0)) {
+            text = row->spell(text);
+            vector_push(&kept, text);
+            if (row->spell == spell_quantity) {
+                refuse_commas(command, flag, text);
+            }
+        }
+    }
+    return text;
+}
