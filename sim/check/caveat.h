@@ -12,6 +12,7 @@
 enum caveat_kind {
     CAVEAT_SKIPPED_ROWS,    /* a step of a committed transaction skipped locked rows */
     CAVEAT_LIMITED_SCAN,    /* such a step passed rows that did not match, then stopped at its limit */
+    CAVEAT_UNDONE_READS,    /* such a step rolled back to a savepoint, below SI, and reads were discarded */
     CAVEAT_ASSUMED_COMMITS, /* the schedule has no commit and no rollback */
     CAVEAT_UNFINISHED,      /* a transaction never ended */
     CAVEAT_KINDS
@@ -30,7 +31,7 @@ struct caveats {
     size_t count, capacity;
 };
 
-/* `kind` is CAVEAT_SKIPPED_ROWS or CAVEAT_LIMITED_SCAN. */
+/* `kind` is CAVEAT_SKIPPED_ROWS, CAVEAT_LIMITED_SCAN or CAVEAT_UNDONE_READS. */
 void caveats_note_step(struct caveats *caveats, enum caveat_kind kind, const struct schedule *schedule, uint32_t step);
 void caveats_note_assumed_commits(struct caveats *caveats);
 /* `waits_for` names the blockers ("T1, T3"). It is NULL if the transaction does not wait. */

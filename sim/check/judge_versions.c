@@ -84,6 +84,14 @@ static bool belongs(const struct versions *versions, uint32_t row, uint32_t plac
     return present && condition_holds(&versions->input->schedule->predicates[predicate].condition, start->id, value);
 }
 
+/* Whether the read saw a version that was never installed. Such a read makes no edge. */
+static bool saw_discarded(const struct versions *versions, uint32_t read) {
+    const struct versions_op *op = op_at(versions, read);
+    uint32_t place = versions->places[read];
+    return op->statement != 0 &&
+           (place == 0 || op_at(versions, versions->chains[op->row].items[place - 1])->statement != op->statement);
+}
+
 /* ---- The graph ---- */
 
 static void add_edge(struct versions *versions, uint32_t first, uint32_t second, uint32_t kind) {
@@ -132,6 +140,9 @@ static void passed_by(struct versions *versions, uint32_t read) {
 
 static void follow_read(struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
+    if (saw_discarded(versions, read)) {
+        return;
+    }
     if (op->predicate != VERSIONS_NONE && !op->matched) {
         passed_by(versions, read);
         return;
@@ -282,6 +293,10 @@ static void judge_dirt(struct versions *versions) {
                                   "back",
                             i, i, i);
             }
+        }
+        if (reader->committed && writer->committed && saw_discarded(versions, i)) {
+            judge_found(&versions->history, versions->verdict, versions->places[i] > 0 ? ANOMALY_G1B : ANOMALY_G1A,
+                        "%T saw a version of %R (%S) that its writer replaced or undid before committing", i, i, i);
         }
         text_free(&words);
     }
@@ -467,7 +482,9 @@ void judge_versions(struct verdict *verdict, const struct versions_history *inpu
         verdict->members[i] = input->schedule->txns[input->lives[versions.graph.lives[i]].txn];
     }
     judge_dirt(&versions);
-    judge_skew(&versions);
+    if (!input->without_phenomena) {
+ judge_skew(&versions);
+}
     judge_cycles(&versions.graph, verdict);
     judge_view_of(&versions);
     judge_levels(&versions.graph, verdict);

@@ -29,6 +29,7 @@ struct versions_op {
     bool matched;       /* by a scan: the version seen is one of those asked for */
     bool absent;        /* write: the row is not there in this version */
     int64_t value;      /* write */
+    uint32_t statement; /* the statement that wrote the version; 0 for a read of a committed version */
     uint32_t step;      /* of the schedule, for the witness */
 };
 
@@ -38,6 +39,7 @@ struct versions_history {
     size_t life_count;
     const struct versions_op *ops;
     size_t op_count;
+    bool without_phenomena; /* do not search for P4, A5A and A5B */
 };
 
 void judge_versions(struct verdict *verdict, const struct versions_history *input);

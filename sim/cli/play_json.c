@@ -143,7 +143,7 @@ static json_t *json_verdict(const struct play *play) {
     }
     json_t *object = json_object(), *witnesses = json_object(), *order = json_array();
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, keys[p], json_answer(verdict->properties[p]));
+        json_object_set_new(object, keys[p], json_answer(verdict_answer(verdict, p)));
     }
     for (size_t i = 0; i < verdict->order_count; i++) {
         json_array_append_new(order, json_integer(verdict->order[i]));
@@ -154,6 +154,20 @@ static json_t *json_verdict(const struct play *play) {
     json_object_set_new(object, "anomalies", json_found(verdict, ANOMALY_G0, ANOMALY_G2, witnesses));
     json_object_set_new(object, "witnesses", witnesses);
     return object;
+}
+
+json_t *play_json_caveats(const struct caveats *caveats) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < caveats->count; i++) {
+        const struct caveat *caveat = &caveats->items[i];
+        json_t *object = json_pack("{s:s}", "kind", caveat_kind_names[caveat->kind]);
+        if (caveat->kind != CAVEAT_ASSUMED_COMMITS) {
+            json_object_set_new(object, "transaction", json_integer(caveat->txn));
+        }
+        json_object_set_new(object, "message", json_string(text_string(&caveat->sentence)));
+        json_array_append_new(list, object);
+    }
+    return list;
 }
 
 json_t *play_json(const struct play *play, bool locks) {
@@ -168,6 +182,7 @@ json_t *play_json(const struct play *play, bool locks) {
     json_object_set_new(object, "final", json_final(play));
     json_object_set_new(object, "ran", json_string(text_string(&play->ran)));
     json_object_set_new(object, "verdict", json_verdict(play));
+    json_object_set_new(object, "caveats", play_json_caveats(&play->verdict.caveats));
     if (play->mixed) {
         json_object_set_new(object, "levels_broken", json_boolean(play->levels_broken));
     }

@@ -89,6 +89,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
         step->has_count = true;
         step->count = reply->count;
         break;
+    case SCHEDULE_ROLLBACK_TO: player_undo_reads(player, &player->txns[number].actor->txn, index); break;
     case SCHEDULE_SAVEPOINT: player->marks[index] = player->txns[number].actor->savepoints[0]; break;
     default: break;
     }
@@ -123,6 +124,7 @@ static void put_off(struct player *player, uint32_t index) {
 void player_sent_back(struct player *player, uint32_t number, uint32_t index) {
     struct player_txn *txn = &player->txns[number];
     note(player, PLAY_BACK, index, number);
+    player_drop_steps(player, &txn->actor->txn, index);
     for (uint32_t i = index; i <= txn->current; i++) {
         if (player->play->step_txns[i] == number) {
             reset_step(player, i);
@@ -172,11 +174,6 @@ static void note_abort(struct player *player, uint32_t number) {
 
 /* ---- Waits ---- */
 
-static int by_number(const void *a, const void *b) {
-    uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
-    return (left > right) - (left < right);
-}
-
 static void note_wait(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[txn->current];
@@ -185,14 +182,7 @@ static void note_wait(struct player *player, uint32_t number) {
     }
     step->waited = true;
     step->outcome = PLAY_WAIT;
-    const struct txn_list *list = player_blockers(player, &txn->actor->txn);
-    for (size_t i = 0; i < list->count; i++) {
-        uint32_t blocker = player_number(actor_of(list->items[i]));
-        vector_push(&step->waits_for, (uint32_t)player->schedule->txns[blocker]);
-    }
-    if (step->waits_for.count > 0) {
-        qsort(step->waits_for.items, step->waits_for.count, sizeof *step->waits_for.items, by_number);
-    }
+    player_list_blockers(player, &txn->actor->txn, &step->waits_for);
     note(player, step->ran_after != PLAY_NONE ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
 }
 
@@ -441,6 +431,9 @@ static void take_certificate(struct player *player) {
     player->play->promise_broken = player->result.promise_broken;
     player->play->levels_broken = player->result.levels_broken > 0;
     player->play->false_positives = player->result.false_positives;
+    for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
+        player->play->flaws |= player->result.anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
+    }
     add_witness(player, text_string(&player->result.witness), &player->play->witness);
 }
 

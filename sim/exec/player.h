@@ -47,11 +47,20 @@ struct play_row {
     int64_t value;
 };
 
+/* Numbers of transactions, in ascending order. */
+struct play_numbers {
+    uint32_t *items;
+    size_t count, capacity;
+};
+/* Adds "T1, T2". A long list is cut short with "and 140 more". */
+void play_add_numbers(const struct play_numbers *numbers, struct text *out);
+
 struct play_step {
     uint8_t outcome; /* enum play_outcome */
     uint8_t reason;  /* enum reason, of abort and error */
     bool waited, has_rows, has_count;
-    VECTOR(uint32_t) waits_for; /* transactions, by number */
+    bool partial; /* it skipped a locked row or stopped at its limit */
+    struct play_numbers waits_for;
     uint32_t resumed_after;     /* step during which the wait ended, or PLAY_NONE */
     uint32_t ran_after;         /* of a step put off: the step after which it ran, or PLAY_NONE */
     VECTOR(struct play_row) rows;
@@ -128,14 +137,14 @@ struct play {
     bool has_locks;              /* are there lock tables to show? */
     struct play_final *final;    /* of each row of the schedule */
     /* What ran, in the order of its effects: steps put off where they ran, refused ones left out, and, for
-     * algorithms that write when they commit, writes at the commit. Algorithms of one version are judged by it, the
-     * others by the versions that were read. */
+     * algorithms that write when they commit, writes at the commit. It does not show which versions were read. */
     struct text ran;
     struct verdict verdict;
-    bool judged; /* false: there was too much to judge */
+    bool judged; /* false: no step ran, or there was too much to judge */
     /* What the certifier of runs says of it (check/certifier.h). */
     bool mixed; /* somebody asked for another level than the algorithm's own */
     bool promise_broken, levels_broken;
+    unsigned flaws; /* bit set of enum flaw */
     uint64_t false_positives;
     struct text witness;
 };

@@ -1,12 +1,37 @@
 /* player_moment.c - who waits for whom at a moment, the lock table after a step, and the rows in the end. */
+#include <inttypes.h>
+#include <stdlib.h>
+
 #include "sim/exec/player_parts.h"
 #include "sim/kit/lock.h"
 
-const struct txn_list *player_blockers(struct player *player, const struct txn *waiting) {
+static int by_number(const void *a, const void *b) {
+    uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
+    return (left > right) - (left < right);
+}
+
+void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out) {
     struct txn_list *list = &player->world.cc.search;
     list->count = 0;
     player->world.ops->blockers(&player->world.cc, waiting, list, SIZE_MAX);
-    return list;
+    for (size_t i = 0; i < list->count; i++) {
+        vector_push(out, (uint32_t)player->schedule->txns[player_number(actor_of(list->items[i]))]);
+    }
+    if (out->count > 0) {
+        qsort(out->items, out->count, sizeof *out->items, by_number);
+    }
+}
+
+void play_add_numbers(const struct play_numbers *numbers, struct text *out) {
+    enum { NAMED_MAX = 8 };
+    for (size_t i = 0; i < numbers->count && i < NAMED_MAX; i++) {
+        text_add(out, "%sT%" PRIu32, i > 0 ? ", " : "", numbers->items[i]);
+    }
+    if (numbers->count > NAMED_MAX) {
+        text_add(out, " and %zu more", numbers->count - NAMED_MAX);
+    } else if (numbers->count == 0) {
+        text_add(out, "no transaction");
+    }
 }
 
 /* ---- Locks and waits ---- */

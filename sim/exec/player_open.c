@@ -175,9 +175,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     player->world.harness.back = harness_back;
     player->world.harness.deadlock = harness_deadlock;
     player->publishing = player->world.harness.publishing;
-    if (play_is_multiversion(player->play->algorithm)) {
-        player->world.harness.publishing = player_publishing;
-    }
+    player->world.harness.publishing = player_publishing;
 }
 
 void player_close(struct player *player, struct spec *spec) {

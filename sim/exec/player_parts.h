@@ -7,19 +7,23 @@
 #include "sim/exec/world.h"
 
 /* What a row looked like to one who read it, or was left as by one who committed. TRACE_REREAD: to one who waited and
- * then read it again, which is the read that counts. */
-enum trace_kind { TRACE_READ, TRACE_OWN, TRACE_WRITE, TRACE_INSTALL, TRACE_END, TRACE_REREAD };
+ * then read it again, which is the read that counts. TRACE_CAVEAT: the step left rows out of the judgement. */
+enum trace_kind { TRACE_READ, TRACE_OWN, TRACE_WRITE, TRACE_INSTALL, TRACE_END, TRACE_REREAD, TRACE_CAVEAT };
 struct trace_event {
     enum trace_kind kind;
     uint32_t life, step, row;
     uint32_t other; /* the life that wrote what was read, or what it stands behind; PLAY_NONE: the loader */
     uint32_t statement;
+    uint32_t written_in; /* the statement that wrote the version; 0 for a read of a committed version */
+    enum caveat_kind caveat;
+    bool source; /* the read of y in w1(x,@y) */
     bool scan, matched, dropped, absent, committed;
     int64_t value;
 };
 struct trace_life {
     uint32_t txn;
     unsigned attempt;
+    bool committed;
 };
 
 enum player_state {
@@ -57,7 +61,7 @@ struct player {
     bool *is_looked_at;            /* of each row: some $ names it */
     uint32_t *marks; /* of each savepoint step: the first statement undone by going back to it; 0: not set */
     struct table *table;
-    /* for the verdict on algorithms that do not write in place */
+    /* for the verdict */
     struct cc_ops ops;                                  /* the algorithm's, watched */
     void (*publishing)(void *context, struct txn *txn); /* the certifier's */
     VECTOR(struct trace_event) trace;
@@ -79,14 +83,20 @@ static inline uint32_t player_number(const struct actor *actor) { return (uint32
 uint32_t player_row(const struct player *player, int64_t id);
 
 /* player_moment.c: whom a waiting transaction waits for; what stands where now; the rows at the end. */
-const struct txn_list *player_blockers(struct player *player, const struct txn *waiting);
+void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out);
 void player_moment(struct player *player);
 void player_final(struct player *player);
 
 /* player_trace.c: the algorithm's functions with a watcher before each. */
 void player_watch(struct player *player);
 void player_publishing(void *context, struct txn *txn);
-/* player_verdict.c: play->ran and play->verdict. */
+/* Drops what the attempt read from step `first` on. Returns whether anything was dropped. */
+bool player_drop_steps(struct player *player, const struct txn *txn, uint32_t first);
+/* Step `step` has rolled back to a savepoint. Below SI, the reads since the savepoint no longer count. */
+void player_undo_reads(struct player *player, const struct txn *txn, uint32_t step);
+/* player_account.c: fills play->ran. */
+void player_account(struct player *player);
+/* player_verdict.c: fills play->ran and play->verdict. */
 void player_judge(struct player *player);
 
 /* The step that the transaction had in hand is over. */

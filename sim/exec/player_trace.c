@@ -2,9 +2,7 @@
  * passed, which versions were installed and where.
  *
  * The player's world runs a copy of the algorithm's table in which these functions stand before the algorithm's own:
- * timed runs know nothing of it. Only algorithms that keep or order several versions, or write at the commit, are watched:
- * those that write in place can be judged by the order of their steps. */
-#include "sim/base/check.h"
+ * timed runs know nothing of it. A read counts here exactly if it counts for the certifier (report.h). */
 #include "sim/exec/player_parts.h"
 
 static struct player *player_of(const struct cc *cc) { return cc->harness->world; }
@@ -70,17 +68,19 @@ static struct trace_event seen_as(const struct player *player, const struct txn 
     return (struct trace_event){.kind = version->writer == txn->id ? TRACE_OWN : TRACE_READ,
                                 .row = number,
                                 .other = writer_of(player, number, row->record, version, NULL),
-                                .scan = !is_by_key(txn),
+                                .written_in = version->stamp == 0 && version->writer != 0 ? (uint32_t)version->statement : 0,
+.source = actor_seen(txn)->phase == PHASE_SOURCE,
+.scan = !is_by_key(txn),
                                 .matched = !version->absent && condition_holds(condition, row->key, version->value),
                                 .absent = version->absent,
                                 .value = version->value};
 }
 
-/* What the present statement saw of the row, or NULL. */
+/* What the present statement saw of the row as its target, or NULL. A read as the source of a value stays as it is. */
 static struct trace_event *find_seen(struct player *player, const struct txn *txn, uint32_t row) {
     for (size_t i = player->trace.count; i-- > txn_of(player, txn)->trace_from;) {
         struct trace_event *event = &player->trace.items[i];
-        if (event->life == life_of(txn->id) && event->row == row && event->kind <= TRACE_OWN) {
+        if (event->life == life_of(txn->id) && event->row == row && event->kind <= TRACE_OWN && !event->source) {
             return event;
         }
     }
@@ -102,6 +102,12 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
                                   enum patience patience, struct version **base) {
     struct player *player = player_of(cc);
     enum cc_status status = player->play->algorithm->claim(cc, txn, row, change, patience, base);
+    if (status == CC_SKIP && actor_seen(txn)->step.patience == PATIENCE_SKIP_LOCKED) {
+        struct trace_event *found = find_seen(player, txn, player_row(player, row->key));
+        if (found != NULL) {
+            found->dropped = true;
+        }
+    }
     if (status != CC_OK) {
         return status;
     }
@@ -126,44 +132,89 @@ static enum cc_status watch_statement(struct cc *cc, struct txn *txn, enum inten
     return status;
 }
 
-static bool was_obtained(const struct actor *actor, int64_t key) {
-    const struct reply_row *rows = actor_reply_rows(actor);
-    for (int64_t i = 0; i < actor->reply.count; i++) {
-        if (rows[i].key == key) {
-            return true;
-        }
-    }
-    return false;
+static bool has_skipped(const struct actor *actor) {
+    return actor->step.patience == PATIENCE_SKIP_LOCKED && actor->scan_incomplete;
 }
 
-/* What of the statement's reads counts: nothing of a failed one but a duplicate key that it met, of one that leaves
- * rows out only those obtained. An insert only writes. */
+static bool is_partial(const struct actor *actor) {
+    return has_skipped(actor) || (actor->step.limit > 0 && actor->reply.count >= actor->step.limit);
+}
+
+/* Drops the reads that do not count. A failed statement keeps only the read of a duplicate key. A partial scan keeps
+ * only the rows that it obtained. */
 static void sift(struct player *player, struct txn *txn, bool failed) {
     const struct actor *actor = actor_seen(txn);
-    const struct step *step = &actor->step;
-    bool partial = step->limit > 0 || step->patience == PATIENCE_SKIP_LOCKED;
     for (size_t i = txn_of(player, txn)->trace_from; i < player->trace.count; i++) {
         struct trace_event *event = &player->trace.items[i];
         if (event->life != life_of(txn->id) || event->kind != TRACE_READ) {
             continue;
         }
-        int64_t key = player->schedule->rows[event->row].id;
-        const struct row *row = txn_find_row(txn, player->table, key);
         if (failed) {
-            event->dropped = !row->kept;
-        } else if (step->kind == STEP_INSERT) {
-            event->dropped = true;
-        } else if (partial) {
-            event->dropped = !was_obtained(actor, key);
+            event->dropped = actor->step.kind != STEP_INSERT || event->absent;
+        } else if (event->scan && is_partial(actor)) {
+            event->dropped = event->dropped || !event->matched;
             event->scan = false;
         }
     }
 }
 
+/* A scan that reached its limit has left nothing out if it returned the first rows of the table. */
+static void note_omission(struct player *player, const struct txn *txn) {
+    const struct actor *actor = actor_seen(txn);
+    int64_t last = actor->reply.count - 1;
+    if (has_skipped(actor)) {
+        push(player, txn, (struct trace_event){.kind = TRACE_CAVEAT, .caveat = CAVEAT_SKIPPED_ROWS});
+    } else if (player_row(player, actor_reply_rows(actor)[last].key) != player->by_id[last]) {
+        push(player, txn, (struct trace_event){.kind = TRACE_CAVEAT, .caveat = CAVEAT_LIMITED_SCAN});
+    }
+}
+
+bool player_drop_steps(struct player *player, const struct txn *txn, uint32_t first) {
+    bool any = false;
+    for (size_t i = player->trace.count; i-- > 0;) {
+        struct trace_event *event = &player->trace.items[i];
+        if (event->life != life_of(txn->id)) {
+            continue;
+        }
+        if (event->step < first) {
+            break;
+        }
+        if (event->kind == TRACE_READ || event->kind == TRACE_CAVEAT) {
+            any = any || !event->dropped;
+            event->dropped = true;
+        }
+    }
+    return any;
+}
+
+void player_undo_reads(struct player *player, const struct txn *txn, uint32_t step) {
+    if (txn->level < LEVEL_SI && player_drop_steps(player, txn, player->schedule->steps[step].target)) {
+        struct trace_event event = {.kind = TRACE_CAVEAT, .caveat = CAVEAT_UNDONE_READS, .life = life_of(txn->id), .step = step};
+        vector_push(&player->trace, event);
+    }
+}
+
+/* The life whose version of an unvisited row was the newest when the scan passed it. That is when the scan read its next
+ * row, or ended. */
+static uint32_t deleter_of(struct player *player, const struct txn *txn, uint32_t row) {
+    const struct trace_event *trace = player->trace.items;
+    const struct schedule_row *rows = player->schedule->rows;
+    size_t i = txn_of(player, txn)->trace_from;
+    while (i < player->trace.count && !(trace[i].life == life_of(txn->id) && trace[i].scan && rows[trace[i].row].id > rows[row].id)) {
+        i++;
+    }
+    while (i-- > 0) {
+        if (trace[i].kind == TRACE_INSTALL && trace[i].row == row && trace[i].absent) {
+            return trace[i].life;
+        }
+    }
+    return PLAY_NONE;
+}
+
 /* Rows that a scan did not visit were absent for everybody. */
 static void add_unvisited(struct player *player, struct txn *txn) {
     const struct step *step = &actor_seen(txn)->step;
-    if (!step->scan || step->limit > 0 || step->patience == PATIENCE_SKIP_LOCKED) {
+    if (!step->scan) {
         return;
     }
     for (size_t i = 0; i < player->schedule->row_count; i++) {
@@ -172,18 +223,7 @@ static void add_unvisited(struct player *player, struct txn *txn) {
         if (id < step->first || id > step->last || find_seen(player, txn, number) != NULL) {
             continue;
         }
-        struct record *record = store_record(&player->world.store, player->table, id);
-        const struct version *version = store_committed(&player->world.store, player->table, id, record);
-        while (!version->absent) { /* it came after the scan had passed */
-            version = version->older;
-            CHECK(version != NULL);
-        }
-        struct trace_event event = {.kind = TRACE_READ,
-                                    .row = number,
-                                    .other = writer_of(player, number, record, version, NULL),
-                                    .scan = true,
-                                    .absent = true};
-        store_release(&player->world.store, player->table, id, record);
+        struct trace_event event = {.kind = TRACE_READ, .row = number, .other = deleter_of(player, txn, number), .scan = true, .absent = true};
         push(player, txn, event);
     }
 }
@@ -192,14 +232,21 @@ static void watch_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     struct player *player = player_of(cc);
     sift(player, txn, failed);
     if (!failed) {
-        add_unvisited(player, txn);
+        bool partial = is_partial(actor_seen(txn));
+        player->play->steps[txn_of(player, txn)->current].partial = partial;
+        if (partial) {
+            note_omission(player, txn);
+        } else {
+            add_unvisited(player, txn);
+        }
         for (size_t i = txn_of(player, txn)->writes_from; i < txn->writes.count; i++) {
             const struct row *row = &txn->rows.items[txn->writes.items[i].row];
             push(player, txn, (struct trace_event){.kind = TRACE_WRITE, .row = player_row(player, row->key)});
         }
     }
-    if (player->play->algorithm->statement_end != NULL) {
-        player->play->algorithm->statement_end(cc, txn, failed);
+    const struct cc_ops *ops = player->play->algorithm;
+    if (ops->statement_end != NULL && (failed || (ops->silent_levels & 1u << txn->level) == 0)) {
+ ops->statement_end(cc, txn, failed);
     }
 }
 
@@ -218,7 +265,6 @@ static uint32_t writing_step(const struct player *player, uint32_t life, uint32_
 
 static void watch_commit(struct cc *cc, struct txn *txn) {
     struct player *player = player_of(cc);
-    bool in_place = (player->ops.flags & (CC_KEEPS_VERSIONS | CC_PRIVATE_WRITES | CC_SKIPS_OBSOLETE)) == 0;
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
@@ -229,20 +275,22 @@ static void watch_commit(struct cc *cc, struct txn *txn) {
         push(player, txn,
              (struct trace_event){.kind = TRACE_INSTALL,
                                   .row = number,
-                                  .other = in_place ? installed_before(player, number, PLAY_NONE) : PLAY_NONE,
+                                  .other = PLAY_NONE,
+.written_in = (uint32_t)write->version->statement,
                                   .absent = write->version->absent,
                                   .value = write->version->value});
         struct trace_event *event = &player->trace.items[player->trace.count - 1];
         event->step = writing_step(player, event->life, number, write->version->statement);
     }
     player->play->algorithm->commit(cc, txn);
+    player->lives.items[life_of(txn->id)].committed = true;
     push(player, txn, (struct trace_event){.kind = TRACE_END, .committed = true});
 }
 
 /* Says behind which version the row's new one stands. */
 static void note_place(struct player *player, const struct txn *txn, const struct row *row) {
     const struct version *behind = row->own->older;
-    while (behind->stamp == 0) { /* one put beneath that may yet be rolled back */
+    while (behind->stamp == 0 || behind->writer == txn->id) { /* one put beneath that may yet be rolled back */
         behind = behind->older;
     }
     uint32_t number = player_row(player, row->key);
@@ -285,10 +333,6 @@ static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
 
 void player_watch(struct player *player) {
     player->ops.begin = watch_begin;
-    unsigned watched = CC_KEEPS_VERSIONS | CC_PRIVATE_WRITES | CC_SKIPS_OBSOLETE | CC_LOOKS_AGAIN;
-    if ((player->ops.flags & watched) == 0) {
-        return;
-    }
     player->ops.statement = watch_statement;
     player->ops.read = watch_read;
     player->ops.claim = watch_claim;

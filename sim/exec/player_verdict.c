@@ -1,9 +1,9 @@
-/* player_verdict.c - what ran, written down as a schedule again, and the verdict on it.
+/* player_verdict.c - the verdict on a played schedule.
  *
- * An algorithm that writes in place is judged by the order in which its steps took effect: what it protects between
- * the parts of a step, a wait in the middle of a list of rows, cannot have changed meanwhile; where it has changed, as
- * timestamp ordering allows, the versions are judged. One that writes at the commit (CC_PRIVATE_WRITES) likewise, with its writes moved there. One that keeps versions is judged by the
- * versions that were read and installed. */
+ * Serializability and Adya's anomalies follow from the versions that were read and installed, as in a timed run.
+ * Strictness and the phenomena are defined by the order of steps on one version of each row. Where that order describes
+ * what happened, they come from judging play->ran. Without concurrency control the whole verdict comes from there,
+ * so that it equals the verdict of `ccsim check`. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -11,235 +11,76 @@
 #include "sim/check/judge_versions.h"
 #include "sim/exec/player_parts.h"
 
-struct account {
-    struct player *player;
-    struct text *ran;
-    uint32_t count;    /* steps in it */
-    uint32_t *of_step; /* the place in `ran` of each step played, or PLAY_NONE */
-    bool *begun;       /* of transactions */
-    bool *was_aborted; /* the next step begins anew */
-    bool any_end;
-};
+/* ---- By versions ---- */
 
-static int64_t number_at(const struct account *account, uint32_t txn) { return account->player->schedule->txns[txn]; }
-
-static const char *row_name(const struct account *account, uint32_t row) {
-    return account->player->schedule->rows[row].name;
+static struct versions_op op_of(const struct schedule *schedule, const struct trace_event *event) {
+    return (struct versions_op){.life = event->life,
+                                .row = event->row,
+                                .write = event->kind == TRACE_INSTALL,
+                                .other = event->other,
+                                .predicate = event->scan ? schedule->steps[event->step].predicate : VERSIONS_NONE,
+                                .matched = event->matched,
+                                .absent = event->absent,
+                                .value = event->value,
+                                .statement = event->written_in,
+                                .step = event->step};
 }
 
-/* ---- Writing it down ---- */
-
-static void separate(struct account *account) { text_add(account->ran, "%s", account->count++ > 0 ? " " : ""); }
-
-/* A transaction that was aborted needs its `b` to live again. */
-static void live(struct account *account, uint32_t txn) {
-    if (account->was_aborted[txn]) {
-        separate(account);
-        text_add(account->ran, "b%" PRId64, number_at(account, txn));
+/* The reads of a step that was aborted, or that still waits, were never returned. */
+static bool counts(const struct play *play, const struct trace_event *event) {
+    if (event->kind != TRACE_READ || event->dropped) {
+        return event->kind == TRACE_INSTALL;
     }
-    account->was_aborted[txn] = false;
-    account->begun[txn] = true;
+    return play->steps[event->step].outcome == PLAY_OK || play->steps[event->step].outcome == PLAY_ERROR;
 }
 
-/* The step as written, without flags: they have had their effect. */
-static void add_written(struct account *account, uint32_t step) {
-    const struct schedule_step *written = &account->player->schedule->steps[step];
-    size_t length = written->length;
-    while (length > 0 && written->text[length - 1] != ')') {
-        length--;
-    }
-    separate(account);
-    text_add_bytes(account->ran, written->text, length);
-}
-
-static void add_read(struct account *account, uint32_t txn, uint32_t row) {
-    separate(account);
-    text_add(account->ran, "r%" PRId64 "(%s)", number_at(account, txn), row_name(account, row));
-}
-
-static void add_end(struct account *account, uint32_t txn, bool committed) {
-    live(account, txn);
-    separate(account);
-    text_add(account->ran, "%c%" PRId64, committed ? 'c' : 'a', number_at(account, txn));
-    account->begun[txn] = false;
-    account->was_aborted[txn] = !committed;
-    account->any_end = true;
-}
-
-/* Without any end a schedule counts as committed: here it is not. */
-static void close_account(struct account *account) {
-    for (uint32_t i = 0; i < account->player->schedule->txn_count && !account->any_end; i++) {
-        if (account->begun[i]) {
-            separate(account);
-            text_add(account->ran, "a%" PRId64, number_at(account, i));
-        }
-    }
-}
-
-/* ---- Step by step, where writes are in place ---- */
-
-/* A write that found no row to change has only read, if it looked at the row at all: w1(x,5) and d1(x) do not. */
-static void add_idle_write(struct account *account, uint32_t index, uint32_t txn) {
-    const struct schedule *schedule = account->player->schedule;
-    const struct schedule_step *written = &schedule->steps[index];
-    if (written->predicate == SCHEDULE_NONE) {
-        if (written->conditional || written->value.form == SCHEDULE_ADD) {
-            add_read(account, txn, schedule->row_list[written->first_row]);
-        }
-    } else {
-        separate(account);
-        text_add(account->ran, "q%" PRId64 "(%s)", number_at(account, txn),
-                 schedule->predicates[written->predicate].name);
-    }
-}
-
-/* Any value is the one that was written. */
-static void add_any_write(struct account *account, uint32_t index) {
-    const struct schedule_step *written = &account->player->schedule->steps[index];
-    size_t head = 0; /* up to the end of the row or predicate */
-    while (written->text[head] != ',' && written->text[head] != ')') {
-        head++;
-    }
-    separate(account);
-    text_add_bytes(account->ran, written->text, head);
-    text_add(account->ran, ",%" PRId64, account->player->play->steps[index].any_value);
-    text_add_bytes(account->ran, &written->text[head], written->length - head);
-}
-
-static void add_statement(struct account *account, uint32_t index, uint32_t txn) {
-    const struct schedule_step *written = &account->player->schedule->steps[index];
-    const struct play_step *step = &account->player->play->steps[index];
-    bool puts = written->kind == SCHEDULE_WRITE || written->kind == SCHEDULE_INSERT;
-    if (step->has_count && step->count == 0) {
-        add_idle_write(account, index, txn);
-        return;
-    }
-    if (puts && written->value.form == SCHEDULE_ANY) {
-        add_any_write(account, index);
-        return;
-    }
-    if (written->limit == 0 && !written->skip) {
-        add_written(account, index);
-        return;
-    }
-    for (size_t i = 0; i < step->rows.count; i++) { /* what was left out is as if it had not been asked for */
-        add_read(account, txn, step->rows.items[i].row);
-    }
-}
-
-static void add_good_step(struct account *account, uint32_t index, uint32_t txn) {
-    enum schedule_kind kind = SCHEDULE_COMMIT;
-    if (index < account->player->schedule->step_count) {
-        kind = account->player->schedule->steps[index].kind;
-    }
-    switch (kind) {
-    case SCHEDULE_BEGIN:
-        if (!account->begun[txn]) {
-            account->was_aborted[txn] = true;
-            live(account, txn);
-        }
-        break;
-    case SCHEDULE_COMMIT: add_end(account, txn, true); break;
-    case SCHEDULE_ROLLBACK: add_end(account, txn, false); break;
-    default: live(account, txn); add_statement(account, index, txn);
-    }
-}
-
-static void add_event(struct account *account, const struct play_event *event) {
-    if (event->kind == PLAY_KILLED) {
-        add_end(account, event->txn, false);
-        return;
-    }
-    if (event->kind != PLAY_DONE && event->kind != PLAY_RESUMED && event->kind != PLAY_LATE) {
-        return;
-    }
-    const struct play_step *step = &account->player->play->steps[event->step];
-    uint32_t before = account->count;
-    if (step->outcome == PLAY_OK) {
-        add_good_step(account, event->step, event->txn);
-    } else if (step->outcome == PLAY_ABORT) {
-        add_end(account, event->txn, false);
-    } else if (step->outcome == PLAY_ERROR && step->reason == REASON_DUPLICATE) { /* it has read what is there */
-        const struct schedule *schedule = account->player->schedule;
-        live(account, event->txn);
-        add_read(account, event->txn, schedule->row_list[schedule->steps[event->step].first_row]);
-    }
-    if (account->count > before) {
-        account->of_step[event->step] = account->count - 1;
-    }
-}
-
-/* ---- By what was read, and installed at the commit, where writes are private ---- */
-
-static void add_install(struct account *account, const struct trace_event *event, bool *present) {
-    uint32_t txn = account->player->lives.items[event->life].txn;
-    char letter = event->absent ? 'd' : present[event->row] ? 'w' : 'i';
-    live(account, txn);
-    separate(account);
-    text_add(account->ran, "%c%" PRId64 "(%s", letter, number_at(account, txn), row_name(account, event->row));
-    bool told = event->value <= SCHEDULE_CONSTANT_MAX && event->value >= -SCHEDULE_CONSTANT_MAX;
-    if (!event->absent && told) {
-        text_add(account->ran, ",%" PRId64, event->value);
-    }
-    text_add(account->ran, ")");
-    present[event->row] = !event->absent;
-}
-
-static void add_trace_read(struct account *account, size_t index) {
-    const struct trace_event *event = &account->player->trace.items[index], *last = index > 0 ? event - 1 : NULL;
-    uint32_t txn = account->player->lives.items[event->life].txn;
-    live(account, txn);
-    if (!event->scan) {
-        add_read(account, txn, event->row);
-    } else if (last == NULL || !last->scan || last->life != event->life || last->statement != event->statement) {
-        const struct schedule *schedule = account->player->schedule;
-        separate(account);
-        text_add(account->ran, "q%" PRId64 "(%s)", number_at(account, txn),
-                 schedule->predicates[schedule->steps[event->step].predicate].name);
-    }
-}
-
-static void add_trace(struct account *account) {
-    const struct player *player = account->player;
-    bool *present = mem_new(player->schedule->row_count, sizeof *present);
-    for (size_t i = 0; i < player->schedule->row_count; i++) {
-        present[i] = player->schedule->rows[i].present;
+static void judge_trace(const struct player *player, bool without_phenomena, struct verdict *verdict) {
+    struct versions_life *lives = mem_new(player->lives.count, sizeof *lives);
+    struct versions_op *ops = mem_new(player->trace.count, sizeof *ops);
+    uint32_t count = 0;
+    for (size_t i = 0; i < player->lives.count; i++) {
+        const struct trace_life *life = &player->lives.items[i];
+        lives[i] = (struct versions_life){.txn = life->txn, .attempt = life->attempt, .committed = life->committed};
+        lives[i].first = lives[i].last = lives[i].end = VERSIONS_NONE;
     }
     for (size_t i = 0; i < player->trace.count; i++) {
         const struct trace_event *event = &player->trace.items[i];
-        switch (event->kind) {
-        case TRACE_READ:
-            if (!event->dropped) {
-                add_trace_read(account, i);
-            }
-            break;
-        case TRACE_INSTALL: add_install(account, event, present); break;
-        case TRACE_END: add_end(account, player->lives.items[event->life].txn, event->committed); break;
-        case TRACE_OWN:
-        case TRACE_WRITE:
-        case TRACE_REREAD: break;
+        struct versions_life *life = &lives[event->life];
+        if (counts(player->play, event)) {
+            life->first = life->first == VERSIONS_NONE ? count : life->first;
+            life->last = count;
+            ops[count++] = op_of(player->schedule, event);
+        } else if (event->kind == TRACE_END) {
+            life->ended = true;
+            life->end = count;
         }
     }
-    mem_free(present);
+    struct versions_history history = {.schedule = player->schedule, .lives = lives, .life_count = player->lives.count,
+                                       .ops = ops, .op_count = count, .without_phenomena = without_phenomena};
+    judge_versions(verdict, &history);
+    mem_free(ops);
+    mem_free(lives);
 }
 
-/* ---- Reading it back ---- */
+/* ---- By the order of the steps ---- */
 
-/* Rows and predicates are what they are in the schedule that was played. */
-static void equip(const struct player *player, struct schedule *schedule, uint32_t *rows) {
-    const struct schedule *played = player->schedule;
+/* Header lines declare all rows and predicates, so that each name keeps its meaning and scans see every row. */
+static void add_names(const struct schedule *played, struct text *out) {
     for (size_t i = 0; i < played->row_count; i++) {
-        rows[i] = PLAY_NONE;
+        text_add(out, "%s %s=0%s", i == 0 ? "init" : "", played->rows[i].name, i + 1 == played->row_count ? "\n" : "");
     }
-    for (uint32_t i = 0; i < schedule->row_count; i++) {
-        uint32_t k = 0;
-        while (strcmp(played->rows[k].name, schedule->rows[i].name) != 0) {
-            k++;
-        }
-        schedule->rows[i].id = played->rows[k].id;
-        schedule->rows[i].present = played->rows[k].present;
-        schedule->rows[i].value = played->rows[k].value;
-        rows[k] = i;
+    for (size_t i = 0; i < played->predicate_count; i++) {
+        text_add(out, "pred %s: true\n", played->predicates[i].name);
+    }
+}
+
+/* Copies the ids, initial values and conditions from the schedule that was played. */
+static void equip(const struct schedule *played, struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        CHECK(strcmp(played->rows[i].name, schedule->rows[i].name) == 0);
+        schedule->rows[i].id = played->rows[i].id;
+        schedule->rows[i].present = played->rows[i].present;
+        schedule->rows[i].value = played->rows[i].value;
     }
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         size_t k = 0;
@@ -249,100 +90,42 @@ static void equip(const struct player *player, struct schedule *schedule, uint32
         schedule->predicates[i].declared = played->predicates[k].declared;
         schedule->predicates[i].condition = played->predicates[k].condition;
     }
-    schedule->with_init = played->with_init;
 }
 
-/* ---- Versions ---- */
-
-struct version_account {
-    const struct account *account;
-    const struct schedule *schedule; /* what ran */
-    const uint32_t *rows;            /* its rows, of those of the schedule played */
-    VECTOR(struct versions_op) ops;
-    struct versions_life *lives;
-};
-
-static uint32_t find_txn(const struct schedule *schedule, int64_t number) {
-    for (uint32_t i = 0; i < schedule->txn_count; i++) {
-        if (schedule->txns[i] == number) {
-            return i;
-        }
-    }
-    return PLAY_NONE;
+/* Returns false if play->ran is too large to judge. */
+static bool judge_order(const struct play *play, struct verdict *verdict) {
+    struct schedule_book book = {0};
+    struct text text = {0};
+    add_names(play->schedule, &text);
+    text_add_bytes(&text, play->ran.bytes, play->ran.length);
+    schedule_parse(&book, "what ran", text.bytes, text.length, NULL);
+    CHECK(book.mistake_count == 0 && book.count == 1);
+    equip(play->schedule, &book.schedules[0]);
+    bool judged = judge(verdict, &book.schedules[0]);
+    caveats_free(&verdict->caveats); /* they describe play->ran, not the schedule that was played */
+    schedule_book_free(&book);
+    text_free(&text);
+    return judged;
 }
 
-static uint32_t find_predicate(const struct schedule *schedule, const char *name) {
-    for (uint32_t i = 0; i < schedule->predicate_count; i++) {
-        if (strcmp(schedule->predicates[i].name, name) == 0) {
-            return i;
-        }
+/* Replaces the phenomena and the properties from "recoverable" on with those of play->ran. */
+static bool take_from_order(struct play *play) {
+    struct verdict order, *verdict = &play->verdict;
+    if (!judge_order(play, &order)) {
+        return false;
     }
-    return PLAY_NONE;
+    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
+        verdict->properties[p] = order.properties[p];
+        text_clear(&verdict->reasons[p]);
+        text_add(&verdict->reasons[p], "%s", text_string(&order.reasons[p]));
+    }
+    for (enum anomaly_name name = ANOMALY_P0; name < ANOMALY_G0; name++) {
+        verdict->anomalies[name] = order.anomalies[name];
+        order.anomalies[name] = (struct judge_finding){0};
+    }
+    verdict_free(&order);
+    return true;
 }
-
-static void add_op(struct version_account *versions, const struct trace_event *event) {
-    const struct account *account = versions->account;
-    uint32_t step = event->step != PLAY_NONE ? account->of_step[event->step] : PLAY_NONE;
-    uint32_t row = versions->rows[event->row];
-    if (event->dropped || row == PLAY_NONE || step == PLAY_NONE) { /* no row that anybody names, a step of no effect */
-        return;
-    }
-    struct versions_op op = {.life = event->life,
-                             .row = row,
-                             .write = event->kind == TRACE_INSTALL,
-                             .other = event->other,
-                             .predicate = VERSIONS_NONE,
-                             .matched = event->matched,
-                             .absent = event->absent,
-                             .value = event->value,
-                             .step = step};
-    if (event->scan) {
-        const struct schedule *played = account->player->schedule;
-        uint32_t predicate = played->steps[event->step].predicate;
-        op.predicate = find_predicate(versions->schedule, played->predicates[predicate].name);
-    }
-    struct versions_life *life = &versions->lives[event->life];
-    uint32_t index = (uint32_t)versions->ops.count;
-    life->first = life->first == VERSIONS_NONE ? index : life->first;
-    life->last = index;
-    vector_push(&versions->ops, op);
-}
-
-static void judge_trace(const struct account *account, const struct schedule *schedule, const uint32_t *rows) {
-    struct player *player = account->player;
-    size_t life_count = player->lives.count;
-    struct version_account versions = {.account = account, .schedule = schedule, .rows = rows};
-    versions.lives = mem_new(life_count, sizeof *versions.lives);
-    for (size_t i = 0; i < life_count; i++) {
-        int64_t number = player->schedule->txns[player->lives.items[i].txn];
-        versions.lives[i] = (struct versions_life){.txn = find_txn(schedule, number),
-                                                   .attempt = player->lives.items[i].attempt,
-                                                   .first = VERSIONS_NONE,
-                                                   .last = VERSIONS_NONE,
-                                                   .end = VERSIONS_NONE};
-    }
-    for (size_t i = 0; i < player->trace.count; i++) {
-        const struct trace_event *event = &player->trace.items[i];
-        if (event->kind == TRACE_READ || event->kind == TRACE_INSTALL) {
-            add_op(&versions, event);
-        } else if (event->kind == TRACE_END) {
-            versions.lives[event->life].ended = true;
-            versions.lives[event->life].committed = event->committed;
-            versions.lives[event->life].end = (uint32_t)versions.ops.count;
-        }
-    }
-    struct versions_history history = {.schedule = schedule,
-                                       .lives = versions.lives,
-                                       .life_count = life_count,
-                                       .ops = versions.ops.items,
-                                       .op_count = versions.ops.count};
-    judge_versions(&player->play->verdict, &history);
-    player->play->judged = true;
-    vector_free(&versions.ops);
-    mem_free(versions.lives);
-}
-
-/* ---- Steps that are no instant ---- */
 
 /* Between the events, both of one statement: did another one write a row that the statement had read? `first` is the
  * statement's first event. */
@@ -381,49 +164,53 @@ static bool has_overtaken_step(const struct player *player) {
     return found;
 }
 
-/* ---- All of it ---- */
+/* ---- Caveats ---- */
 
-static void judge_account(struct account *account) {
-    struct player *player = account->player;
-    struct schedule_book book = {0};
-    uint32_t *rows = mem_new(player->schedule->row_count, sizeof *rows);
-    schedule_parse(&book, "what ran", text_string(account->ran), account->ran->length, NULL);
-    CHECK(book.mistake_count == 0 && book.count == 1);
-    equip(player, &book.schedules[0], rows);
-    const struct cc_ops *algorithm = player->play->algorithm;
-    bool overtaken = algorithm->level == LEVEL_SER && has_overtaken_step(player);
-    if (play_is_multiversion(algorithm) || overtaken) {
-        judge_trace(account, &book.schedules[0], rows);
-    } else {
-        player->play->judged = judge(&player->play->verdict, &book.schedules[0]);
+static void note_unfinished(struct player *player, uint32_t number) {
+    const struct txn *txn = &player->txns[number].actor->txn;
+    struct text names = {0};
+    if (txn->state == TXN_WAITING) {
+        struct play_numbers blockers = {0};
+        player_list_blockers(player, txn, &blockers);
+        play_add_numbers(&blockers, &names);
+        vector_free(&blockers);
     }
-    schedule_book_free(&book);
-    mem_free(rows);
+    caveats_note_unfinished(&player->play->verdict.caveats, player->schedule->txns[number], names.bytes);
+    text_free(&names);
+}
+
+static void note_caveats(struct player *player) {
+    struct play *play = player->play;
+    for (size_t i = 0; i < player->trace.count; i++) {
+        const struct trace_event *event = &player->trace.items[i];
+        if (event->kind == TRACE_CAVEAT && !event->dropped && player->lives.items[event->life].committed) {
+            caveats_note_step(&play->verdict.caveats, event->caveat, play->schedule, event->step);
+        }
+    }
+    if (play->step_count > play->written_count) {
+        caveats_note_assumed_commits(&play->verdict.caveats);
+    }
+    for (uint32_t i = 0; i < play->schedule->txn_count; i++) {
+        if (player->txns[i].state == PLAYER_LIVE) {
+            note_unfinished(player, i);
+        }
+    }
+}
+
+/* ---- The whole verdict ---- */
+
+static bool judge_play(const struct player *player) {
+    struct play *play = player->play;
+    if ((play->algorithm->flags & CC_NO_CERTIFICATE) != 0) {
+        return judge_order(play, &play->verdict);
+    }
+    bool has_order = !play_is_multiversion(play->algorithm) && !has_overtaken_step(player);
+    judge_trace(player, has_order, &play->verdict);
+    return !has_order || take_from_order(play);
 }
 
 void player_judge(struct player *player) {
-    struct play *play = player->play;
-    size_t txns = player->schedule->txn_count;
-    bool private_writes = (player->ops.flags & CC_PRIVATE_WRITES) != 0 && !play_is_multiversion(play->algorithm);
-    struct account account = {.player = player, .ran = &play->ran};
-    account.of_step = mem_new(play->step_count, sizeof *account.of_step);
-    account.begun = mem_new(txns, sizeof *account.begun);
-    account.was_aborted = mem_new(txns, sizeof *account.was_aborted);
-    for (size_t i = 0; i < play->step_count; i++) {
-        account.of_step[i] = PLAY_NONE;
-    }
-    if (private_writes) {
-        add_trace(&account);
-    } else {
-        for (size_t i = 0; i < play->events.count; i++) {
-            add_event(&account, &play->events.items[i]);
-        }
-    }
-    close_account(&account);
-    if (account.count > 0) {
-        judge_account(&account);
-    }
-    mem_free(account.of_step);
-    mem_free(account.begun);
-    mem_free(account.was_aborted);
+    player_account(player);
+    player->play->judged = player->play->ran.length > 0 && judge_play(player);
+    note_caveats(player);
 }

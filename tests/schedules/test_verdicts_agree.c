@@ -1,0 +1,163 @@
+/* test_verdicts_agree.c - on random schedules, `play` agrees with `check` and with the certifier of timed runs. */
+#include <string.h>
+
+#include "sim/base/random.h"
+#include "sim/cc/cc.h"
+#include "sim/check/flaw.h"
+#include "tests/support/harness.h"
+#include "tests/support/trial.h"
+
+enum { TXNS_MAX = 4, SHOWN_MAX = 40 };
+
+/* In a form, # is the transaction, ? a row that exists, ! any row, * a predicate and % a value. */
+static const char *const forms[] = {
+    "r#(?)", "r#(!)", "r#(x,y)", "w#(?,%)", "w#(?,+=1)", "w#(?,@?+1)", "r#(x) w#(?,$x+1)", "u#(?)", "s#(?)", "q#(*)", "u#(*)",
+    "q#(*):1", "q#(*):2", "w#(*,%)", "w#(*,+=1)", "w#(?,%,if=%)", "p#(s) w#(?,+=1) f#(s)", "i#(t,%)", "d#(!)", "d#(*)", "i#(!,%)",
+    /* `check` takes these as written, but `none` has no locks and chooses values. */
+    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait", "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)"};
+enum { FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
+
+static void add_form(struct stream *stream, const char *form, unsigned txn, struct text *out) {
+    for (; *form != '\0'; form++) {
+        switch (*form) {
+        case '#': text_add(out, "%u", txn + 1); break;
+        case '?': text_add(out, "%c", "xyz"[stream_below(stream, 3)]); break;
+        case '!': text_add(out, "%c", "xyzt"[stream_below(stream, 4)]); break;
+        case '*': text_add(out, "%c", "PQR"[stream_below(stream, 3)]); break;
+        case '%': text_add(out, "%c", "0123"[stream_below(stream, 4)]); break;
+        default: text_add_bytes(out, form, 1);
+        }
+    }
+    text_add(out, " ");
+}
+
+/* Two to four transactions of one to three forms each. Most commit; some roll back or never end. */
+static void draw_schedule(uint64_t seed, size_t form_count, struct text *out) {
+    struct stream stream;
+    stream_open(&stream, &(struct stream_key){.seed = seed});
+    uint64_t txns = 2 + stream_below(&stream, TXNS_MAX - 1), left[TXNS_MAX] = {0};
+    bool has_ends = stream_below(&stream, 10) > 0;
+    for (size_t i = 0; i < txns; i++) {
+        left[i] = 2 + stream_below(&stream, 3);
+    }
+    text_clear(out);
+    text_add(out, "init x=0 y=1 z=2\npred P: v>=2\npred Q: v%%2=0\npred R: id>=3\n");
+    for (uint64_t live = txns; live > 0;) {
+        unsigned txn = (unsigned)stream_below(&stream, txns);
+        if (left[txn] == 0) {
+            continue;
+        }
+        if (--left[txn] > 0) {
+            add_form(&stream, forms[stream_below(&stream, form_count)], txn, out);
+            continue;
+        }
+        uint64_t end = stream_below(&stream, 16);
+        if (has_ends && end > 0) {
+            add_form(&stream, end == 1 ? "a#" : "c#", txn, out);
+        }
+        live--;
+    }
+}
+
+struct tally {
+    size_t compared, cycles, differences;
+};
+
+static bool has_cycle(const struct verdict *verdict) { return verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO; }
+
+static void count(struct tally *tally, const struct play *play, bool agrees, const char *algorithm, const char *schedule) {
+    tally->compared++;
+    tally->cycles += has_cycle(&play->verdict);
+    if (!agrees && tally->differences++ < SHOWN_MAX) {
+        print_error("%s differs (cycle %d, flaws %#x) on %s\n", algorithm, has_cycle(&play->verdict), play->flaws, strrchr(schedule, '\n') + 1);
+    }
+}
+
+/* ---- play and check ---- */
+
+/* `check` assumes that every step succeeds. In `play`, an insert can fail and a write can find no row. */
+static bool ran_as_written(const struct play *play) {
+    for (size_t i = 0; i < play->written_count; i++) {
+        const struct play_step *step = &play->steps[i];
+        if (step->outcome != PLAY_OK || (step->has_count && step->count == 0 && play->schedule->steps[i].row_count > 0 && !play->schedule->steps[i].conditional)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool are_equal(const struct verdict *a, const struct verdict *b) {
+    bool equal = a->order_count == b->order_count && a->caveats.count == b->caveats.count;
+    for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
+        equal = equal && verdict_answer(a, p) == verdict_answer(b, p);
+    }
+    for (size_t i = 0; i < ANOMALY_COUNT; i++) {
+        equal = equal && a->anomalies[i].found == b->anomalies[i].found;
+    }
+    for (size_t i = 0; equal && i < a->order_count; i++) {
+        equal = a->order[i] == b->order[i];
+    }
+    return equal;
+}
+
+static void none_agrees_with_check(void **state) {
+    (void)state;
+    struct tally tally = {0};
+    struct text schedule = {0};
+    for (uint64_t seed = 0; tally.compared < (test_long() ? 100000 : 3000); seed++) {
+        struct trial_play trial;
+        struct verdict checked;
+        draw_schedule(seed, FORMS_FOR_CHECK, &schedule);
+        trial_open(&trial, "none", schedule.bytes);
+        if (ran_as_written(&trial.play)) {
+            assert_true(judge(&checked, trial.play.schedule));
+            count(&tally, &trial.play, are_equal(&trial.play.verdict, &checked), "check", schedule.bytes);
+            verdict_free(&checked);
+        }
+        trial_close(&trial);
+    }
+    text_free(&schedule);
+    assert_int_equal(tally.differences, 0);
+    assert_in_range(tally.cycles, tally.compared / 10, tally.compared * 9 / 10);
+}
+
+/* ---- play and the certifier ---- */
+
+static bool agrees_with_certifier(const struct play *play) {
+    const struct verdict *verdict = &play->verdict;
+    unsigned reads = 1u << FLAW_G1A | 1u << FLAW_G1B;
+    bool bad_read = verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found;
+    /* The certifier judges a dirty read only when the writer ends. */
+    if (bad_read && verdict->unfinished > 0) {
+        return true;
+    }
+    return (has_cycle(verdict) || bad_read) == (play->flaws != 0) && (bad_read || (play->flaws & reads) == 0 || has_cycle(verdict));
+}
+
+static void compare(struct tally *tally, const char *algorithm, const char *schedule) {
+    struct trial_play trial;
+    trial_open(&trial, algorithm, schedule);
+    if (trial.play.judged) {
+        count(tally, &trial.play, agrees_with_certifier(&trial.play), algorithm, schedule);
+    }
+    trial_close(&trial);
+}
+
+static void every_algorithm_agrees_with_the_certifier(void **state) {
+    (void)state;
+    static const char *const variants[] = {"2pl rollback=partial", "2pl phantoms=none", "2pl phantoms=predicate"};
+    struct tally tally = {0};
+    struct text schedule = {0};
+    for (uint64_t seed = 0; seed < (test_long() ? 100000 : 600); seed++) {
+        draw_schedule(seed, FORMS, &schedule);
+        for (size_t i = 0; i < cc_registry_count; i++) {
+            compare(&tally, cc_registry[i]->name, schedule.bytes);
+        }
+        compare(&tally, variants[seed % (sizeof variants / sizeof variants[0])], schedule.bytes);
+    }
+    text_free(&schedule);
+    assert_int_equal(tally.differences, 0);
+    assert_true(tally.cycles > tally.compared / 200);
+}
+
+TEST_GROUP(verdicts_agree, cmocka_unit_test(none_agrees_with_check), cmocka_unit_test(every_algorithm_agrees_with_the_certifier))
