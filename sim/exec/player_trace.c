@@ -265,42 +265,27 @@ static uint32_t writing_step(const struct player *player, uint32_t life, uint32_
 
 static void watch_commit(struct cc *cc, struct txn *txn) {
     struct player *player = player_of(cc);
-    for (size_t i = 0; i < txn->writes.count; i++) {
-        const struct write *write = &txn->writes.items[i];
-        const struct row *row = &txn->rows.items[write->row];
-        if (write->version != row->own || store_is_obsolete(&player->world.store, row->record, row->own)) {
-            continue;
-        }
-        uint32_t number = player_row(player, row->key);
-        push(player, txn,
-             (struct trace_event){.kind = TRACE_INSTALL,
-                                  .row = number,
-                                  .other = PLAY_NONE,
-.written_in = (uint32_t)write->version->statement,
-                                  .absent = write->version->absent,
-                                  .value = write->version->value});
-        struct trace_event *event = &player->trace.items[player->trace.count - 1];
-        event->step = writing_step(player, event->life, number, write->version->statement);
-    }
     player->play->algorithm->commit(cc, txn);
     player->lives.items[life_of(txn->id)].committed = true;
     push(player, txn, (struct trace_event){.kind = TRACE_END, .committed = true});
 }
 
-/* Says behind which version the row's new one stands. */
-static void note_place(struct player *player, const struct txn *txn, const struct row *row) {
+/* Notes the row's new version and the version that it follows. */
+static void note_install(struct player *player, const struct txn *txn, const struct row *row) {
     const struct version *behind = row->own->older;
     while (behind->stamp == 0 || behind->writer == txn->id) { /* one put beneath that may yet be rolled back */
         behind = behind->older;
     }
     uint32_t number = player_row(player, row->key);
-    for (size_t i = player->trace.count; i-- > 0 && player->trace.items[i].kind == TRACE_INSTALL;) {
-        struct trace_event *event = &player->trace.items[i];
-        if (event->life == life_of(txn->id) && event->row == number) {
-            event->other = writer_of(player, number, row->record, behind, row->own);
-            return;
-        }
-    }
+    struct trace_event event = {.kind = TRACE_INSTALL,
+                                .life = life_of(txn->id),
+                                .row = number,
+                                .written_in = (uint32_t)row->own->statement,
+                                .absent = row->own->absent,
+                                .value = row->own->value};
+    event.step = writing_step(player, event.life, number, event.written_in);
+    vector_push(&player->trace, event); /* writer_of searches from this event */
+    player->trace.items[player->trace.count - 1].other = writer_of(player, number, row->record, behind, row->own);
 }
 
 /* Comes inside the algorithm's commit. */
@@ -311,7 +296,7 @@ void player_publishing(void *context, struct txn *txn) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
         if (write->version == row->own) {
-            note_place(player, txn, row);
+            note_install(player, txn, row);
         }
     }
 }

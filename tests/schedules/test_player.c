@@ -239,9 +239,10 @@ static void verdicts(void **state) {
         /* what SKIP LOCKED passed over was not read */
         {"si", "init x=0 y=0\npred A: true\nr1(y) u1(x) u2(A):skip w1(x,1) c1 w2(y,1) c2",
          "3 reads y=0; serial order T1 T2"},
-        /* nor what a failed statement read, nor what an insert met that was taken back */
+        /* nor what a failed statement read */
         {"si", "r1(z) u1(x) u2(y,x):nowait w1(y,1) c1 w2(z,1) c2", "3 fails: nowait; serial order T1 T2"},
-        {"si", "init y=0\np1(s) i1(z,1) f1(s) r2(y) i2(z,2) c2 w1(y,1) c1", "serial order T2 T1; final y=1 z=2"},
+        /* an insert that was undone has still seen that its key was free */
+        {"si", "init y=0\np1(s) i1(z,1) f1(s) r2(y) i2(z,2) c2 w1(y,1) c1", "not serializable: T1 T2; final y=1 z=2"},
         /* a write that found nothing is none */
         {"2pl", "init y=0\npred A: true\nw2(x,5) q1(A) w1(y,1) c1 r2(y) c2", "1 changes 0; serial order T1 T2; no P1"},
         {"2pl", "init y=0\nw1(x,5) w2(x,6) c1 c2", "2 waits for T1; 2 changes 0; final y=0; serial order T1 T2"},

@@ -4,6 +4,7 @@
 #include "sim/base/random.h"
 #include "sim/cc/cc.h"
 #include "sim/check/flaw.h"
+#include "sim/check/history.h"
 #include "tests/support/harness.h"
 #include "tests/support/trial.h"
 
@@ -14,8 +15,9 @@ static const char *const forms[] = {
     "r#(?)", "r#(!)", "r#(x,y)", "w#(?,%)", "w#(?,+=1)", "w#(?,@?+1)", "r#(x) w#(?,$x+1)", "u#(?)", "s#(?)", "q#(*)", "u#(*)",
     "q#(*):1", "q#(*):2", "w#(*,%)", "w#(*,+=1)", "w#(?,%,if=%)", "p#(s) w#(?,+=1) f#(s)", "i#(t,%)", "d#(!)", "d#(*)", "i#(!,%)",
     /* `check` takes these as written, but `none` has no locks and chooses values. */
-    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait", "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)"};
-enum { FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
+    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait", "u#(y,x):nowait", "w#(*,@?+1)"};
+/* The first forms are reads, writes and scans whose effect depends on no value. */
+enum { TEXTBOOK_FORMS = 11, FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
 
 static void add_form(struct stream *stream, const char *form, unsigned txn, struct text *out) {
     for (; *form != '\0'; form++) {
@@ -73,17 +75,44 @@ static void count(struct tally *tally, const struct play *play, bool agrees, con
     }
 }
 
+/* Whether `check` and `none` can see different values. That is so if a value is computed from an absent row: `check` does
+ * not know it. It is also so if a transaction returns to a row that it wrote and that another transaction has overwritten. `none` then reads
+ * the transaction's own version, while `check` has one version of the row. */
+static bool can_see_other_values(const struct schedule *schedule) {
+    struct history history;
+    unsigned written[TXNS_MAX] = {0}, overwritten[TXNS_MAX] = {0};
+    bool found = false;
+    assert_true(history_build(&history, schedule));
+    for (size_t step = 0, i = 0; step < schedule->step_count; step++) {
+        uint32_t txn = schedule->steps[step].txn;
+        found = found || (schedule->steps[step].predicate != SCHEDULE_NONE && overwritten[txn] != 0);
+        for (; i < history.op_count && history.ops[i].step == step; i++) {
+            const struct history_op *op = &history.ops[i];
+            unsigned row = op->kind <= HISTORY_WRITE ? 1u << op->row : 0;
+            found = found || (overwritten[txn] & row) != 0 || (op->kind == HISTORY_WRITE && !op->after.known);
+            for (size_t other = 0; other < TXNS_MAX && op->kind == HISTORY_WRITE; other++) {
+                overwritten[other] |= other != txn ? written[other] & row : 0;
+                written[txn] |= row;
+            }
+        }
+    }
+    history_free(&history);
+    return found;
+}
+
 /* ---- play and check ---- */
 
 /* `check` assumes that every step succeeds. In `play`, an insert can fail and a write can find no row. */
 static bool ran_as_written(const struct play *play) {
     for (size_t i = 0; i < play->written_count; i++) {
         const struct play_step *step = &play->steps[i];
-        if (step->outcome != PLAY_OK || (step->has_count && step->count == 0 && play->schedule->steps[i].row_count > 0 && !play->schedule->steps[i].conditional)) {
+        const struct schedule_step *written = &play->schedule->steps[i];
+        bool is_idle = step->has_count && step->count == 0 && written->row_count > 0 && !written->conditional;
+        if (step->outcome != PLAY_OK || is_idle) {
             return false;
         }
     }
-    return true;
+    return !can_see_other_values(play->schedule);
 }
 
 static bool are_equal(const struct verdict *a, const struct verdict *b) {
@@ -104,12 +133,13 @@ static void none_agrees_with_check(void **state) {
     (void)state;
     struct tally tally = {0};
     struct text schedule = {0};
-    for (uint64_t seed = 0; tally.compared < (test_long() ? 100000 : 3000); seed++) {
+    for (uint64_t seed = 0; tally.compared < (test_long() ? 100000 : 20000); seed++) {
         struct trial_play trial;
         struct verdict checked;
-        draw_schedule(seed, FORMS_FOR_CHECK, &schedule);
+        bool is_textbook = seed % 2 == 0;
+        draw_schedule(seed, is_textbook ? TEXTBOOK_FORMS : FORMS_FOR_CHECK, &schedule);
         trial_open(&trial, "none", schedule.bytes);
-        if (ran_as_written(&trial.play)) {
+        if (is_textbook || ran_as_written(&trial.play)) {
             assert_true(judge(&checked, trial.play.schedule));
             count(&tally, &trial.play, are_equal(&trial.play.verdict, &checked), "check", schedule.bytes);
             verdict_free(&checked);
@@ -127,16 +157,32 @@ static bool agrees_with_certifier(const struct play *play) {
     const struct verdict *verdict = &play->verdict;
     unsigned reads = 1u << FLAW_G1A | 1u << FLAW_G1B;
     bool bad_read = verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found;
-    /* The certifier judges a dirty read only when the writer ends. */
-    if (bad_read && verdict->unfinished > 0) {
-        return true;
+    if (has_cycle(verdict) != ((play->flaws & ~reads) != 0)) {
+        return false;
     }
-    return (has_cycle(verdict) || bad_read) == (play->flaws != 0) && (bad_read || (play->flaws & reads) == 0 || has_cycle(verdict));
+    /* The certifier judges a dirty read only when the writer ends. It also counts dirty rows that a limited scan
+     * passed over, for which `play` prints a caveat. */
+    return (play->flaws & reads) != 0 ? bad_read || caveats_leave_open(&verdict->caveats) : !bad_read || verdict->unfinished > 0;
+}
+
+/* `none` gets the verdict of `check`, which also counts conflicts with intermediate writes. Here a copy of it is judged by
+ * versions like any other algorithm. */
+static void compare_none(struct tally *tally, const char *schedule) {
+    struct cc_ops copy = *cc_find("none");
+    struct schedule_book book = {0};
+    struct play play;
+    copy.flags = CC_SHOWS_DIRTY;
+    schedule_parse(&book, "random", schedule, strlen(schedule), NULL);
+    play_schedule(&play, &book.schedules[0], &copy, NULL, false);
+    count(tally, &play, !play.judged || agrees_with_certifier(&play), "none", schedule);
+    play_free(&play);
+    schedule_book_free(&book);
 }
 
 static void compare(struct tally *tally, const char *algorithm, const char *schedule) {
     struct trial_play trial;
     trial_open(&trial, algorithm, schedule);
+    assert_string_equal(text_string(&trial.play.lost_wake), "");
     if (trial.play.judged) {
         count(tally, &trial.play, agrees_with_certifier(&trial.play), algorithm, schedule);
     }
@@ -148,11 +194,13 @@ static void every_algorithm_agrees_with_the_certifier(void **state) {
     static const char *const variants[] = {"2pl rollback=partial", "2pl phantoms=none", "2pl phantoms=predicate"};
     struct tally tally = {0};
     struct text schedule = {0};
-    for (uint64_t seed = 0; seed < (test_long() ? 100000 : 600); seed++) {
+    for (uint64_t seed = 0; seed < (test_long() ? 100000 : 8000); seed++) {
         draw_schedule(seed, FORMS, &schedule);
         for (size_t i = 0; i < cc_registry_count; i++) {
-            compare(&tally, cc_registry[i]->name, schedule.bytes);
-        }
+if (cc_registry[i] != cc_find("none")) {
+ compare(&tally, cc_registry[i]->name, schedule.bytes);
+}}
+compare_none(&tally, schedule.bytes);
         compare(&tally, variants[seed % (sizeof variants / sizeof variants[0])], schedule.bytes);
     }
     text_free(&schedule);
