@@ -193,7 +193,8 @@ static void show(const struct request *request, const struct play *play, bool fi
     text_free(&out);
 }
 
-static void play_one(const struct request *request, const struct schedule_book *book, size_t number) {
+/* Returns false if an algorithm lost a wake-up. */
+static bool play_one(const struct request *request, const struct schedule_book *book, size_t number) {
     const struct schedule *schedule = &book->schedules[number];
     size_t count = request->algorithms.count;
     bool table = !request->json && !request->dot;
@@ -214,10 +215,17 @@ static void play_one(const struct request *request, const struct schedule_book *
         printf("\n%s", text_string(&out));
         text_free(&out);
     }
+    bool sound = true;
     for (size_t i = 0; i < count; i++) {
+        if (plays[i].lost_wake.length > 0) {
+            fflush(stdout);
+            fprintf(stderr, "ccsim play: %s\n", text_string(&plays[i].lost_wake));
+            sound = false;
+        }
         play_free(&plays[i]);
     }
     mem_free(plays);
+    return sound;
 }
 
 /* ---- The command ---- */
@@ -279,13 +287,14 @@ int cli_play(int argc, char **argv) {
         cli_bad_usage(request.command, "--json or --dot, not both");
     }
     bool good = parse_schedules(&request, &book) && check_levels(&request, &book);
+    bool sound = true;
     for (size_t i = 0; good && i < book.count; i++) {
-        play_one(&request, &book, i);
+        sound = play_one(&request, &book, i) && sound;
     }
     schedule_book_free(&book);
     vector_free(&request.algorithms);
     vector_free(&request.inits);
     vector_free(&request.predicates);
     vector_free(&request.settings);
-    return good ? LAB_DONE : LAB_USAGE;
+    return !good ? LAB_USAGE : sound ? LAB_DONE : LAB_BROKEN;
 }

@@ -15,6 +15,7 @@
 #include "sim/base/check.h"
 #include "sim/exec/player_parts.h"
 #include "sim/exec/report.h"
+#include "sim/exec/waits.h"
 #include "sim/kit/lock.h"
 
 const char *const play_outcome_names[PLAY_OUTCOMES] = {"ok", "abort", "error", "wait", "skip"};
@@ -342,6 +343,7 @@ static void settle(struct player *player) {
         resume_all(player);
     } while (run_one_put_off(player));
     sort_aborts(player, first_end);
+    waits_check_all(&player->world);
 }
 
 /* ---- Timers ---- */

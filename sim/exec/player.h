@@ -132,6 +132,7 @@ struct play {
     VECTOR(struct play_kill) killed;
     VECTOR(struct play_event) events;
     VECTOR(uint32_t) cycles;
+    struct text lost_wake; /* describes the first wake-up that the algorithm lost; empty if it lost none */
     VECTOR(struct play_lock) locks;
     struct play_moment *moments; /* after each step, if they were asked for */
     bool has_locks;              /* are there lock tables to show? */

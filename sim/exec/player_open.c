@@ -3,6 +3,7 @@
 
 #include "sim/base/check.h"
 #include "sim/exec/player_parts.h"
+#include "sim/exec/waits.h"
 
 /* ---- The harness: wakes and dooms are noted, and followed after the step ---- */
 
@@ -22,6 +23,7 @@ static bool harness_doom(void *context, struct txn *txn, int reason) {
         return false;
     }
     if (!txn->doomed) {
+        waits_check_victim(&player->world, txn, (enum reason)reason);
         txn->doomed = true;
         txn->reason = (uint8_t)reason;
         actor_of(txn)->phase = PHASE_ABORT;
@@ -169,6 +171,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     spec->run.workload_options = spec->workload_options;
     player->world.cc.vacuum_period_ns = 0; /* no time passes: no vacuum comes */
     player->world.follows_at_once = false; /* what follows is written */
+    player->world.on_lost_wake = player_lost_wake;
     player->world.harness.world = player;
     player->world.harness.wake = harness_wake;
     player->world.harness.doom = harness_doom;
@@ -213,6 +216,7 @@ void play_free(struct play *play) {
     vector_free(&play->killed);
     vector_free(&play->events);
     vector_free(&play->cycles);
+    text_free(&play->lost_wake);
     vector_free(&play->locks);
     *play = (struct play){0};
 }

@@ -87,6 +87,9 @@ void player_list_blockers(struct player *player, const struct txn *waiting, stru
 void player_moment(struct player *player);
 void player_final(struct player *player);
 
+/* player_wakes.c: world.on_lost_wake. Notes the first one in play->lost_wake. */
+void player_lost_wake(struct world *world, const struct actor *actor);
+
 /* player_trace.c: the algorithm's functions with a watcher before each. */
 void player_watch(struct player *player);
 void player_publishing(void *context, struct txn *txn);
