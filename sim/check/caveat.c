@@ -5,7 +5,8 @@
 
 #include "sim/base/memory.h"
 
-const char *const caveat_kind_names[CAVEAT_KINDS] = {"skipped_rows", "limited_scan", "undone_reads", "assumed_commits", "unfinished"};
+const char *const caveat_kind_names[CAVEAT_KINDS] = {"skipped_rows", "limited_scan", "undone_reads", "assumed_commits",
+                                                     "unfinished"};
 
 /* Appends a caveat and returns its empty sentence. */
 static struct text *note(struct caveats *caveats, enum caveat_kind kind, int64_t txn) {
@@ -19,7 +20,8 @@ void caveats_note_step(struct caveats *caveats, enum caveat_kind kind, const str
         [CAVEAT_LIMITED_SCAN] = "stopped at its limit: the rows that it passed over are not judged",
         [CAVEAT_UNDONE_READS] = "rolled back to a savepoint: at this level, the reads since then are not judged"};
     const struct schedule_step *written = &schedule->steps[step];
-    text_add(note(caveats, kind, schedule->txns[written->txn]), "%.*s %s", (int)written->length, written->text, endings[kind]);
+    text_add(note(caveats, kind, schedule->txns[written->txn]), "%.*s %s", (int)written->length, written->text,
+             endings[kind]);
 }
 
 void caveats_note_assumed_commits(struct caveats *caveats) {
@@ -52,7 +54,9 @@ static size_t count_kind(const struct caveats *caveats, enum caveat_kind kind) {
 }
 
 bool caveats_leave_open(const struct caveats *caveats) {
-    return count_kind(caveats, CAVEAT_SKIPPED_ROWS) + count_kind(caveats, CAVEAT_LIMITED_SCAN) + count_kind(caveats, CAVEAT_UNDONE_READS) > 0;
+    return count_kind(caveats, CAVEAT_SKIPPED_ROWS) + count_kind(caveats, CAVEAT_LIMITED_SCAN) +
+               count_kind(caveats, CAVEAT_UNDONE_READS) >
+           0;
 }
 
 bool caveats_add_assumption(const struct caveats *caveats, struct text *out) {

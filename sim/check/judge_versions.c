@@ -483,8 +483,8 @@ void judge_versions(struct verdict *verdict, const struct versions_history *inpu
     }
     judge_dirt(&versions);
     if (!input->without_phenomena) {
- judge_skew(&versions);
-}
+        judge_skew(&versions);
+    }
     judge_cycles(&versions.graph, verdict);
     judge_view_of(&versions);
     judge_levels(&versions.graph, verdict);

@@ -19,7 +19,9 @@ void play_column_measure(struct play_column *column, const char *cell) {
     }
 }
 
-static size_t capped(const struct play_column *column, size_t cap) { return MAX(column->least, MIN(column->width, cap)); }
+static size_t capped(const struct play_column *column, size_t cap) {
+    return MAX(column->least, MIN(column->width, cap));
+}
 
 static size_t row_width(const struct play_column *columns, size_t count, size_t cap) {
     size_t total = GUTTER * (count - 1);

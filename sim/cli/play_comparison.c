@@ -39,7 +39,8 @@ static void add_waits(const struct play *play, struct text *out) {
 }
 
 /* One row as a paragraph, for tables with too many columns. */
-static void add_paragraph(const struct text *titles, const struct text *row, size_t columns, size_t width, struct text *out) {
+static void add_paragraph(const struct text *titles, const struct text *row, size_t columns, size_t width,
+                          struct text *out) {
     struct text line = {0};
     text_add(&line, "%s:", text_string(&row[0]));
     for (size_t i = 1; i < columns; i++) {

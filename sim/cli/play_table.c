@@ -92,7 +92,7 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     text_add(out, " -> ");
     if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
         text_add(out, "waits for ");
-play_add_numbers(&play->steps[event->step].waits_for, out);
+        play_add_numbers(&play->steps[event->step].waits_for, out);
     } else if (event->kind == PLAY_PUT_OFF) {
         text_add(out, "put off");
     } else {
@@ -198,7 +198,8 @@ static void add_row(const struct chart *chart, const char *head, uint32_t txn, c
 
 static void add_line(const struct chart *chart, const char *head, uint32_t txn, const char *cell) {
     if (chart->is_list) {
-        text_add(chart->out, "%*s  T%-*" PRId64 " %s\n", chart->step_width, head, chart->txn_width, chart->play->schedule->txns[txn], cell);
+        text_add(chart->out, "%*s  T%-*" PRId64 " %s\n", chart->step_width, head, chart->txn_width,
+                 chart->play->schedule->txns[txn], cell);
     } else {
         add_row(chart, head, txn, cell);
     }
@@ -279,10 +280,8 @@ static void add_start(const struct play *play, struct text *out) {
 void play_table(const struct play *play, bool locks, struct text *out) {
     size_t count = play->schedule->txn_count;
     struct text lines = {0};
-    struct chart chart = {.play = play,
-                          .width = terminal_width(stdout),
-                          .waiting = mem_new(count, sizeof *chart.waiting),
-                          .out = &lines};
+    struct chart chart = {
+        .play = play, .width = terminal_width(stdout), .waiting = mem_new(count, sizeof *chart.waiting), .out = &lines};
     text_add(&lines, "%s: %s\n", play->algorithm->name, play->algorithm->summary);
     add_start(play, &lines);
     measure(&chart);

@@ -61,8 +61,8 @@ struct play_step {
     bool waited, has_rows, has_count;
     bool partial; /* it skipped a locked row or stopped at its limit */
     struct play_numbers waits_for;
-    uint32_t resumed_after;     /* step during which the wait ended, or PLAY_NONE */
-    uint32_t ran_after;         /* of a step put off: the step after which it ran, or PLAY_NONE */
+    uint32_t resumed_after; /* step during which the wait ended, or PLAY_NONE */
+    uint32_t ran_after;     /* of a step put off: the step after which it ran, or PLAY_NONE */
     VECTOR(struct play_row) rows;
     int64_t count;
     int64_t any_value; /* what a write of any value wrote */

@@ -68,9 +68,10 @@ static struct trace_event seen_as(const struct player *player, const struct txn 
     return (struct trace_event){.kind = version->writer == txn->id ? TRACE_OWN : TRACE_READ,
                                 .row = number,
                                 .other = writer_of(player, number, row->record, version, NULL),
-                                .written_in = version->stamp == 0 && version->writer != 0 ? (uint32_t)version->statement : 0,
-.source = actor_seen(txn)->phase == PHASE_SOURCE,
-.scan = !is_by_key(txn),
+                                .written_in =
+                                    version->stamp == 0 && version->writer != 0 ? (uint32_t)version->statement : 0,
+                                .source = actor_seen(txn)->phase == PHASE_SOURCE,
+                                .scan = !is_by_key(txn),
                                 .matched = !version->absent && condition_holds(condition, row->key, version->value),
                                 .absent = version->absent,
                                 .value = version->value};
@@ -189,7 +190,8 @@ bool player_drop_steps(struct player *player, const struct txn *txn, uint32_t fi
 
 void player_undo_reads(struct player *player, const struct txn *txn, uint32_t step) {
     if (txn->level < LEVEL_SI && player_drop_steps(player, txn, player->schedule->steps[step].target)) {
-        struct trace_event event = {.kind = TRACE_CAVEAT, .caveat = CAVEAT_UNDONE_READS, .life = life_of(txn->id), .step = step};
+        struct trace_event event = {
+            .kind = TRACE_CAVEAT, .caveat = CAVEAT_UNDONE_READS, .life = life_of(txn->id), .step = step};
         vector_push(&player->trace, event);
     }
 }
@@ -200,7 +202,8 @@ static uint32_t deleter_of(struct player *player, const struct txn *txn, uint32_
     const struct trace_event *trace = player->trace.items;
     const struct schedule_row *rows = player->schedule->rows;
     size_t i = txn_of(player, txn)->trace_from;
-    while (i < player->trace.count && !(trace[i].life == life_of(txn->id) && trace[i].scan && rows[trace[i].row].id > rows[row].id)) {
+    while (i < player->trace.count &&
+           !(trace[i].life == life_of(txn->id) && trace[i].scan && rows[trace[i].row].id > rows[row].id)) {
         i++;
     }
     while (i-- > 0) {
@@ -223,7 +226,8 @@ static void add_unvisited(struct player *player, struct txn *txn) {
         if (id < step->first || id > step->last || find_seen(player, txn, number) != NULL) {
             continue;
         }
-        struct trace_event event = {.kind = TRACE_READ, .row = number, .other = deleter_of(player, txn, number), .scan = true, .absent = true};
+        struct trace_event event = {
+            .kind = TRACE_READ, .row = number, .other = deleter_of(player, txn, number), .scan = true, .absent = true};
         push(player, txn, event);
     }
 }
@@ -246,7 +250,7 @@ static void watch_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     }
     const struct cc_ops *ops = player->play->algorithm;
     if (ops->statement_end != NULL && (failed || (ops->silent_levels & 1u << txn->level) == 0)) {
- ops->statement_end(cc, txn, failed);
+        ops->statement_end(cc, txn, failed);
     }
 }
 

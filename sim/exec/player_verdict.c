@@ -55,8 +55,12 @@ static void judge_trace(const struct player *player, bool without_phenomena, str
             life->end = count;
         }
     }
-    struct versions_history history = {.schedule = player->schedule, .lives = lives, .life_count = player->lives.count,
-                                       .ops = ops, .op_count = count, .without_phenomena = without_phenomena};
+    struct versions_history history = {.schedule = player->schedule,
+                                       .lives = lives,
+                                       .life_count = player->lives.count,
+                                       .ops = ops,
+                                       .op_count = count,
+                                       .without_phenomena = without_phenomena};
     judge_versions(verdict, &history);
     mem_free(ops);
     mem_free(lives);
