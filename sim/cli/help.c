@@ -26,9 +26,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     switch (key) {
     case KEY_OPTIONS: help->page = manual_options_markdown; return 0;
     case KEY_METRICS: help->page = manual_metrics_markdown; return 0;
-    case ARGP_KEY_ARG:
-        text_add(&help->words, "%s%s", help->words.length > 0 ? " " : "", argument);
-        return 0;
+    case ARGP_KEY_ARG: text_add(&help->words, "%s%s", help->words.length > 0 ? " " : "", argument); return 0;
     default: return ARGP_ERR_UNKNOWN;
     }
 }
@@ -37,9 +35,10 @@ static const struct argp parser = {
     .options = help_options,
     .parser = take,
     .args_doc = "[WORD...]",
-    .doc = "Explains a command, a section or key of a config, an algorithm, a workload, a metric, or a term such as SER "
-           "or write skew. Letter case does not matter. If a word has no entry, the entries that mention it are "
-           "listed. `ccsim help glossary' prints all terms.",
+    .doc =
+        "Explains a command, a section or key of a config, an algorithm, a workload, a metric, or a term such as SER "
+        "or write skew. Letter case does not matter. If a word has no entry, the entries that mention it are "
+        "listed. `ccsim help glossary' prints all terms.",
 };
 
 static const struct cli_command *find_command(const char *word) {
@@ -83,7 +82,8 @@ static void print_overview(void) {
     terminal_print_wrapped(stdout,
                            "\n`ccsim list' names the algorithms, workloads, metrics, options and reasons.\n"
                            "`ccsim help WORD' explains each of them, and terms such as SER or fairness.\n"
-                           "`ccsim help glossary' prints all terms.\n", 0);
+                           "`ccsim help glossary' prints all terms.\n",
+                           0);
 }
 
 static int unknown_word(const char *word) {

@@ -198,15 +198,18 @@ static void add_wide(const struct advice *advice, const struct experiment *exper
     snprintf(what, sizeof what, "%s is not precise enough", metrics_all(&count)[facts->precision_metric].name);
     add_start(advice, ADVICE_WIDE, experiment, what, out);
     if (!isfinite(needed)) {
-        text_add(out, ": %s there. Set experiment.precision_of to another metric.", isnan(needed) ? "it has no value" : "its mean is 0");
+        text_add(out, ": %s there. Set experiment.precision_of to another metric.",
+                 isnan(needed) ? "it has no value" : "its mean is 0");
         return;
     }
-    text_add(out, ": it has +-%.3g%%, and a precision of %s%% needs +-%.3g%%. Set ", 100 * advice->kinds[ADVICE_WIDE].worst,
-             text_number(asked, 100 * precision), 100 * precision / (1 + precision));
+    text_add(out, ": it has +-%.3g%%, and a precision of %s%% needs +-%.3g%%. Set ",
+             100 * advice->kinds[ADVICE_WIDE].worst, text_number(asked, 100 * precision),
+             100 * precision / (1 + precision));
     if (facts->batches == 0) {
         text_add(out, "experiment.replications%s = %.0f, or ", facts->precision > 0 ? "_max" : "", needed);
     }
-    text_add(out, "a duration %.9g times as long.", ceil(10 * needed / (double)advice->kinds[ADVICE_WIDE].replications) / 10);
+    text_add(out, "a duration %.9g times as long.",
+             ceil(10 * needed / (double)advice->kinds[ADVICE_WIDE].replications) / 10);
     if (facts->batches == 0 && facts->precision > 0) {
         text_add(out, " The limit was replications_max = %" PRId64 ".", facts->replications_most);
     }
@@ -221,24 +224,31 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
     case ADVICE_WIDE: add_wide(advice, experiment, out); break;
     case ADVICE_UNSETTLED:
         add_start(advice, kind, experiment, "the pilot run reached no steady state", out);
-        text_add(out, ": it lasted %.9g s, so %.9g s were used as the warm-up. Set experiment.series = 1s and look at "
-                 "series.csv. Then set a longer duration or a fixed warmup.", worst, worst / 2);
+        text_add(out,
+                 ": it lasted %.9g s, so %.9g s were used as the warm-up. Set experiment.series = 1s and look at "
+                 "series.csv. Then set a longer duration or a fixed warmup.",
+                 worst, worst / 2);
         break;
     case ADVICE_DRIFT:
         add_start(advice, kind, experiment, "the system was not in a steady state", out);
-        text_add(out, ": the commits in the two halves of the measured time differ by %.3g%%. Set a longer warmup, or "
-                 "warmup = auto. If the difference remains, set a longer duration.", 100 * worst);
+        text_add(out,
+                 ": the commits in the two halves of the measured time differ by %.3g%%. Set a longer warmup, or "
+                 "warmup = auto. If the difference remains, set a longer duration.",
+                 100 * worst);
         break;
     case ADVICE_SATURATED:
         add_start(advice, kind, experiment, "the system is overloaded", out);
-        text_add(out, ": %.4g transactions arrive per second, and the backlog grows by %.3g per second. The response time "
+        text_add(out,
+                 ": %.4g transactions arrive per second, and the backlog grows by %.3g per second. The response time "
                  "there depends on the length of the run. Lower system.arrival_rate, or remove the bottleneck.",
                  advice->kinds[kind].remedy, worst);
         break;
     case ADVICE_CORRELATED:
         add_start(advice, kind, experiment, "the batches are correlated", out);
-        text_add(out, ": neighbours have a correlation of %.2f, so the confidence intervals are too narrow. Set a longer "
-                 "duration or fewer batches, or use replications instead.", worst);
+        text_add(out,
+                 ": neighbours have a correlation of %.2f, so the confidence intervals are too narrow. Set a longer "
+                 "duration or fewer batches, or use replications instead.",
+                 worst);
         break;
     case ADVICE_KINDS: break;
     }

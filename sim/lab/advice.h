@@ -11,22 +11,22 @@
 #include "sim/lab/table.h"
 
 enum advice_kind {
-    ADVICE_NO_COMMITS, /* nothing committed */
+    ADVICE_NO_COMMITS,   /* nothing committed */
     ADVICE_ONE_TERMINAL, /* one terminal made nearly all commits */
-    ADVICE_WIDE,       /* an interval is wider than was asked for, or than a tenth of the mean */
-    ADVICE_UNSETTLED,  /* a pilot did not find the end of the warm-up; worst: the longest pilot, in seconds */
-    ADVICE_DRIFT,      /* the second half of the time is unlike the first */
-    ADVICE_SATURATED,  /* an open system gets more than it does */
-    ADVICE_CORRELATED, /* batches are too short to be independent */
+    ADVICE_WIDE,         /* an interval is wider than was asked for, or than a tenth of the mean */
+    ADVICE_UNSETTLED,    /* a pilot did not find the end of the warm-up; worst: the longest pilot, in seconds */
+    ADVICE_DRIFT,        /* the second half of the time is unlike the first */
+    ADVICE_SATURATED,    /* an open system gets more than it does */
+    ADVICE_CORRELATED,   /* batches are too short to be independent */
     ADVICE_KINDS
 };
 
 struct advice {
     struct {
         size_t points, worst_point;
-        double worst;        /* what makes it the worst: the larger */
-        double remedy;       /* of the worst: how many replications, or arrivals per second */
-        size_t replications; /* of the worst */
+        double worst;                 /* what makes it the worst: the larger */
+        double remedy;                /* of the worst: how many replications, or arrivals per second */
+        size_t replications;          /* of the worst */
         struct starvation starvation; /* of the worst, for the first two kinds */
     } kinds[ADVICE_KINDS];
 };

@@ -28,9 +28,7 @@ const struct glossary_term glossary_terms[] = {
      "conflict-serializable, view-serializable, 2pl, ssi"},
 
     /* The table of a run */
-    {"commits/s, throughput, tps",
-     "The number of transactions that commit per simulated second.",
-     "throughput_tps"},
+    {"commits/s, throughput, tps", "The number of transactions that commit per simulated second.", "throughput_tps"},
     {"+-, ±, ci95, confidence interval, 95% interval, half-width",
      "Half the width of the 95% confidence interval of a mean. In CSV files, the name of such a column ends in "
      "_ci95.",
@@ -72,9 +70,9 @@ const struct glossary_term glossary_terms[] = {
      "An axis is a key that the sweep varies. A point is one combination of an algorithm and values of the axes, "
      "and one row of summary.csv.",
      "sweep, replication"},
-    {"metric", "A quantity that each run measures, and a column of the CSV files. `ccsim list metrics' names them all.", "list, csv"},
-    {"replication",
-     "One run of a point with its own random numbers. The table shows the mean over the replications.",
+    {"metric", "A quantity that each run measures, and a column of the CSV files. `ccsim list metrics' names them all.",
+     "list, csv"},
+    {"replication", "One run of a point with its own random numbers. The table shows the mean over the replications.",
      "experiment.replications, experiment.seed"},
     {"sim_seconds, time_s, measured time",
      "sim_seconds is the simulated time that was measured after the warm-up. In series.csv, time_s is the end of "
@@ -82,7 +80,7 @@ const struct glossary_term glossary_terms[] = {
      "experiment.duration, experiment.series"},
     {"below_ms, share_below, count, histogram",
      "In histograms.csv, below_ms is the upper end of a bin, and count is the number of transactions in it. "
-"share_below is the share of the transactions in this "
+     "share_below is the share of the transactions in this "
      "bin and all lower bins.",
      "experiment.histograms"},
     {"steady state, pilot, pilot run, MSER-5",
@@ -115,9 +113,7 @@ const struct glossary_term glossary_terms[] = {
      "The edge is the estimated value at which the objective is just met. `plan with' is the recommended value. "
      "Headroom compares the answer with the value in the config. docs/capacity-planning.md explains the search.",
      "plan, objective"},
-    {"limit, bottleneck",
-     "The resource or the conflict at which transactions lose the most time.",
-     "plan, CPU busy"},
+    {"limit, bottleneck", "The resource or the conflict at which transactions lose the most time.", "plan, CPU busy"},
     {"CPU busy, CPU useful, utilization",
      "CPU busy is the share of the CPUs' capacity that was used. CPU useful counts only the work of attempts that "
      "committed.",
@@ -203,8 +199,7 @@ const struct glossary_term glossary_terms[] = {
      "The algorithms closest to InnoDB are mvcc-rc for READ COMMITTED and 2pl for SERIALIZABLE. Its REPEATABLE "
      "READ reads a snapshot but updates the newest version, so it differs from both si and lock-rr.",
      "mvcc-rc, 2pl, gap lock"},
-    {"Oracle",
-     "The algorithms closest to Oracle Database are mvcc-rc for READ COMMITTED and si for SERIALIZABLE.",
+    {"Oracle", "The algorithms closest to Oracle Database are mvcc-rc for READ COMMITTED and si for SERIALIZABLE.",
      "mvcc-rc, si"},
     {"SQL Server",
      "The algorithms closest to SQL Server's locking levels are lock-ru, lock-rc, lock-rr and 2pl. mvcc-rc is "
@@ -257,6 +252,9 @@ const struct glossary_term glossary_terms[] = {
      "A world is a small random config that `ccsim storm' runs. The canary is the algorithm `none'. It controls "
      "nothing, so the checks must catch it.",
      "storm, none"},
+    {"unresolved deadlock",
+     "Transactions wait for each other, and no timer will end the wait. This is a bug in the algorithm.",
+     "waits-for graph, storm"},
     {"lost wake-up",
      "A transaction waits although no transaction blocks it and no timer is running. This is a bug in the "
      "algorithm.",

@@ -221,10 +221,10 @@ static void find_workloads(const char *word, struct text *out) {
         text_add(out, "%s, a workload\n", ops->name);
         manual_add_paragraph(ops->summary, out);
         manual_add_paragraph(ops->tells_last_lock
-                          ? "Its programs say which statement takes their last lock."
-                          : "Its programs do not say which statement takes their last lock: they reach "
-                            "the lock point when they commit.",
-                      out);
+                                 ? "Its programs say which statement takes their last lock."
+                                 : "Its programs do not say which statement takes their last lock: they reach "
+                                   "the lock point when they commit.",
+                             out);
         add_table("workload", ops->name, ops->options, out);
         add_own_sections(ops, NULL, out);
     }
@@ -339,8 +339,8 @@ static void find_anomalies(const char *word, struct text *out) {
 
 static void find_all(const char *word, struct text *out) {
     static void (*const find[])(const char *word, struct text *out) = {
-        find_sections, find_own_sections, find_algorithms, find_workloads,
-        find_options,  find_metrics,      find_reasons,    find_anomalies, find_terms,
+        find_sections, find_own_sections, find_algorithms, find_workloads, find_options,
+        find_metrics,  find_reasons,      find_anomalies,  find_terms,
     };
     size_t before = out->length;
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {

@@ -104,7 +104,8 @@ static void column_add(struct sheet *sheet, size_t cell, const char *heading, co
                                  .words = cell == 0 || !filled,
                                  .attached = kind == KIND_SPREAD};
     int decimals = decimals_of(sheet, kind == KIND_SPREAD ? cell - 1 : cell);
-    bool marked = kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, 0, cell)) && any_filled(sheet, sheet->starvation);
+    bool marked =
+        kind == KIND_NUMBER && starvation_distorts(cell_of(sheet, 0, cell)) && any_filled(sheet, sheet->starvation);
     for (size_t r = 1; r < sheet->rows; r++) {
         const char *content = cell_of(sheet, r, cell);
         struct text text = {0};
@@ -207,7 +208,8 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
             has_times = has_times || cell_of(sheet, r, response)[0] != '\0';
         }
     }
-    text_add(&notes, "\n%s", has_times ? "  The marked times are too low: they omit transactions that never committed.\n" : "");
+    text_add(&notes, "\n%s",
+             has_times ? "  The marked times are too low: they omit transactions that never committed.\n" : "");
     terminal_add_wrapped(out, notes.bytes, 2, width);
     text_free(&notes);
     text_free(&note);

@@ -127,7 +127,8 @@ static void add_panels(const struct layout *layout, size_t width, struct text *o
     for (size_t from = grid->keys, end; from < layout->columns.count; from = end) {
         end = panel_end(layout, from, width);
         for (size_t line = 0; line < HEADING_LINES + grid->rows; line++) {
-            bool gap = line >= HEADING_LINES ? grid->starts_group[line - HEADING_LINES] : line == 0 && from > grid->keys;
+            bool gap =
+                line >= HEADING_LINES ? grid->starts_group[line - HEADING_LINES] : line == 0 && from > grid->keys;
             text_add(out, "%s", gap ? "\n" : "");
             panel_add_line(layout, from, end, line, out);
         }
