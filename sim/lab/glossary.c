@@ -217,7 +217,7 @@ const struct glossary_term glossary_terms[] = {
      "commits, rollbacks, aborted"},
     {"resumes, skipped, as it ran",
      "In `ccsim play', a step resumes when its wait ends. A step is skipped if its transaction was aborted. `as it "
-     "ran' lists the steps that were executed.",
+     "ran' lists the steps in the order in which they finished.",
      "play"},
     {"not judged, assuming that, never ended",
      "The verdict is incomplete, because the input leaves something open: for example, a transaction did not end, "
