@@ -79,7 +79,8 @@ static bool reserve_standard_descriptors(void) {
 
 int main(int argc, char **argv) {
     if (!reserve_standard_descriptors()) {
-        fprintf(stderr, "ccsim: a standard descriptor is closed, and /dev/null cannot replace it: %s\n", strerror(errno));
+        fprintf(stderr, "ccsim: a standard descriptor is closed, and /dev/null cannot replace it: %s\n",
+                strerror(errno));
         return LAB_INCOMPLETE;
     }
     static char name[] = "ccsim";

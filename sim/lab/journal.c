@@ -211,7 +211,8 @@ static void take_line(struct journal *journal, const char *line, const char *end
     if (is_word(kind, "header")) {
         take_header(journal, rest);
     } else if (is_word(kind, "run") && journal->writers.count > 0 && hexadecimal(field(&rest), &key)) {
-        struct journal_run run = {key, (size_t)(rest.at - journal->content), (size_t)(rest.end - rest.at), journal->writers.count - 1};
+        struct journal_run run = {key, (size_t)(rest.at - journal->content), (size_t)(rest.end - rest.at),
+                                  journal->writers.count - 1};
         vector_push(&journal->runs, run);
     }
 }

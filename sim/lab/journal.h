@@ -21,7 +21,7 @@ struct journal_header {
     uint64_t build, plan;
     struct shard shard;
     const char *name, *command, *config; /* of the experiment; what computes all of it; as effective */
-    const char *columns; /* of the outcomes (outcome_columns); "" in journals of version 0.1.0 */
+    const char *columns;                 /* of the outcomes (outcome_columns); "" in journals of version 0.1.0 */
 };
 
 /* The place of a run in the file. */
@@ -46,13 +46,13 @@ struct journal {
     char *path;
     const char *content; /* of the file as it was found: mapped, not copied, however long; NULL: empty */
     size_t length;
-    struct journal_header header;      /* the last one found; build 0: there is none */
-    struct text name, command, config; /* of that header */
-    VECTOR(struct journal_run) runs;   /* ordered by key, then by place */
+    struct journal_header header;          /* the last one found; build 0: there is none */
+    struct text name, command, config;     /* of that header */
+    VECTOR(struct journal_run) runs;       /* ordered by key, then by place */
     VECTOR(struct journal_writer) writers; /* one for each header */
-    struct text set_aside; /* where journal_open moved the previous file; empty if it did not */
-    int descriptor;                    /* -1: only read */
-    bool is_new; /* this process has locked the file and found it empty */
+    struct text set_aside;                 /* where journal_open moved the previous file; empty if it did not */
+    int descriptor;                        /* -1: only read */
+    bool is_new;                           /* this process has locked the file and found it empty */
 };
 
 /* The name of the part file of a shard. */

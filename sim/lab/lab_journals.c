@@ -37,8 +37,9 @@ bool lab_open_journals(struct lab *lab) {
                                     .columns = text_string(&lab->columns)};
     journal_name(lab->request->shard, &name);
     text_add(&path, "%s/%s", lab->folder, text_string(&name));
-    bool good = journal_open(&lab->journal, text_string(&path), &header, lab->request->fresh, &lab->error) &&
-                (lab->request->fresh || journal_read_folder(lab->folder, text_string(&name), &lab->others, &lab->error));
+    bool good =
+        journal_open(&lab->journal, text_string(&path), &header, lab->request->fresh, &lab->error) &&
+        (lab->request->fresh || journal_read_folder(lab->folder, text_string(&name), &lab->others, &lab->error));
     if (good) {
         report_unread_journals(lab);
     }
@@ -115,15 +116,16 @@ static bool take_outcome(struct lab *lab, const struct journal_entry *entry, str
         text_add_bytes(found, entry->outcome.bytes, entry->outcome.length);
         return true;
     }
-    return !lacks_precision_metric(lab, &outcome, from) && outcome_convert(&outcome, from, to, found, &lab->stored.lacking);
+    return !lacks_precision_metric(lab, &outcome, from) &&
+           outcome_convert(&outcome, from, to, found, &lab->stored.lacking);
 }
 
 static void count_unusable(struct lab_stored *stored, const char *path, const char *revision, const char *wanted) {
     if (stored->unusable == 0 && strcmp(revision, wanted) == 0) {
         text_add(&stored->reason, "the stored columns do not fit");
     } else if (stored->unusable == 0) {
-        text_add(&stored->reason, "the stored revision is %s, and this build has %s", revision[0] != '\0' ? revision : "0",
-                 wanted[0] != '\0' ? wanted : "0");
+        text_add(&stored->reason, "the stored revision is %s, and this build has %s",
+                 revision[0] != '\0' ? revision : "0", wanted[0] != '\0' ? wanted : "0");
     }
     stored->unusable++;
     for (size_t i = 0; i < stored->paths.count; i++) {
@@ -142,7 +144,8 @@ bool lab_find(struct lab *lab, size_t point, uint64_t key, struct text *found, s
         const struct journal *journal = i == 0 ? &lab->journal : &lab->others.items[i - 1];
         for (size_t skip = 0; !usable && journal_find(journal, key, skip, &entry); skip++) {
             source = journal;
-            usable = strcmp(text_string(&entry.revision), revision_of(lab, point)) == 0 && take_outcome(lab, &entry, found);
+            usable =
+                strcmp(text_string(&entry.revision), revision_of(lab, point)) == 0 && take_outcome(lab, &entry, found);
         }
     }
     if (usable) {
@@ -164,12 +167,14 @@ void lab_report_stored(const struct lab *lab) {
                         "If you have changed an algorithm or a workload, raise its .revision or use run --fresh.\n");
     }
     if (stored->lacking.length > 0) {
-        fprintf(stderr,
-                "ccsim: some stored runs lack these columns, so their cells stay empty:%s. Use run --fresh to fill them.\n",
-                text_string(&stored->lacking));
+        fprintf(
+            stderr,
+            "ccsim: some stored runs lack these columns, so their cells stay empty:%s. Use run --fresh to fill them.\n",
+            text_string(&stored->lacking));
     }
     if (stored->unusable > 0) {
-        fprintf(stderr, "ccsim: set aside %zu stored run%s that must be computed again: %s. The stored results remain in",
+        fprintf(stderr,
+                "ccsim: set aside %zu stored run%s that must be computed again: %s. The stored results remain in",
                 stored->unusable, stored->unusable == 1 ? "" : "s", text_string(&stored->reason));
         for (size_t i = 0; i < stored->paths.count; i++) {
             fprintf(stderr, "%s %s", i > 0 ? "," : "", stored->paths.items[i]);

@@ -130,8 +130,9 @@ static void tell_shard(const struct lab *lab, const struct merge_request *reques
     if (shard.count == 0) {
         fprintf(stderr, "ccsim: %zu of %zu runs are missing: %s\n", missing, size, text_string(&command));
     } else if (part == NULL) {
-        fprintf(stderr, "ccsim: shard %" PRIu32 " of %" PRIu32 " is missing (%zu runs). Compute it, then merge again: %s\n", shard.number, shard.count,
-                missing, text_string(&command));
+        fprintf(stderr,
+                "ccsim: shard %" PRIu32 " of %" PRIu32 " is missing (%zu runs). Compute it, then merge again: %s\n",
+                shard.number, shard.count, missing, text_string(&command));
     } else {
         fprintf(stderr,
                 "ccsim: shard %" PRIu32 " of %" PRIu32 " is not complete, %zu of its %zu runs are missing: %s\n",

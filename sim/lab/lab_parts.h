@@ -28,10 +28,10 @@ struct lab_point {
 
 /* What the user must be told about the stored runs that were looked up. */
 struct lab_stored {
-    size_t foreign, unusable; /* runs of another build that were used; runs that were not used */
-    struct text reason;       /* why the first unusable run was not used */
+    size_t foreign, unusable;   /* runs of another build that were used; runs that were not used */
+    struct text reason;         /* why the first unusable run was not used */
     VECTOR(const char *) paths; /* the journals with unusable runs */
-    struct text lacking;      /* columns that used runs lack (outcome_convert) */
+    struct text lacking;        /* columns that used runs lack (outcome_convert) */
 };
 
 struct lab {
@@ -43,7 +43,7 @@ struct lab {
     struct results results; /* of a shard: not open */
     struct journal journal; /* that finished runs are added to */
     struct journals others; /* where finished runs are looked for as well */
-    struct text columns; /* outcome_columns */
+    struct text columns;    /* outcome_columns */
     struct lab_stored stored;
     struct {
         size_t *items;

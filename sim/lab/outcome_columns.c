@@ -91,8 +91,8 @@ static const char *missing_cell(const char *column, struct text *lacking) {
     return "";
 }
 
-static bool convert_table(struct outcome_part table, const struct line *from, const struct line *to,
-                          struct text *out, struct text *lacking) {
+static bool convert_table(struct outcome_part table, const struct line *from, const struct line *to, struct text *out,
+                          struct text *lacking) {
     if (table.length == 0) {
         return true;
     }

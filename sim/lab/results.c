@@ -61,10 +61,10 @@ bool results_all_well(struct results *results, struct text *error) {
 }
 
 results_header *const results_table_headers[OUTCOME_TABLES] = {[OUTCOME_RUNS] = table_runs_header,
-                                                              [OUTCOME_TYPES] = table_types_header,
-                                                              [OUTCOME_SERIES] = table_series_header,
-                                                              [OUTCOME_HISTOGRAMS] = table_histograms_header,
-                                                              [OUTCOME_BATCHES] = table_series_header};
+                                                               [OUTCOME_TYPES] = table_types_header,
+                                                               [OUTCOME_SERIES] = table_series_header,
+                                                               [OUTCOME_HISTOGRAMS] = table_histograms_header,
+                                                               [OUTCOME_BATCHES] = table_series_header};
 
 void results_add_header(const struct experiment *experiment, results_header *writer, struct text *row) {
     size_t count = experiment_facts(experiment)->axes;

@@ -106,7 +106,9 @@ static bool find_record(const struct survey *survey, const char *name, struct fi
     text_add(&start, "\n%s: ", name);
     const char *line = strstr(survey->recorded, text_string(&start));
     if (line != NULL) {
-        assert_int_equal(sscanf(line + start.length, "%" SCNx64 " %" SCNx64 " %511s", &record->key, &record->digest, record->revision), 3);
+        assert_int_equal(sscanf(line + start.length, "%" SCNx64 " %" SCNx64 " %511s", &record->key, &record->digest,
+                                record->revision),
+                         3);
     }
     text_free(&start);
     return line != NULL;
@@ -137,7 +139,7 @@ static void run_case(struct survey *survey, const char *name, const struct exper
     run_simulate(&point.spec, &result);
     lab_add_outcome(&point, &result, true, &outcome);
     struct fingerprint before, after = {.key = experiment_run_key(experiment, 0, 1),
-                                   .digest = digest_in(survey, &outcome, &survey->recorded_columns)};
+                                        .digest = digest_in(survey, &outcome, &survey->recorded_columns)};
     snprintf(after.revision, sizeof after.revision, "%s", revision.length > 0 ? revision.bytes : "0");
     enum verdict verdict = find_record(survey, name, &before) ? judge(&before, &after) : VERDICT_UNRECORDED;
     verdict = survey->rewrites && verdict == VERDICT_UNRECORDED ? VERDICT_SAME : verdict;
@@ -206,8 +208,13 @@ static void add_choice(const char *choice, struct text *out) {
 
 /* Adds the values to try, separated by blanks. */
 static void add_values(const struct option *option, struct text *out) {
-    static const char *const by_type[] = {[OPTION_BOOL] = "yes no", [OPTION_COUNT] = "2", [OPTION_NUMBER] = "0.8",
-        [OPTION_SHARE] = "30%", [OPTION_SIZE] = "4KiB", [OPTION_DURATION] = "3ms", [OPTION_DISTRIBUTION] = "exp(300us)"};
+    static const char *const by_type[] = {[OPTION_BOOL] = "yes no",
+                                          [OPTION_COUNT] = "2",
+                                          [OPTION_NUMBER] = "0.8",
+                                          [OPTION_SHARE] = "30%",
+                                          [OPTION_SIZE] = "4KiB",
+                                          [OPTION_DURATION] = "3ms",
+                                          [OPTION_DISTRIBUTION] = "exp(300us)"};
     text_add(out, "%s", option->type < COUNT(by_type) ? by_type[option->type] : "");
     for (const char *const *choice = option->choices; choice != NULL && *choice != NULL; choice++) {
         add_choice(*choice, out);
@@ -260,7 +267,8 @@ static void try_all(struct survey *survey) {
 
 static void outcomes_change_only_with_a_revision(void **state) {
     (void)state;
-    struct survey survey = {.recorded = outfile_load("tests/golden/digests.txt"), .rewrites = getenv("CCSIM_GOLDEN") != NULL};
+    struct survey survey = {.recorded = outfile_load("tests/golden/digests.txt"),
+                            .rewrites = getenv("CCSIM_GOLDEN") != NULL};
     assert_non_null(survey.recorded);
     const char *gap = strstr(survey.recorded, "\n\n");
     assert_non_null(gap);

@@ -24,7 +24,7 @@ static const struct journal_header ours = {.build = 7,
                                            .name = "a b",
                                            .command = "ccsim run a\\b.ini --set 'x=1 2'",
                                            .config = "[experiment]\nseed = 1\n",
- .columns = "a,b\nc\n"};
+                                           .columns = "a,b\nc\n"};
 
 static void open_journal(struct journal *journal, const struct journal_header *header, bool fresh) {
     struct text error = {0};

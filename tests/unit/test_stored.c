@@ -51,9 +51,11 @@ static void store_runs(const struct experiment *experiment) {
 
 static void only_runs_of_the_same_revision_are_used(void **state) {
     (void)state;
-    const char *name = "x", *config = "[experiment]\nalgorithm = 2pl\n[system]\nterminals = 1\n[workload]\nname = bank\n";
+    const char *name = "x",
+               *config = "[experiment]\nalgorithm = 2pl\n[system]\nterminals = 1\n[workload]\nname = bank\n";
     struct text found = {0}, errors = {0};
-    struct experiment *experiment = experiment_load(&(struct experiment_request){.files = &name, .file_count = 1, .text = config}, &errors);
+    struct experiment *experiment =
+        experiment_load(&(struct experiment_request){.files = &name, .file_count = 1, .text = config}, &errors);
     assert_non_null(experiment);
     store_runs(experiment);
     const struct lab_request request = {.command = "", .selection = ""};
