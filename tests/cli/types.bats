@@ -59,7 +59,7 @@ types() { "$ccsim" run types.ini --quiet -o out "$@"; }
 @test "one type: no types.csv, and none of an earlier experiment stays" {
     types
     [ -s out/types.csv ]
-    types --set workload.audit_fraction=0 --fresh
+    types --set workload.audit_fraction=0
     [ "$(ls out)" = $'manifest.json\nruns.csv\nsummary.csv' ]
 }
 
