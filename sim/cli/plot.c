@@ -8,8 +8,10 @@
 #include "sim/base/text.h"
 #include "sim/cli/cli.h"
 
-static const struct argp_option options[] = {{"format", 'f', "svg|png|pdf", 0, "what to draw (default: svg)", 0},
-{"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0}, {0}};
+static const struct argp_option options[] = {
+    {"format", 'f', "svg|png|pdf", 0, "what to draw (default: svg)", 0},
+    {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
+    {0}};
 
 struct plot_arguments {
     const char *folder, *format, *command;
@@ -33,7 +35,9 @@ static void take_format(struct plot_arguments *arguments, const char *text) {
 static void take_set(struct plot_arguments *arguments, const char *text) {
     text += strspn(text, " ");
     if (strncasecmp(text, "figure.", strlen("figure.")) != 0) {
-        cli_bad_usage(arguments->command, "--set %s: plot accepts only figure.NAME.KEY=VALUE. To change the experiment, use ccsim run", text);
+        cli_bad_usage(arguments->command,
+                      "--set %s: plot accepts only figure.NAME.KEY=VALUE. To change the experiment, use ccsim run",
+                      text);
     }
     vector_push(&arguments->sets, text);
 }
@@ -66,7 +70,11 @@ static const struct argp argp = {
 int cli_plot(int argc, char **argv) {
     struct plot_arguments arguments = {.format = plot_formats[0], .command = argv[0]};
     cli_parse(&argp, argc, argv, &arguments);
-    enum lab_exit drawn = plot_draw(&(struct plot_request){.folder = arguments.folder, .format = arguments.format, .sets = arguments.sets.items, .set_count = arguments.sets.count, .list = stdout});
+    enum lab_exit drawn = plot_draw(&(struct plot_request){.folder = arguments.folder,
+                                                           .format = arguments.format,
+                                                           .sets = arguments.sets.items,
+                                                           .set_count = arguments.sets.count,
+                                                           .list = stdout});
     vector_free(&arguments.sets);
     return drawn != LAB_DONE ? (int)drawn : (int)plot_completeness(arguments.folder);
 }

@@ -148,7 +148,8 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     for (size_t i = 0; i < arguments->config.sets.count; i++) {
         caption_add_change(arguments->config.sets.items[i], &changes);
     }
-    struct timeline_words words = {.title = experiment_facts(experiment)->title, .algorithm = point.algorithm, .changes = text_string(&changes)};
+    struct timeline_words words = {
+        .title = experiment_facts(experiment)->title, .algorithm = point.algorithm, .changes = text_string(&changes)};
     int end = LAB_DONE;
     if (arguments->at_ns >= 0 &&
         (arguments->at_ns < point.spec.warmup_ns || arguments->at_ns > point.spec.warmup_ns + point.spec.duration_ns)) {

@@ -146,8 +146,9 @@ static struct line *line_of(struct caption *caption, size_t row, const struct st
     drawing_add_label(caption->summary, caption->keys.items, caption->keys.count, row, &wanted.curve);
     starvation_add_sentence(starvation, &wanted.sentence);
     size_t i = 0;
-    while (i < caption->count && (strcmp(text_string(&caption->lines[i].curve), text_string(&wanted.curve)) != 0 ||
-                                  strcmp(text_string(&caption->lines[i].sentence), text_string(&wanted.sentence)) != 0)) {
+    while (i < caption->count &&
+           (strcmp(text_string(&caption->lines[i].curve), text_string(&wanted.curve)) != 0 ||
+            strcmp(text_string(&caption->lines[i].sentence), text_string(&wanted.sentence)) != 0)) {
         i++;
     }
     if (i == caption->count && i < LINES_MAX) {
@@ -199,11 +200,13 @@ void caption_add(const struct figure *figure, const struct drawing_data *summary
         if (line->points > VALUES_MAX) {
             text_add(&line->values, " and %zu more", line->points - VALUES_MAX);
         }
-        text_add(out, "%s%s: %s.\n", text_string(&line->curve), text_string(&line->values), text_string(&line->sentence));
+        text_add(out, "%s%s: %s.\n", text_string(&line->curve), text_string(&line->values),
+                 text_string(&line->sentence));
         line_free(line);
     }
     if (caption.omitted > 0) {
-        text_add(out, "Further points that starved: %zu. See commits and fairness_jain in summary.csv.\n", caption.omitted);
+        text_add(out, "Further points that starved: %zu. See commits and fairness_jain in summary.csv.\n",
+                 caption.omitted);
     }
     vector_free(&caption.keys);
 }

@@ -367,8 +367,7 @@ static bool is_nought(const struct drawing *drawing, const struct curve *curve) 
 
 /* Why a name of the legend has no curve is said beside it. */
 static void add_title(const struct drawing *drawing, const struct curve *curve, struct text *out) {
-    bool is_missing =
-        drawing->figure->source == FIGURE_SUMMARY && drawing->figure->log_y && is_nought(drawing, curve);
+    bool is_missing = drawing->figure->source == FIGURE_SUMMARY && drawing->figure->log_y && is_nought(drawing, curve);
     struct text title = {0};
     bool is_marked = drawing->figure->source != FIGURE_SUMMARY && drawing_misleads(drawing->data, curve->row);
     text_add(&title, "%s%s%s", text_string(&curve->label), is_missing ? " (0)" : "", is_marked ? " *" : "");
@@ -392,10 +391,11 @@ static void add_crosses(const struct drawing *drawing, size_t curve, size_t coun
         }
     }
     if (rows.length > 0) {
-        text_add(out,
-                 ", \\\n    'summary.csv' using (strstrt(' %s', sprintf(' %%d ', int(column(0)))) > 0 ? x_of(0) + %s : NaN)"
-                 ":(y_of(0)) with points pointtype 2 pointsize 3 linewidth 2 linecolor rgb '#000000' notitle",
-                 text_string(&rows), text_number(offset, x_offset(drawing, curve, count)));
+        text_add(
+            out,
+            ", \\\n    'summary.csv' using (strstrt(' %s', sprintf(' %%d ', int(column(0)))) > 0 ? x_of(0) + %s : NaN)"
+            ":(y_of(0)) with points pointtype 2 pointsize 3 linewidth 2 linecolor rgb '#000000' notitle",
+            text_string(&rows), text_number(offset, x_offset(drawing, curve, count)));
     }
     text_free(&rows);
 }
@@ -433,12 +433,12 @@ static void curves_script(const struct figure *figure, const struct drawing_data
     struct drawing drawing;
     drawing_make(&drawing, figure, data);
     if (drawing.has_points) {
-    add_settings(&drawing, script);
-    add_functions(&drawing, script);
-    add_curves(&drawing, script);
+        add_settings(&drawing, script);
+        add_functions(&drawing, script);
+        add_curves(&drawing, script);
     } else {
-    drawing_head(figure, data, figure->title, script);
-    drawing_add_empty_plot(script);
+        drawing_head(figure, data, figure->title, script);
+        drawing_add_empty_plot(script);
     }
     drawing_free(&drawing);
 }

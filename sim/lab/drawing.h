@@ -12,7 +12,7 @@
 struct drawing_data {
     char **cells; /* row after row, the header first */
     size_t width, rows;
-    const bool *misleading; /* by row: the point is marked or left out; NULL: none is */
+    const bool *misleading;        /* by row: the point is marked or left out; NULL: none is */
     const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
 };
 
@@ -40,7 +40,8 @@ const char *drawing_shown(const char *value);
 /* Adds a string as gnuplot's single quotes hold it. */
 void drawing_add_quoted(struct text *out, const char *words);
 /* Adds the name of a curve from these columns of one of its rows: "2pl, cpus 4". */
-void drawing_add_label(const struct drawing_data *data, const size_t *columns, size_t count, size_t row, struct text *label);
+void drawing_add_label(const struct drawing_data *data, const size_t *columns, size_t count, size_t row,
+                       struct text *label);
 /* Add the commands that place wrapped text above or below the graph and make room for it. */
 void drawing_add_title(const char *title, const char *changes, struct text *out);
 void drawing_add_caption(const char *caption, struct text *out);

@@ -63,7 +63,8 @@ void drawing_add_caption(const char *caption, struct text *out) {
 
 const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
 
-void drawing_add_label(const struct drawing_data *data, const size_t *columns, size_t count, size_t row, struct text *label) {
+void drawing_add_label(const struct drawing_data *data, const size_t *columns, size_t count, size_t row,
+                       struct text *label) {
     for (size_t k = 0; k < count; k++) {
         size_t column = columns[k];
         const char *name = drawing_cell(data, 0, column), *value = drawing_cell(data, row, column);

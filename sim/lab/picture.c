@@ -20,7 +20,8 @@ static const struct {
     {"pdf", "pdfcairo size 12.8in,8in font \"Sans,20\" noenhanced dashlength 0.7 linewidth 1.5"}};
 
 void picture_head(const char *name, const char *source, struct text *out) {
-    text_add(out, "# Draws %s.svg from %s.csv; edit it and run: gnuplot -d ./%s.gp\nset encoding utf8\n", name, source, name);
+    text_add(out, "# Draws %s.svg from %s.csv; edit it and run: gnuplot -d ./%s.gp\nset encoding utf8\n", name, source,
+             name);
     text_add(out, "if (!exists('picture')) picture = '%s.svg'\n", name);
     for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
         text_add(out, "if (strstrt(picture, '.%s') > 0) set terminal %s\n", formats[i].ending, formats[i].terminal);
@@ -132,10 +133,13 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
     char *script = outfile_load(text_string(&path));
     enum font_coverage coverage = font_check(script != NULL ? script : "", &error);
     if (coverage == FONT_MISSING) {
-        fprintf(stderr, "ccsim: %s/%s.%s was not drawn: %s; then: %s\n", folder, name, format, text_string(&error), again);
+        fprintf(stderr, "ccsim: %s/%s.%s was not drawn: %s; then: %s\n", folder, name, format, text_string(&error),
+                again);
     } else if (coverage == FONT_UNKNOWN) {
-        fprintf(stderr, "ccsim: warning: the fonts for %s/%s.%s were not checked, because fc-list could not be run "
-                "(Debian: apt-get install fontconfig).\n", folder, name, format);
+        fprintf(stderr,
+                "ccsim: warning: the fonts for %s/%s.%s were not checked, because fc-list could not be run "
+                "(Debian: apt-get install fontconfig).\n",
+                folder, name, format);
     }
     mem_free(script);
     text_free(&path);

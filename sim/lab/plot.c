@@ -68,7 +68,7 @@ struct plot {
     const struct plot_request *request;
     struct manifest_figures manifest;
     struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
-    VECTOR(char *) sets; /* every KEY=VALUE of the run's command, then of the request */
+    VECTOR(char *) sets;           /* every KEY=VALUE of the run's command, then of the request */
     struct data data[FIGURE_SOURCES];
     struct starvation *judged; /* by row of summary.csv */
 };
@@ -195,7 +195,8 @@ static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure)
         text_add(&script_name, "%s.gp", figure->name);
         add_command(request, &again);
         bool good = picture_write_script(request->folder, text_string(&script_name), &script) &&
-                    picture_draw(PICTURE_GNUPLOT, request->folder, figure->name, request->format, text_string(&again), request->list);
+                    picture_draw(PICTURE_GNUPLOT, request->folder, figure->name, request->format, text_string(&again),
+                                 request->list);
         end = good ? LAB_DONE : LAB_INCOMPLETE;
     }
     text_free(&script);
