@@ -5,6 +5,7 @@
  * (scan_marks = table: on the whole table, as a sequential scan does); beyond max_marks rows of a page on the page,
  * beyond half as many pages on the table. Reads of one's own writes leave none; locking reads, the scans of updates and
  * writes that name their row do. Marks outlive the commit, until every transaction that overlapped is gone.
+ * With scan_marks = table, a scan conflicts with every overlapping writer of the table, whichever comes first.
  * A read finds the overlapping writer of the next newer version, a write the overlapping readers of the version it
  * supersedes: edges reader -rw-> writer. Tin -> pivot -> Tout is dangerous if Tout is the first of them to commit; if
  * Tin is declared read-only, or committed without writing, only if Tout had committed before Tin's snapshot.
@@ -152,12 +153,14 @@ static enum cc_status ssi_range(struct cc *cc, struct txn *txn, const struct ran
     (void)intent;
     (void)patience;
     struct ssi_txn *tail = tail_of(txn);
-    if (is_serializable(txn) && tail->scan_statement != txn->statement) {
-        bool whole = options_of(cc)->scan_marks == SCAN_TABLE;
-        tail->scan_statement = txn->statement;
-        siread_scan(cc->state, tail->serial, range->table, whole ? INT64_MIN : range->first,
-                    whole ? INT64_MAX : range->last);
+    if (!is_serializable(txn) || tail->scan_statement == txn->statement) {
+        return CC_OK;
     }
+    tail->scan_statement = txn->statement;
+    if (options_of(cc)->scan_marks == SCAN_TABLE) {
+        return siread_scan_table(cc->state, tail->serial, range->table) ? CC_OK : pivot(txn);
+    }
+    siread_scan(cc->state, tail->serial, range->table, range->first, range->last);
     return CC_OK;
 }
 

@@ -29,6 +29,7 @@
 #include "sim/cc/cc.h"
 #include "sim/kit/rowlock.h"
 #include "sim/kit/snapshot.h"
+#include "sim/kit/validation.h"
 #include "sim/kit/versions.h"
 
 struct ssn_options {
@@ -222,7 +223,7 @@ static void add_scan(struct cc *cc, struct txn *txn, struct bounds *bounds, cons
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     follow(bounds, folded_of(cc, scan->table)->deleted);
     while (record != scan->table->end && key <= scan->last) {
-        txn->work.validated++;
+        validation_count(txn, record);
         if (record->newest != NULL) {
             add_read(cc, bounds, scan->table, visible(txn, record));
         }

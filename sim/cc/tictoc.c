@@ -223,7 +223,7 @@ static bool scan_holds(struct cc *cc, struct txn *txn, const struct scan *scan) 
     int64_t key;
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     while (record != scan->table->end && key <= scan->last) {
-        txn->work.validated++;
+        validation_count(txn, record);
         if (!scan_covers(txn, scan, record, key)) {
             return false;
         }

@@ -203,6 +203,9 @@ ALWAYS_INLINE bool use_row(struct world *world, struct actor *actor, struct row 
 /* The algorithm's answer to a claim, before which it had passed so many versions. */
 ALWAYS_INLINE bool take_claim(struct world *world, struct actor *actor, enum cc_status status, struct version *base,
                               uint32_t hops) {
+    if (!actor->blind) {
+        actor->txn.work.hops = hops; /* the read has counted the walk to this row's version */
+    }
     if (!walker_passes(world, actor, status)) {
         return statement_pass_over_claim(world, actor);
     }
@@ -344,7 +347,7 @@ ALWAYS_INLINE bool next_step(struct world *world, struct actor *actor) {
     return step->kind <= STEP_INSERT ? statement_next_any(world, actor) : statement_next_other(world, actor);
 }
 
-ALWAYS_INLINE bool end_statement(struct world *world, struct actor *actor, enum known known) {
+ALWAYS_INLINE void close_statement(struct world *world, struct actor *actor, enum known known) {
     struct txn *txn = &actor->txn;
     if (!txn->ends_silently) {
         world->ops->statement_end(&world->cc, txn, false);
@@ -357,6 +360,10 @@ ALWAYS_INLINE bool end_statement(struct world *world, struct actor *actor, enum 
     if (known == KNOWN_NOTHING) {
         actor->reply.rows = actor_reply_rows(actor);
     }
+}
+
+ALWAYS_INLINE bool end_statement(struct world *world, struct actor *actor, enum known known) {
+    close_statement(world, actor, known);
     actor->phase = PHASE_NEXT;
     return world->list.table != NULL ? plain_go_on(world, actor) : next_step(world, actor);
 }

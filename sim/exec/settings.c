@@ -41,11 +41,11 @@ static const struct option system_rows[] = {
 #define AT(member) offsetof(struct cost_settings, member)
 static const struct option cost_rows[] = {
     {"cpu_access", OPTION_DISTRIBUTION, AT(cpu_access), "exp(1ms)", 0, 0, NULL, 0,
-     "CPU per row that a statement visits for the first time in its attempt"},
+     "CPU per row that a statement visits for the first time in its attempt, and per empty scan or failed statement"},
     {"cpu_write", OPTION_DISTRIBUTION, AT(cpu_write), "0", 0, 0, NULL, 0, "CPU on top, when it writes the row"},
     {"cpu_lock", OPTION_DISTRIBUTION, AT(cpu_lock), "0", 0, 0, NULL, 0, "CPU per lock request"},
     {"cpu_detect", OPTION_DISTRIBUTION, AT(cpu_detect), "0", 0, 0, NULL, 0,
-     "CPU per transaction that a deadlock search visits"},
+     "CPU per waiting transaction that a deadlock search visits, including the requester"},
     {"cpu_validate", OPTION_DISTRIBUTION, AT(cpu_validate), "0", 0, 0, NULL, 0, "CPU per item validated"},
     {"cpu_hop", OPTION_DISTRIBUTION, AT(cpu_hop), "0", 0, 0, NULL, 0, "CPU per version walked past"},
     {"cpu_abort", OPTION_DISTRIBUTION, AT(cpu_abort), "0", 0, 0, NULL, 0,

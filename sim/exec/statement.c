@@ -3,6 +3,7 @@
 #include "sim/base/check.h"
 #include "sim/base/wrap.h"
 #include "sim/exec/access.h"
+#include "sim/exec/vacancy.h"
 
 /* ---- The first row, and the source ---- */
 
@@ -53,6 +54,7 @@ __attribute__((noinline)) bool statement_next_plain(struct world *world, struct 
 }
 
 __attribute__((noinline)) bool statement_next_any(struct world *world, struct actor *actor) {
+    vacancy_note_step(&actor->step);
     return next_statement(world, actor, KNOWN_NOTHING);
 }
 
@@ -101,7 +103,9 @@ bool statement_locate(struct world *world, struct actor *actor) {
     }
     actor->blind = false;
     int64_t key;
-    struct record *record = store_next(&world->store, step->table, actor->cursor, world->ops->bounds_gap, &key);
+    struct record *record = actor->cursor == step->first
+        ? vacancy_find_first(&world->cc, step, &key)
+        : store_next(&world->store, step->table, actor->cursor, world->ops->bounds_gap, &key);
     if (world_is_private(world)) {
         int64_t own = own_private_key(actor, key);
         record = own < key ? NULL : record;
@@ -279,6 +283,10 @@ static bool go_on_to_next_row(struct world *world, struct actor *actor) {
 }
 
 __attribute__((noinline)) bool statement_any_row_done(struct world *world, struct actor *actor) {
+    if (!actor->txn.in_statement) { /* after pay_lookup */
+        actor->phase = PHASE_NEXT;
+        return true;
+    }
     bool one_row = actor->step.extra == NULL && !actor->step.scan;
     return one_row ? end_statement(world, actor, KNOWN_NOTHING) : go_on_to_next_row(world, actor);
 }
@@ -287,7 +295,23 @@ bool statement_row_done(struct world *world, struct actor *actor) { return row_d
 
 /* ---- The end of a statement ---- */
 
-bool statement_end(struct world *world, struct actor *actor) { return end_statement(world, actor, KNOWN_NOTHING); }
+/* Charges one access for a lookup that gave no row. The statement has ended already, so its outcome cannot change while
+ * the time passes. */
+static void pay_lookup(struct actor *actor) {
+    actor->row_first_visit = true;
+    actor->row_written = actor->plain = false;
+    actor->phase = PHASE_LATCH;
+}
+
+bool statement_end(struct world *world, struct actor *actor) {
+    bool is_empty_scan = actor->step.scan && actor->tail && actor->cursor == actor->step.first;
+    if (!is_empty_scan) {
+        return end_statement(world, actor, KNOWN_NOTHING);
+    }
+    close_statement(world, actor, KNOWN_NOTHING);
+    pay_lookup(actor);
+    return true;
+}
 
 /* A failed statement is a rollback to its start, and what it read does not count - but for a duplicate key it met. */
 void statement_fail(struct world *world, struct actor *actor) {
@@ -312,5 +336,5 @@ void statement_fail(struct world *world, struct actor *actor) {
     actor->fold = digest_add(actor->fold, txn->reason);
     txn->reason = REASON_NONE;
     txn->plan_lost = true;
-    actor->phase = PHASE_NEXT;
+    pay_lookup(actor);
 }

@@ -18,6 +18,19 @@ enum { BACKS_MAX = 10 }; /* of one attempt */
 
 static bool can_wait(const struct txn *txn) { return txn->state == TXN_WAITING && !txn->doomed && !txn->condemned; }
 
+/* A transaction whose request was granted in this instant stays in TXN_WAITING until its wake-up is handled. A search
+ * does not pay for visiting it. */
+static bool is_blocked(struct cc *cc, const struct txn *txn) {
+    if (txn->queued != NULL) {
+        return true;
+    }
+    size_t begin = cc->search.count;
+    cc->blockers(cc, txn, &cc->search, 1);
+    bool blocked = cc->search.count > begin;
+    cc->search.count = begin;
+    return blocked;
+}
+
 /* Appends the path from `last` back to the start of the search: the cycle. */
 static size_t unwind(struct cc *cc, struct txn *last, size_t *begin) {
     *begin = cc->search.count;
@@ -55,6 +68,32 @@ static bool follows_all(struct cc *cc, const struct txn *visited) {
     return same;
 }
 
+/* Whether the search came to `visited` from a later request in the same queue. It has then seen all requests ahead of
+ * `visited`, and only the holders can be new. This keeps a search linear in the length of the queue. */
+static bool is_queue_seen(const struct txn *visited) {
+    const struct txn *parent = visited->search_parent;
+    if (parent == NULL || parent->predicate_queued != NULL || visited->predicate_queued != NULL) {
+        return false;
+    }
+    const struct lock *request = visited->queued, *later = parent->queued;
+    return request != NULL && later != NULL && request->head == later->head && !request->gap && !later->gap &&
+           later->upgrades == NULL;
+}
+
+/* Whether the search has marked every waiting blocker of `visited`, and none of them is the start of the search. */
+static bool has_marked_blockers(struct cc *cc, const struct txn *visited) {
+    struct txn_list *list = &cc->search;
+    size_t begin = list->count;
+    cc->blockers(cc, visited, list, SIZE_MAX);
+    bool marked = true;
+    for (size_t i = begin; marked && i < list->count; i++) {
+        const struct txn *blocker = list->items[i];
+        marked = blocker != list->items[0] && (!can_wait(blocker) || blocker->search_mark == cc->search_count);
+    }
+    list->count = begin;
+    return marked;
+}
+
 size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
     struct txn_list *list = &cc->search; /* visited in order; then the blockers of the one being visited */
     uint64_t mark = ++cc->search_count;
@@ -64,10 +103,14 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
     txn_list_add(list, txn);
     for (size_t at = 0; at < list->count; at++) {
         struct txn *visited = list->items[at];
-        txn->work.searched++;
+        txn->work.searched += is_blocked(cc, visited);
         size_t first = list->count;
         CHECK_SLOW(follows_all(cc, visited));
-        follow(cc, visited);
+        if (cc->knows_sleepers && is_queue_seen(visited)) {
+            lock_sleeping_holders(visited, list);
+        } else {
+            follow(cc, visited);
+        }
         size_t end = list->count;
         size_t kept = first;
         for (size_t i = first; i < end; i++) {
@@ -83,6 +126,7 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
             }
         }
         list->count = kept;
+        CHECK_SLOW(has_marked_blockers(cc, visited));
     }
     return 0;
 }
@@ -93,7 +137,7 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
 
 static void enter(struct cc *cc, struct txn *txn, uint64_t mark) {
     txn->search_mark = mark;
-    txn->work.searched++;
+    txn->work.searched += is_blocked(cc, txn);
     size_t next = cc->search.count;
     cc->blockers(cc, txn, &cc->search, SIZE_MAX);
     struct search_frame frame = {.txn = txn, .next = next, .end = cc->search.count};
@@ -308,9 +352,10 @@ static bool waits_for_active(const struct txn *txn) {
     return first != NULL && first->mode == MODE_X && first->owner->state != TXN_WAITING;
 }
 
-/* A search in the call that is about to wait; true if the asker is the victim. Nobody waits for it: no cycle. */
+/* Searches in the call that is about to wait. True: the requester is the victim. If no transaction waits for the
+ * requester, there is no cycle, and the search is needed only for its price. */
 static bool search_now(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
-    if (!lock_is_waited_for(txn) && !predicate_lock_may_block(txn)) {
+    if (!cc->prices_searches && !lock_is_waited_for(txn) && !predicate_lock_may_block(txn)) {
         return false;
     }
     if (waits_for_active(txn)) {

@@ -377,6 +377,28 @@ bool siread_read(struct siread_table *table, struct serial *serial, struct row *
     return true;
 }
 
+static bool has_written(const struct serial *serial, const struct table *of) {
+    const struct siread *mark = serial->marks;
+    while (mark != NULL && !(mark->writes && mark->table == of)) {
+        mark = mark->own_next;
+    }
+    return mark != NULL;
+}
+
+bool siread_scan_table(struct siread_table *table, struct serial *serial, const struct table *of) {
+    siread_scan(table, serial, of, INT64_MIN, INT64_MAX);
+    if (serial->safe || serial->doomed) {
+        return true;
+    }
+    for (struct serial *writer = table->first; writer != NULL; writer = writer->next) {
+        bool is_unseen = writer != serial && writer->wrote && !writer->doomed && overlaps(writer, serial);
+        if (is_unseen && has_written(writer, of) && !add_edge(table, serial, writer, serial)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool meets(struct siread_table *table, struct serial *reader, struct serial *writer) {
     return reader == writer || reader->doomed || !overlaps(reader, writer) || add_edge(table, reader, writer, writer);
 }

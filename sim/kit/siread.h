@@ -116,6 +116,9 @@ bool siread_read(struct siread_table *table, struct serial *serial, struct row *
 /* It reads all keys of a range. */
 void siread_scan(struct siread_table *table, struct serial *serial, const struct table *of, int64_t first,
                  int64_t last);
+/* A sequential scan marks the table, and gets an edge to every overlapping transaction that has written to the table.
+ * False: the scanning transaction must abort. */
+bool siread_scan_table(struct siread_table *table, struct serial *serial, const struct table *of);
 /* It is about to supersede version `base` of `row`; false: it must die. */
 bool siread_write(struct siread_table *table, struct serial *serial, struct row *row, const struct version *base);
 /* False: it must die. */

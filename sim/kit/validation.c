@@ -43,7 +43,7 @@ static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *s
     int64_t key;
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     while (record != scan->table->end && key <= scan->last) {
-        txn->work.validated++;
+        validation_count(txn, record);
         const struct version *newest = record->newest;
         if (is_others != NULL && is_others(txn, record)) {
             return false;

@@ -16,6 +16,12 @@ struct version *validation_read(struct cc *cc, struct row *row);
 /* What a private write would replace; notes whether it is there. */
 struct version *validation_base(struct cc *cc, struct row *row);
 
+/* Counts a record of a scanned range for cost.cpu_validate. A record without a row is not counted, because how long the
+ * store keeps it is no property of the algorithm. */
+static inline void validation_count(struct txn *txn, const struct record *record) {
+    txn->work.validated += record->newest == NULL || !record->newest->absent;
+}
+
 /* Was nothing that `txn` relies on overwritten since its start, or, `by_version`, since it was read? And does nobody else
  * hold what it relies on, to overwrite it: `is_others` says who does; NULL: there are no such locks. */
 bool validation_passes(struct cc *cc, struct txn *txn, bool by_version,

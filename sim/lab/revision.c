@@ -2,17 +2,71 @@
 #include "sim/lab/revision.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/cc/cc.h"
 #include "sim/lab/journal.h"
+#include "workloads/mix.h"
 #include "workloads/workload.h"
 
-/* Each correction names the runs that it changes. A price concerns the runs that pay it:
- *     static bool pays_for_detection(const struct run_spec *spec) { return !distribution_is_zero(&spec->cost.cpu_detect); }
- * An option of an algorithm concerns the runs of that algorithm that have the value:
- *     return strcmp(spec->algorithm->name, "ssi") == 0 &&
- *            option_is(spec->algorithm->options, spec->algorithm_options, "scan_marks", "table"); */
+/* `names` ends with NULL. */
+static bool is_among(const char *name, const char *const *names) {
+    while (*names != NULL && strcmp(*names, name) != 0) {
+        names++;
+    }
+    return *names != NULL;
+}
+
+static bool algorithm_has(const struct run_spec *spec, const char *option, const char *value) {
+    const struct option_table *table = spec->algorithm->options;
+    return table != NULL && option_find(table, option) != NULL &&
+           option_is(table, spec->algorithm_options, option, value);
+}
+
+static bool workload_has(const struct run_spec *spec, const char *option, const char *value) {
+    return option_is(spec->workload->options, spec->workload_options, option, value);
+}
+
+static bool marks_whole_tables(const struct run_spec *spec) { return algorithm_has(spec, "scan_marks", "table"); }
+
+/* 2pl-conservative searches for deadlocks, but has no option for it. */
+static bool pays_for_detection(const struct run_spec *spec) {
+    const struct cc_ops *algorithm = spec->algorithm;
+    bool searches = (algorithm->options != NULL && option_find(algorithm->options, "detect") != NULL) ||
+                    strcmp(algorithm->name, "2pl-conservative") == 0;
+    return searches && !distribution_is_zero(&spec->cost.cpu_detect);
+}
+
+static bool pays_for_hops_of_claims(const struct run_spec *spec) {
+    static const char *const algorithms[] = {"ssi", "si-fcw", "mvto", NULL};
+    return !distribution_is_zero(&spec->cost.cpu_hop) && is_among(spec->algorithm->name, algorithms) &&
+           algorithm_has(spec, "versions", "undo");
+}
+
+/* In the other workloads every scan visits a row, and no statement fails. */
+static bool may_find_no_row(const struct run_spec *spec) {
+    static const char *const workloads[] = {"job_queue", "phantom", "tpcc", "wild", NULL};
+    if (strcmp(spec->workload->name, "mix") == 0) {
+        return mix_may_find_no_row(spec->workload_options);
+    }
+    return is_among(spec->workload->name, workloads);
+}
+
+static bool pays_for_validating_absent_rows(const struct run_spec *spec) {
+    static const char *const algorithms[] = {"occ", "occ-parallel", "silo", "tictoc", "ssn", NULL};
+    bool scans_inserts = strcmp(spec->workload->name, "ycsb") == 0 && !workload_has(spec, "scan_fraction", "0") &&
+                         !workload_has(spec, "insert_fraction", "0");
+    return !distribution_is_zero(&spec->cost.cpu_validate) && is_among(spec->algorithm->name, algorithms) &&
+           (scans_inserts || may_find_no_row(spec));
+}
+
+/* Each correction names the runs that it can change. docs/MODEL.md describes them. */
 static const struct correction corrections[] = {
+    {"scan_marks", 1, marks_whole_tables},
+    {"cpu_detect", 1, pays_for_detection},
+    {"cpu_hop", 1, pays_for_hops_of_claims},
+    {"cpu_validate", 1, pays_for_validating_absent_rows},
+    {"no_row", 1, may_find_no_row},
     {0},
 };
 
