@@ -219,8 +219,6 @@ static void take_loss(void *context, size_t job, int wait_status) {
     }
     if (signal_number == SIGALRM) {
         text_add(&wrong, "was not done after %d seconds\n", WORLD_SECONDS_MOST);
-    } else if (signal_number == SIGABRT) {
-        text_add(&wrong, "crashed: a check failed; its message is above\n");
     } else if (signal_number != 0) {
         text_add(&wrong, "crashed: %s\n", strsignal(signal_number));
     } else {
