@@ -86,7 +86,7 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
     done
     precise -o lost --shard 1/2
     run -3 "$ccsim" merge lost
-    [[ "$output" == "ccsim: shard 2 of 2 is missing, "*" runs: ccsim run small.ini "*" --shard 2/2 -o lost" ]]
+    [[ "$output" == "ccsim: shard 2 of 2 is missing ("*" runs). Compute it, then merge again: ccsim run small.ini "*" --shard 2/2 -o lost" ]]
 }
 
 @test "a limit that is met is told, with what would help" {
