@@ -1,6 +1,6 @@
-/* schedule.c - texts of schedules, line by line: comments, headers, steps; see schedule.h. The grammar of a header line
- * is in schedule_header.c, that of a step in schedule_step.c. A mistake costs one token: reading goes on at the next
- * blank, so that all of them are told at once. */
+/* schedule.c - builds the schedules of a book; see schedule.h. schedule_lines.c decides what each line is,
+ * schedule_header.c reads a header line, and schedule_step.c reads a step. After a mistake, reading continues at the
+ * next blank, so that all mistakes are reported at once. */
 #include "sim/check/schedule.h"
 
 #include <stdarg.h>
@@ -9,23 +9,29 @@
 #include <string.h>
 
 #include "sim/base/check.h"
+#include "sim/base/encoding.h"
 #include "sim/base/text.h"
 #include "sim/check/schedule_parser.h"
 
 /* --- mistakes --- */
+
+static char *new_sentence(const char *format, va_list arguments) {
+    va_list again;
+    va_copy(again, arguments);
+    int length = vsnprintf(NULL, 0, format, arguments);
+    CHECK(length >= 0);
+    char *sentence = mem_new((size_t)length + 1, 1);
+    vsnprintf(sentence, (size_t)length + 1, format, again);
+    va_end(again);
+    return sentence;
+}
 
 static void add_mistake(struct schedule_book *book, struct schedule_mistake mistake, const char *format,
                         va_list arguments) {
     if (book->mistake_count == SCHEDULE_MISTAKES_MAX) {
         return;
     }
-    va_list again;
-    va_copy(again, arguments);
-    int length = vsnprintf(NULL, 0, format, arguments);
-    CHECK(length >= 0);
-    mistake.sentence = mem_new((size_t)length + 1, 1);
-    vsnprintf(mistake.sentence, (size_t)length + 1, format, again);
-    va_end(again);
+    mistake.sentence = new_sentence(format, arguments);
     if (book->mistake_count == book->mistake_capacity) {
         book->mistakes = mem_vector_grow(book->mistakes, &book->mistake_capacity, sizeof *book->mistakes);
     }
@@ -42,16 +48,29 @@ void schedule_mistake(struct schedule_book *book, const char *source, uint32_t l
 
 void schedule_note(struct schedule_parser *parser, const char *at, const char *format, ...) {
     struct schedule_mistake mistake = {
-        .source = parser->source, .line = parser->line, .column = (uint32_t)(at - parser->line_start) + 1};
+        .source = parser->source, .line = parser->line, .column = schedule_column_of(parser, at)};
     va_list arguments;
     va_start(arguments, format);
     add_mistake(parser->book, mistake, format, arguments);
     va_end(arguments);
 }
 
+void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, uint32_t line, uint32_t column,
+ const char *format, ...) {
+    if (parser->warned[kind]) {
+        return;
+    }
+    parser->warned[kind] = true;
+    va_list arguments;
+    va_start(arguments, format);
+    struct schedule_mistake warning = {.source = parser->source, .line = line, .column = column, .sentence = new_sentence(format, arguments)};
+    va_end(arguments);
+    vector_push(&parser->book->warnings, warning);
+}
+
 /* --- one schedule --- */
 
-static void open_schedule(struct schedule_parser *parser) {
+void schedule_open(struct schedule_parser *parser) {
     parser->open = true;
     parser->first_line = parser->line;
     for (size_t i = 0; i < parser->inits.count; i++) { /* rows and inits have the same numbers */
@@ -139,12 +158,10 @@ static void make_predicates(struct schedule_parser *parser, struct schedule *sch
         struct schedule_predicate *predicate = &schedule->predicates[i];
         char *name = parser->predicates.items[i];
         *predicate = (struct schedule_predicate){.name = name, .condition.operator= CONDITION_TRUE };
-        uint32_t number = names_find(&parser->setting_names, name, strlen(name));
-        for (size_t k = 0; number != NAMES_NONE && k < parser->declared.count; k++) {
-            if (parser->declared.items[k].name == parser->setting_names.items[number]) {
-                predicate->declared = true;
-                predicate->condition = parser->declared.items[k].condition;
-            }
+        const struct schedule_predicate *declared = schedule_declared(parser, name);
+        if (declared != NULL) {
+            predicate->declared = true;
+            predicate->condition = declared->condition;
         }
     }
 }
@@ -173,7 +190,6 @@ static void make_txns(struct schedule_parser *parser, struct schedule *schedule)
         bool number = text_parse_integer(parser->txns.items[i], &schedule->txns[i]);
         CHECK(number);
     }
-    names_free(&parser->txns);
 }
 
 static void free_marks(struct schedule_parser *parser) {
@@ -183,13 +199,15 @@ static void free_marks(struct schedule_parser *parser) {
     vector_free(&parser->marks);
 }
 
-static void close_schedule(struct schedule_parser *parser) {
+void schedule_close(struct schedule_parser *parser) {
     if (!parser->open) {
         return;
     }
     struct schedule_book *book = parser->book;
     struct schedule schedule = {.with_init = parser->with_init, .line = parser->first_line};
     size_t rows, predicates;
+    schedule_table_close(parser);
+    schedule_resolve_names(parser);
     make_rows(parser, &schedule);
     make_predicates(parser, &schedule);
     make_txns(parser, &schedule);
@@ -199,12 +217,16 @@ static void close_schedule(struct schedule_parser *parser) {
     schedule.row_list = parser->row_list.items;
     schedule.steps = parser->steps.items;
     schedule.step_count = parser->steps.count;
+    if (book->mistake_count == 0) {
+        schedule_raise_doubts(parser, &schedule);
+    }
+    names_free(&parser->txns);
     parser->row_list.items = NULL;
     parser->row_list.count = parser->row_list.capacity = 0;
     parser->steps.items = NULL;
     parser->steps.count = parser->steps.capacity = 0;
     free_marks(parser);
-    parser->open = false;
+    parser->open = parser->follows = parser->prefixed = false;
     if (book->count == book->capacity) {
         book->schedules = mem_vector_grow(book->schedules, &book->capacity, sizeof *book->schedules);
     }
@@ -236,7 +258,7 @@ static void go_back(struct schedule_parser *parser, struct schedule_marks *marks
         vector_push(&candidates, parser->savepoints.items[marks->items[i].name]);
     }
     text_suggestion(suggestion, sizeof suggestion, name, candidates.items, candidates.count);
-    schedule_note(parser, step->text, "T%s has no savepoint %s here%s", parser->txns.items[step->txn], name,
+    schedule_mistake(parser->book, parser->source, step->line, step->column, "T%s has no savepoint %s here%s", parser->txns.items[step->txn], name,
                   suggestion);
     vector_free(&candidates);
 }
@@ -257,11 +279,15 @@ static void follow_savepoints(struct schedule_parser *parser, uint32_t index) {
     }
 }
 
-/* --- lines --- */
+/* --- texts --- */
 
-static void read_steps(struct schedule_parser *parser) {
-    schedule_skip_blanks(parser);
-    while (parser->at < parser->end && *parser->at != '#') {
+void schedule_read_steps(struct schedule_parser *parser) {
+    parser->at = schedule_after_separators(parser->at, parser->end);
+    for (bool first = true; parser->at < parser->end; first = false) {
+        if (!first && parser->joins_lines && parser->table.count == 0) {
+            parser->crowded = true;
+            return;
+        }
         if (parser->steps.count == SCHEDULE_STEPS_MAX) {
             schedule_note(parser, parser->at, "a schedule has at most %d steps", SCHEDULE_STEPS_MAX);
             return;
@@ -273,82 +299,7 @@ static void read_steps(struct schedule_parser *parser) {
                 parser->at++;
             }
         }
-        schedule_skip_blanks(parser);
-    }
-}
-
-/* Is the word at the place read a predicate's name and a colon? */
-static bool at_short_predicate(const struct schedule_parser *parser) {
-    size_t length = schedule_name_length(parser);
-    const char *at = parser->at + length;
-    while (at < parser->end && schedule_blank(*at)) {
-        at++;
-    }
-    return length > 0 && *parser->at >= 'A' && *parser->at <= 'Z' && at < parser->end && *at == ':';
-}
-
-/* A header line is read to its end; false: it is none. A word of letters alone is meant as one. */
-static bool read_header(struct schedule_parser *parser) {
-    static const char *const keywords[] = {"init", "pred", "id"};
-    const char *word = parser->at;
-    size_t length = schedule_name_length(parser);
-    bool alone = word + length == parser->end || schedule_blank(word[length]);
-    for (size_t i = 0; i < length; i++) {
-        alone = alone && word[i] != '_' && !(word[i] >= '0' && word[i] <= '9');
-    }
-    if (at_short_predicate(parser)) {
-        close_schedule(parser);
-        schedule_predicate_line(parser);
-        return true;
-    }
-    if (!alone || length < 2) {
-        return false;
-    }
-    close_schedule(parser);
-    size_t which = 0;
-    while (which < 3 && (strlen(keywords[which]) != length || memcmp(keywords[which], word, length) != 0)) {
-        which++;
-    }
-    parser->at += length;
-    switch (which) {
-    case 0: schedule_init_line(parser, false); break;
-    case 1: schedule_predicate_line(parser); break;
-    case 2: schedule_id_line(parser); break;
-    default: {
-        char copy[SCHEDULE_NAME_MAX], suggestion[64];
-        snprintf(copy, sizeof copy, "%.*s", (int)(length < sizeof copy ? length : sizeof copy - 1), word);
-        text_suggestion(suggestion, sizeof suggestion, copy, keywords, 3);
-        schedule_note(parser, word, "`%s' is neither a step nor a header line%s", copy, suggestion);
-    }
-    }
-    return true;
-}
-
-static void read_line(struct schedule_parser *parser) {
-    bool indented = parser->at < parser->end && schedule_blank(*parser->at);
-    schedule_skip_blanks(parser);
-    if (parser->at == parser->end || *parser->at == '#') {
-        return;
-    }
-    if (!(indented && parser->open)) {
-        if (read_header(parser)) {
-            return;
-        }
-        close_schedule(parser);
-        open_schedule(parser);
-    }
-    read_steps(parser);
-}
-
-static void read_text(struct schedule_parser *parser, const char *text, size_t size) {
-    const char *end = text + size;
-    for (parser->line = 1; text < end; parser->line++) {
-        const char *line_end = memchr(text, '\n', (size_t)(end - text));
-        line_end = line_end != NULL ? line_end : end;
-        parser->line_start = parser->at = text;
-        parser->end = line_end;
-        read_line(parser);
-        text = line_end + 1;
+        parser->at = schedule_after_separators(parser->at, parser->end);
     }
 }
 
@@ -373,28 +324,50 @@ static void read_arguments(struct schedule_parser *parser, const struct schedule
     parser->source = source;
 }
 
-void schedule_parse(struct schedule_book *book, const char *source, const char *text, size_t size,
-                    const struct schedule_header *header) {
-    struct schedule_parser parser = {.book = book, .source = source};
+char *schedule_keep(struct schedule_book *book, const char *text, size_t size) {
     char *copy = mem_new(size + 1, 1);
     memcpy(copy, text, size);
     if (book->text_count == book->text_capacity) {
         book->texts = mem_vector_grow(book->texts, &book->text_capacity, sizeof *book->texts);
     }
     book->texts[book->text_count++] = copy;
-    size_t schedules_before = book->count, mistakes_before = book->mistake_count;
+    return copy;
+}
+
+static void read_text(struct schedule_parser *parser, const char *text, size_t size, const struct schedule_header *header) {
     if (header != NULL) {
-        read_arguments(&parser, header);
+        read_arguments(parser, header);
     }
-    read_text(&parser, copy, size);
-    close_schedule(&parser);
+    schedule_read_lines(parser, schedule_keep(parser->book, text, size), size);
+    schedule_close(parser);
+    names_free(&parser->setting_names);
+    vector_free(&parser->inits);
+    vector_free(&parser->ids);
+    vector_free(&parser->declared);
+}
+
+/* A trial reading, which stops at the first line with a second step. */
+static bool has_one_step_per_line(const char *source, const char *text, size_t size) {
+    struct schedule_book scratch = {0};
+    struct schedule_parser parser = {.book = &scratch, .source = source, .joins_lines = true};
+    read_text(&parser, text, size, NULL);
+    schedule_book_free(&scratch);
+    return !parser.crowded;
+}
+
+void schedule_parse(struct schedule_book *book, const char *source, const char *text, size_t size,
+                    const struct schedule_header *header) {
+    const char *problem = encoding_problem(text, size);
+    if (problem != NULL) {
+        schedule_mistake(book, source, 1, 1, "%s", problem);
+        return;
+    }
+    struct schedule_parser parser = {.book = book, .source = source, .joins_lines = has_one_step_per_line(source, text, size)};
+    size_t schedules_before = book->count, mistakes_before = book->mistake_count;
+    read_text(&parser, text, size, header);
     if (book->count == schedules_before && book->mistake_count == mistakes_before) {
         schedule_mistake(book, source, 1, 1, "there is no schedule here");
     }
-    names_free(&parser.setting_names);
-    vector_free(&parser.inits);
-    vector_free(&parser.ids);
-    vector_free(&parser.declared);
 }
 
 void schedule_book_free(struct schedule_book *book) {
@@ -416,17 +389,12 @@ void schedule_book_free(struct schedule_book *book) {
     for (size_t i = 0; i < book->mistake_count; i++) {
         mem_free(book->mistakes[i].sentence);
     }
+    for (size_t i = 0; i < book->warnings.count; i++) {
+        mem_free(book->warnings.items[i].sentence);
+    }
+    vector_free(&book->warnings);
     free_names(book->texts, book->text_count);
     mem_free(book->schedules);
     mem_free(book->mistakes);
     *book = (struct schedule_book){0};
-}
-
-bool schedule_looks_like(const char *text) {
-    if (text[0] == '\0' || strpbrk(text, "( \t\n") != NULL) {
-        return true;
-    }
-    size_t digits = strspn(text + 1, "0123456789");
-    /* `:', as it has options, `[' as others write it, or the end */
-    return strchr("bcarwusqidpf", text[0]) != NULL && digits > 0 && strchr(":[", text[1 + digits]) != NULL;
 }

@@ -4,6 +4,8 @@
  * schedules, one a line; a line that begins with a blank goes on with the schedule above it. A header line holds for
  * the schedules below it, until another `init` (or `pred` of the same name, `id` of the same row) replaces it.
  *
+ * Textbook spellings, tables and files with one step on each line are read too (docs/SCHEDULES.md).
+ *
  * Everything is numbered: rows, predicates, transactions and savepoint names are indices into the schedule's tables,
  * in order of first appearance. All mistakes of a text are collected; with any there are no schedules to use. */
 #ifndef CCSIM_CHECK_SCHEDULE_H
@@ -14,6 +16,7 @@
 #include <stdint.h>
 
 #include "sim/base/condition.h"
+#include "sim/base/memory.h"
 
 /* Bounds with a message. Constants and steps are bounded so that no sum of the former leaves int64_t. */
 enum {
@@ -24,6 +27,7 @@ enum {
 };
 #define SCHEDULE_CONSTANT_MAX INT64_C(1000000000000)
 #define SCHEDULE_NONE         UINT32_MAX /* no row, predicate or savepoint */
+#define SCHEDULE_ARGUMENT "schedule" /* the source name of a schedule that was typed on the command line */
 
 enum schedule_kind {
     SCHEDULE_BEGIN,       /* b1 */
@@ -70,7 +74,7 @@ struct schedule_step {
     uint8_t level;                         /* b: enum certifier_level + 1, what it asks for; 0: nothing is said */
     uint32_t savepoint;                    /* p and f: index into savepoints, the names */
     uint32_t target;                       /* f: the index of the p step that it goes back to */
-    const char *text;                      /* as written, `length` bytes, not terminated */
+    const char *text;                      /* in the standard notation, `length` bytes, not terminated */
     uint32_t length;
     uint32_t line, column; /* from 1; a column is a byte */
 };
@@ -116,6 +120,7 @@ struct schedule_book {
     size_t count, capacity;
     struct schedule_mistake *mistakes;
     size_t mistake_count, mistake_capacity;
+    VECTOR(struct schedule_mistake) warnings; /* doubts about valid input; of each kind the first in a text */
     char **texts; /* copies of what was parsed: the steps point into them */
     size_t text_count, text_capacity;
 };

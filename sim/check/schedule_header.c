@@ -9,21 +9,15 @@
 enum { DECLARED_MAX = 1000 };
 
 void schedule_skip_blanks(struct schedule_parser *parser) {
-    while (parser->at < parser->end && schedule_blank(*parser->at)) {
-        parser->at++;
-    }
+    parser->at = schedule_after_blanks(parser->at, parser->end);
 }
-
-static bool is_digit(char c) { return c >= '0' && c <= '9'; }
-static bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
-static bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
 
 size_t schedule_name_length(const struct schedule_parser *parser) {
     const char *at = parser->at;
-    if (at == parser->end || !(is_lower(*at) || is_upper(*at))) {
+    if (at == parser->end || !schedule_letter(*at)) {
         return 0;
     }
-    while (at < parser->end && (is_lower(*at) || is_upper(*at) || is_digit(*at) || *at == '_')) {
+    while (at < parser->end && (schedule_letter(*at) || schedule_digit(*at) || *at == '_')) {
         at++;
     }
     return (size_t)(at - parser->at);
@@ -33,11 +27,11 @@ bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t 
     const char *start = parser->at, *at = start;
     bool negative = at < parser->end && *at == '-';
     at += at < parser->end && (*at == '-' || *at == '+');
-    if (at == parser->end || !is_digit(*at)) {
+    if (at == parser->end || !schedule_digit(*at)) {
         return schedule_fail(parser, start, "expected %s, a whole number", what);
     }
     int64_t sum = 0;
-    for (; at < parser->end && is_digit(*at); at++) {
+    for (; at < parser->end && schedule_digit(*at); at++) {
         sum = sum * 10 + (*at - '0');
         if (sum > SCHEDULE_CONSTANT_MAX) {
             return schedule_fail(parser, start, "%s lies between -%" PRId64 " and %" PRId64, what,
@@ -58,7 +52,7 @@ static bool end_of_header(struct schedule_parser *parser) {
 static bool read_setting(struct schedule_parser *parser, const char *what, struct schedule_setting *setting) {
     const char *start = parser->at;
     size_t length = schedule_name_length(parser);
-    if (length == 0 || !is_lower(*start)) {
+    if (length == 0) {
         return schedule_fail(parser, start, "expected a row and its %s, such as x=10", what);
     }
     if (length > SCHEDULE_NAME_MAX) {
@@ -67,7 +61,7 @@ static bool read_setting(struct schedule_parser *parser, const char *what, struc
     uint32_t number = names_add(&parser->setting_names, start, length);
     *setting = (struct schedule_setting){.name = parser->setting_names.items[number],
                                          .line = parser->line,
-                                         .column = (uint32_t)(start - parser->line_start) + 1};
+                                         .column = schedule_column_of(parser, start)};
     parser->at += length;
     schedule_skip_blanks(parser);
     if (parser->at == parser->end || *parser->at != '=') {
@@ -213,7 +207,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
     const char *start = parser->at;
     size_t length = schedule_name_length(parser);
     struct schedule_predicate predicate = {.declared = true};
-    if (length == 0 || !is_upper(*start)) {
+    if (length == 0 || !schedule_upper(*start)) {
         schedule_note(parser, start, "expected a predicate's name in upper case, such as P: v>=10");
         return;
     }

@@ -1,11 +1,47 @@
 /* schedule_parser.h - what the files of the schedule parser share: the place being read, and the schedule in the
- * making. Private to schedule.c, schedule_header.c and schedule_step.c. */
+ * making. Private to schedule*.c. */
 #ifndef CCSIM_CHECK_SCHEDULE_PARSER_H
 #define CCSIM_CHECK_SCHEDULE_PARSER_H
 
 #include "sim/base/memory.h"
 #include "sim/check/names.h"
 #include "sim/check/schedule.h"
+
+#define SCHEDULE_LETTERS "brwusqidpfca" /* by enum schedule_kind */
+enum { SCHEDULE_NO_TXN = -1, SCHEDULE_LOCKING = 'l' /* stands for any explicit lock or unlock step */ };
+
+enum schedule_warning {
+    SCHEDULE_WARN_INFERRED,
+    SCHEDULE_WARN_NO_ROWS,
+    SCHEDULE_WARN_UNLOCK,
+    SCHEDULE_WARN_NEGATIVE,
+    SCHEDULE_WARN_SPLIT,
+    SCHEDULE_WARN_SAME_LINE,
+    SCHEDULE_WARN_ASSIGNMENT,
+    SCHEDULE_WARNINGS
+};
+
+/* The part of a step before its rows. */
+struct schedule_head {
+    char letter; /* one of SCHEDULE_LETTERS, SCHEDULE_LOCKING, or 0 for an unknown operation */
+    int64_t prefix, number; /* the transaction named before and after the operation, or SCHEDULE_NO_TXN */
+    const char *word, *word_end; /* the operation as written */
+    const char *end;
+    bool in_brackets; /* the head includes the opening bracket: `read(T1,` */
+};
+
+struct schedule_column {
+    int64_t txn; /* SCHEDULE_NO_TXN for times and remarks */
+    size_t left, right; /* the position of the title on the screen */
+    bool titled, used;
+};
+
+struct schedule_table {
+    struct schedule_column *items;
+    size_t count, capacity;
+    char delimiter; /* a blank if the cells are aligned below their titles */
+    uint32_t line;
+};
 
 /* A value of a header line: `x=10` of init, `x=7` of id. */
 struct schedule_setting {
@@ -28,6 +64,10 @@ struct schedule_parser {
     const char *source;
     const char *line_start, *at, *end; /* of the current line */
     uint32_t line;
+    int64_t implied_txn; /* for steps without a number: from the column, or from a `T1:` earlier in the line */
+    bool joins_lines; /* the text is read as having one step on each line */
+    bool crowded; /* a line outside a table had several steps */
+    bool warned[SCHEDULE_WARNINGS];
 
     /* the header so far */
     struct names setting_names; /* keeps the strings */
@@ -39,6 +79,9 @@ struct schedule_parser {
 
     /* the schedule in the making */
     bool open;
+    bool follows; /* only a line break separates it from the previous schedule */
+    bool prefixed; /* one of its steps has the form `T1:R(A)` */
+    struct schedule_table table; /* has no columns unless the schedule is a table */
     uint32_t first_line;
     struct names rows, predicates, txns, savepoints;
     VECTOR(uint32_t) row_list;
@@ -51,6 +94,16 @@ void schedule_note(struct schedule_parser *parser, const char *at, const char *f
     __attribute__((format(printf, 3, 4)));
 #define schedule_fail(...) (schedule_note(__VA_ARGS__), false)
 
+/* Adds a warning, unless the text already has one of this kind. */
+void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, uint32_t line, uint32_t column,
+ const char *format, ...) __attribute__((format(printf, 5, 6)));
+
+static inline uint32_t schedule_column_of(const struct schedule_parser *parser, const char *at) {
+    return (uint32_t)(at - parser->line_start) + 1;
+}
+static inline bool schedule_digit(char c) { return c >= '0' && c <= '9'; }
+static inline bool schedule_upper(char c) { return c >= 'A' && c <= 'Z'; }
+static inline bool schedule_letter(char c) { return schedule_upper(c) || (c >= 'a' && c <= 'z'); }
 static inline bool schedule_blank(char c) { return c == ' ' || c == '\t' || c == '\r'; }
 void schedule_skip_blanks(struct schedule_parser *parser);
 /* The length of the name at the place read: letters, digits and `_` that begin with a letter. */
@@ -65,5 +118,55 @@ void schedule_predicate_line(struct schedule_parser *parser);
 
 /* Reads one step; false after a mistake. */
 bool schedule_read_step(struct schedule_parser *parser);
+
+/* --- schedule.c --- */
+
+void schedule_open(struct schedule_parser *parser);
+/* Adds the open schedule, if there is one, to the book. */
+void schedule_close(struct schedule_parser *parser);
+/* Reads steps up to parser->end. */
+void schedule_read_steps(struct schedule_parser *parser);
+/* Returns a terminated copy that lives as long as the book. */
+char *schedule_keep(struct schedule_book *book, const char *text, size_t size);
+
+/* --- schedule_lines.c --- */
+
+/* Reads all lines. Replaces unusual blanks and line ends in `text`. */
+void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size);
+
+/* --- schedule_spelling.c. A schedule_after function returns its first argument if there is nothing to skip. --- */
+
+/* `implied`: the transaction is known even if the step names none. */
+struct schedule_head schedule_read_head(const char *at, const char *end, bool implied);
+/* Whether the text begins like a step that names its transaction. */
+bool schedule_begins_step(const char *at, const char *end);
+/* Advances past `T1` or `Transaction 1`. */
+bool schedule_take_txn(const char **from, const char *end, int64_t *number);
+bool schedule_word_is(const char *at, const char *end, const char *word); /* in either case */
+const char *schedule_after_blanks(const char *at, const char *end);
+const char *schedule_after_separators(const char *at, const char *end);
+const char *schedule_after_ordinal(const char *start, const char *end); /* `3.` or `3)` */
+const char *schedule_after_label(const char *start, const char *end); /* `S1:` or `H =` */
+
+/* --- schedule_table.c --- */
+
+/* Fills `table` if the current line has the titles of at least two transactions. */
+bool schedule_table_heading(const struct schedule_parser *parser, struct schedule_table *table);
+void schedule_table_line(struct schedule_parser *parser);
+void schedule_table_close(struct schedule_parser *parser);
+/* Whether the text has only blanks, delimiters and the characters that draw a table's lines. */
+bool schedule_is_rule(const char *at, const char *end);
+
+/* --- schedule_names.c --- */
+
+/* Moves the predicates from parser->rows to parser->predicates, and renumbers the names in the steps. */
+void schedule_resolve_names(struct schedule_parser *parser);
+/* Returns the header's declaration of a predicate, or NULL. */
+const struct schedule_predicate *schedule_declared(const struct schedule_parser *parser, const char *name);
+
+/* --- schedule_doubts.c --- */
+
+/* Adds the warnings about a schedule that is about to enter the book. */
+void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule *schedule);
 
 #endif

@@ -1,7 +1,10 @@
 /* schedule_step.c - the grammar of one step, `w12(x,+=5,if=3)`: read from left to right, each mistake told at the byte
- * where it shows. Blanks are allowed inside the brackets. */
+ * where it shows. Blanks are allowed inside the brackets. Every name is entered as a row here; schedule_names.c
+ * separates the predicates later. */
 #include "sim/check/schedule_parser.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/base/text.h"
@@ -19,25 +22,20 @@ enum {
     FLAGS = 256 /* of begin */
 };
 
-static const struct {
-    char letter;
-    enum schedule_kind kind;
-    unsigned takes;
-} grammar[] = {
-    {'b', SCHEDULE_BEGIN, FLAGS},
-    {'r', SCHEDULE_READ, ROWS},
-    {'w', SCHEDULE_WRITE, ROWS | ONE_ROW | PREDICATE | VALUE | CONDITION},
-    {'u', SCHEDULE_UPDATE_LOCK, ROWS | PREDICATE | PATIENCE | LIMIT},
-    {'s', SCHEDULE_SHARE_LOCK, ROWS | PREDICATE | PATIENCE | LIMIT},
-    {'q', SCHEDULE_QUERY, PREDICATE | LIMIT},
-    {'i', SCHEDULE_INSERT, ROWS | ONE_ROW | VALUE},
-    {'d', SCHEDULE_DELETE, ROWS | ONE_ROW | PREDICATE},
-    {'p', SCHEDULE_SAVEPOINT, SAVEPOINT},
-    {'f', SCHEDULE_ROLLBACK_TO, SAVEPOINT},
-    {'c', SCHEDULE_COMMIT, 0},
-    {'a', SCHEDULE_ROLLBACK, 0},
+static const unsigned grammar[SCHEDULE_KINDS] = {
+    [SCHEDULE_BEGIN] = FLAGS,
+    [SCHEDULE_READ] = ROWS,
+    [SCHEDULE_WRITE] = ROWS | ONE_ROW | PREDICATE | VALUE | CONDITION,
+    [SCHEDULE_UPDATE_LOCK] = ROWS | PREDICATE | PATIENCE | LIMIT,
+    [SCHEDULE_SHARE_LOCK] = ROWS | PREDICATE | PATIENCE | LIMIT,
+    [SCHEDULE_QUERY] = ONE_ROW | PREDICATE | LIMIT,
+    [SCHEDULE_INSERT] = ROWS | ONE_ROW | VALUE,
+    [SCHEDULE_DELETE] = ROWS | ONE_ROW | PREDICATE,
+    [SCHEDULE_SAVEPOINT] = SAVEPOINT,
+    [SCHEDULE_ROLLBACK_TO] = SAVEPOINT,
+    [SCHEDULE_COMMIT] = 0,
+    [SCHEDULE_ROLLBACK] = 0,
 };
-enum { LETTERS = sizeof grammar / sizeof grammar[0] };
 
 /* The step being read. */
 struct reading {
@@ -45,6 +43,7 @@ struct reading {
     struct schedule_step *step;
     char letter;
     unsigned takes;
+    const char *inside, *inside_end; /* the text in the brackets */
 };
 
 static bool at_char(const struct schedule_parser *parser, char c) {
@@ -62,8 +61,6 @@ static bool take_char(struct schedule_parser *parser, char c) {
     return true;
 }
 
-static bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-
 /* Numbers the name that stands here; `what` is expected. */
 static bool take_name(struct schedule_parser *parser, const char *what, struct names *names, uint32_t *number) {
     size_t length = schedule_name_length(parser);
@@ -78,11 +75,7 @@ static bool take_name(struct schedule_parser *parser, const char *what, struct n
     return true;
 }
 
-/* A row at the place read, not a predicate. */
 static bool take_row(struct schedule_parser *parser, uint32_t *row) {
-    if (parser->at < parser->end && is_upper(*parser->at)) {
-        return schedule_fail(parser, parser->at, "expected a row, in lower case");
-    }
     return take_name(parser, "a row", &parser->rows, row);
 }
 
@@ -124,6 +117,10 @@ static bool take_value(struct reading *reading, struct schedule_value *value) {
     }
     if ((first == '+' || first == '-') && second == '=') {
         return take_change(reading, value);
+    }
+    if (parser->at < parser->end && first != '\0' && strchr("+,)]", first) != NULL) {
+        return schedule_fail(parser, parser->at, "a value is missing before `%c'. In double quotes, the shell removes a name such as $x. Put the schedule in single quotes%s", first,
+            first == '+' ? ". To add to the row, write +=1. Write a constant without `+'" : "");
     }
     size_t length = schedule_name_length(parser);
     if (length > 0) {
@@ -208,58 +205,61 @@ static bool take_rows(struct reading *reading) {
     return true;
 }
 
-/* A row where only a predicate may stand, or the other way round. */
-static bool refuse_name(struct reading *reading, bool predicate) {
-    struct schedule_parser *parser = reading->parser;
-    size_t length = schedule_name_length(parser);
-    int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
-    const char *name = parser->at;
-    const char *number = parser->txns.items[reading->step->txn];
-    if (!predicate) {
-        return schedule_fail(parser, name, "%.*s is a row, and q asks with a predicate; did you mean r%s(%.*s)?", shown,
-                             name, number, shown, name);
-    }
-    if (reading->letter == 'r') {
-        return schedule_fail(parser, name, "%.*s is a predicate, and r reads rows by name; did you mean q%s(%.*s)?",
-                             shown, name, number, shown, name);
-    }
-    return schedule_fail(parser, name, "%.*s is a predicate, and i inserts a row by name", shown, name);
-}
-
 static bool take_object(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
     if ((reading->takes & SAVEPOINT) != 0) {
         return take_name(parser, "the savepoint's name", &parser->savepoints, &reading->step->savepoint);
     }
-    bool predicate = parser->at < parser->end && is_upper(*parser->at);
-    bool name = schedule_name_length(parser) > 0;
-    if (name && (reading->takes & (predicate ? PREDICATE : ROWS)) == 0) {
-        return refuse_name(reading, predicate);
-    }
-    if (!predicate && (reading->takes & ROWS) != 0) {
+    size_t length = schedule_name_length(parser);
+    if ((reading->takes & ROWS) != 0 || (length > 0 && schedule_upper(*parser->at))) {
         return take_rows(reading);
     }
-    return take_name(parser, "a predicate, in upper case", &parser->predicates, &reading->step->predicate);
+    if (length == 0) {
+        return schedule_fail(parser, parser->at, "expected a predicate, in upper case");
+    }
+    int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
+    return schedule_fail(parser, parser->at, "%.*s is a row, and q asks with a predicate; did you mean r%s(%.*s)?", shown,
+                         parser->at, parser->txns.items[reading->step->txn], shown, parser->at);
 }
 
-static bool take_brackets(struct reading *reading) {
+/* Takes the row of `r1x`. It has one letter, so that `r1xw1x` is not taken for a read of the row xw1x. */
+static bool take_bare_row(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
-    if (!at_char(parser, '(')) {
-        return schedule_fail(parser, parser->at, "expected `(' after %c%s", reading->letter,
-                             parser->txns.items[reading->step->txn]);
+    const char *start = parser->at;
+    schedule_skip_blanks(parser);
+    if (schedule_name_length(parser) != 1) {
+        parser->at = start;
+        return schedule_fail(parser, start, "expected `(' after %c%s", reading->letter, parser->txns.items[reading->step->txn]);
     }
-    parser->at++;
+    reading->takes |= ONE_ROW;
+    reading->inside = parser->at;
+    reading->inside_end = parser->at + 1;
+    return take_object(reading);
+}
+
+static bool take_brackets(struct reading *reading, bool opened) {
+    struct schedule_parser *parser = reading->parser;
+    char closing = ')';
+    if (!opened) {
+        const char *at = schedule_after_blanks(parser->at, parser->end);
+        if (at == parser->end || (*at != '(' && *at != '[')) {
+            return take_bare_row(reading);
+        }
+        closing = *at == '[' ? ']' : ')';
+        parser->at = at + 1;
+    }
+    reading->inside = opened ? schedule_after_blanks(parser->at, parser->end) : parser->at;
     schedule_skip_blanks(parser);
     if (!take_object(reading) || ((reading->takes & VALUE) != 0 && !take_values(reading))) {
         return false;
     }
     schedule_skip_blanks(parser);
-    if (!at_char(parser, ')')) {
+    if (!at_char(parser, closing)) {
         bool list = reading->step->row_count > 0 && (reading->takes & ONE_ROW) == 0;
         bool value = (reading->takes & VALUE) != 0 && reading->step->value.form == SCHEDULE_ANY;
-        return schedule_fail(parser, parser->at, list || value ? "expected `,' or `)'" : "expected `)'");
+        return schedule_fail(parser, parser->at, "expected %s`%c'", list || value ? "`,' or " : "", closing);
     }
-    parser->at++;
+    reading->inside_end = parser->at++;
     return true;
 }
 
@@ -292,7 +292,7 @@ static bool take_limit(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
     const char *start = parser->at;
     int64_t limit = 0;
-    if (reading->step->predicate == SCHEDULE_NONE) {
+    if (reading->step->row_count > 1 || !schedule_upper(*schedule_after_blanks(reading->inside, parser->end))) {
         return schedule_fail(parser, start, "a limit needs a predicate: which rows are asked for by name is plain");
     }
     if (reading->step->limit > 0) {
@@ -312,7 +312,7 @@ static bool take_limit(struct reading *reading) {
 static uint8_t level_of(const struct reading *reading, const char *start, size_t length) {
     static const char *const names[] = {"ru", "rc", "rr", "si", "ser"};
     for (size_t i = 0; (reading->takes & FLAGS) != 0 && i < sizeof names / sizeof names[0]; i++) {
-        if (strlen(names[i]) == length && memcmp(names[i], start, length) == 0) {
+        if (schedule_word_is(start, start + length, names[i])) {
             return (uint8_t)(i + 1);
         }
     }
@@ -337,8 +337,7 @@ static bool take_flag(struct reading *reading) {
         return take_limit(reading);
     }
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
-        if ((reading->takes & flags[i].needs) != 0 && strlen(flags[i].name) == length &&
-            memcmp(flags[i].name, start, length) == 0) {
+        if ((reading->takes & flags[i].needs) != 0 && schedule_word_is(start, start + length, flags[i].name)) {
             if (*flags[i].flag) {
                 return schedule_fail(parser, start, "%s stands here already", flags[i].name);
             }
@@ -381,47 +380,74 @@ static bool take_flags(struct reading *reading) {
 
 /* --- the whole step --- */
 
-static bool take_letter(struct reading *reading) {
-    struct schedule_parser *parser = reading->parser;
-    char letter = *parser->at, lower = is_upper(letter) ? (char)(letter - 'A' + 'a') : letter;
-    for (size_t i = 0; i < LETTERS; i++) {
-        if (grammar[i].letter == letter) {
-            reading->letter = letter;
-            reading->takes = grammar[i].takes;
-            reading->step->kind = grammar[i].kind;
-            parser->at++;
-            return true;
-        }
-        if (grammar[i].letter == lower) {
-            return schedule_fail(parser, parser->at, "`%c' begins no step; did you mean %c?", letter, lower);
-        }
+static bool refuse_operation(struct schedule_parser *parser, const struct schedule_head *head) {
+    const char *at = parser->at = head->word;
+    int length = head->end - at < SCHEDULE_NAME_MAX ? (int)(head->end - at) : SCHEDULE_NAME_MAX;
+    if (head->letter == SCHEDULE_LOCKING) {
+        return schedule_fail(parser, at, "`%.*s' is a lock or unlock step, but the algorithms take their own locks. Remove such steps, including u1(x) if it means \"unlock\"", length, at);
     }
-    if (letter <= ' ' || letter > '~') {
-        return schedule_fail(parser, parser->at, "no step begins with this byte, 0x%02x",
-                             (unsigned)(unsigned char)letter);
+    if (at == parser->end) {
+        return schedule_fail(parser, at, "expected a step after the transaction, as in T1:R(A)");
     }
-    return schedule_fail(parser, parser->at, "`%c' begins no step: a step begins with one of b r w u s q i d p f c a",
-                         letter);
+    if (*at <= ' ' || *at > '~') {
+        return schedule_fail(parser, at, "no step begins with this byte, 0x%02x", (unsigned)(unsigned char)*at);
+    }
+    return schedule_fail(parser, at, "`%.*s' begins no step: a step begins with one of b r w u s q i d p f c a", length > 0 ? length : 1, at);
 }
 
-static bool take_number(struct reading *reading) {
+static bool take_head(struct reading *reading, const struct schedule_head *head) {
     struct schedule_parser *parser = reading->parser;
-    const char *start = parser->at;
-    int64_t number = 0;
-    while (parser->at < parser->end && *parser->at >= '0' && *parser->at <= '9') {
-        number = number * 10 + (*parser->at++ - '0');
-        if (number > SCHEDULE_NUMBER_MAX) {
-            return schedule_fail(parser, start, "a transaction's number is at most %d", SCHEDULE_NUMBER_MAX);
-        }
+    if (head->letter == 0 || head->letter == SCHEDULE_LOCKING) {
+        return refuse_operation(parser, head);
     }
-    if (parser->at == start) {
-        return schedule_fail(parser, start, "expected the number of a transaction after `%c'", reading->letter);
+    parser->at = head->end;
+    int64_t owner = parser->table.count > 0 ? parser->implied_txn : head->prefix;
+    if (head->prefix != SCHEDULE_NO_TXN) {
+        parser->implied_txn = head->prefix;
+        parser->prefixed = true;
     }
-    while (*start == '0' && start + 1 < parser->at) { /* T01 is T1 */
-        start++;
+    int64_t number = head->number != SCHEDULE_NO_TXN ? head->number : parser->implied_txn;
+    if (number == SCHEDULE_NO_TXN) {
+        return schedule_fail(parser, head->word_end, "expected the number of a transaction after `%.*s'", (int)(head->word_end - head->word), head->word);
     }
-    reading->step->txn = names_add(&parser->txns, start, (size_t)(parser->at - start));
+    if (number > SCHEDULE_NUMBER_MAX) {
+        return schedule_fail(parser, head->word_end, "a transaction's number is at most %d", SCHEDULE_NUMBER_MAX);
+    }
+    if (owner != SCHEDULE_NO_TXN && owner != number) {
+        return schedule_fail(parser, head->word, "this step of T%" PRId64 " is listed under T%" PRId64, number, owner);
+    }
+    char digits[32];
+    reading->step->txn = names_add(&parser->txns, digits, (size_t)snprintf(digits, sizeof digits, "%" PRId64, number));
+    reading->step->kind = (enum schedule_kind)(strchr(SCHEDULE_LETTERS, head->letter) - SCHEDULE_LETTERS);
+    reading->letter = head->letter;
+    reading->takes = grammar[reading->step->kind];
     return true;
+}
+
+/* Sets the step's text to the standard notation. Its flags extend from `flags` to the place read. */
+static void respell(const struct reading *reading, const char *flags) {
+    struct schedule_parser *parser = reading->parser;
+    struct schedule_step *step = reading->step;
+    const char *number = parser->txns.items[step->txn];
+    struct text text = {0};
+    text_add_bytes(&text, &reading->letter, 1);
+    text_add_bytes(&text, number, strlen(number));
+    if (reading->inside != NULL) {
+        text_add(&text, "(%.*s)", (int)(reading->inside_end - reading->inside), reading->inside);
+    }
+    text_add_bytes(&text, flags, (size_t)(parser->at - flags));
+    if (strncmp(step->text, text.bytes, text.length) != 0) {
+        step->text = schedule_keep(parser->book, text.bytes, text.length);
+    }
+    step->length = (uint32_t)text.length;
+    text_free(&text);
+}
+
+/* Whether the line ends here, or a separator or the next step follows. */
+static bool at_boundary(const struct schedule_parser *parser) {
+    const char *at = parser->at;
+    return at == parser->end || schedule_after_separators(at, parser->end) != at ||
+           (schedule_letter(*at) && (at[-1] == ')' || at[-1] == ']')) || schedule_begins_step(at, parser->end);
 }
 
 bool schedule_read_step(struct schedule_parser *parser) {
@@ -433,19 +459,22 @@ bool schedule_read_step(struct schedule_parser *parser) {
                                  .target = SCHEDULE_NONE,
                                  .text = start,
                                  .line = parser->line,
-                                 .column = (uint32_t)(start - parser->line_start) + 1};
+                                 .column = schedule_column_of(parser, start)};
     struct reading reading = {.parser = parser, .step = &step};
-    bool good = take_letter(&reading) && take_number(&reading);
+    struct schedule_head head = schedule_read_head(start, parser->end, parser->implied_txn != SCHEDULE_NO_TXN);
+    bool good = take_head(&reading, &head);
     bool brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT)) != 0;
-    if (!good || (brackets && !take_brackets(&reading)) || !take_flags(&reading)) {
+    good = good && (!brackets || take_brackets(&reading, head.in_brackets));
+    const char *flags = parser->at;
+    if (!good || !take_flags(&reading)) {
         return false;
     }
-    if (parser->at < parser->end && !schedule_blank(*parser->at)) {
+    if (!at_boundary(parser)) {
         return schedule_fail(parser, parser->at, "expected a blank after %.*s",
                              parser->at - start < SCHEDULE_NAME_MAX ? (int)(parser->at - start) : SCHEDULE_NAME_MAX,
                              start);
     }
-    step.length = (uint32_t)(parser->at - start);
+    respell(&reading, flags);
     vector_push(&parser->steps, step);
     return true;
 }

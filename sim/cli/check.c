@@ -13,6 +13,7 @@
 #include "sim/check/judge.h"
 #include "sim/cli/check_history.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
 
 enum {
@@ -21,6 +22,7 @@ enum {
     KEY_REQUIRE,
     KEY_INIT,
     KEY_PRED,
+    KEY_SHOW_INPUT,
     SUGGESTION_BYTES = 64,
     WIDTH = 110,
     EDGES_SHOWN = 30,
@@ -29,7 +31,7 @@ enum {
 
 struct check {
     const char *command, *argument;
-    bool as_json, as_dot;
+    bool as_json, as_dot, show_input;
     int required; /* enum judge_level, or -1 */
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
@@ -285,17 +287,6 @@ static void print_dot(const struct schedule *schedule, size_t number, const stru
 
 /* --- reading --- */
 
-/* The steps as written, a blank between them; the first `most` of them. */
-static void add_written(const struct schedule *schedule, size_t most, struct text *out) {
-    for (size_t i = 0; i < schedule->step_count && i < most; i++) {
-        text_add_bytes(out, " ", i > 0);
-        text_add_bytes(out, schedule->steps[i].text, schedule->steps[i].length);
-    }
-    if (schedule->step_count > most) {
-        text_add(out, " ... (%zu steps)", schedule->step_count);
-    }
-}
-
 static bool read_all(FILE *file, const char *name, struct text *out) {
     char block[65536];
     size_t count;
@@ -328,23 +319,11 @@ static bool read_argument(const char *argument, const char **source, struct text
         return read_all(stdin, "-", out);
     }
     if (stat(argument, &status) != 0 && schedule_looks_like(argument)) {
-        *source = "schedule";
+        *source = SCHEDULE_ARGUMENT;
         text_add(out, "%s", argument);
         return true;
     }
     return read_file(argument, out);
-}
-
-static int report_mistakes(const struct schedule_book *book) {
-    for (size_t i = 0; i < book->mistake_count; i++) {
-        const struct schedule_mistake *mistake = &book->mistakes[i];
-        fprintf(stderr, "%s:%" PRIu32 ":%" PRIu32 ": %s\n", mistake->source, mistake->line, mistake->column,
-                mistake->sentence);
-    }
-    if (book->mistake_count == SCHEDULE_MISTAKES_MAX) {
-        fprintf(stderr, "and perhaps more: only the first %d are told\n", SCHEDULE_MISTAKES_MAX);
-    }
-    return LAB_USAGE;
 }
 
 /* --- the command --- */
@@ -358,7 +337,7 @@ static int judge_one(const struct check *check, const struct schedule_book *book
                 schedule->line, HISTORY_OPS_MAX);
         return LAB_USAGE;
     }
-    add_written(schedule, check->as_json ? SIZE_MAX : STEPS_SHOWN, &written);
+    schedule_input_add_steps(schedule, check->as_json ? SIZE_MAX : STEPS_SHOWN, &written);
     if (check->as_json) {
         print_json(check, schedule, text_string(&written), &verdict);
     } else if (check->as_dot) {
@@ -377,8 +356,24 @@ static int judge_one(const struct check *check, const struct schedule_book *book
     return broken ? LAB_BROKEN : LAB_DONE;
 }
 
+static int judge_book(const struct check *check, const struct schedule_book *book, const char *source) {
+    int result = LAB_DONE;
+    for (size_t i = 0; i < book->count; i++) {
+        int one = judge_one(check, book, i, source);
+        result = one > result ? one : result;
+    }
+    if (result != LAB_USAGE && !check->as_json && !check->as_dot) {
+        puts("\n`ccsim help WORD' explains a word, such as G-single, P2 or cascadeless.");
+    }
+    return result;
+}
+
 static int judge_all(const struct check *check, const char *source, const struct text *text) {
     if (check_is_history(text)) {
+        if (check->show_input) {
+            printf("# %s is a recorded history, not a schedule\n", source);
+            return LAB_DONE;
+        }
         return check_history(source, text, check->required, check->as_json);
     }
     struct schedule_book book = {0};
@@ -386,21 +381,20 @@ static int judge_all(const struct check *check, const char *source, const struct
                                      .init_count = check->inits.count,
                                      .predicates = check->predicates.items,
                                      .predicate_count = check->predicates.count};
-    int result = LAB_DONE;
     schedule_parse(&book, source, text_string(text), text->length, &header);
-    for (size_t i = 0; i < book.count && book.mistake_count == 0; i++) {
+    for (size_t i = 0; i < book.count && book.mistake_count == 0 && !check->show_input; i++) {
         history_order(&book, source, &book.schedules[i]);
     }
+    int result = LAB_DONE;
     if (book.mistake_count > 0) {
-        result = report_mistakes(&book);
+        result = LAB_USAGE;
+    } else if (check->show_input) {
+        schedule_input_show(&book);
+    } else {
+        result = judge_book(check, &book, source);
     }
-    for (size_t i = 0; i < book.count && book.mistake_count == 0; i++) {
-        int one = judge_one(check, &book, i, source);
-        result = one > result ? one : result;
-    }
-    if (result != LAB_USAGE && !check->as_json && !check->as_dot) {
-        puts("\n`ccsim help WORD' explains a word, such as G-single, P2 or cascadeless.");
-    }
+    fflush(stdout); /* warnings come last, where they do not scroll out of sight */
+    (void)schedule_input_report(&book);
     schedule_book_free(&book);
     return result;
 }
@@ -421,6 +415,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     struct check *check = state->input;
     switch (key) {
     case KEY_JSON: check->as_json = true; return 0;
+    case KEY_SHOW_INPUT: check->show_input = true; return 0;
     case KEY_DOT: check->as_dot = true; return 0;
     case KEY_REQUIRE: take_level(check, argument); return 0;
     case KEY_INIT: vector_push(&check->inits, argument); return 0;
@@ -447,6 +442,7 @@ static const struct argp_option check_options[] = {
      .arg = "x=10,y=20",
      .doc = "the rows there are at the start and their values (default: every row named, with 0)"},
     {.name = "pred", .key = KEY_PRED, .arg = "P:v%3=0", .doc = "what predicate P matches (default: every row)"},
+    {.name = "show-input", .key = KEY_SHOW_INPUT, .doc = SCHEDULE_INPUT_HELP},
     {0},
 };
 static const struct argp parser = {
@@ -474,6 +470,9 @@ int cli_check(int argc, char **argv) {
     }
     if (check.as_json && check.as_dot) {
         cli_bad_usage(check.command, "--json or --dot, not both");
+    }
+    if (check.show_input && (check.as_json || check.as_dot || check.required >= 0)) {
+        cli_bad_usage(check.command, "--show-input judges nothing. Use it without --json, --dot and --require");
     }
     int result = read_argument(check.argument, &source, &text) ? judge_all(&check, source, &text) : LAB_USAGE;
     text_free(&text);

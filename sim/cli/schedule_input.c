@@ -1,0 +1,78 @@
+#include "sim/cli/schedule_input.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/base/terminal.h"
+
+static void print_message(const struct schedule_mistake *message, const char *kind) {
+    struct text line = {0};
+    text_add(&line, "%s:%" PRIu32 ":%" PRIu32 ": %s%s\n", message->source, message->line, message->column, kind,
+             message->sentence);
+    terminal_print_wrapped(stderr, text_string(&line), 2);
+    text_free(&line);
+}
+
+bool schedule_input_report(const struct schedule_book *book) {
+    for (size_t i = 0; i < book->mistake_count; i++) {
+        print_message(&book->mistakes[i], "");
+    }
+    if (book->mistake_count == SCHEDULE_MISTAKES_MAX) {
+        fprintf(stderr, "Only the first %d mistakes are shown.\n", SCHEDULE_MISTAKES_MAX);
+    }
+    for (size_t i = 0; i < book->warnings.count && book->mistake_count == 0; i++) {
+        print_message(&book->warnings.items[i], "warning: ");
+    }
+    return book->mistake_count == 0;
+}
+
+json_t *schedule_input_warnings(const struct schedule_book *book) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < book->warnings.count; i++) {
+        const struct schedule_mistake *warning = &book->warnings.items[i];
+        json_array_append_new(list, json_sprintf("line %" PRIu32 ": %s", warning->line, warning->sentence));
+    }
+    return list;
+}
+
+void schedule_input_add_steps(const struct schedule *schedule, size_t most, struct text *out) {
+    for (size_t i = 0; i < schedule->step_count && i < most; i++) {
+        text_add_bytes(out, " ", i > 0);
+        text_add_bytes(out, schedule->steps[i].text, schedule->steps[i].length);
+    }
+    if (schedule->step_count > most) {
+        text_add(out, " ... (%zu steps)", schedule->step_count);
+    }
+}
+
+static void show_names(const struct schedule *schedule) {
+    printf("# rows:%s", schedule->row_count == 0 ? " none" : "");
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        printf(" %s", schedule->rows[i].name);
+    }
+    putchar('\n');
+    for (size_t i = 0; i < schedule->predicate_count; i++) {
+        printf("# predicate %s: %s\n", schedule->predicates[i].name,
+               schedule->predicates[i].declared ? "declared" : "not declared, matches every row");
+    }
+}
+
+void schedule_input_show(const struct schedule_book *book) {
+    for (size_t i = 0; i < book->count; i++) {
+        const struct schedule *schedule = &book->schedules[i];
+        struct text steps = {0};
+        printf("%s# schedule %zu, from line %" PRIu32 "\n", i > 0 ? "\n" : "", i + 1, schedule->line);
+        show_names(schedule);
+        for (size_t k = 0; k < schedule->step_count; k++) {
+            const struct schedule_step *step = &schedule->steps[k];
+            if (step->kind == SCHEDULE_UPDATE_LOCK) {
+                printf("# %.*s means SELECT ... FOR UPDATE, not unlock\n", (int)step->length, step->text);
+                break;
+            }
+        }
+        schedule_input_add_steps(schedule, SIZE_MAX, &steps);
+        text_add(&steps, "\n");
+        terminal_print_wrapped(stdout, text_string(&steps), 2);
+        text_free(&steps);
+    }
+}
