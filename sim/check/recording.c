@@ -7,6 +7,12 @@
 
 #include "sim/check/certifier_parts.h"
 
+const char recording_magic[] = "ccsim-history 1";
+const char recording_sights[] = "rnpo";
+const char *const recording_operators[] = {
+    [CONDITION_TRUE] = "true", [CONDITION_EQ] = "=", [CONDITION_NE] = "!=", [CONDITION_LT] = "<",
+    [CONDITION_LE] = "<=",     [CONDITION_GT] = ">", [CONDITION_GE] = ">="};
+
 void recording_start(struct certifier *certifier) {
     fprintf(certifier->record, "%s\nlevel %s\n", recording_magic, certifier_level_names[certifier->promise]);
     if (certifier->excuses_aborted) {
@@ -58,6 +64,12 @@ void recording_scan(struct certifier *certifier, const struct node *txn, uint32_
     recording_line(certifier, "q %" PRIu64 " %" PRIu32 " %u %" PRId64 " %" PRId64 " %s %s %" PRId64 " %" PRId64, txn->id,
                    statement, (unsigned)scan->table, scan->first, scan->last, condition->of_id ? "id" : "v",
                    recording_operators[condition->operator], condition->modulus, condition->constant);
+}
+
+void recording_skip_locked(struct certifier *certifier, const struct node *txn) {
+    if (certifier->record != NULL) {
+        recording_line(certifier, "j %" PRIu64, txn->id);
+    }
 }
 
 static void add_image(FILE *file, int64_t value, bool absent) {

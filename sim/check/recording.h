@@ -20,7 +20,16 @@ struct recording_verdict {
     struct certifier_counts counts;
     struct text witness;
     uint64_t attempts, aborts, unfinished;
+    uint64_t partly_judged; /* committed transactions that passed over rows because of SKIP LOCKED or a limit */
 };
+
+/* Records that the transaction skipped a locked row, if the certifier writes a history file. */
+void recording_skip_locked(struct certifier *certifier, const struct node *txn);
+
+/* Reads the next line that has words into `line`, with single blanks between them and without its comment. Adds the
+ * lines read to *number. Returns the length: 0 at the end of the file, RECORDING_LINE_BYTES if the words do not fit. */
+enum { RECORDING_LINE_BYTES = 1024 };
+size_t recording_next_line(FILE *file, char line[RECORDING_LINE_BYTES], uint64_t *number);
 
 /* Judges the history that `file` holds, the magic line included. `level`: hold it to that, or to the level that the
  * file names (CERTIFIER_LEVELS). False, with `source:line: sentence` in *error, if it is no history. */

@@ -12,12 +12,7 @@
 #define uthash_free(block, size) mem_free(block)
 #include <uthash.h>
 
-const char recording_magic[] = "ccsim-history 1";
-const char recording_sights[] = "rnpo";
-const char *const recording_operators[] = {
-    [CONDITION_TRUE] = "true", [CONDITION_EQ] = "=", [CONDITION_NE] = "!=", [CONDITION_LT] = "<",
-    [CONDITION_LE] = "<=",     [CONDITION_GT] = ">", [CONDITION_GE] = ">="};
-enum { OPERATORS = CONDITION_GE + 1, LINE_MAX = 1024, TABLES_MAX = 65536 };
+enum { OPERATORS = CONDITION_GE + 1, TABLES_MAX = 65536 };
 
 /* A version to be left at the commit. */
 struct leaving {
@@ -34,6 +29,8 @@ struct attempt {
     uint32_t statement;
     int64_t last_key; /* of the reads of this statement */
     bool read_any, descends;
+    bool passed_rows; /* the statement passed over rows, and no `q` line has accounted for them */
+    bool left_out; /* the attempt passed over rows that cannot be judged */
     UT_hash_handle hh;
 };
 
@@ -199,7 +196,8 @@ static bool event_statement(struct reader_state *state) {
         return bad(state, "a transaction's statements are numbered in their order, from 1");
     }
     attempt->statement = statement;
-    attempt->read_any = attempt->descends = false;
+    attempt->left_out |= attempt->passed_rows;
+    attempt->read_any = attempt->descends = attempt->passed_rows = false;
     certifier_statement(state->certifier, attempt->node, statement);
     return take_end(state);
 }
@@ -255,6 +253,7 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     read.dead |= is_dead(state, attempt, &read);
     attempt->descends |= attempt->read_any && read.key < attempt->last_key;
     attempt->read_any = true;
+    attempt->passed_rows |= recording_sights[sight] == 'p';
     attempt->last_key = read.key;
     certifier_read(state->certifier, attempt->node, statement, &read);
     return true;
@@ -286,6 +285,7 @@ static bool event_scan(struct reader_state *state) {
     if (attempt->descends) {
         return bad(state, "a scan's reads must come in ascending order of their keys");
     }
+    attempt->passed_rows = false;
     certifier_scan(state->certifier, attempt->node, statement, &scan);
     return take_end(state);
 }
@@ -310,6 +310,15 @@ static bool event_unread(struct reader_state *state) {
     return take_end(state);
 }
 
+static bool event_skip_locked(struct reader_state *state) {
+    struct attempt *attempt = take_attempt(state);
+    if (attempt == NULL) {
+        return false;
+    }
+    attempt->left_out = true;
+    return take_end(state);
+}
+
 static bool event_fail(struct reader_state *state) {
     struct attempt *attempt = take_attempt(state);
     uint32_t statement;
@@ -317,6 +326,7 @@ static bool event_fail(struct reader_state *state) {
         return false;
     }
     certifier_fail(state->certifier, attempt->node, statement);
+    attempt->passed_rows = false;
     attempt->descends = true; /* it has no scan any more */
     return take_end(state);
 }
@@ -332,6 +342,7 @@ static bool event_rollback(struct reader_state *state, bool back) {
     } else {
         certifier_rollback(state->certifier, attempt->node, mark);
     }
+    attempt->passed_rows = false;
     attempt->descends = true;
     return take_end(state);
 }
@@ -375,6 +386,7 @@ static bool event_end(struct reader_state *state, bool commits) {
     }
     if (commits) {
         certifier_commit(state->certifier, attempt->node);
+        state->verdict->partly_judged += attempt->left_out || attempt->passed_rows;
         leave_versions(state, attempt);
         free_attempt(state, attempt);
     } else {
@@ -430,6 +442,7 @@ static bool take_event(struct reader_state *state, const char *word) {
         case 's': return event_statement(state);
         case 'q': return event_scan(state);
         case 'k': return event_skip(state);
+        case 'j': return event_skip_locked(state);
         case 'x': return event_unread(state);
         case 'f': return event_fail(state);
         case 'u': return event_rollback(state, false);
@@ -448,23 +461,11 @@ static bool take_event(struct reader_state *state, const char *word) {
 
 /* ---- The file ---- */
 
-/* The next line without its end, blank ones and comments left out; false at the end of the file or if it is too
- * long. */
+/* Returns false at the end of the file or if the line is too long. */
 static bool next_line(struct reader_state *state, FILE *file, char *line) {
-    while (fgets(line, LINE_MAX, file) != NULL) {
-        state->line++;
-        size_t length = strlen(line);
-        if (length + 1 == LINE_MAX && line[length - 1] != '\n') {
-            return bad(state, "the line is too long");
-        }
-        line[strcspn(line, "\r\n")] = '\0';
-        size_t blanks = strspn(line, " \t");
-        if (line[blanks] != '\0' && line[blanks] != '#') {
-            state->rest = line;
-            return true;
-        }
-    }
-    return false;
+    size_t length = recording_next_line(file, line, &state->line);
+    state->rest = line;
+    return length < RECORDING_LINE_BYTES ? length > 0 : bad(state, "the line is too long");
 }
 
 static bool take_level(struct reader_state *state, enum certifier_level *level) {
@@ -496,7 +497,7 @@ bool certifier_judge_history(FILE *file, const char *source, enum certifier_leve
                              struct recording_verdict *verdict, struct text *error) {
     *verdict = (struct recording_verdict){0};
     struct reader_state state = {.verdict = verdict, .error = error, .source = source};
-    char line[LINE_MAX];
+    char line[RECORDING_LINE_BYTES];
     if (!take_header(&state, file, line, &verdict->level)) {
         return false;
     }

@@ -12,6 +12,7 @@
 #include "sim/check/history.h"
 #include "sim/check/judge.h"
 #include "sim/cli/check_history.h"
+#include "sim/cli/check_text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
@@ -24,8 +25,6 @@ enum {
     KEY_PRED,
     KEY_SHOW_INPUT,
     SUGGESTION_BYTES = 64,
-    WIDTH = 110,
-    EDGES_SHOWN = 30,
     STEPS_SHOWN = 200
 };
 
@@ -37,158 +36,8 @@ struct check {
     VECTOR(const char *) predicates;
 };
 
-/* --- for a person --- */
-
-/* Adds words behind a margin of `indent` columns, `column` of which are used in the first line. */
-static void add_wrapped(struct text *out, size_t column, size_t indent, const char *words) {
-    for (bool first = true; *words != '\0'; first = false) {
-        size_t length = strcspn(words, " ");
-        if (!first && column + 1 + length > WIDTH) {
-            text_add(out, "\n%*s", (int)indent, "");
-            column = indent;
-        } else if (!first) {
-            text_add(out, " ");
-            column++;
-        } else if (column < indent) {
-            text_add(out, "%*s", (int)(indent - column), "");
-            column = indent;
-        }
-        text_add_bytes(out, words, length);
-        column += length;
-        words += length;
-        words += strspn(words, " ");
-    }
-    text_add(out, "\n");
-}
-
-static void add_order(struct text *out, const struct verdict *verdict) {
-    enum { SHOWN_MAX = 20 };
-    bool cycle = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO;
-    for (size_t i = 0; i < verdict->order_count && i < SHOWN_MAX; i++) {
-        text_add(out, "%sT%" PRId64, i == 0 ? "" : cycle ? " -> " : " ", verdict->order[i]);
-    }
-    if (verdict->order_count > SHOWN_MAX) {
-        text_add(out, " ... (%zu in all)", verdict->order_count);
-    } else if (cycle) {
-        text_add(out, " -> T%" PRId64, verdict->order[0]);
-    }
-}
-
-static void add_properties(struct text *out, const struct verdict *verdict, enum judge_property from,
-                           enum judge_property to) {
-    static const char *const answers[] = {"no", "yes", "open"};
-    for (enum judge_property p = from; p <= to; p++) {
-        struct text words = {0};
-        if (p == JUDGE_CONFLICT_SERIALIZABLE && verdict->order_count > 0) {
-            text_add(&words, verdict->properties[p] == JUDGE_YES ? "in the order " : "the cycle ");
-            add_order(&words, verdict);
-            text_add(&words, verdict->properties[p] == JUDGE_YES ? ": " : ". ");
-        }
-        text_add(&words, "%s", text_string(&verdict->reasons[p]));
-        text_add(out, "  %-21s  %-4s", property_texts[p].name, answers[verdict->properties[p]]);
-        add_wrapped(out, 29, 31, text_string(&words));
-        text_free(&words);
-    }
-}
-
-struct edges {
-    struct text *out;
-    size_t count;
-};
-
-static void add_edge(int64_t from, int64_t to, const char *steps, void *user) {
-    struct edges *edges = user;
-    if (edges->count++ < EDGES_SHOWN) {
-        struct text arrow = {0};
-        text_add(&arrow, "  T%" PRId64 " -> T%" PRId64, from, to);
-        text_add(edges->out, "%s", text_string(&arrow));
-        add_wrapped(edges->out, arrow.length, arrow.length < 13 ? 14 : arrow.length + 1, steps);
-        text_free(&arrow);
-    }
-}
-
-static void add_graph(struct text *out, const struct schedule *schedule) {
-    struct edges edges = {.out = out};
-    text_add(out, "\nConflict graph: who must come before whom%s\n",
-             schedule->step_count > JUDGE_PAIRS_MAX ? " (neighbours in conflict; the rest follows)" : "");
-    judge_each_conflict(schedule, add_edge, &edges);
-    if (edges.count == 0) {
-        text_add(out, "  no conflicts\n");
-    } else if (edges.count > EDGES_SHOWN) {
-        text_add(out, "  and %zu more; --dot tells all\n", edges.count - EDGES_SHOWN);
-    }
-}
-
-static void add_anomalies(struct text *out, const struct verdict *verdict, const char *title, enum anomaly_name from,
-                          enum anomaly_name to) {
-    size_t count = 0;
-    text_add(out, "\n%s\n", title);
-    for (enum anomaly_name name = from; name <= to; name++) {
-        const struct judge_finding *finding = &verdict->anomalies[name];
-        const char *words = text_string(&finding->witness);
-        struct text head = {0};
-        if (!finding->found) {
-            continue;
-        }
-        for (enum anomaly_name before = from; before < name; before++) {
-            if (verdict->anomalies[before].found &&
-                strcmp(text_string(&verdict->anomalies[before].witness), words) == 0) {
-                words = "the same cycle";
-            }
-        }
-        text_add(&head, "%s: %s", anomaly_texts[name].title, words);
-        text_add(out, "  %-8s", anomaly_texts[name].name);
-        add_wrapped(out, 10, 12, text_string(&head));
-        text_free(&head);
-        count++;
-    }
-    if (count == 0) {
-        text_add(out, "  none\n");
-    }
-}
-
-static void add_levels(struct text *out, const struct verdict *verdict, int required) {
-    static const char *const names[JUDGE_LEVELS] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ",
-                                                    "SNAPSHOT ISOLATION", "SERIALIZABLE"};
-    size_t count = 0;
-    text_add(out, "\nIsolation levels that allow it: ");
-    for (enum judge_level level = 0; level < JUDGE_LEVELS; level++) {
-        if (!verdict->broken[level].found) {
-            text_add(out, "%s%s", count++ > 0 ? ", " : "", names[level]);
-        }
-    }
-    text_add(out, count > 0 ? "\n" : "none\n");
-    if (required >= 0 && verdict->broken[required].found) {
-        struct text words = {0};
-        text_add(&words, "%s, as required, does not allow it: %s", names[required],
-                 text_string(&verdict->broken[required].witness));
-        add_wrapped(out, 0, 0, text_string(&words));
-        text_free(&words);
-    }
-}
-
-static void add_count(struct text *out, size_t count, const char *what, bool *first) {
-    if (count > 0) {
-        text_add(out, "%s%zu %s", *first ? "" : ", ", count, what);
-        *first = false;
-    }
-}
-
-static void tell(const struct check *check, const struct schedule *schedule, const char *written,
-                 const struct verdict *verdict, struct text *out) {
-    bool first = true;
-    add_wrapped(out, 0, 0, written);
-    add_count(out, verdict->committed, "committed", &first);
-    add_count(out, verdict->rolled_back, "rolled back", &first);
-    add_count(out, verdict->unfinished, "unfinished (left out like those rolled back)", &first);
-    text_add(out, "\n\nDoes it do the same as the transactions one after another?\n");
-    add_properties(out, verdict, JUDGE_CONFLICT_SERIALIZABLE, JUDGE_VIEW_SERIALIZABLE);
-    text_add(out, "\nDoes a rollback leave the others unharmed? (each implies the one above it)\n");
-    add_properties(out, verdict, JUDGE_RECOVERABLE, JUDGE_RIGOROUS);
-    add_graph(out, schedule);
-    add_anomalies(out, verdict, "Phenomena (Berenson et al.): what happened that can do harm", ANOMALY_P0, ANOMALY_A5B);
-    add_anomalies(out, verdict, "Anomalies (Adya): harm done to committed transactions", ANOMALY_G0, ANOMALY_G2);
-    add_levels(out, verdict, check->required);
+static bool satisfied(const struct check *check, const struct verdict *verdict) {
+    return check->required < 0 || check_level_answer(verdict, (enum judge_level)check->required) == JUDGE_YES;
 }
 
 /* --- for programs --- */
@@ -224,17 +73,17 @@ static json_t *found_json(const struct verdict *verdict, enum anomaly_name from,
     return list;
 }
 
-static json_t *levels_json(const struct verdict *verdict) {
+static json_t *levels_json(const struct verdict *verdict, enum judge_answer answer) {
     json_t *list = json_array();
     for (enum judge_level level = 0; level < JUDGE_LEVELS; level++) {
-        if (!verdict->broken[level].found) {
+        if (check_level_answer(verdict, level) == answer) {
             json_array_append_new(list, json_string(judge_level_names[level]));
         }
     }
     return list;
 }
 
-static void print_json(const struct check *check, const struct schedule *schedule, const char *written,
+static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule, const char *written,
                        const struct verdict *verdict) {
     static const char *const keys[JUDGE_PROPERTIES] = {
         [JUDGE_CONFLICT_SERIALIZABLE] = "conflict_serializable",
@@ -248,8 +97,8 @@ static void print_json(const struct check *check, const struct schedule *schedul
     bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     json_object_set_new(object, "schedule", json_string(written));
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, keys[p], answer_json(verdict->properties[p]));
-        json_object_set_new(reasons, keys[p], json_string(text_string(&verdict->reasons[p])));
+        json_object_set_new(object, keys[p], answer_json(verdict_answer(verdict, p)));
+        json_object_set_new(reasons, keys[p], json_string(check_reason(verdict, p)));
         if (p == JUDGE_CONFLICT_SERIALIZABLE) {
             json_object_set_new(object, good ? "serial_order" : "cycle",
                                 numbers_json(verdict->order, verdict->order_count));
@@ -257,15 +106,17 @@ static void print_json(const struct check *check, const struct schedule *schedul
     }
     json_object_set_new(object, "phenomena", found_json(verdict, ANOMALY_P0, ANOMALY_A5B, witnesses));
     json_object_set_new(object, "anomalies", found_json(verdict, ANOMALY_G0, ANOMALY_G2, witnesses));
-    json_object_set_new(object, "levels", levels_json(verdict));
+    json_object_set_new(object, "levels", levels_json(verdict, JUDGE_YES));
+    json_object_set_new(object, "levels_not_judged", levels_json(verdict, JUDGE_OPEN));
     if (check->required >= 0) {
         json_object_set_new(object, "required", json_string(judge_level_names[check->required]));
-        json_object_set_new(object, "satisfied", json_boolean(!verdict->broken[check->required].found));
+        json_object_set_new(object, "satisfied", json_boolean(satisfied(check, verdict)));
     }
     judge_each_conflict(schedule, add_pair_json, conflicts);
     json_object_set_new(object, "conflicts", conflicts);
     json_object_set_new(object, "reasons", reasons);
     json_object_set_new(object, "witnesses", witnesses);
+    json_object_set_new(object, "warnings", schedule_input_warnings(book));
     json_dumpf(object, stdout, 0);
     putchar('\n');
     json_decref(object);
@@ -280,6 +131,9 @@ static void print_dot(const struct schedule *schedule, size_t number, const stru
     printf("digraph schedule_%zu {\n  rankdir=LR;\n  node [shape=circle];\n", number + 1);
     for (size_t i = 0; i < verdict->committed; i++) {
         printf("  T%" PRId64 ";\n", verdict->members[i]);
+    }
+    for (size_t i = 0; i < verdict->caveats.count; i++) {
+        printf("  // %s\n", text_string(&verdict->caveats.items[i].sentence));
     }
     judge_each_conflict(schedule, print_edge, NULL);
     puts("}");
@@ -339,17 +193,17 @@ static int judge_one(const struct check *check, const struct schedule_book *book
     }
     schedule_input_add_steps(schedule, check->as_json ? SIZE_MAX : STEPS_SHOWN, &written);
     if (check->as_json) {
-        print_json(check, schedule, text_string(&written), &verdict);
+        print_json(check, book, schedule, text_string(&written), &verdict);
     } else if (check->as_dot) {
         print_dot(schedule, number, &verdict);
     } else {
         if (book->count > 1) {
             printf("%s== %s:%" PRIu32 "\n", number > 0 ? "\n" : "", source, schedule->line);
         }
-        tell(check, schedule, text_string(&written), &verdict, &out);
+        check_text(schedule, text_string(&written), &verdict, check->required, &out);
         fputs(text_string(&out), stdout);
     }
-    bool broken = check->required >= 0 && verdict.broken[check->required].found;
+    bool broken = !satisfied(check, &verdict);
     text_free(&written);
     text_free(&out);
     verdict_free(&verdict);
@@ -393,8 +247,7 @@ static int judge_all(const struct check *check, const char *source, const struct
     } else {
         result = judge_book(check, &book, source);
     }
-    fflush(stdout); /* warnings come last, where they do not scroll out of sight */
-    (void)schedule_input_report(&book);
+    schedule_input_report(&book);
     schedule_book_free(&book);
     return result;
 }
@@ -436,7 +289,7 @@ static const struct argp_option check_options[] = {
     {.name = "require",
      .key = KEY_REQUIRE,
      .arg = "ru|rc|rr|si|ser",
-     .doc = "exit with 1 unless this isolation level allows every schedule"},
+     .doc = "exit with 1 unless this isolation level allows every schedule; \"not judged\" also exits with 1"},
     {.name = "init",
      .key = KEY_INIT,
      .arg = "x=10,y=20",
@@ -451,12 +304,12 @@ static const struct argp parser = {
     .args_doc = "SCHEDULE|FILE|-",
     .doc =
         "Judges a schedule as written: serializable, recoverable, strict, and what went wrong, each with its reason. "
-        "`-' reads standard input; a file may hold many schedules, one a line."
+        "`-' reads standard input; a file holds one schedule on each line, one step on each line, or a table with one column per transaction."
         "\v"
         "Steps: r1(x) read, w1(x) w1(x,5) w1(x,+=5) write, c1 commit, a1 roll back, q1(P) read where predicate P "
         "holds, "
         "i1(z,5) d1(x) insert, delete, u1(x) s1(x) read for update, for share, p1(s) f1(s) savepoint and back to it; "
-        "the digits are the transaction. Without any c or a all commit at the end.\n\n"
+        "the digits are the transaction. Without any c or a all commit at the end. Textbook forms such as R1(A), r1[x] and T1:R(A) are accepted too.\n\n"
         "ccsim check 'r1(x) r2(x) w1(x) w2(x) c1 c2'",
 };
 

@@ -8,28 +8,58 @@
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
+#include "sim/base/terminal.h"
 #include "sim/check/recording.h"
 #include "sim/lab/lab.h"
 
 bool check_is_history(const struct text *text) {
-    return text->length > 0 && strncmp(text_string(text), recording_magic, strlen(recording_magic)) == 0;
+    if (text->length == 0) {
+        return false;
+    }
+    FILE *file = fmemopen(text->bytes, text->length, "r");
+    CHECK(file != NULL);
+    char line[RECORDING_LINE_BYTES];
+    uint64_t number = 0;
+    size_t length = recording_next_line(file, line, &number);
+    fclose(file);
+    return length > 0 && strncmp(line, recording_magic, strcspn(recording_magic, " ")) == 0;
+}
+
+/* Rows that were passed over can hide only read-write dependencies, which do not matter below REPEATABLE READ. */
+static bool is_open(const struct recording_verdict *verdict) {
+    return verdict->counts.broken == 0 && verdict->partly_judged > 0 && verdict->level >= CERTIFIER_RR;
+}
+
+static void add_answer(const struct recording_verdict *verdict, struct text *out) {
+    const char *level = certifier_level_names[verdict->level];
+    if (is_open(verdict)) {
+        text_add(out, "%s not judged: %" PRIu64 " committed transactions passed over rows (SKIP LOCKED or a limit). The other accesses did not break it.\n", level, verdict->partly_judged);
+        return;
+    }
+    uint64_t broken = verdict->counts.broken;
+    text_add(out, "%s %s: %" PRIu64 " commits broke it\n", level, broken == 0 ? "holds" : "does not hold", broken);
+    if (broken == 0 && verdict->unfinished > 0) {
+        text_add(out, "  assuming that no unfinished transaction commits\n");
+    }
 }
 
 static void tell(const struct recording_verdict *verdict) {
     const struct certifier_counts *counts = &verdict->counts;
-    printf("%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
+    struct text out = {0};
+    text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
            counts->commits, verdict->aborts, verdict->unfinished);
-    printf("%s %s: %" PRIu64 " commits broke it\n", certifier_level_names[verdict->level],
-           counts->broken == 0 ? "holds" : "does not hold", counts->broken);
-    printf("%" PRIu64 " commits with anomalies\n", counts->anomalies);
+    add_answer(verdict, &out);
+    text_add(&out, "%" PRIu64 " commits with anomalies\n", counts->anomalies);
     for (int i = 0; i < FLAW_COUNT; i++) {
         if (counts->by_name[i] > 0) {
-            printf("%8" PRIu64 "  %s\n", counts->by_name[i], flaw_texts[i].title);
+            text_add(&out, "%8" PRIu64 "  %s\n", counts->by_name[i], flaw_texts[i].title);
         }
     }
     if (verdict->witness.length > 0) {
-        printf("the first%s: %s\n", counts->broken > 0 ? " that broke it" : "", text_string(&verdict->witness));
+        text_add(&out, "the first%s: %s\n", counts->broken > 0 ? " that broke it" : "", text_string(&verdict->witness));
     }
+    terminal_print_wrapped(stdout, text_string(&out), 2);
+    text_free(&out);
 }
 
 static void print_json(const char *source, const struct recording_verdict *verdict) {
@@ -39,7 +69,7 @@ static void print_json(const char *source, const struct recording_verdict *verdi
     }
     json_object_set_new(root, "history", json_string(source));
     json_object_set_new(root, "level", json_string(certifier_level_names[verdict->level]));
-    json_object_set_new(root, "holds", json_boolean(verdict->counts.broken == 0));
+    json_object_set_new(root, "holds", is_open(verdict) ? json_null() : json_boolean(verdict->counts.broken == 0));
     json_object_set_new(root, "broken", json_integer((json_int_t)verdict->counts.broken));
     json_object_set_new(root, "commits", json_integer((json_int_t)verdict->counts.commits));
     json_object_set_new(root, "aborts", json_integer((json_int_t)verdict->aborts));
@@ -47,6 +77,7 @@ static void print_json(const char *source, const struct recording_verdict *verdi
     json_object_set_new(root, "anomalies", json_integer((json_int_t)verdict->counts.anomalies));
     json_object_set_new(root, "names", names);
     json_object_set_new(root, "witness", json_string(text_string(&verdict->witness)));
+    json_object_set_new(root, "partly_judged", json_integer((json_int_t)verdict->partly_judged));
     json_dumpf(root, stdout, JSON_COMPACT);
     putchar('\n');
     json_decref(root);
@@ -67,7 +98,8 @@ int check_history(const char *source, const struct text *text, int required, boo
     } else {
         tell(&verdict);
     }
-    int end = !good ? LAB_USAGE : verdict.counts.broken > 0 ? LAB_BROKEN : LAB_DONE;
+    bool failed = verdict.counts.broken > 0 || (required >= 0 && is_open(&verdict));
+    int end = !good ? LAB_USAGE : failed ? LAB_BROKEN : LAB_DONE;
     recording_verdict_free(&verdict);
     text_free(&error);
     return end;

@@ -11,9 +11,10 @@
 #include "sim/base/memory.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
 
-enum { KEY_ALGORITHM = 'a', KEY_INIT = 'i', KEY_PRED = 'p', KEY_SET = 's', KEY_JSON = 256, KEY_LOCKS, KEY_DOT };
+enum { KEY_ALGORITHM = 'a', KEY_INIT = 'i', KEY_PRED = 'p', KEY_SET = 's', KEY_JSON = 256, KEY_LOCKS, KEY_DOT, KEY_SHOW_INPUT };
 
 struct request {
     const char *command, *source;
@@ -21,7 +22,7 @@ struct request {
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
     VECTOR(const char *) settings;
-    bool json, locks, dot;
+    bool json, locks, dot, show_input;
 };
 
 /* ---- The algorithms' options ---- */
@@ -126,7 +127,7 @@ static const char *source_name(const struct request *request) {
     if (strcmp(request->source, "-") == 0) {
         return "standard input";
     }
-    return is_written(request->source) ? "schedule" : request->source;
+    return is_written(request->source) ? SCHEDULE_ARGUMENT : request->source;
 }
 
 static bool parse_schedules(const struct request *request, struct schedule_book *book) {
@@ -138,11 +139,6 @@ static bool parse_schedules(const struct request *request, struct schedule_book 
     read_source(request, &text);
     schedule_parse(book, source_name(request), text_string(&text), text.length, &header);
     text_free(&text);
-    for (size_t i = 0; i < book->mistake_count; i++) {
-        const struct schedule_mistake *mistake = &book->mistakes[i];
-        fprintf(stderr, "%s:%" PRIu32 ":%" PRIu32 ": %s\n", mistake->source, mistake->line, mistake->column,
-                mistake->sentence);
-    }
     return book->mistake_count == 0;
 }
 
@@ -176,10 +172,11 @@ static bool check_levels(struct request *request, const struct schedule_book *bo
 
 /* ---- Playing ---- */
 
-static void show(const struct request *request, const struct play *play, bool first) {
+static void show(const struct request *request, const struct schedule_book *book, const struct play *play, bool first) {
     struct text out = {0};
     if (request->json) {
         json_t *object = play_json(play, request->locks);
+        json_object_set_new(object, "warnings", schedule_input_warnings(book));
         json_dumpf(object, stdout, 0);
         putchar('\n');
         json_decref(object);
@@ -206,7 +203,7 @@ static bool play_one(const struct request *request, const struct schedule_book *
         const struct cc_ops *algorithm = request->algorithms.items[i];
         void *options = options_of(request, algorithm);
         play_schedule(&plays[i], schedule, algorithm, options, request->locks);
-        show(request, &plays[i], i == 0);
+        show(request, book, &plays[i], i == 0);
         mem_free(options);
     }
     if (count > 1 && table) {
@@ -239,6 +236,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_SET: vector_push(&request->settings, argument); return 0;
     case KEY_JSON: request->json = true; return 0;
     case KEY_LOCKS: request->locks = true; return 0;
+    case KEY_SHOW_INPUT: request->show_input = true; return 0;
     case KEY_DOT: request->dot = true; return 0;
     case ARGP_KEY_ARG:
         if (request->source != NULL) {
@@ -260,6 +258,7 @@ static const struct argp_option play_options[] = {
     {"json", KEY_JSON, NULL, 0, "one object a line for each algorithm", 0},
     {"locks", KEY_LOCKS, NULL, 0, "show the lock table after each step", 0},
     {"dot", KEY_DOT, NULL, 0, "the wait-for graph instead, for graphviz", 0},
+    {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
     {0},
 };
 static const struct argp parser = {
@@ -286,11 +285,18 @@ int cli_play(int argc, char **argv) {
     if (request.json && request.dot) {
         cli_bad_usage(request.command, "--json or --dot, not both");
     }
+    if (request.show_input && (request.json || request.dot)) {
+        cli_bad_usage(request.command, "--show-input plays nothing. Use it without --json and --dot");
+    }
     bool good = parse_schedules(&request, &book) && check_levels(&request, &book);
+    if (good && request.show_input) {
+        schedule_input_show(&book);
+    }
     bool sound = true;
-    for (size_t i = 0; good && i < book.count; i++) {
+    for (size_t i = 0; good && !request.show_input && i < book.count; i++) {
         sound = play_one(&request, &book, i) && sound;
     }
+    schedule_input_report(&book);
     schedule_book_free(&book);
     vector_free(&request.algorithms);
     vector_free(&request.inits);

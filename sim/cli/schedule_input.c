@@ -13,7 +13,8 @@ static void print_message(const struct schedule_mistake *message, const char *ki
     text_free(&line);
 }
 
-bool schedule_input_report(const struct schedule_book *book) {
+void schedule_input_report(const struct schedule_book *book) {
+    fflush(stdout);
     for (size_t i = 0; i < book->mistake_count; i++) {
         print_message(&book->mistakes[i], "");
     }
@@ -23,7 +24,6 @@ bool schedule_input_report(const struct schedule_book *book) {
     for (size_t i = 0; i < book->warnings.count && book->mistake_count == 0; i++) {
         print_message(&book->warnings.items[i], "warning: ");
     }
-    return book->mistake_count == 0;
 }
 
 json_t *schedule_input_warnings(const struct schedule_book *book) {

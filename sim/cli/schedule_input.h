@@ -9,8 +9,8 @@
 
 #define SCHEDULE_INPUT_HELP "only print how the input was read: the steps, the rows and the predicates"
 
-/* Prints the mistakes to standard error, or else the warnings. Returns true if there are no mistakes. */
-bool schedule_input_report(const struct schedule_book *book);
+/* Prints the mistakes to standard error, or else the warnings. Call it last, so that they stay in sight. */
+void schedule_input_report(const struct schedule_book *book);
 
 /* Returns the warnings about the input as a list of strings. */
 json_t *schedule_input_warnings(const struct schedule_book *book);
