@@ -2,6 +2,7 @@
 #include "sim/exec/report.h"
 
 #include "sim/base/check.h"
+#include "sim/check/recording.h"
 
 _Static_assert((int)LEVEL_RU == (int)CERTIFIER_RU && (int)LEVEL_RC == (int)CERTIFIER_RC &&
                    (int)LEVEL_RR == (int)CERTIFIER_RR && (int)LEVEL_SI == (int)CERTIFIER_SI &&
@@ -218,6 +219,8 @@ void report_skip_now(struct world *world, struct actor *actor, const struct row 
     actor->scan_incomplete = true;
     if (actor->step.kind != STEP_SELECT && actor->step.patience != PATIENCE_SKIP_LOCKED) {
         certifier_skip(world->certifier, actor->reported, row->table->index, row->key);
+    } else {
+        recording_skip_locked(world->certifier, actor->reported);
     }
 }
 

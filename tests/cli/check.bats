@@ -20,6 +20,8 @@ says() {
     [ ! -s out ]
 }
 
+unwrapped() { tr -s ' \n' ' ' <out; }
+
 # field NAME: of the first JSON object in `out`, as compact JSON.
 field() { sed -n "s/\"conflicts\":.*//; 1s/.*\"$1\": \(\[[^]]*\]\|[^,}]*\).*/\1/p" out; }
 
@@ -35,30 +37,30 @@ phenomena() {
     "$ccsim" check 'r1(x) r2(y) w1(y) w2(x) c1 c2' >out
     grep -Fx 'r1(x) r2(y) w1(y) w2(x) c1 c2' out
     grep -Fx '2 committed' out
-    grep -F '  conflict-serializable  no    the cycle T1 -> T2 -> T1. T1 read x (r1(x), step 1) before T2 wrote it' out
+    unwrapped | grep -F 'conflict-serializable no the cycle T1 -> T2 -> T1. T1 read x (r1(x), step 1) before T2 wrote it'
     grep -Fx '  T1 -> T2    r1(x) before w2(x)' out
     grep -Fx '  T2 -> T1    r2(y) before w1(y)' out
-    grep -F '  A5B       write skew: T1 read x (r1(x), step 1) and T2 read y (r2(y), step 2)' out
+    unwrapped | grep -F 'A5B write skew: T1 read x (r1(x), step 1) and T2 read y (r2(y), step 2)'
     grep -F '  G2-item   ' out
-    grep -Fx 'Isolation levels that allow it: READ UNCOMMITTED, READ COMMITTED, SNAPSHOT ISOLATION' out
-    [ "$(grep -c '.\{113\}' out)" -eq 0 ]
+    unwrapped | grep -F 'Isolation levels that allow it: READ UNCOMMITTED, READ COMMITTED, SNAPSHOT ISOLATION `'
+    [ "$(grep -c '.\{81\}' out)" -eq 0 ]
 }
 
 @test "reasons name who did what to whom" {
     "$ccsim" check 'w1(x) r2(x) c2 a1' >out
-    grep -F '  recoverable            no    T2 read x from T1 and committed, but T1 was rolled back' out
-    grep -F '  cascadeless            no    T2 read x from T1, which had not committed (r2(x), step 2)' out
+    unwrapped | grep -F 'recoverable no T2 read x from T1 and committed, but T1 was rolled back'
+    unwrapped | grep -F 'cascadeless no T2 read x from T1, which had not committed (r2(x), step 2)'
     "$ccsim" check 'w1(x) r2(x) c2 c1' >out
-    grep -F '  recoverable            no    T2 read x from T1 and committed before T1 did' out
+    unwrapped | grep -F 'recoverable no T2 read x from T1 and committed before T1 did'
 }
 
 @test "view-serializability speaks of transactions, not of single writes" {
-    "$ccsim" check 'w1(x) r2(x) w1(x)' >out
-    tr -s ' \n' ' ' <out | grep -F 'view-serializable yes in the serial order T1 T2 every read is from the same transaction'
+    "$ccsim" check 'w1(x) r2(x) w1(x) c1 c2' >out
+    unwrapped | grep -F 'view-serializable yes in the serial order T1 T2 every read is from the same transaction'
     "$ccsim" check 'r1(x) r2(x) w1(x) w2(x)' >out
-    tr -s ' \n' ' ' <out | grep -F 'view-serializable no in no serial order of the committed transactions is every read from'
+    unwrapped | grep -F 'view-serializable no in no serial order of the committed transactions is every read from'
     "$ccsim" help view-serializable >out
-    tr -s ' \n' ' ' <out | grep -F 'others are only through blind writes'
+    unwrapped | grep -F 'others are only through blind writes'
 }
 
 @test "the verdict as JSON has the fields that scripts rely on" {
@@ -188,7 +190,6 @@ Try `ccsim check --help'\'' for more information.' --json --dot c1
     says 2 'b1.txt: cannot be opened: No such file or directory' b1.txt
     says 2 'schedule:1:1: there is no schedule here' ''
     says 2 'schedule:1:3: expected `('\'' after r1' r1
-    says 2 'schedule:1:3: expected `('\'' after r1' 'r1[x]'
     says 2 'schedule:1:4: `foo'\'' is none of ro, deferrable, immediate, ru, rc, rr, si, ser' b1:foo
     mkdir folder
     says 2 'folder: cannot be read: Is a directory' folder

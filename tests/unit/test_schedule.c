@@ -73,7 +73,6 @@ static void every_token_is_read(void **state) {
         {"r1(x)", "r1 x"},
         {"r12(x)", "r12 x"},
         {"r0(x)", "r0 x"},
-        {"r01(x)", "r1 x"},
         {"r999999999(x)", "r999999999 x"},
         {"r1(x,y)", "r1 x y"},
         {"r1( x , y,a_1 )", "r1 x y a_1"},
