@@ -30,7 +30,7 @@ struct attempt {
     int64_t last_key; /* of the reads of this statement */
     bool read_any, descends;
     bool passed_rows; /* the statement passed over rows, and no `q` line has accounted for them */
-    bool left_out; /* the attempt passed over rows that cannot be judged */
+    bool left_out;    /* the attempt passed over rows that cannot be judged */
     UT_hash_handle hh;
 };
 

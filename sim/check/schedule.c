@@ -56,14 +56,15 @@ void schedule_note(struct schedule_parser *parser, const char *at, const char *f
 }
 
 void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, uint32_t line, uint32_t column,
- const char *format, ...) {
+                   const char *format, ...) {
     if (parser->warned[kind]) {
         return;
     }
     parser->warned[kind] = true;
     va_list arguments;
     va_start(arguments, format);
-    struct schedule_mistake warning = {.source = parser->source, .line = line, .column = column, .sentence = new_sentence(format, arguments)};
+    struct schedule_mistake warning = {
+        .source = parser->source, .line = line, .column = column, .sentence = new_sentence(format, arguments)};
     va_end(arguments);
     vector_push(&parser->book->warnings, warning);
 }
@@ -258,8 +259,8 @@ static void go_back(struct schedule_parser *parser, struct schedule_marks *marks
         vector_push(&candidates, parser->savepoints.items[marks->items[i].name]);
     }
     text_suggestion(suggestion, sizeof suggestion, name, candidates.items, candidates.count);
-    schedule_mistake(parser->book, parser->source, step->line, step->column, "T%s has no savepoint %s here%s", parser->txns.items[step->txn], name,
-                  suggestion);
+    schedule_mistake(parser->book, parser->source, step->line, step->column, "T%s has no savepoint %s here%s",
+                     parser->txns.items[step->txn], name, suggestion);
     vector_free(&candidates);
 }
 
@@ -334,7 +335,8 @@ char *schedule_keep(struct schedule_book *book, const char *text, size_t size) {
     return copy;
 }
 
-static void read_text(struct schedule_parser *parser, const char *text, size_t size, const struct schedule_header *header) {
+static void read_text(struct schedule_parser *parser, const char *text, size_t size,
+                      const struct schedule_header *header) {
     if (header != NULL) {
         read_arguments(parser, header);
     }
@@ -362,7 +364,8 @@ void schedule_parse(struct schedule_book *book, const char *source, const char *
         schedule_mistake(book, source, 1, 1, "%s", problem);
         return;
     }
-    struct schedule_parser parser = {.book = book, .source = source, .joins_lines = has_one_step_per_line(source, text, size)};
+    struct schedule_parser parser = {
+        .book = book, .source = source, .joins_lines = has_one_step_per_line(source, text, size)};
     size_t schedules_before = book->count, mistakes_before = book->mistake_count;
     read_text(&parser, text, size, header);
     if (book->count == schedules_before && book->mistake_count == mistakes_before) {

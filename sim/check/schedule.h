@@ -27,7 +27,7 @@ enum {
 };
 #define SCHEDULE_CONSTANT_MAX INT64_C(1000000000000)
 #define SCHEDULE_NONE         UINT32_MAX /* no row, predicate or savepoint */
-#define SCHEDULE_ARGUMENT "schedule" /* the source name of a schedule that was typed on the command line */
+#define SCHEDULE_ARGUMENT     "schedule" /* the source name of a schedule that was typed on the command line */
 
 enum schedule_kind {
     SCHEDULE_BEGIN,       /* b1 */
@@ -121,7 +121,7 @@ struct schedule_book {
     struct schedule_mistake *mistakes;
     size_t mistake_count, mistake_capacity;
     VECTOR(struct schedule_mistake) warnings; /* doubts about valid input; of each kind the first in a text */
-    char **texts; /* copies of what was parsed: the steps point into them */
+    char **texts;                             /* copies of what was parsed: the steps point into them */
     size_t text_count, text_capacity;
 };
 

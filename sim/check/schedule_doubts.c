@@ -76,7 +76,8 @@ static void warn_of_steps(struct schedule_parser *parser, const struct schedule 
                           (int)step->length, step->text);
         } else if (negative && span->read_first) {
             schedule_warn(parser, SCHEDULE_WARN_NEGATIVE, step->line, step->column,
-                          "%.*s writes a constant. If you typed $%s%" PRId64 " in double quotes, the shell removed $%s. "
+                          "%.*s writes a constant. If you typed $%s%" PRId64
+                          " in double quotes, the shell removed $%s. "
                           "Use single quotes.",
                           (int)step->length, step->text, row, step->value.constant, row);
         }

@@ -59,9 +59,8 @@ static bool read_setting(struct schedule_parser *parser, const char *what, struc
         return schedule_fail(parser, start, "names have at most %d letters", SCHEDULE_NAME_MAX);
     }
     uint32_t number = names_add(&parser->setting_names, start, length);
-    *setting = (struct schedule_setting){.name = parser->setting_names.items[number],
-                                         .line = parser->line,
-                                         .column = schedule_column_of(parser, start)};
+    *setting = (struct schedule_setting){
+        .name = parser->setting_names.items[number], .line = parser->line, .column = schedule_column_of(parser, start)};
     parser->at += length;
     schedule_skip_blanks(parser);
     if (parser->at == parser->end || *parser->at != '=') {

@@ -21,7 +21,8 @@ static bool at_short_predicate(const struct schedule_parser *parser) {
     for (at = subject; at < parser->end && schedule_letter(*at);) {
         at++;
     }
-    return schedule_word_is(subject, at, "v") || schedule_word_is(subject, at, "id") || schedule_word_is(subject, at, "true") ||
+    return schedule_word_is(subject, at, "v") || schedule_word_is(subject, at, "id") ||
+           schedule_word_is(subject, at, "true") ||
            (parser->table.count == 0 && !schedule_begins_step(parser->at, parser->end));
 }
 
@@ -109,12 +110,13 @@ static size_t simplify(char *text, size_t size) {
         const char *from;
         char to;
     } plain[] = {{"\u00a0", ' '}, {"\u2002", ' '}, {"\u2003", ' '}, {"\u2009", ' '}, {"\u202f", ' '}, {"\u3000", ' '},
-                 {"\u200b", 0}, {"│", '|'}, {"─", '-'}, {"┼", '+'}, {"−", '-'}};
+                 {"\u200b", 0},   {"│", '|'},      {"─", '-'},      {"┼", '+'},      {"−", '-'}};
     bool has_newline = memchr(text, '\n', size) != NULL;
     size_t kept = 0;
     for (size_t at = 0; at < size;) {
         size_t replaced = encoding_mark_length(&text[at], size - at);
-        for (size_t i = 0; replaced == 0 && (unsigned char)text[at] >= 0x80 && i < sizeof plain / sizeof plain[0]; i++) {
+        for (size_t i = 0; replaced == 0 && (unsigned char)text[at] >= 0x80 && i < sizeof plain / sizeof plain[0];
+             i++) {
             if (strncmp(&text[at], plain[i].from, strlen(plain[i].from)) == 0) {
                 replaced = strlen(plain[i].from);
                 text[kept] = plain[i].to;

@@ -23,15 +23,15 @@ enum schedule_warning {
 
 /* The part of a step before its rows. */
 struct schedule_head {
-    char letter; /* one of SCHEDULE_LETTERS, SCHEDULE_LOCKING, or 0 for an unknown operation */
-    int64_t prefix, number; /* the transaction named before and after the operation, or SCHEDULE_NO_TXN */
+    char letter;                 /* one of SCHEDULE_LETTERS, SCHEDULE_LOCKING, or 0 for an unknown operation */
+    int64_t prefix, number;      /* the transaction named before and after the operation, or SCHEDULE_NO_TXN */
     const char *word, *word_end; /* the operation as written */
     const char *end;
     bool in_brackets; /* the head includes the opening bracket: `read(T1,` */
 };
 
 struct schedule_column {
-    int64_t txn; /* SCHEDULE_NO_TXN for times and remarks */
+    int64_t txn;        /* SCHEDULE_NO_TXN for times and remarks */
     size_t left, right; /* the position of the title on the screen */
     bool titled, used;
 };
@@ -65,8 +65,8 @@ struct schedule_parser {
     const char *line_start, *at, *end; /* of the current line */
     uint32_t line;
     int64_t implied_txn; /* for steps without a number: from the column, or from a `T1:` earlier in the line */
-    bool joins_lines; /* the text is read as having one step on each line */
-    bool crowded; /* a line outside a table had several steps */
+    bool joins_lines;    /* the text is read as having one step on each line */
+    bool crowded;        /* a line outside a table had several steps */
     bool warned[SCHEDULE_WARNINGS];
 
     /* the header so far */
@@ -79,8 +79,8 @@ struct schedule_parser {
 
     /* the schedule in the making */
     bool open;
-    bool follows; /* only a line break separates it from the previous schedule */
-    bool prefixed; /* one of its steps has the form `T1:R(A)` */
+    bool follows;                /* only a line break separates it from the previous schedule */
+    bool prefixed;               /* one of its steps has the form `T1:R(A)` */
     struct schedule_table table; /* has no columns unless the schedule is a table */
     uint32_t first_line;
     struct names rows, predicates, txns, savepoints;
@@ -96,7 +96,7 @@ void schedule_note(struct schedule_parser *parser, const char *at, const char *f
 
 /* Adds a warning, unless the text already has one of this kind. */
 void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, uint32_t line, uint32_t column,
- const char *format, ...) __attribute__((format(printf, 5, 6)));
+                   const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 static inline uint32_t schedule_column_of(const struct schedule_parser *parser, const char *at) {
     return (uint32_t)(at - parser->line_start) + 1;
@@ -146,7 +146,7 @@ bool schedule_word_is(const char *at, const char *end, const char *word); /* in 
 const char *schedule_after_blanks(const char *at, const char *end);
 const char *schedule_after_separators(const char *at, const char *end);
 const char *schedule_after_ordinal(const char *start, const char *end); /* `3.` or `3)` */
-const char *schedule_after_label(const char *start, const char *end); /* `S1:` or `H =` */
+const char *schedule_after_label(const char *start, const char *end);   /* `S1:` or `H =` */
 
 /* --- schedule_table.c --- */
 

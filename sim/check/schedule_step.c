@@ -119,8 +119,10 @@ static bool take_value(struct reading *reading, struct schedule_value *value) {
         return take_change(reading, value);
     }
     if (parser->at < parser->end && first != '\0' && strchr("+,)]", first) != NULL) {
-        return schedule_fail(parser, parser->at, "a value is missing before `%c'. In double quotes, the shell removes a name such as $x. Put the schedule in single quotes%s", first,
-            first == '+' ? ". To add to the row, write +=1. Write a constant without `+'" : "");
+        return schedule_fail(
+            parser, parser->at,
+            "a value is missing before `%c'. In double quotes, the shell removes a name such as $x. Put the schedule in single quotes%s",
+            first, first == '+' ? ". To add to the row, write +=1. Write a constant without `+'" : "");
     }
     size_t length = schedule_name_length(parser);
     if (length > 0) {
@@ -218,8 +220,8 @@ static bool take_object(struct reading *reading) {
         return schedule_fail(parser, parser->at, "expected a predicate, in upper case");
     }
     int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
-    return schedule_fail(parser, parser->at, "%.*s is a row, and q asks with a predicate; did you mean r%s(%.*s)?", shown,
-                         parser->at, parser->txns.items[reading->step->txn], shown, parser->at);
+    return schedule_fail(parser, parser->at, "%.*s is a row, and q asks with a predicate; did you mean r%s(%.*s)?",
+                         shown, parser->at, parser->txns.items[reading->step->txn], shown, parser->at);
 }
 
 /* Takes the row of `r1x`. It has one letter, so that `r1xw1x` is not taken for a read of the row xw1x. */
@@ -229,7 +231,8 @@ static bool take_bare_row(struct reading *reading) {
     schedule_skip_blanks(parser);
     if (schedule_name_length(parser) != 1) {
         parser->at = start;
-        return schedule_fail(parser, start, "expected `(' after %c%s", reading->letter, parser->txns.items[reading->step->txn]);
+        return schedule_fail(parser, start, "expected `(' after %c%s", reading->letter,
+                             parser->txns.items[reading->step->txn]);
     }
     reading->takes |= ONE_ROW;
     reading->inside = parser->at;
@@ -384,7 +387,10 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
     const char *at = parser->at = head->word;
     int length = head->end - at < SCHEDULE_NAME_MAX ? (int)(head->end - at) : SCHEDULE_NAME_MAX;
     if (head->letter == SCHEDULE_LOCKING) {
-        return schedule_fail(parser, at, "`%.*s' is a lock or unlock step, but the algorithms take their own locks. Remove such steps, including u1(x) if it means \"unlock\"", length, at);
+        return schedule_fail(
+            parser, at,
+            "`%.*s' is a lock or unlock step, but the algorithms take their own locks. Remove such steps, including u1(x) if it means \"unlock\"",
+            length, at);
     }
     if (at == parser->end) {
         return schedule_fail(parser, at, "expected a step after the transaction, as in T1:R(A)");
@@ -392,7 +398,8 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
     if (*at <= ' ' || *at > '~') {
         return schedule_fail(parser, at, "no step begins with this byte, 0x%02x", (unsigned)(unsigned char)*at);
     }
-    return schedule_fail(parser, at, "`%.*s' begins no step: a step begins with one of b r w u s q i d p f c a", length > 0 ? length : 1, at);
+    return schedule_fail(parser, at, "`%.*s' begins no step: a step begins with one of b r w u s q i d p f c a",
+                         length > 0 ? length : 1, at);
 }
 
 static bool take_head(struct reading *reading, const struct schedule_head *head) {
@@ -408,7 +415,8 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     }
     int64_t number = head->number != SCHEDULE_NO_TXN ? head->number : parser->implied_txn;
     if (number == SCHEDULE_NO_TXN) {
-        return schedule_fail(parser, head->word_end, "expected the number of a transaction after `%.*s'", (int)(head->word_end - head->word), head->word);
+        return schedule_fail(parser, head->word_end, "expected the number of a transaction after `%.*s'",
+                             (int)(head->word_end - head->word), head->word);
     }
     if (number > SCHEDULE_NUMBER_MAX) {
         return schedule_fail(parser, head->word_end, "a transaction's number is at most %d", SCHEDULE_NUMBER_MAX);

@@ -73,8 +73,9 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
             return;
         }
         bool named = schedule_take_txn(&rest, cell.end, &txn) && rest + (rest < cell.end && *rest == ':') == cell.end;
-        struct schedule_column column = {
-            .txn = named ? txn : SCHEDULE_NO_TXN, .titled = cell.at < cell.end, .left = advance(position, measured, at)};
+        struct schedule_column column = {.txn = named ? txn : SCHEDULE_NO_TXN,
+                                         .titled = cell.at < cell.end,
+                                         .left = advance(position, measured, at)};
         position = column.right = advance(column.left, at, end);
         measured = end;
         if (column.titled || !aligned) {
@@ -157,7 +158,8 @@ static bool read_cell(struct schedule_parser *parser, struct schedule_column *co
     }
     if (column == NULL || column->txn == SCHEDULE_NO_TXN) {
         struct schedule_head head = schedule_read_head(cell.at, cell.end, false);
-        bool step = head.letter != 0 && (has_bracket(cell) || schedule_after_separators(head.end, cell.end) == cell.end);
+        bool step =
+            head.letter != 0 && (has_bracket(cell) || schedule_after_separators(head.end, cell.end) == cell.end);
         if (column == NULL || !column->titled || step) {
             schedule_note(parser, cell.at, "this cell is not in the column of one transaction. Move it below a title");
         }

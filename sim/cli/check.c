@@ -83,8 +83,8 @@ static json_t *levels_json(const struct verdict *verdict, enum judge_answer answ
     return list;
 }
 
-static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule, const char *written,
-                       const struct verdict *verdict) {
+static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule,
+                       const char *written, const struct verdict *verdict) {
     static const char *const keys[JUDGE_PROPERTIES] = {
         [JUDGE_CONFLICT_SERIALIZABLE] = "conflict_serializable",
         [JUDGE_VIEW_SERIALIZABLE] = "view_serializable",

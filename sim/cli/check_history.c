@@ -33,7 +33,11 @@ static bool is_open(const struct recording_verdict *verdict) {
 static void add_answer(const struct recording_verdict *verdict, struct text *out) {
     const char *level = certifier_level_names[verdict->level];
     if (is_open(verdict)) {
-        text_add(out, "%s not judged: %" PRIu64 " committed transactions passed over rows (SKIP LOCKED or a limit). The other accesses did not break it.\n", level, verdict->partly_judged);
+        text_add(
+            out,
+            "%s not judged: %" PRIu64
+            " committed transactions passed over rows (SKIP LOCKED or a limit). The other accesses did not break it.\n",
+            level, verdict->partly_judged);
         return;
     }
     uint64_t broken = verdict->counts.broken;
@@ -47,7 +51,7 @@ static void tell(const struct recording_verdict *verdict) {
     const struct certifier_counts *counts = &verdict->counts;
     struct text out = {0};
     text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
-           counts->commits, verdict->aborts, verdict->unfinished);
+             counts->commits, verdict->aborts, verdict->unfinished);
     add_answer(verdict, &out);
     text_add(&out, "%" PRIu64 " commits with anomalies\n", counts->anomalies);
     for (int i = 0; i < FLAW_COUNT; i++) {

@@ -7,7 +7,8 @@
 
 enum { PIPE_WIDTH = 80, WIDTH_MAX = 110, EDGES_SHOWN = 30, CAVEATS_SHOWN = 10 };
 
-static const char *const level_titles[JUDGE_LEVELS] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SNAPSHOT ISOLATION", "SERIALIZABLE"};
+static const char *const level_titles[JUDGE_LEVELS] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ",
+                                                       "SNAPSHOT ISOLATION", "SERIALIZABLE"};
 
 enum judge_answer check_level_answer(const struct verdict *verdict, enum judge_level level) {
     if (verdict->broken[level].found) {
@@ -17,8 +18,9 @@ enum judge_answer check_level_answer(const struct verdict *verdict, enum judge_l
 }
 
 const char *check_reason(const struct verdict *verdict, enum judge_property property) {
-    return verdict_answer(verdict, property) == verdict->properties[property] ? text_string(&verdict->reasons[property])
-        : "a step passed over rows, which may hide a conflict";
+    return verdict_answer(verdict, property) == verdict->properties[property]
+               ? text_string(&verdict->reasons[property])
+               : "a step passed over rows, which may hide a conflict";
 }
 
 /* Adds words behind a margin of `indent` columns, `column` of which are used in the first line. */
@@ -144,7 +146,8 @@ static void add_levels(struct text *out, const struct verdict *verdict, int requ
     }
     enum judge_answer answer = required < 0 ? JUDGE_YES : check_level_answer(verdict, (enum judge_level)required);
     if (answer == JUDGE_NO) {
-        text_add(&words, "\n%s, as required, does not allow it: %s", level_titles[required], text_string(&verdict->broken[required].witness));
+        text_add(&words, "\n%s, as required, does not allow it: %s", level_titles[required],
+                 text_string(&verdict->broken[required].witness));
     } else if (answer == JUDGE_OPEN) {
         text_add(&words, "\n%s is required, but was not judged.", level_titles[required]);
     }
@@ -171,7 +174,8 @@ static void add_count(struct text *out, size_t count, const char *what, bool *fi
     }
 }
 
-void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required, struct text *out) {
+void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
+                struct text *out) {
     bool first = true;
     add_wrapped(out, 0, 0, written);
     add_count(out, verdict->committed, "committed", &first);

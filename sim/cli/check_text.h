@@ -12,6 +12,7 @@ enum judge_answer check_level_answer(const struct verdict *verdict, enum judge_l
 const char *check_reason(const struct verdict *verdict, enum judge_property property);
 
 /* Adds the whole report. `written` holds the steps. `required` is an enum judge_level, or -1. */
-void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required, struct text *out);
+void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
+                struct text *out);
 
 #endif

@@ -14,7 +14,16 @@
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
 
-enum { KEY_ALGORITHM = 'a', KEY_INIT = 'i', KEY_PRED = 'p', KEY_SET = 's', KEY_JSON = 256, KEY_LOCKS, KEY_DOT, KEY_SHOW_INPUT };
+enum {
+    KEY_ALGORITHM = 'a',
+    KEY_INIT = 'i',
+    KEY_PRED = 'p',
+    KEY_SET = 's',
+    KEY_JSON = 256,
+    KEY_LOCKS,
+    KEY_DOT,
+    KEY_SHOW_INPUT
+};
 
 struct request {
     const char *command, *source;
