@@ -14,6 +14,7 @@
 #include "sim/cli/check_history.h"
 #include "sim/cli/check_text.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/play.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
 
@@ -116,6 +117,7 @@ static void print_json(const struct check *check, const struct schedule_book *bo
     json_object_set_new(object, "conflicts", conflicts);
     json_object_set_new(object, "reasons", reasons);
     json_object_set_new(object, "witnesses", witnesses);
+    json_object_set_new(object, "caveats", play_json_caveats(&verdict->caveats));
     json_object_set_new(object, "warnings", schedule_input_warnings(book));
     json_dumpf(object, stdout, 0);
     putchar('\n');
