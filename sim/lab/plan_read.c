@@ -145,7 +145,7 @@ bool target_may_differ(const struct target *target) {
     case AREA_COST:
     case AREA_RESTART:
     case AREA_ALGORITHM: return true;
-    case AREA_PROGRAM: return strcmp(target->option->name, "steps") != 0;
+    case AREA_PROGRAM: return target->option == NULL || strcmp(target->option->name, "steps") != 0;
     case AREA_WORKLOAD:
         return target->option == NULL || option_find(&workload_head_options, target->option->name) == NULL;
     default: return false;
