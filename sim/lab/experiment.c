@@ -42,7 +42,6 @@ static void free_settings(struct experiment *plan) {
         mem_free(plan->settings.items[i].section);
         mem_free(plan->settings.items[i].key);
         mem_free(plan->settings.items[i].value);
-        mem_free(plan->settings.items[i].replaced);
         vector_free(&plan->settings.items[i].pieces);
     }
     for (size_t i = 0; i < plan->sections.count; i++) {

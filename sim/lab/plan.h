@@ -22,7 +22,6 @@
 struct setting {
     enum area area;
     char *section, *key, *value;
-    char *replaced; /* the value from a file that the command line replaced, or NULL */
     struct place place;
     struct ini_pieces pieces; /* of the value, if it stands in a file */
 };

@@ -32,9 +32,6 @@ struct setting *plan_put(struct experiment *plan, const char *section, const cha
                          struct place place) {
     struct setting *setting = plan_find(plan, section, key);
     if (setting != NULL) {
-        if (setting->place.source < plan->file_count && place.source >= plan->file_count) {
-            replace(&setting->replaced, setting->value);
-        }
         replace(&setting->value, value);
         setting->place = place;
         setting->pieces.count = 0;
@@ -55,7 +52,6 @@ void plan_drop(struct experiment *plan, struct setting *setting) {
     mem_free(setting->section);
     mem_free(setting->key);
     mem_free(setting->value);
-    mem_free(setting->replaced);
     vector_free(&setting->pieces);
     memmove(setting, setting + 1, (plan->settings.count - index - 1) * sizeof *setting);
     plan->settings.count--;

@@ -203,11 +203,6 @@ void plan_spell_values(struct experiment *plan) {
         if (setting->area == AREA_SWEEP) {
             plan_note_commas(plan, option, setting->value, setting->place);
         }
-        if (setting->replaced != NULL) {
-            char *typed = setting->replaced;
-            setting->replaced = option_spelling(option, typed);
-            mem_free(typed);
-        }
         replace_value(setting, option_spelling(option, setting->value));
     }
 }
