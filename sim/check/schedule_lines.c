@@ -140,6 +140,10 @@ void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size
         const char *comment = memchr(at, '#', (size_t)(line_end - at));
         parser->line_start = parser->at = at;
         parser->end = comment != NULL ? comment : line_end;
+        if (parser->table.count > 0 && comment != NULL && line_end - comment > 1 &&
+            (schedule_upper(comment[1]) || schedule_digit(comment[1]))) { /* #REF! or #3 would hide the line's steps */
+            schedule_note(parser, comment, "a cell begins with `#'. Remove it, or add a blank to begin a comment");
+        }
         read_line(parser);
         at = line_end + 1;
     }

@@ -109,7 +109,7 @@ bool schedule_table_heading(const struct schedule_parser *parser, struct schedul
 /* --- the lines below it --- */
 
 bool schedule_is_rule(const char *at, const char *end) {
-    while (at < end && is_one_of(*at, "-=+|:_,; \t\r")) {
+    while (at < end && is_one_of(*at, "-=+|:_`,; \t\r")) {
         at++;
     }
     return at == end;

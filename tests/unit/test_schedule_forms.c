@@ -60,6 +60,7 @@ static const char *const forms[] = {
     "R1(A);W2(A);C1;A2;",
     "r1[A] w2[A] c1 a2",
     "r01(A), w2 (A), c1, a2.",
+    "```\nr1(A) w2(A) c1 a2\n```",
     "r1(A)w2(A)c1a2",
     "T1:R(A), T2:W(A), T1:Commit T2:Abort",
     "T1 read(A) T2 write(A) T1 commit T2 rollback",
@@ -150,6 +151,7 @@ static void doubtful_steps_are_named(void **state) {
         {"T1|T2\nR(A)|\n|w1(A)", "3:2: this step of T1 is listed under T2"},
         {"T1\tT2\nR(A)\nW(A)", "1:1: the column of T2 has no steps*"},
         {"T1\tT2\nR(A)\n\t\tW(A)", "3:3: this cell is not in the column*"},
+        {"Time,T1,T2\n#REF!,R(A),", "2:1: a cell begins with `#'*"},
         {"Time,T1,T2\nR(A),,", "2:1: this cell is not in the column*"},
         {0},
     };
