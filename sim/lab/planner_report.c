@@ -8,8 +8,8 @@
 #include "sim/base/memory.h"
 #include "sim/base/terminal.h"
 #include "sim/lab/metrics.h"
-#include "sim/lab/panels.h"
 #include "sim/lab/planner_parts.h"
+#include "sim/lab/report_grid.h"
 #include "sim/lab/statistics.h"
 
 enum { SHOWN_DIGITS = 4, LIST_INDENT = 4 };
@@ -258,7 +258,9 @@ static struct text *cell(struct text *scratch) {
     return scratch;
 }
 
-static void add_cell(struct panels *table, const struct text *content) { panels_add(table, text_string(content)); }
+static void add_cell(struct grid_rows *table, const struct text *content) {
+    grid_rows_add(table, text_string(content));
+}
 
 /* Moves `prose` to `out`, wrapped. */
 static void flush_prose(struct text *prose, size_t indent, size_t width, struct text *out) {
@@ -282,32 +284,32 @@ static bool shows_other_end(const struct planner *planner) {
     return any;
 }
 
-static void add_heading(const struct planner *planner, struct panels *table) {
+static void add_heading(const struct planner *planner, struct grid_rows *table) {
     static const char *const before[] = {"plan with", "edge", "95% interval", "headroom", "commits/s"};
     static const char *const behind[] = {"aborted", "CPU busy", "CPU useful", "limit"};
     size_t count;
     const struct metric *metrics = metrics_all(&count);
-    panels_add(table, "");
+    grid_rows_add(table, "point");
     if (shows_other_end(planner)) {
-        panels_add(table, planner_wants_least(planner) ? "met up to" : "met from");
+        grid_rows_add(table, planner_wants_least(planner) ? "met up to" : "met from");
     }
     for (size_t i = 0; i < sizeof before / sizeof before[0]; i++) {
         bool whole = i == 2 && planner_is_whole(planner);
-        panels_add(table, whole ? "replications" : before[i]);
+        grid_rows_add(table, whole ? "replications" : before[i]);
     }
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (has_column(planner, i)) {
-            panels_add(table, metrics[planner->request->objectives[i].metric].name);
+            grid_rows_add(table, metrics[planner->request->objectives[i].metric].name);
         }
     }
     for (size_t i = 0; i < sizeof behind / sizeof behind[0]; i++) {
-        panels_add(table, behind[i]);
+        grid_rows_add(table, behind[i]);
     }
     table->columns = table->cells.count;
     table->text_column = table->columns - 1;
 }
 
-static void add_edge(const struct planner *planner, const struct answer *answer, struct panels *table,
+static void add_edge(const struct planner *planner, const struct answer *answer, struct grid_rows *table,
                      struct text *scratch) {
     if (shows_other_end(planner)) {
         add_number(answer->other_end > 0 ? answer->other_end : (double)NAN, cell(scratch));
@@ -350,7 +352,7 @@ static const char *limit_of(const struct answer *answer) {
     return answer->limit_count > 0 ? answer->limits[0].name : "none";
 }
 
-static void add_row(const struct planner *planner, const struct answer *answer, struct panels *table) {
+static void add_row(const struct planner *planner, const struct answer *answer, struct grid_rows *table) {
     struct text scratch = {0};
     add_cell(table, &answer->place);
     add_edge(planner, answer, table, &scratch);
@@ -367,7 +369,7 @@ static void add_row(const struct planner *planner, const struct answer *answer, 
         add_percent(metric_of(answer, shares[i]), cell(&scratch));
         add_cell(table, &scratch);
     }
-    panels_add(table, limit_of(answer));
+    grid_rows_add(table, limit_of(answer));
     text_free(&scratch);
 }
 
@@ -439,16 +441,16 @@ static void add_law(const struct answer *answer, struct text *out) {
 }
 
 static void add_sweep(const struct planner *planner, size_t width, struct text *out) {
-    struct panels table = {.columns = planner->answers.count + 1};
+    struct grid_rows table = {.columns = planner->answers.count + 1};
     struct text scratch = {0}, prose = {0};
     text_add(&prose, "\nCommits/s over %s (* meets the objective), and the universal scalability law:\n",
              planner_keys[planner->request->vary]);
-    panels_add(&table, "");
+    grid_rows_add(&table, "N");
     for (size_t i = 0; i < planner->answers.count; i++) {
         add_cell(&table, &planner->answers.items[i].place);
     }
     for (size_t r = 0; r < planner->rung_count; r++) {
-        text_add(cell(&scratch), "%8g", planner->rungs[r]);
+        text_add(cell(&scratch), "%g", planner->rungs[r]);
         add_cell(&table, &scratch);
         for (size_t i = 0; i < planner->answers.count; i++) {
             const struct rung *rung = &planner->answers.items[i].rungs[r];
@@ -458,7 +460,7 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
         }
     }
     flush_prose(&prose, 0, width, out);
-    panels_end(&table, width, out);
+    grid_rows_end(&table, width, out);
     for (size_t i = 0; i < planner->answers.count; i++) {
         add_law(&planner->answers.items[i], &prose);
     }
@@ -478,13 +480,13 @@ void planner_add_report(const struct planner *planner, size_t width, struct text
              facts->title, planner_keys[planner->request->vary], planner->least, planner->most, facts->replications,
              facts->replications == 1 ? "" : "s", (double)facts->duration_ns / 1e9, warmup, facts->seed,
              facts->replications == 1 ? "; no interval from one replication: --set experiment.replications=5" : "");
-    struct panels table = {0};
+    struct grid_rows table = {0};
     add_heading(planner, &table);
     for (size_t i = 0; i < planner->answers.count; i++) {
         add_row(planner, &planner->answers.items[i], &table);
     }
     flush_prose(&prose, 0, width, out);
-    panels_end(&table, width, out);
+    grid_rows_end(&table, width, out);
     add_warning(planner, &prose);
     text_add(&prose, "\nTime lost a commit where one would plan, the worst first (the parts overlap):\n");
     flush_prose(&prose, 0, width, out);

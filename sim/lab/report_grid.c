@@ -180,3 +180,21 @@ void grid_free(struct grid *grid) {
     vector_free(&grid->columns);
     mem_free(grid->starts_group);
 }
+
+void grid_rows_add(struct grid_rows *rows, const char *cell) { vector_push(&rows->cells, mem_string(cell)); }
+
+void grid_rows_end(struct grid_rows *rows, size_t width, struct text *out) {
+    struct grid grid = {.keys = 1, .rows = rows->cells.count / rows->columns - 1};
+    grid.starts_group = mem_new(grid.rows, sizeof *grid.starts_group);
+    for (size_t c = 0; c < rows->columns; c++) {
+        struct grid_column column = {.heading = rows->cells.items[c], .words = c == 0 || c == rows->text_column};
+        column.cells = mem_new(grid.rows, sizeof *column.cells);
+        for (size_t row = 0; row < grid.rows; row++) {
+            column.cells[row] = rows->cells.items[(row + 1) * rows->columns + c];
+        }
+        vector_push(&grid.columns, column);
+    }
+    grid_add(&grid, width, out);
+    grid_free(&grid);
+    vector_free(&rows->cells);
+}

@@ -30,4 +30,15 @@ struct grid {
 void grid_add(const struct grid *grid, size_t width, struct text *out);
 void grid_free(struct grid *grid);
 
+/* A simple grid that is filled row by row, the headings first. Column 0 is its key. */
+struct grid_rows {
+    VECTOR(char *) cells;
+    size_t columns;
+    size_t text_column; /* holds words, like column 0; the other columns hold numbers */
+};
+
+void grid_rows_add(struct grid_rows *rows, const char *cell);
+/* Adds the table to `out` and frees the cells. */
+void grid_rows_end(struct grid_rows *rows, size_t width, struct text *out);
+
 #endif

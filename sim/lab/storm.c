@@ -13,8 +13,8 @@
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
 #include "sim/base/terminal.h"
-#include "sim/lab/panels.h"
 #include "sim/lab/progress.h"
+#include "sim/lab/report_grid.h"
 #include "sim/lab/storm_world.h"
 #include "sim/lab/workers.h"
 
@@ -248,24 +248,24 @@ static void show_world(const struct storm *storm) {
 static void show_table(const struct storm *storm) {
     static const char *const headings[] = {"algorithm", "promises",  "worlds",    "transactions",
                                            "aborts",    "anomalies", "violations"};
-    struct panels table = {.columns = sizeof headings / sizeof headings[0], .text_column = 1};
+    struct grid_rows table = {.columns = sizeof headings / sizeof headings[0], .text_column = 1};
     struct text text = {0};
     for (size_t i = 0; i < table.columns; i++) {
-        panels_add(&table, headings[i]);
+        grid_rows_add(&table, headings[i]);
     }
     for (size_t i = 0; i < storm->request->algorithm_count; i++) {
         const struct score *score = &storm->scores[i];
         const struct cc_ops *algorithm = storm->request->algorithms[i];
         const uint64_t counts[] = {score->worlds, score->commits, score->aborts, score->anomalies, score->violations};
-        panels_add(&table, algorithm->name);
-        panels_add(&table, is_canary(algorithm) ? "nothing" : level_names[algorithm->level]);
+        grid_rows_add(&table, algorithm->name);
+        grid_rows_add(&table, is_canary(algorithm) ? "nothing" : level_names[algorithm->level]);
         for (size_t k = 0; k < sizeof counts / sizeof counts[0]; k++) {
             text_add(&text, "%" PRIu64, counts[k]);
-            panels_add(&table, text_string(&text));
+            grid_rows_add(&table, text_string(&text));
             text_clear(&text);
         }
     }
-    panels_end(&table, terminal_width(stdout), &text);
+    grid_rows_end(&table, terminal_width(stdout), &text);
     fputs(text_string(&text), stdout);
     text_free(&text);
 }

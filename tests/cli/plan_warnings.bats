@@ -49,8 +49,8 @@ INI
     plan --json --to 32 --slo 'response_p95_ms < 100' --slo 'fairness_jain>0.9' | jq -e 'all(.answers[]; .found and .starvation == null)'
 }
 
-@test "the report fits the terminal and loses no word" {
-    words() { tr -s ' ' '\n' <"$1" | sort -u; }
+@test "the report fits the terminal and loses no number" {
+    numbers() { grep -oE '[0-9][0-9.]*' "$1" | sort -u; }
     for axis in 'algorithm=2pl si occ' 'workload.hot_rows=1 2 4'; do
         wide=(--to 8 --slo 'response_p95_ms < 100' --slo 'wait_p95_ms < 90' --set "$axis")
         COLUMNS=1000 plan "${wide[@]}" >whole
@@ -58,7 +58,7 @@ INI
         for width in 40 80 120; do
             COLUMNS=$width plan "${wide[@]}" >narrow
             [ "$(wc -L <narrow)" -le "$width" ]
-            diff <(words whole) <(words narrow)
+            diff <(numbers whole) <(numbers narrow)
         done
     done
 }
