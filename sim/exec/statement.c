@@ -104,8 +104,8 @@ bool statement_locate(struct world *world, struct actor *actor) {
     actor->blind = false;
     int64_t key;
     struct record *record = actor->cursor == step->first
-        ? vacancy_find_first(&world->cc, step, &key)
-        : store_next(&world->store, step->table, actor->cursor, world->ops->bounds_gap, &key);
+                                ? vacancy_find_first(&world->cc, step, &key)
+                                : store_next(&world->store, step->table, actor->cursor, world->ops->bounds_gap, &key);
     if (world_is_private(world)) {
         int64_t own = own_private_key(actor, key);
         record = own < key ? NULL : record;

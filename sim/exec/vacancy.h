@@ -4,7 +4,8 @@
  * past all of them. A table remembers one range of keys in which a scan has found nothing, and later scans skip it.
  *
  * Only an insert, or a lock that is taken in advance, can put something into that range. So the path is off for a table
- * once an insert has named a key that is not above the loaded keys, and for algorithms that lock in advance. */
+ * once an insert has named a key that is not above the loaded keys, and for algorithms that lock in advance. It is also off
+ * for private writes: a faulty validation can bring a deleted row back, and the certifier must see that. */
 #ifndef CCSIM_EXEC_VACANCY_H
 #define CCSIM_EXEC_VACANCY_H
 

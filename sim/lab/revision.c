@@ -62,12 +62,9 @@ static bool pays_for_validating_absent_rows(const struct run_spec *spec) {
 
 /* Each correction names the runs that it can change. docs/MODEL.md describes them. */
 static const struct correction corrections[] = {
-    {"scan_marks", 1, marks_whole_tables},
-    {"cpu_detect", 1, pays_for_detection},
-    {"cpu_hop", 1, pays_for_hops_of_claims},
-    {"cpu_validate", 1, pays_for_validating_absent_rows},
-    {"no_row", 1, may_find_no_row},
-    {0},
+    {"scan_marks", 1, marks_whole_tables},   {"cpu_detect", 1, pays_for_detection},
+    {"cpu_hop", 1, pays_for_hops_of_claims}, {"cpu_validate", 1, pays_for_validating_absent_rows},
+    {"no_row", 1, may_find_no_row},          {0},
 };
 
 const struct revisions revisions_now = {.kernel = 0, .corrections = corrections};

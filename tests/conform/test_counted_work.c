@@ -64,7 +64,23 @@ static void a_scan_finds_a_row_that_was_inserted_among_deleted_rows(void **state
                   "d1(1..2)=1:0,2:0 c1 r2(1..3)=3:0 r2(2..3)=3:0 c2 i3(x,7)=0 c3 r4(1..3)=1:7,3:0 c4");
 }
 
-static void expect_corrections(const char *algorithm, const char *workload, const char *settings, const char *expected) {
+/* Without inserts the table runs empty. A CHECK_SLOW in vacancy.c compares each skip with the full walk. */
+static void scans_skip_only_vacant_keys(void **state) {
+    (void)state;
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        for (int seed = 1; seed <= 10; seed++) {
+            struct run_result result = run_of(cc_registry[i]->name, "wild",
+                                              "system.terminals=4 workload.insert=0 restart.delay=exp(5ms) "
+                                              "system.think_time=1ms duration=500ms seed=%d",
+                                              seed);
+            assert_int_equal(result.status, RUN_OK);
+            run_result_free(&result);
+        }
+    }
+}
+
+static void expect_corrections(const char *algorithm, const char *workload, const char *settings,
+                               const char *expected) {
     struct spec spec;
     struct text names = {0};
     assert_true(spec_open(&spec, algorithm, workload));
@@ -98,4 +114,5 @@ TEST_GROUP(counted_work, cmocka_unit_test(every_wait_pays_for_its_search),
            cmocka_unit_test(an_update_walks_to_its_version_once),
            cmocka_unit_test(validation_counts_no_record_without_a_row),
            cmocka_unit_test(a_scan_finds_a_row_that_was_inserted_among_deleted_rows),
+           cmocka_unit_test(scans_skip_only_vacant_keys),
            cmocka_unit_test(corrections_concern_only_runs_that_they_can_change))

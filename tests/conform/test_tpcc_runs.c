@@ -101,7 +101,8 @@ static void snapshots_of_rows_are_not_serializable(void **state) {
     (void)state;
     struct run_result si = run_of("si", "tpcc", SMALL "duration=10s workload.stock_level=10%%");
     struct run_result ssi = run_of("ssi", "tpcc", SMALL "duration=10s workload.stock_level=10%%");
-    assert_true(si.anomalies > 0 && si.anomalies == si.anomalies_by_name[FLAW_G2_ITEM] && !si.promise_broken);
+    assert_true(si.anomalies_by_name[FLAW_G2_ITEM] > 0 && !si.promise_broken);
+    assert_int_equal(si.anomalies, si.anomalies_by_name[FLAW_G2_ITEM] + si.anomalies_by_name[FLAW_G2]);
     assert_int_equal(ssi.anomalies, 0);
     assert_int_equal(si.audit, RUN_AUDIT_OK);
     run_result_free(&si);
