@@ -63,7 +63,7 @@ static void draw_schedule(uint64_t seed, size_t form_count, struct text *out) {
 }
 
 struct tally {
-    size_t compared, cycles, differences;
+    size_t compared, cycles, differences, missed;
 };
 
 static bool has_cycle(const struct verdict *verdict) {
@@ -186,11 +186,21 @@ static void compare_none(struct tally *tally, const char *schedule) {
     schedule_book_free(&book);
 }
 
+/* A limit of the certifier: one transaction takes a row out of a predicate, a second writes the row again, and a scan
+ * then passes it. The scan depends on the first transaction, but the certifier has no such edge. */
+static bool is_missed_by_certifier(const struct play *play) {
+    const char *cycle = text_string(&play->verdict.reasons[JUDGE_CONFLICT_SERIALIZABLE]);
+    return has_cycle(&play->verdict) && (play->flaws & ~(1u << FLAW_G1A | 1u << FLAW_G1B)) == 0 &&
+           strstr(cycle, " looked (") != NULL;
+}
+
 static void compare(struct tally *tally, const char *algorithm, const char *schedule) {
     struct trial_play trial;
     trial_open(&trial, algorithm, schedule);
     assert_string_equal(text_string(&trial.play.lost_wake), "");
-    if (trial.play.judged) {
+    if (trial.play.judged && is_missed_by_certifier(&trial.play)) {
+        tally->missed++;
+    } else if (trial.play.judged) {
         count(tally, &trial.play, agrees_with_certifier(&trial.play), algorithm, schedule);
     }
     trial_close(&trial);
@@ -214,8 +224,16 @@ static void every_algorithm_agrees_with_the_certifier(void **state) {
     }
     text_free(&schedule);
     assert_int_equal(tally.differences, 0);
+    assert_true(tally.missed <= tally.compared / 30000);
     assert_true(tally.cycles > tally.compared / 200);
 }
 
-TEST_GROUP(verdicts_agree, cmocka_unit_test(none_agrees_with_check),
-           cmocka_unit_test(every_algorithm_agrees_with_the_certifier))
+static void a_scan_depends_on_the_write_that_took_a_row_out(void **state) {
+    (void)state;
+    static const struct trial trials[] = {
+        {"mvcc-rc", "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 w3(z,4) c3 q2(P) c2", "not serializable: T1 T2"}};
+    TRIAL_TRY(trials);
+}
+
+TEST_GROUP(verdicts_agree, cmocka_unit_test(a_scan_depends_on_the_write_that_took_a_row_out),
+           cmocka_unit_test(none_agrees_with_check), cmocka_unit_test(every_algorithm_agrees_with_the_certifier))
