@@ -5,7 +5,8 @@
 #include "sim/base/check.h"
 
 static inline uint32_t index_place(const struct txn *txn, const struct table *table, int64_t key) {
-    uint64_t hash = ((uint64_t)key * 32 + (uint64_t)(unsigned)table->index) * UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t hash =
+        ((uint64_t)key * STORE_TABLES_MAX + (uint64_t)(unsigned)table->index) * UINT64_C(0x9e3779b97f4a7c15);
     return (uint32_t)(hash >> 32) & (txn->row_index_size - 1);
 }
 
@@ -159,6 +160,18 @@ static void expect_replaced(const struct txn *txn) {
     }
 }
 
+/* Unlinks the versions that the attempt overwrote itself. Unlinking searches from the top of a chain, so the newest go
+ * first: the other order takes quadratic time. */
+static void drop_overwritten(const struct txn *txn, struct store *store) {
+    for (size_t i = txn->writes.count; i-- > 0;) {
+        const struct write *write = &txn->writes.items[i];
+        const struct row *row = &txn->rows.items[write->row];
+        if (write->version != NULL && !is_last(row, write)) {
+            drop_version(store, row, write->version, false);
+        }
+    }
+}
+
 static void publish_each(struct txn *txn, struct store *store, bool private_writes, uint64_t stamp) {
     if (private_writes) {
         link_private(txn, store);
@@ -166,13 +179,15 @@ static void publish_each(struct txn *txn, struct store *store, bool private_writ
         expect_replaced(txn);
     }
     report(txn, store);
+    bool dropped = private_writes;
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
         if (is_last(row, write)) {
             store_install(store, row->table, row->key, row->record, row->own, stamp);
-        } else if (!private_writes) {
-            drop_version(store, row, write->version, false);
+        } else if (!dropped) {
+            drop_overwritten(txn, store);
+            dropped = true;
         }
     }
 }
@@ -181,14 +196,16 @@ static void publish_each(struct txn *txn, struct store *store, bool private_writ
 static void publish_alone(const struct txn *txn, struct store *store, uint64_t stamp) {
     const struct write *write = txn->writes.items, *end = write + txn->writes.count;
     const struct row *rows = txn->rows.items;
+    bool dropped = false;
     for (; write < end; write++) {
         const struct row *row = &rows[write->row];
         if (write->version == NULL) {
             store_settle(store, row->table, row->record, txn->id, write->statement, write->after);
         } else if (is_last(row, write)) {
             store_install_alone(store, row->table, row->key, row->record, write->version, stamp);
-        } else {
-            drop_version(store, row, write->version, false);
+        } else if (!dropped) {
+            drop_overwritten(txn, store);
+            dropped = true;
         }
     }
 }

@@ -19,8 +19,7 @@ static bool is_same(const struct planned *a, const struct planned *b) {
     return same_place && (!a->scan || (a->last == b->last && is_same_condition(a->condition, b->condition)));
 }
 
-/* Programs name their rows nearly in order, or few of them: insertion, which keeps equals as they were added. */
-static void sort(struct planned *items, size_t count) {
+static void sort_by_insertion(struct planned *items, size_t count) {
     for (size_t i = 1; i < count; i++) {
         if (!stands_before(&items[i], &items[i - 1])) {
             continue;
@@ -32,6 +31,23 @@ static void sort(struct planned *items, size_t count) {
         }
         items[at] = item;
     }
+}
+
+/* A merge sort. Equal items keep their order. */
+static void sort(struct planned *items, size_t count) {
+    enum { FEW = 64 };
+    if (count <= FEW) {
+        sort_by_insertion(items, count);
+        return;
+    }
+    size_t half = count / 2;
+    sort(items, half);
+    sort(items + half, count - half);
+    struct planned *front = memcpy(mem_new(half, sizeof *items), items, half * sizeof *items);
+    for (size_t a = 0, b = half, to = 0; a < half; to++) {
+        items[to] = b < count && stands_before(&items[b], &front[a]) ? items[b++] : front[a++];
+    }
+    mem_free(front);
 }
 
 void footprint_arrange(struct footprint *plan) {
