@@ -32,7 +32,7 @@ struct mix_arguments {
     uint16_t type;
     bool rollback;
     uint64_t number;
-    int64_t values[MIX_VALUES_MAX];
+    int64_t values[MIX_VALUES_MAX]; /* last: see mix_arguments_used */
 };
 
 struct mix_registers {
@@ -44,9 +44,10 @@ struct mix_registers {
     uint16_t named; /* held slots that have a value, by bits */
     int64_t count, sum;
     int64_t surprise[2];
-    int64_t held[MIX_HELD_MAX], seen[MIX_SEEN_MAX];
+    int64_t held[MIX_HELD_MAX];
     int64_t keys[MIX_KEYS_MAX];
-    struct step_extra extra; /* of the statement under way */
+    struct step_extra extra;    /* of the statement under way */
+    int64_t seen[MIX_SEEN_MAX]; /* last: see mix_registers_used */
 };
 
 static const struct option_table option_table = {NULL, 0, sizeof(struct mix_options)};
@@ -110,6 +111,14 @@ static bool mix_compile(void *values, const struct workload_entry *entries, size
 }
 
 static void mix_discard(void *values) { mix_free(((struct mix_options *)values)->mix); }
+
+static size_t mix_arguments_used(const void *options) {
+    return offsetof(struct mix_arguments, values) + mix_of(options)->most_values * sizeof(int64_t);
+}
+
+static size_t mix_registers_used(const void *options) {
+    return offsetof(struct mix_registers, seen) + mix_of(options)->most_seen * sizeof(int64_t);
+}
 
 static void mix_load(void *memory, const void *values, struct store *store, struct stream *stream) {
     (void)stream;
@@ -557,6 +566,8 @@ const struct workload_ops workload_mix = {
     .state_size = sizeof(struct mix_state),
     .arguments_size = sizeof(struct mix_arguments),
     .registers_size = sizeof(struct mix_registers),
+    .arguments_used = mix_arguments_used,
+    .registers_used = mix_registers_used,
     .load = mix_load,
     .draw = mix_draw,
     .next = mix_next,

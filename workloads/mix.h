@@ -15,10 +15,10 @@
 #include "workloads/program.h"
 
 enum {
-    MIX_TYPES_MAX = 32,
-    MIX_VALUES_MAX = 128, /* drawn values of a transaction; a set counts its rows */
+    MIX_TYPES_MAX = 256,
+    MIX_VALUES_MAX = 4096, /* drawn values of a transaction; a set counts its rows */
     MIX_HELD_MAX = 16,
-    MIX_SEEN_MAX = 64,
+    MIX_SEEN_MAX = 4096, /* rows whose values a transaction remembers */
     MIX_STEPS_MAX = 4096,
     MIX_KEYS_MAX = 8, /* rows of one statement */
     MIX_TESTS_MAX = 4,
@@ -175,7 +175,8 @@ struct mix {
     VECTOR(struct mix_invariant) invariants;
     int level; /* that the invariants need */
     double weight;
-    size_t value_count; /* of all types together */
+    size_t value_count;            /* of all types together */
+    size_t most_values, most_seen; /* the largest value_count and seen_count of a type */
 };
 
 /* ---- Reading ---- */
@@ -203,6 +204,8 @@ bool mix_at_end(struct mix_reader *reader);
 size_t mix_name_length(const char *at);
 bool mix_name(struct mix_reader *reader, const char *what, char name[MIX_NAME_MAX + 1]);
 bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value);
+/* Parses `text`, which stands at `at`, as a value of the option. */
+bool mix_value(struct mix_reader *reader, const char *at, const struct option *option, const char *text, void *value);
 bool mix_operator(struct mix_reader *reader, enum condition_operator *operator);
 /* What stands up to the bracket that closes here, for a parser of values. */
 bool mix_until_bracket(struct mix_reader *reader, char *buffer, size_t size);

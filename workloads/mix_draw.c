@@ -3,6 +3,7 @@
 #include "workloads/mix.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 enum { UNLUCKY_DRAWS_MAX = 1000 };
 
@@ -26,35 +27,45 @@ static int64_t draw_one(const struct mix_variable *variable, struct stream *stre
     return variable->low;
 }
 
-static bool is_taken(const struct mix_variable *variable, const int64_t *values, size_t drawn, int64_t row) {
-    for (size_t i = 0; i < drawn; i++) {
-        if (values[variable->slot + i] == row) {
-            return true;
-        }
+/* The rows that a draw must avoid: a hash set with open addressing. Ids start at 1, so 0 marks a free place. */
+struct taken {
+    size_t mask;
+    int64_t places[4 * MIX_VALUES_MAX];
+};
+
+/* Returns false if the row is in the set already. */
+static bool taken_add(struct taken *taken, int64_t row) {
+    size_t at = (size_t)((uint64_t)row * UINT64_C(0x9e3779b97f4a7c15) >> 40) & taken->mask;
+    while (taken->places[at] != 0 && taken->places[at] != row) {
+        at = (at + 1) & taken->mask;
     }
-    for (size_t i = 0; i < variable->excluded_count; i++) {
-        if (values[variable->excluded[i]] == row) {
-            return true;
-        }
-    }
-    return false;
+    bool is_new = taken->places[at] == 0;
+    taken->places[at] = row;
+    return is_new;
 }
 
-/* A row that is none of those before: drawn again until it is, which is drawing by the weights of those left; where these
- * have next to none, it is the first of them. */
-static int64_t draw_new(const struct mix_variable *variable, struct stream *stream, const int64_t *values,
-                        size_t drawn) {
-    for (int i = 0; i < UNLUCKY_DRAWS_MAX; i++) {
-        int64_t row = draw_one(variable, stream);
-        if (!is_taken(variable, values, drawn, row)) {
-            return row;
-        }
+/* Draws `count` different rows, none of them excluded. A draw is repeated until its row is new. If the remaining rows
+ * are too unlikely for that, the first of them is taken. */
+static void draw_different(const struct mix_variable *variable, struct stream *stream, int64_t *values, size_t count) {
+    struct taken taken;
+    size_t size = 4;
+    while (size < 2 * (count + variable->excluded_count)) {
+        size *= 2;
     }
-    int64_t row = variable->low;
-    while (is_taken(variable, values, drawn, row)) {
-        row++;
+    taken.mask = size - 1;
+    memset(taken.places, 0, size * sizeof *taken.places);
+    for (size_t i = 0; i < variable->excluded_count; i++) {
+        taken_add(&taken, values[variable->excluded[i]]);
     }
-    return row;
+    int64_t fallback = variable->low;
+    for (size_t i = 0; i < count; i++) {
+        int64_t row;
+        int draws = 0;
+        do {
+            row = draws++ < UNLUCKY_DRAWS_MAX ? draw_one(variable, stream) : fallback++;
+        } while (!taken_add(&taken, row));
+        values[variable->slot + i] = row;
+    }
 }
 
 static int by_value(const void *a, const void *b) {
@@ -71,10 +82,11 @@ static void draw_set(const struct mix_variable *variable, struct stream *stream,
         for (size_t i = 0; i < variable->count; i++) {
             values[variable->slot + i] = variable->low + (int64_t)ranks[i];
         }
+    } else if (variable->source <= MIX_HOT) {
+        draw_different(variable, stream, values, variable->count);
     } else {
-        bool distinct = variable->source <= MIX_HOT;
         for (size_t i = 0; i < variable->count; i++) {
-            values[variable->slot + i] = distinct ? draw_new(variable, stream, values, i) : draw_one(variable, stream);
+            values[variable->slot + i] = draw_one(variable, stream);
         }
     }
     if (variable->sorted) {
@@ -91,7 +103,7 @@ void mix_draw_values(const struct mix_type *type, struct stream *stream, int64_t
         if (variable->count > 0) {
             draw_set(variable, stream, values);
         } else if (variable->excluded_count > 0) {
-            values[variable->slot] = draw_new(variable, stream, values, 0);
+            draw_different(variable, stream, values, 1);
         } else {
             values[variable->slot] = draw_one(variable, stream);
         }

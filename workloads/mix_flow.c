@@ -7,7 +7,7 @@
  * access to it. */
 #include "workloads/mix.h"
 
-#include <string.h>
+#include <stdlib.h>
 
 static bool reaches(const struct mix_instruction *program, const bool *reach, size_t at) {
     const struct mix_instruction *i = &program[at];
@@ -42,15 +42,6 @@ static void find_last(struct mix_type *type) {
 
 /* ---- What is left ---- */
 
-static bool same_terms(const struct mix_type *type, struct mix_sum a, struct mix_sum b) {
-    bool same = a.count == b.count;
-    for (uint32_t i = 0; same && i < a.count; i++) {
-        const struct mix_term *x = &type->terms.items[a.first + i], *y = &type->terms.items[b.first + i];
-        same = x->kind == y->kind && x->slot == y->slot && x->sign == y->sign && x->constant == y->constant;
-    }
-    return same;
-}
-
 static bool turns(const struct mix_type *type, struct mix_sum row) {
     bool any = false;
     for (uint32_t i = 0; i < row.count; i++) {
@@ -60,53 +51,84 @@ static bool turns(const struct mix_type *type, struct mix_sum row) {
     return any;
 }
 
-/* Is the row accessed by a later statement, up to `end`? */
-static bool comes_again(const struct mix_type *type, size_t at, size_t end, int table, struct mix_sum row) {
-    for (size_t k = at + 1; k < end; k++) {
-        const struct mix_instruction *other = &type->program.items[k];
-        for (size_t i = 0; other->code == MIX_STATEMENT && other->table == table && i < other->row_count; i++) {
-            if (same_terms(type, row, other->rows[i])) {
-                return true;
-            }
+/* A row that a statement names. */
+struct mention {
+    const struct mix_term *terms;
+    uint32_t term_count;
+    int table;
+    size_t at, row; /* the instruction, and the index in its rows */
+};
+
+static int order_of(int64_t a, int64_t b) { return (a > b) - (a < b); }
+
+/* 0 if both name the row by the same expression. */
+static int compare_rows(const struct mention *a, const struct mention *b) {
+    int order = a->table != b->table ? order_of(a->table, b->table) : order_of(a->term_count, b->term_count);
+    for (uint32_t i = 0; order == 0 && i < a->term_count; i++) {
+        const struct mix_term *x = &a->terms[i], *y = &b->terms[i];
+        order = x->kind != y->kind   ? order_of(x->kind, y->kind)
+                : x->slot != y->slot ? order_of(x->slot, y->slot)
+                : x->sign != y->sign ? order_of(x->sign, y->sign)
+                                     : order_of(x->constant, y->constant);
+    }
+    return order;
+}
+
+static int by_row_then_place(const void *left, const void *right) {
+    const struct mention *a = left, *b = right;
+    int order = compare_rows(a, b);
+    return order != 0 ? order : order_of((int64_t)a->at, (int64_t)b->at);
+}
+
+/* For each row of an instruction: the next instruction that names the same row, or SIZE_MAX. */
+struct next_use {
+    size_t of_row[MIX_KEYS_MAX];
+};
+
+/* Returns one entry for each instruction. The caller frees them. */
+static struct next_use *find_next_uses(const struct mix_type *type) {
+    struct next_use *uses = mem_new(type->program.count, sizeof *uses);
+    struct mention *mentions = mem_new(type->program.count * MIX_KEYS_MAX, sizeof *mentions);
+    size_t count = 0;
+    for (size_t at = 0; at < type->program.count; at++) {
+        const struct mix_instruction *i = &type->program.items[at];
+        for (size_t k = 0; i->code == MIX_STATEMENT && k < i->row_count; k++) {
+            mentions[count++] =
+                (struct mention){type->terms.items + i->rows[k].first, i->rows[k].count, i->table, at, k};
         }
     }
-    return false;
-}
-
-/* The rows that are accessed here for the last time: those that are others in every round, and the rest. */
-static void count_rows(const struct mix *mix, const struct mix_type *type, size_t at, size_t loop_end,
-                       uint32_t *turning, uint64_t *others) {
-    const struct mix_instruction *i = &type->program.items[at];
-    *turning = 0;
-    *others = i->code == MIX_STATEMENT && i->form.scan ? (uint64_t)mix->tables.items[i->table].rows : 0;
-    for (size_t k = 0; i->code == MIX_STATEMENT && k < i->row_count; k++) {
-        bool in_round = i->loop_count > 0 && turns(type, i->rows[k]);
-        if (!comes_again(type, at, in_round ? loop_end : type->program.count, i->table, i->rows[k])) {
-            *turning += in_round;
-            *others += !in_round;
+    qsort(mentions, count, sizeof *mentions, by_row_then_place);
+    size_t next = SIZE_MAX;
+    for (size_t k = count; k-- > 0;) {
+        if (k + 1 == count || compare_rows(&mentions[k], &mentions[k + 1]) != 0) {
+            next = SIZE_MAX;
+        } else if (mentions[k + 1].at > mentions[k].at) {
+            next = mentions[k + 1].at;
         }
+        uses[mentions[k].at].of_row[mentions[k].row] = next;
     }
+    mem_free(mentions);
+    return uses;
 }
 
-static size_t end_of_loop(const struct mix_type *type, size_t at) {
-    size_t end = at;
-    while (type->program.items[at].loop_count > 0 && type->program.items[end].code != MIX_AGAIN) {
-        end++;
-    }
-    return end;
-}
-
-/* From the end: of the round, and beside it. At the start of a loop its rounds become part of what is beside. */
+/* Counts backwards the rows that are accessed for the last time: in the current round of a loop, and outside it. At the
+ * start of a loop, all its rounds are added to the second count. */
 static void find_left(const struct mix *mix, struct mix_type *type) {
+    struct next_use *uses = find_next_uses(type);
     uint32_t round = 0;
     uint64_t beside = 0;
+    size_t loop_end = 0;
     for (size_t at = type->program.count; at-- > 0;) {
         struct mix_instruction *i = &type->program.items[at];
-        uint32_t turning;
-        uint64_t others;
-        count_rows(mix, type, at, end_of_loop(type, at), &turning, &others);
-        round += turning;
-        beside += others;
+        loop_end = i->code == MIX_AGAIN ? at : loop_end;
+        beside += i->code == MIX_STATEMENT && i->form.scan ? (uint64_t)mix->tables.items[i->table].rows : 0;
+        for (size_t k = 0; i->code == MIX_STATEMENT && k < i->row_count; k++) {
+            if (i->loop_count > 0 && turns(type, i->rows[k])) {
+                round += uses[at].of_row[k] >= loop_end;
+            } else {
+                beside += uses[at].of_row[k] == SIZE_MAX;
+            }
+        }
         i->left_round = round;
         i->left_beside = beside;
         if (i->code == MIX_EACH) {
@@ -119,6 +141,7 @@ static void find_left(const struct mix *mix, struct mix_type *type) {
             i->left_beside = beside;
         }
     }
+    mem_free(uses);
 }
 
 void mix_complete(const struct mix *mix, struct mix_type *type) {

@@ -244,6 +244,8 @@ static void read_type(struct reading *reading, size_t header, const char *name) 
     }
     check_declaration(reading, header, type);
     mix->value_count += type->value_count;
+    mix->most_values = type->value_count > mix->most_values ? type->value_count : mix->most_values;
+    mix->most_seen = type->seen_count > mix->most_seen ? type->seen_count : mix->most_seen;
     mix->weight += type->weight;
 }
 
@@ -279,7 +281,7 @@ static bool read_measure(struct mix_reader *reader, struct mix_invariant_term *t
         return false;
     }
     size_t measure = 0;
-    while (measure < WORDS && strcmp(words[measure], word) != 0) {
+    while (measure < WORDS && strcasecmp(words[measure], word) != 0) {
         measure++;
     }
     if (measure == WORDS) {

@@ -3,11 +3,12 @@
 #include "workloads/mix.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "sim/base/spelling.h"
 
 enum { SUGGESTION_BYTES = 160 };
 
@@ -99,21 +100,33 @@ bool mix_name(struct mix_reader *reader, const char *what, char name[MIX_NAME_MA
 
 bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
     mix_blanks(reader);
-    char *end;
     const char *digits = reader->at + (*reader->at == '-');
     if (!isdigit((unsigned char)*digits)) {
         return mix_fail(reader, reader->at, "expected %s", what);
     }
-    errno = 0;
-    *value = strtoll(reader->at, &end, 10);
-    if (errno != 0 || *value > INT64_C(1000000000000000) || *value < -INT64_C(1000000000000000)) {
-        return mix_fail(reader, reader->at, "numbers are within -10^15 .. 10^15");
-    }
+    const char *end = digits + strspn(digits, "0123456789_");
+    end += *end == 'k' || *end == 'K' || *end == 'M';
     if (*end == '.' || mix_name_length(end) > 0) {
         return mix_fail(reader, reader->at, "expected %s", what);
     }
+    struct text typed = {0};
+    text_add(&typed, "%.*s", (int)(end - reader->at), reader->at);
+    char *standard = spelling_standard(text_string(&typed));
+    bool is_integer = text_parse_integer(standard, value);
+    mem_free(standard);
+    text_free(&typed);
+    if (!is_integer || *value > INT64_C(1000000000000000) || *value < -INT64_C(1000000000000000)) {
+        return mix_fail(reader, reader->at, "numbers are within -10^15 .. 10^15");
+    }
     reader->at = end;
     return true;
+}
+
+bool mix_value(struct mix_reader *reader, const char *at, const struct option *option, const char *text, void *value) {
+    struct text error = {0};
+    bool good = option_parse(option, text, value, &error) || mix_fail(reader, at, "%s", text_string(&error));
+    text_free(&error);
+    return good;
 }
 
 bool mix_operator(struct mix_reader *reader, enum condition_operator *operator) {

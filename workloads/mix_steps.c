@@ -230,18 +230,14 @@ static bool read_statement(struct mix_scope *scope, size_t kind) {
 static bool read_think(struct mix_scope *scope) {
     struct mix_reader *reader = scope->reader;
     struct mix_instruction think = {.code = MIX_THINK, .found = -1};
-    struct text error = {0};
     char buffer[128];
     if (!mix_expect(reader, "(")) {
         return false;
     }
     mix_blanks(reader);
     const char *at = reader->at;
-    bool good = mix_until_bracket(reader, buffer, sizeof buffer) && mix_expect(reader, ")");
-    if (good && !option_value_distribution(buffer, &think.think, &error)) {
-        good = mix_fail(reader, at, "%s", text_string(&error));
-    }
-    text_free(&error);
+    bool good = mix_until_bracket(reader, buffer, sizeof buffer) && mix_expect(reader, ")") &&
+                mix_value(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, &think.think);
     if (good) {
         emit(scope, &think);
     }
@@ -380,6 +376,9 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     const char *at = reader->at;
     if (!mix_name(reader, "a step", word)) {
         return false;
+    }
+    for (char *letter = word; *letter != '\0'; letter++) {
+        *letter = (char)tolower((unsigned char)*letter);
     }
     *ends = strcmp(word, "rollback") == 0 || strcmp(word, "commit") == 0;
     if (*ends) {

@@ -117,21 +117,21 @@ static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) 
     if (!mix_until_bracket(reader, text, sizeof text)) {
         return false;
     }
-    if (!text_parse_number(text, &theta) || theta < 0 || theta > ZIPF_THETA_MAX) {
-        return mix_fail(reader, at, "expected a skew, 0 .. %d", ZIPF_THETA_MAX);
+    if (!mix_value(reader, at, &(struct option){.type = OPTION_NUMBER, .max = ZIPF_THETA_MAX}, text, &theta)) {
+        return false;
     }
     zipf_init(&variable->zipf, (uint64_t)rows_of(variable), theta);
     return true;
 }
 
-/* A share up to the next comma or closing bracket. */
-static bool read_share(struct mix_reader *reader, double *share) {
+/* A share up to the next of the characters `ends`. */
+static bool read_share(struct mix_reader *reader, const char *ends, double *share) {
     char text[64];
     mix_blanks(reader);
-    size_t length = strcspn(reader->at, ",)");
+    size_t length = strcspn(reader->at, ends);
     snprintf(text, sizeof text, "%.*s", (int)length, reader->at);
-    if (!text_parse_share(text, share) || *share < 0 || *share > 1) {
-        return mix_fail(reader, reader->at, "expected a share, 0%% .. 100%%");
+    if (!mix_value(reader, reader->at, &(struct option){.type = OPTION_SHARE, .max = 1}, text, share)) {
+        return false;
     }
     reader->at += length;
     return true;
@@ -140,13 +140,13 @@ static bool read_share(struct mix_reader *reader, double *share) {
 static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
     double rows;
     variable->source = MIX_HOT;
-    if (!read_rows(reader, variable) || !mix_expect(reader, ",") || !read_share(reader, &variable->share) ||
+    if (!read_rows(reader, variable) || !mix_expect(reader, ",") || !read_share(reader, ",)", &variable->share) ||
         !mix_expect(reader, ",")) {
         return false;
     }
     mix_blanks(reader);
     const char *at = reader->at;
-    if (!read_share(reader, &rows)) {
+    if (!read_share(reader, ")", &rows)) {
         return false;
     }
     int64_t hot = (int64_t)(rows * (double)rows_of(variable) + 0.5);
@@ -158,7 +158,7 @@ static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
 
 static bool read_chance(struct mix_reader *reader, struct mix_variable *variable) {
     variable->source = MIX_CHANCE;
-    return read_share(reader, &variable->share);
+    return read_share(reader, ")", &variable->share);
 }
 
 static bool read_sequence(struct mix_reader *reader, struct mix_variable *variable) {
@@ -194,7 +194,7 @@ static bool read_source(struct mix_reader *reader, struct mix_variable *variable
     }
     for (size_t i = 0; i < SOURCES; i++) {
         words[i] = sources[i].word;
-        if (strcmp(word, sources[i].word) == 0) {
+        if (strcasecmp(word, sources[i].word) == 0) {
             return mix_expect(reader, "(") && sources[i].read(reader, variable) && mix_expect(reader, ")");
         }
     }

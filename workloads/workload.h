@@ -154,8 +154,9 @@ struct workload_ops {
     const struct option_table *options;
     size_t state_size;                     /* zeroed by exec; what load and next share */
     size_t arguments_size, registers_size; /* of one program */
-    /* Of the arguments: bytes that are used with these options, since many terminals make much memory. NULL: all. */
+    /* How many of these bytes the options need. Each terminal gets only as many. NULL: all. */
     size_t (*arguments_used)(const void *options);
+    size_t (*registers_used)(const void *options);
     /* False, with a sentence, if the options make no sense together. May be NULL. */
     bool (*check)(const void *options, struct text *error);
     void (*load)(void *state, const void *options, struct store *store, struct stream *stream);

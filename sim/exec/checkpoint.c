@@ -11,7 +11,7 @@
 #include "sim/exec/world.h"
 
 static char *registers_of(const struct world *world, const struct actor *actor, size_t index) {
-    return actor->kept_registers + index * world->spec->workload->registers_size;
+    return actor->kept_registers + index * world->registers_size;
 }
 
 void checkpoint_take(struct world *world, struct actor *actor) {
@@ -23,10 +23,10 @@ void checkpoint_take(struct world *world, struct actor *actor) {
     memcpy(taken.savepoints, actor->savepoints, sizeof taken.savepoints);
     vector_push(&actor->checkpoints, taken);
     if (actor->checkpoints.capacity != capacity) {
-        size_t size = world->spec->workload->registers_size;
+        size_t size = world->registers_size;
         actor->kept_registers = mem_resize(actor->kept_registers, actor->checkpoints.capacity, size);
     }
-    memcpy(registers_of(world, actor, index), actor->registers, world->spec->workload->registers_size);
+    memcpy(registers_of(world, actor, index), actor->registers, world->registers_size);
 }
 
 void checkpoint_free(struct actor *actor) {
@@ -52,7 +52,7 @@ static void forget(struct txn *txn, uint32_t mark, uint32_t rows) {
 static void restore(struct world *world, struct actor *actor, size_t index) {
     const struct checkpoint *to = &actor->checkpoints.items[index];
     const struct workload_ops *workload = world->spec->workload;
-    memcpy(actor->registers, registers_of(world, actor, index), workload->registers_size);
+    memcpy(actor->registers, registers_of(world, actor, index), world->registers_size);
     memcpy(actor->savepoints, to->savepoints, sizeof actor->savepoints);
     actor->fold = to->fold;
     actor->step = to->step;

@@ -190,7 +190,7 @@ void walker_start_attempt(struct world *world, struct actor *actor) {
     txn->back_to = 0;
     actor->checkpoints.count = 0;
     clear_room(txn->tail, world->ops->txn_size);
-    clear_room(actor->registers, world->spec->workload->registers_size);
+    clear_room(actor->registers, world->registers_size);
     memset(actor->savepoints, 0, sizeof actor->savepoints);
     actor->attempt_start_ns = world->agenda.now_ns;
     actor->cpu_ns = 0;

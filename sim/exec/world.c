@@ -173,13 +173,12 @@ static struct actor *new_actor(struct world *world) {
     if (world->actor_count == world->actor_capacity) {
         world->actors = mem_vector_grow(world->actors, &world->actor_capacity, sizeof *world->actors);
     }
-    const struct workload_ops *workload = world->spec->workload;
     char *block = memset(pool_get(&world->actor_pool), 0, world->actor_size);
     struct actor *actor = (struct actor *)(void *)block;
     actor->txn.tail = block + ACTOR_END;
     txn_settle(&actor->txn, (struct txn_few *)(void *)(block + world->few_at));
     actor->registers = block + world->registers_at;
-    actor->arguments = block + world->registers_at + aligned(workload->registers_size);
+    actor->arguments = block + world->registers_at + aligned(world->registers_size);
     actor->upcoming = (char *)actor->arguments + arguments_size(world);
     actor->terminal = world->spec->system.terminals > 0 ? (uint64_t)world->actor_count + 1 : 0;
     actor->programs = program_streams(world->spec, actor->terminal);
@@ -342,7 +341,9 @@ void world_init(struct world *world, const struct run_spec *spec, struct run_res
     world->store.keeps_versions = (world->ops->flags & CC_KEEPS_VERSIONS) != 0;
     world->store.keeps_tombstones = (world->ops->flags & CC_KEEPS_TOMBSTONES) != 0;
     world->registers_at = aligned(ACTOR_END + world->ops->txn_size);
-    world->few_at = lines(world->registers_at + aligned(workload->registers_size) + 2 * arguments_size(world));
+    world->registers_size = workload->registers_used != NULL ? workload->registers_used(world->spec->workload_options)
+                                                             : workload->registers_size;
+    world->few_at = lines(world->registers_at + aligned(world->registers_size) + 2 * arguments_size(world));
     world->actor_size = odd_lines(world->few_at + sizeof(struct txn_few));
     pool_init(&world->actor_pool, world->actor_size);
     init_prices(world);

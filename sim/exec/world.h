@@ -222,9 +222,10 @@ struct world {
     struct footprint plan;  /* the footprint asked for last */
     struct actor **actors;  /* by slot - SLOT_ACTORS */
     size_t actor_count, actor_capacity;
-    size_t actor_size;   /* bytes of the block that it lies in; there */
-    size_t registers_at; /* begin the program's registers, and then its arguments, */
-    size_t few_at;       /* and here a struct txn_few */
+    size_t actor_size;     /* bytes of the block that it lies in; there */
+    size_t registers_at;   /* begin the program's registers, and then its arguments, */
+    size_t few_at;         /* and here a struct txn_few */
+    size_t registers_size; /* bytes that the options need */
     struct pool actor_pool;
     struct actor *free_actors;
     struct actor *ready_first, *ready_last;

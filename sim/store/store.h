@@ -91,7 +91,7 @@ struct table {
     bool refilled;
 };
 
-enum { STORE_TABLES_MAX = 16 };
+enum { STORE_TABLES_MAX = 64 };
 
 struct store {
     struct table tables[STORE_TABLES_MAX];
