@@ -111,7 +111,8 @@ check-cluster: all ## the launchers of docs/cluster.md (Slurm, GNU parallel, MPI
 	@scripts/cluster/check.sh $(BUILD)
 
 .PHONY: golden determinism
-golden: all ## write the golden CSVs anew: only when the simulator is meant to say something else
+golden: programs ## record the expected digests and CSVs again, after a new algorithm or a raised revision
+	@CCSIM_GOLDEN=1 $(BUILD)/ccsim_tests revisions
 	@for config in tests/golden/*.ini; do \
 	    $(BUILD)/ccsim run $$config -o $(BUILD)/golden --no-plot --quiet --fresh 2>/dev/null; [ $$? -le 1 ] || exit 1; \
 	    cp $(BUILD)/golden/runs.csv $${config%.ini}.csv; done

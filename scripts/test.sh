@@ -9,6 +9,7 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 CCSIM_BUILD_DIR=$(cd "$build" && pwd)
 export CCSIM_BUILD_DIR
+unset COLUMNS # the program would wrap the messages that the tests match
 
 # The runner's own last line is kept back: the sum of all takes its place.
 "$build/ccsim_tests" -j "$jobs" | tee "$scratch/cmocka" | sed '/^[0-9]* passed, [0-9]* failed, [0-9]* skipped$/d'
