@@ -343,6 +343,8 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
     schedule_read_lines(parser, schedule_keep(parser->book, text, size), size);
     schedule_close(parser);
     names_free(&parser->setting_names);
+    names_free(&parser->earlier_txns);
+    vector_free(&parser->unended);
     vector_free(&parser->inits);
     vector_free(&parser->ids);
     vector_free(&parser->declared);

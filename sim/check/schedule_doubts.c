@@ -85,18 +85,62 @@ static void warn_of_steps(struct schedule_parser *parser, const struct schedule 
     mem_free(spans);
 }
 
-/* Looks for a transaction that has not ended in `previous` and has further steps in `schedule`. */
-static void warn_of_split(struct schedule_parser *parser, const struct schedule *previous,
-                          const struct schedule *schedule) {
-    bool *running = mem_new(schedule->txn_count, sizeof *running);
+/* Returns the length of `name` without its final digits. */
+static size_t stem_length(const char *name) {
+    size_t length = strlen(name);
+    while (schedule_digit(name[length - 1])) {
+        length--;
+    }
+    return length;
+}
+
+/* In a multiversion history, each transaction Ti writes only names that end in i, and x0 and x1 are the same row. */
+static void warn_of_versions(struct schedule_parser *parser, const struct schedule *schedule) {
+    const struct schedule_step *write = NULL;
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        if (step->kind == SCHEDULE_WRITE && step->row_count == 1) {
+            const char *name = schedule->rows[schedule->row_list[step->first_row]].name;
+            if (strcmp(name + stem_length(name), parser->txns.items[step->txn]) != 0) {
+                return;
+            }
+            write = write != NULL ? write : step;
+        }
+    }
+    struct names stems = {0};
+    for (size_t i = 0; write != NULL && !schedule->with_init && i < schedule->row_count; i++) {
+        const char *name = schedule->rows[i].name;
+        uint32_t first = names_add(&stems, name, stem_length(name));
+        if (first < i) {
+            schedule_warn(parser, SCHEDULE_WARN_VERSIONS, write->line, write->column,
+                          "%s and %s were read as different rows. If they are versions of one row, remove the "
+                          "numbers and use `ccsim play' with a multiversion algorithm such as si.",
+                          schedule->rows[first].name, name);
+            break;
+        }
+    }
+    names_free(&stems);
+}
+
+static void record_unended(struct schedule_parser *parser, const struct schedule *previous) {
     for (size_t i = 0; i < previous->step_count; i++) {
         const struct schedule_step *step = &previous->steps[i];
         char key[KEY_BYTES];
         int length = snprintf(key, sizeof key, "%" PRId64, previous->txns[step->txn]);
-        uint32_t txn = names_find(&parser->txns, key, (size_t)length);
-        if (txn != NAMES_NONE) {
-            running[txn] = step->kind != SCHEDULE_COMMIT && step->kind != SCHEDULE_ROLLBACK;
+        uint32_t txn = names_add(&parser->earlier_txns, key, (size_t)length);
+        if (txn == parser->unended.count) {
+            vector_push(&parser->unended, false);
         }
+        parser->unended.items[txn] = step->kind != SCHEDULE_COMMIT && step->kind != SCHEDULE_ROLLBACK;
+    }
+}
+
+/* Looks for a transaction that has not ended in the earlier lines and has further steps in `schedule`. */
+static void warn_of_split(struct schedule_parser *parser, const struct schedule *schedule) {
+    bool *running = mem_new(schedule->txn_count, sizeof *running);
+    for (size_t i = 0; i < schedule->txn_count; i++) {
+        uint32_t txn = names_find(&parser->earlier_txns, parser->txns.items[i], strlen(parser->txns.items[i]));
+        running[i] = txn != NAMES_NONE && parser->unended.items[txn];
     }
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
@@ -115,7 +159,10 @@ static void warn_of_split(struct schedule_parser *parser, const struct schedule 
 void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule *schedule) {
     warn_of_no_rows(parser, schedule);
     warn_of_steps(parser, schedule);
+    warn_of_versions(parser, schedule);
     if (!parser->follows) {
+        names_free(&parser->earlier_txns);
+        parser->unended.count = 0;
         return;
     }
     const struct schedule *previous = &parser->book->schedules[parser->book->count - 1];
@@ -124,5 +171,6 @@ void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule
                          "each line lists the steps of one transaction, so their order is unknown. Write the steps in "
                          "the order in which they run, all on one line or one on each line");
     }
-    warn_of_split(parser, previous, schedule);
+    record_unended(parser, previous);
+    warn_of_split(parser, schedule);
 }

@@ -77,6 +77,47 @@ static void read_list(struct schedule_parser *parser, bool indented) {
     schedule_read_steps(parser);
 }
 
+/* Whether the line is plain text. A step or a misspelled header line must not pass for a title. */
+static bool is_prose(const char *start, const char *end) {
+    for (const char *at = start; at < end; at++) {
+        if (*at == '=' || *at == '<' || *at == '>') {
+            return false;
+        }
+        if (at == start || !schedule_letter(at[-1])) {
+            struct schedule_head head = schedule_read_head(at, end, false);
+            if (head.letter != 0 && head.end < end && (*head.end == '(' || *head.end == '[')) {
+                return false;
+            }
+        }
+    }
+    return !schedule_begins_step(start, end);
+}
+
+/* Whether the next line with content is the heading of a table. */
+static bool heading_follows(const struct schedule_parser *parser) {
+    struct schedule_parser next = {.end = parser->end};
+    do {
+        const char *newline = strchr(next.end, '\n');
+        if (newline == NULL) {
+            return false;
+        }
+        next.line_start = newline + 1;
+        next.end = next.line_start + strcspn(next.line_start, "#\n");
+    } while (schedule_is_rule(next.line_start, next.end));
+    bool found = schedule_table_heading(&next, &next.table);
+    vector_free(&next.table);
+    return found;
+}
+
+/* Whether the line is the `sep=;` of a spreadsheet, or a title above a table. */
+static bool precedes_table(const struct schedule_parser *parser) {
+    const char *at = schedule_after_separators(parser->at, parser->end);
+    if (strncmp(at, "sep=", strlen("sep=")) == 0) {
+        return schedule_is_rule(schedule_after_separators(at + strlen("sep="), parser->end), parser->end);
+    }
+    return !parser->open && is_prose(at, parser->end) && heading_follows(parser);
+}
+
 static void read_line(struct schedule_parser *parser) {
     struct schedule_table table;
     if (schedule_is_rule(parser->at, parser->end)) {
@@ -99,7 +140,7 @@ static void read_line(struct schedule_parser *parser) {
     }
     if (parser->table.count > 0) {
         schedule_table_line(parser);
-    } else {
+    } else if (!precedes_table(parser)) {
         read_list(parser, indented && label == first); /* the items of a numbered list are often indented */
     }
 }

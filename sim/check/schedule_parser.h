@@ -15,6 +15,8 @@ enum schedule_warning {
     SCHEDULE_WARN_NO_ROWS,
     SCHEDULE_WARN_UNLOCK,
     SCHEDULE_WARN_NEGATIVE,
+    SCHEDULE_WARN_VERSIONS,
+    SCHEDULE_WARN_READ_VALUE,
     SCHEDULE_WARN_SPLIT,
     SCHEDULE_WARN_SAME_LINE,
     SCHEDULE_WARN_ASSIGNMENT,
@@ -81,6 +83,8 @@ struct schedule_parser {
     bool open;
     bool follows;                /* only a line break separates it from the previous schedule */
     bool prefixed;               /* one of its steps has the form `T1:R(A)` */
+    struct names earlier_txns;   /* the transactions of the lines since the last label or header line */
+    VECTOR(bool) unended;        /* for each of earlier_txns */
     struct schedule_table table; /* has no columns unless the schedule is a table */
     uint32_t first_line;
     struct names rows, predicates, txns, savepoints;

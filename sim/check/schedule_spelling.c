@@ -97,7 +97,7 @@ static char take_operation(const char **from, const char *end) {
     return 0;
 }
 
-/* Takes the transaction of `Abort T1`, `commit 1`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. */
+/* Takes the transaction of `Abort T1`, `commit 1`, `r 1 (A)`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. */
 static void take_later_txn(struct schedule_head *head, const char *end, bool implied) {
     bool alone = strchr("bca", head->letter) != NULL;
     const char *at = schedule_after_blanks(head->end, end);
@@ -105,7 +105,7 @@ static void take_later_txn(struct schedule_head *head, const char *end, bool imp
     int64_t number = 0;
     (void)take(&at, end, "_");
     at = schedule_after_blanks(at, end);
-    if (!schedule_take_txn(&at, end, &number) && !(alone && take_number(&at, end, &number))) {
+    if (!schedule_take_txn(&at, end, &number) && !((alone || !bracket) && take_number(&at, end, &number))) {
         return;
     }
     const char *next = schedule_after_blanks(at, end);
@@ -145,7 +145,8 @@ bool schedule_begins_step(const char *at, const char *end) {
 }
 
 const char *schedule_after_separators(const char *at, const char *end) {
-    static const char *const separators[] = {",", ";", ".", "->", "→", "⟶", "…", "<", ">", "⟨", "⟩", "{", "}", "\""};
+    static const char *const separators[] = {",", ";", ".",  "->", "→", "⟶", "…",   "<",   ">",   "⟨",     "⟩",
+                                             "{", "}", "\"", "“",  "”", "$", "\\,", "\\;", "\\ ", "\\quad"};
     for (const char *before = NULL; at != before;) {
         before = at = schedule_after_blanks(at, end);
         for (size_t i = 0; at < end && !schedule_letter(*at) && i < sizeof separators / sizeof separators[0]; i++) {
@@ -155,11 +156,22 @@ const char *schedule_after_separators(const char *at, const char *end) {
     return at;
 }
 
+/* Skips the letter of an exercise, `(a)`, `a)` or `a.`, if a step follows. */
+static const char *after_item_letter(const char *start, const char *end) {
+    const char *at = start;
+    (void)take(&at, end, "(");
+    if (end - at < 2 || !schedule_letter(at[0]) || (at[1] != ')' && at[1] != '.')) {
+        return start;
+    }
+    at = schedule_after_blanks(at + 2, end);
+    return schedule_begins_step(at, end) ? at : start;
+}
+
 const char *schedule_after_ordinal(const char *start, const char *end) {
     const char *at = start;
     int64_t number;
     if (!take_number(&at, end, &number)) {
-        return start;
+        return after_item_letter(start, end);
     }
     bool marked = take(&at, end, ".") || take(&at, end, ")");
     return marked ? schedule_after_blanks(at, end) : start;

@@ -160,12 +160,15 @@ static bool take_condition(struct reading *reading) {
 /* What follows the row of a write or insert: `,value`, `,if=value`, both or nothing. */
 static bool take_values(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
-    bool more = take_char(parser, ',');
+    bool more = take_char(parser, ',') || take_char(parser, '=');
     if (more && !at_condition(parser)) {
         if (!take_value(reading, &reading->step->value)) {
             return false;
         }
         more = take_char(parser, ',');
+    }
+    if (more && parser->at < parser->end && schedule_digit(*parser->at)) {
+        return schedule_fail(parser, parser->at, "a value has a comma. Write a whole number without commas");
     }
     if (more && !at_condition(parser)) {
         return schedule_fail(parser, parser->at,
@@ -240,6 +243,20 @@ static bool take_bare_row(struct reading *reading) {
     return take_object(reading);
 }
 
+/* Skips the value in `r1[x=50]`. */
+static bool skip_read_value(struct schedule_parser *parser, const struct schedule_step *step) {
+    int64_t value;
+    if (step->kind != SCHEDULE_READ || !take_char(parser, '=')) {
+        return true;
+    }
+    schedule_warn(parser, SCHEDULE_WARN_READ_VALUE, step->line, step->column,
+                  "the values in the reads were ignored. In `check', a read sees the latest write. In `play', the "
+                  "algorithm decides. Set initial values with --init.");
+    bool good = schedule_integer(parser, "the value that was read", &value);
+    schedule_skip_blanks(parser);
+    return good;
+}
+
 static bool take_brackets(struct reading *reading, bool opened) {
     struct schedule_parser *parser = reading->parser;
     char closing = ')';
@@ -257,12 +274,16 @@ static bool take_brackets(struct reading *reading, bool opened) {
         return false;
     }
     schedule_skip_blanks(parser);
+    reading->inside_end = parser->at;
+    if (!skip_read_value(parser, reading->step)) {
+        return false;
+    }
     if (!at_char(parser, closing)) {
         bool list = reading->step->row_count > 0 && (reading->takes & ONE_ROW) == 0;
         bool value = (reading->takes & VALUE) != 0 && reading->step->value.form == SCHEDULE_ANY;
         return schedule_fail(parser, parser->at, "expected %s`%c'", list || value ? "`,' or " : "", closing);
     }
-    reading->inside_end = parser->at++;
+    parser->at++;
     return true;
 }
 
@@ -442,6 +463,10 @@ static void respell(const struct reading *reading, const char *flags) {
     text_add_bytes(&text, number, strlen(number));
     if (reading->inside != NULL) {
         text_add(&text, "(%.*s)", (int)(reading->inside_end - reading->inside), reading->inside);
+        char *separator = strpbrk(text.bytes, ",=");
+        if (separator != NULL) {
+            *separator = ','; /* w1[x=5] is w1(x,5) */
+        }
     }
     text_add_bytes(&text, flags, (size_t)(parser->at - flags));
     if (strncmp(step->text, text.bytes, text.length) != 0) {

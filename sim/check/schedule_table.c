@@ -158,8 +158,9 @@ static bool read_cell(struct schedule_parser *parser, struct schedule_column *co
     }
     if (column == NULL || column->txn == SCHEDULE_NO_TXN) {
         struct schedule_head head = schedule_read_head(cell.at, cell.end, false);
-        bool step =
-            head.letter != 0 && (has_bracket(cell) || schedule_after_separators(head.end, cell.end) == cell.end);
+        bool bare_row = cell.end - schedule_after_blanks(head.end, cell.end) == 1 && schedule_letter(cell.end[-1]);
+        bool step = head.letter != 0 &&
+                    (has_bracket(cell) || bare_row || schedule_after_separators(head.end, cell.end) == cell.end);
         if (column == NULL || !column->titled || step) {
             schedule_note(parser, cell.at, "this cell is not in the column of one transaction. Move it below a title");
         }
@@ -194,6 +195,11 @@ void schedule_table_line(struct schedule_parser *parser) {
             position = advance(position, measured, cell.at);
             measured = cell.at;
             column = column_above(table, position, advance(position, cell.at, cell.end));
+        }
+        if (table->delimiter == '\t' && cell.at < cell.end && index + 1 < table->count &&
+            table->items[index].left + strspn(at, " ") > table->items[index].right) {
+            schedule_note(parser, cell.at,
+                          "this cell is indented with blanks, but tabs separate the titles. Use tabs in every line");
         }
         if (read_cell(parser, column, cell) && ++filled == 2) {
             schedule_warn(parser, SCHEDULE_WARN_SAME_LINE, parser->line, schedule_column_of(parser, cell.at),

@@ -145,6 +145,11 @@ static json_t *json_verdict(const struct play *play) {
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
         json_object_set_new(object, keys[p], json_answer(verdict_answer(verdict, p)));
     }
+    enum judge_answer serializable = verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE);
+    if (serializable == JUDGE_YES && (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found)) {
+        serializable = JUDGE_NO; /* the conflict graph does not show reads of values that were never committed */
+    }
+    json_object_set_new(object, "serializable", json_answer(serializable));
     for (size_t i = 0; i < verdict->order_count; i++) {
         json_array_append_new(order, json_integer(verdict->order[i]));
     }

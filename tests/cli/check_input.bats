@@ -93,3 +93,14 @@ gives() {
         [ "$(wc -L <out)" -le 80 ]
     done
 }
+
+@test "values after an equals sign are written" {
+    gives 0 'r1(x) w1(x,10) c1' check --show-input 'r1[x=50]w1[x=10]c1'
+    gives 0 'final state: x=10' play 'r1[x=50]w1[x=10]c1'
+}
+
+@test "the JSON of play gives the same answer as the text" {
+    gives 0 'serializable: no' play -a none 'w1(x) r2(x) a1 c2'
+    "$ccsim" play -a none --json 'w1(x) r2(x) a1 c2' | grep -E '"serializable": ?false'
+    "$ccsim" play -a none --json 'w1(x) r2(x) c1 c2' | grep -E '"serializable": ?true'
+}

@@ -279,7 +279,7 @@ static const struct {
     {"q1()", "1:4: expected a predicate, in upper case"},
     {"w1(x,y)", "1:6: expected a value; what was last read of y is $y, what it has now @y"},
     {"w1(x,$)", "1:7: expected a row"},
-    {"w1(x,5,6)", "1:8: expected if= and a value, or `)'"},
+    {"w1(x,5,6)", "1:8: a value has a comma. Write a whole number without commas"},
     {"w1(x,5,if=)", "1:11: expected the value that if= compares with, a whole number"},
     {"w1(x,-5x)", "1:8: expected `)'"},
     {"w1(x,9999999999999)", "1:6: a value lies between -1000000000000 and 1000000000000"},
