@@ -212,6 +212,7 @@ static bool link_installs(struct certifier *certifier, struct node *node) {
         struct install *install = &installs[i];
         if (!graph_link(&certifier->graph, install)) {
             install->newer->writer->held = true;
+            graph_index_beneath(&certifier->graph, install);
             backward = true;
         }
         if (node->level == CERTIFIER_SI) {

@@ -259,15 +259,22 @@ static void unlink_install(struct graph *graph, struct install *install) {
 
 /* ---- The index of readers ---- */
 
-static void index_access(struct graph *graph, struct node *node, const struct access *access, const struct scan *scan) {
-    struct install *seen;
-    graph_after(graph, access, &seen);
-    if (seen == NULL || seen->writer == node || (scan != NULL && !predicate_changes(scan, seen))) {
-        return;
-    }
+static void add_reader(struct graph *graph, struct install *install, struct node *node) {
     struct reader *reader = pool_get(&graph->readers);
-    *reader = (struct reader){.next = seen->readers, .node = node, .key = access->key};
-    seen->readers = reader;
+    *reader = (struct reader){.next = install->readers, .node = node, .key = install->key};
+    install->readers = reader;
+}
+
+static void index_access(struct graph *graph, struct node *node, const struct access *access, const struct scan *scan) {
+    struct install *source;
+    if (scan != NULL) {
+        source = predicate_last_change(graph, scan, access);
+    } else {
+        graph_after(graph, access, &source);
+    }
+    if (source != NULL && source->writer != node) {
+        add_reader(graph, source, node);
+    }
 }
 
 static void index_node(struct graph *graph, struct node *node) {
@@ -313,6 +320,16 @@ void graph_index_late(struct graph *graph, struct node *node, size_t number) {
     }
 }
 
+void graph_index_beneath(struct graph *graph, struct install *install) {
+    for (struct node *scanner = graph->scanners.first; scanner != NULL; scanner = scanner->scan_next) {
+        bool passed = predicate_passed_over(graph, scanner, install);
+        scanner->held |= passed || predicate_saw_leave(scanner, install);
+        if (passed && scanner->indexed) {
+            add_reader(graph, install, scanner);
+        }
+    }
+}
+
 /* ---- Committed nodes ---- */
 
 void graph_add(struct graph *graph, struct node *node, bool is_linked) {
@@ -325,6 +342,9 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked) {
         graph->unindexed = node;
     }
     if (node->scans.count > 0) {
+        for (size_t i = 0; i < node->scans.count; i++) {
+            graph->has_conditions |= node->scans.items[i].condition.operator!= CONDITION_TRUE;
+        }
         node->scan_next = NULL;
         node->scan_previous = graph->scanners.last;
         if (graph->scanners.last != NULL) {
@@ -386,19 +406,31 @@ static void forget(struct graph *graph, struct node *node) {
     graph_recycle(graph, node);
 }
 
-/* A node that is dropped although others lead to it leaves their versions' lists of readers. */
+static void remove_reader(struct graph *graph, struct install *install, const struct node *node) {
+    for (struct reader **link = &install->readers; *link != NULL;) {
+        struct reader *reader = *link;
+        if (reader->node == node) {
+            *link = reader->next;
+            pool_put(&graph->readers, reader);
+        } else {
+            link = &reader->next;
+        }
+    }
+}
+
+/* A node that is dropped although others lead to it leaves their versions' lists of readers. A scan can be listed at
+ * versions beneath the one that it saw, which may be forgotten. Their writers were running when it committed. */
 static void leave_readers(struct graph *graph, struct node *node) {
     for (size_t i = 0; node->indexed && i < node->accesses.count; i++) {
         struct install *seen;
         graph_after(graph, &node->accesses.items[i], &seen);
-        for (struct reader **link = seen != NULL ? &seen->readers : NULL; link != NULL && *link != NULL;) {
-            struct reader *reader = *link;
-            if (reader->node == node) {
-                *link = reader->next;
-                pool_put(&graph->readers, reader);
-            } else {
-                link = &reader->next;
-            }
+        if (seen != NULL) {
+            remove_reader(graph, seen, node);
+        }
+    }
+    for (struct node *other = node->next; node->held && node->scans.count > 0 && other != NULL; other = other->next) {
+        for (size_t i = 0; other->begin_seq < node->seq && i < other->installs.count; i++) {
+            remove_reader(graph, &other->installs.items[i], node);
         }
     }
 }

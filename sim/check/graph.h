@@ -5,7 +5,8 @@
  * Edges are not stored. The installs of a row form a chain in version order, and the edges out of a node follow from
  * it:
  *   ww   to the writer of the version after one that the node installed
- *   wr   to the readers of a version that it installed
+ *   wr   to the readers of a version that it installed; to a scan that passed over a row, if the node was the last to
+ *        take the row out of the scan's predicate
  *   rw   to the writer of the version after one that it read; of a scan, to the writer of a later version that enters
  *        or leaves the range ("predicate")
  * Readers hang on versions in an index that is brought up to date only when a search needs it: a history in which
@@ -143,6 +144,7 @@ struct graph {
     struct node_list committed;
     struct node_list scanners; /* linked by scan_previous, scan_next */
     size_t kept;               /* committed nodes */
+    bool has_conditions;       /* a committed scan had a condition, so an update can take a row out of a predicate */
     size_t sweep_at;
     struct node *unindexed; /* the first one whose reads are not in the index */
     struct node *unlinked;  /* the first one whose versions are not in the chains */
@@ -199,6 +201,9 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked);
 /* A reader whose pending access was resolved: to be indexed again. */
 void graph_index_late(struct graph *graph, struct node *node, size_t number);
 
+/* Adds the edges to committed scans from a version that was linked beneath others. */
+void graph_index_beneath(struct graph *graph, struct install *install);
+
 /* Forgets what is in no new cycle. All nodes with seq <= closed_seq are closed. */
 void graph_prune(struct graph *graph, uint64_t closed_seq);
 
@@ -220,6 +225,10 @@ void predicate_seen(struct graph *graph, struct node *node, void (*visit)(void *
 bool predicate_saw_leave(const struct node *node, const struct install *install);
 /* Would a version, not linked, that stands just above the one of `install->behind` change what a scan of `node` found? */
 bool predicate_would_change(const struct graph *graph, const struct node *node, const struct install *install);
+/* The last version, up to the one that the access saw, that changed whether the row matches. NULL if none is kept. */
+struct install *predicate_last_change(const struct graph *graph, const struct scan *scan, const struct access *access);
+/* Did a scan of `node` visit the row and pass over it because of that version? */
+bool predicate_passed_over(const struct graph *graph, const struct node *node, const struct install *install);
 /* Does the version change whether the row is in the scan's range? */
 bool predicate_changes(const struct scan *scan, const struct install *install);
 

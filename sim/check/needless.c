@@ -54,29 +54,15 @@ static const struct install *own_of(const struct node *node, uint32_t table, int
     return NULL;
 }
 
-/* Did a scan of the refused one pass over the row because of that version? */
-static bool passed_over(const struct node *refused, size_t number, const struct install *install) {
-    for (size_t i = 0; i < refused->scans.count; i++) {
-        const struct scan *scan = &refused->scans.items[i];
-        if (scan->from <= number && number < scan->to && predicate_changes(scan, install)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool saw(const struct node *refused, const struct install *install) {
+static bool saw(const struct graph *graph, const struct node *refused, const struct install *install) {
     for (size_t i = 0; i < refused->accesses.count; i++) {
         const struct access *access = &refused->accesses.items[i];
-        if (access->writer != install->writer->id || access->key != install->key || access->table != install->table) {
-            continue;
-        }
-        if (access_counts(access) ||
-            (access->kind == ACCESS_PEEK && !access->gone && passed_over(refused, i, install))) {
+        if (access->writer == install->writer->id && access->key == install->key && access->table == install->table &&
+            access_counts(access)) {
             return true;
         }
     }
-    return predicate_saw_leave(refused, install);
+    return predicate_passed_over(graph, refused, install) || predicate_saw_leave(refused, install);
 }
 
 static bool is_built_on(const struct node *refused, const struct install *install) {
@@ -108,7 +94,7 @@ static bool is_overwritten(const struct graph *graph, const struct node *node, c
 
 static bool leads_to(const struct graph *graph, const struct node *node, const struct node *refused) {
     for (size_t i = 0; i < node->installs.count; i++) {
-        if (saw(refused, &node->installs.items[i]) || is_built_on(refused, &node->installs.items[i])) {
+        if (saw(graph, refused, &node->installs.items[i]) || is_built_on(refused, &node->installs.items[i])) {
             return true;
         }
     }

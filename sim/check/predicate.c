@@ -104,10 +104,44 @@ bool predicate_edges(struct graph *graph, struct node *node, void (*visit)(void 
     return any;
 }
 
-/* Is it the version by which the row left what the scan saw? */
+struct install *predicate_last_change(const struct graph *graph, const struct scan *scan, const struct access *access) {
+    struct install *version;
+    graph_after(graph, access, &version);
+    while (version != NULL && !predicate_changes(scan, version)) {
+        version = version->older;
+    }
+    return version;
+}
+
+bool predicate_passed_over(const struct graph *graph, const struct node *node, const struct install *install) {
+    for (size_t i = 0; i < node->scans.count; i++) {
+        const struct scan *scan = &node->scans.items[i];
+        if (!in_range(scan, install) || !predicate_changes(scan, install)) {
+            continue;
+        }
+        for (size_t j = place_of(node, scan, install->key); j < scan->to && node->accesses.items[j].key == install->key; j++) {
+            const struct access *access = &node->accesses.items[j];
+            if (access->kind == ACCESS_PEEK && !access->pending && !access->gone &&
+                predicate_last_change(graph, scan, access) == install) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* For a row that the scan did not visit: was this version the last to take it out of the predicate? */
 static bool left_by(const struct node *scanner, const struct scan *scan, const struct install *install) {
-    return in_range(scan, install) && install->after_absent && predicate_changes(scan, install) &&
-           passing_of(scanner, scan, install) == PASSING_SEEN;
+    if (!in_range(scan, install) || !predicate_changes(scan, install)) {
+        return false;
+    }
+    do {
+        if (install->after_absent && passing_of(scanner, scan, install) == PASSING_SEEN) {
+            return true;
+        }
+        install = install->newer;
+    } while (install != NULL && !predicate_changes(scan, install));
+    return false;
 }
 
 bool predicate_saw_leave(const struct node *node, const struct install *install) {
@@ -146,10 +180,17 @@ bool predicate_would_change(const struct graph *graph, const struct node *node, 
     return false;
 }
 
-/* The number of the first version by which a row leaves its table, or how many there are: few remove anything. */
-static size_t first_leaving(const struct node *node) {
+static bool leads_to_deletion(const struct graph *graph, const struct install *install) {
+    while (graph->has_conditions && !install->after_absent && install->newer != NULL) {
+        install = install->newer;
+    }
+    return install->after_absent;
+}
+
+/* The index of the first version that can matter to a scan that did not visit its row, or the number of versions. */
+static size_t first_leaving(const struct graph *graph, const struct node *node) {
     size_t number = 0;
-    while (number < node->installs.count && !node->installs.items[number].after_absent) {
+    while (number < node->installs.count && !leads_to_deletion(graph, &node->installs.items[number])) {
         number++;
     }
     return number;
@@ -157,7 +198,7 @@ static size_t first_leaving(const struct node *node) {
 
 void predicate_seen(struct graph *graph, struct node *node, void (*visit)(void *context, const struct edge *edge),
                     void *context) {
-    size_t first = first_leaving(node);
+    size_t first = first_leaving(graph, node);
     if (first == node->installs.count) {
         return;
     }

@@ -60,11 +60,17 @@ static bool pays_for_validating_absent_rows(const struct run_spec *spec) {
            (scans_inserts || may_find_no_row(spec));
 }
 
+/* In the other workloads no scan has a condition, and no transaction deletes a row that it inserted. */
+static bool certifies_rejected_rows(const struct run_spec *spec) {
+    static const char *const workloads[] = {"job_queue", "mix", "wild", NULL};
+    return spec->certify && is_among(spec->workload->name, workloads) && may_find_no_row(spec);
+}
+
 /* Each correction names the runs that it can change. docs/MODEL.md describes them. */
 static const struct correction corrections[] = {
     {"scan_marks", 1, marks_whole_tables},   {"cpu_detect", 1, pays_for_detection},
     {"cpu_hop", 1, pays_for_hops_of_claims}, {"cpu_validate", 1, pays_for_validating_absent_rows},
-    {"no_row", 1, may_find_no_row},          {0},
+    {"no_row", 1, may_find_no_row},          {"scan_edges", 1, certifies_rejected_rows}, {0},
 };
 
 const struct revisions revisions_now = {.kernel = 0, .corrections = corrections};

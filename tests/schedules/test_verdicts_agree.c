@@ -16,7 +16,7 @@ static const char *const forms[] = {
     "u#(*)", "q#(*):1", "q#(*):2", "w#(*,%)", "w#(*,+=1)", "w#(?,%,if=%)", "p#(s) w#(?,+=1) f#(s)", "i#(t,%)", "d#(!)",
     "d#(*)", "i#(!,%)",
     /* `check` takes these as written, but `none` has no locks and chooses values. */
-    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait", "u#(y,x):nowait", "w#(*,@?+1)"};
+    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait", "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)"};
 /* The first forms are reads and writes by key. Plain scans follow them. */
 enum { KEY_FORMS = 9, TEXTBOOK_FORMS = 11, FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
 
@@ -63,7 +63,7 @@ static void draw_schedule(uint64_t seed, size_t form_count, struct text *out) {
 }
 
 struct tally {
-    size_t compared, cycles, differences, missed;
+    size_t compared, cycles, differences;
 };
 
 static bool has_cycle(const struct verdict *verdict) {
@@ -186,21 +186,11 @@ static void compare_none(struct tally *tally, const char *schedule) {
     schedule_book_free(&book);
 }
 
-/* A limit of the certifier: one transaction takes a row out of a predicate, a second writes the row again, and a scan
- * then passes it. The scan depends on the first transaction, but the certifier has no such edge. */
-static bool is_missed_by_certifier(const struct play *play) {
-    const char *cycle = text_string(&play->verdict.reasons[JUDGE_CONFLICT_SERIALIZABLE]);
-    return has_cycle(&play->verdict) && (play->flaws & ~(1u << FLAW_G1A | 1u << FLAW_G1B)) == 0 &&
-           strstr(cycle, " looked (") != NULL;
-}
-
 static void compare(struct tally *tally, const char *algorithm, const char *schedule) {
     struct trial_play trial;
     trial_open(&trial, algorithm, schedule);
     assert_string_equal(text_string(&trial.play.lost_wake), "");
-    if (trial.play.judged && is_missed_by_certifier(&trial.play)) {
-        tally->missed++;
-    } else if (trial.play.judged) {
+    if (trial.play.judged) {
         count(tally, &trial.play, agrees_with_certifier(&trial.play), algorithm, schedule);
     }
     trial_close(&trial);
@@ -224,16 +214,23 @@ static void every_algorithm_agrees_with_the_certifier(void **state) {
     }
     text_free(&schedule);
     assert_int_equal(tally.differences, 0);
-    assert_true(tally.missed <= tally.compared / 30000);
     assert_true(tally.cycles > tally.compared / 200);
 }
 
-static void a_scan_depends_on_the_write_that_took_a_row_out(void **state) {
+static void both_find_cycles_through_rows_that_a_scan_rejects(void **state) {
     (void)state;
-    static const struct trial trials[] = {
-        {"mvcc-rc", "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 w3(z,4) c3 q2(P) c2", "not serializable: T1 T2"}};
-    TRIAL_TRY(trials);
+    static const char *const schedules[] = {
+        "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 w3(z,4) c3 q2(P) c2",
+        "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 d3(z) c3 q2(P) c2",
+        "init x=0 z=2\npred P: v=2\nr2(x) w1(x,1) w1(z,3) c1 d3(z) c3 q2(P) c2",
+        "init x=0 z=2\npred P: v>=2\nw1(P,5,if=3) w2(z,3) w2(x,1) c2 r1(x) c1"};
+    struct tally tally = {0};
+    for (size_t i = 0; i < sizeof schedules / sizeof schedules[0]; i++) {
+        compare(&tally, "mvcc-rc", schedules[i]);
+        assert_int_equal(tally.cycles, i + 1);
+    }
+    assert_int_equal(tally.differences, 0);
 }
 
-TEST_GROUP(verdicts_agree, cmocka_unit_test(a_scan_depends_on_the_write_that_took_a_row_out),
+TEST_GROUP(verdicts_agree, cmocka_unit_test(both_find_cycles_through_rows_that_a_scan_rejects),
            cmocka_unit_test(none_agrees_with_check), cmocka_unit_test(every_algorithm_agrees_with_the_certifier))

@@ -52,14 +52,25 @@ static void edges_of_read(struct naive *naive, int reader, const struct seen *se
     }
 }
 
+int naive_last_changer(const struct naive *naive, const struct attempt *scanner, const struct seen *seen) {
+    for (int at = naive_position(naive, seen->row, seen->writer); at > 0; at--) {
+        const struct image *image = &naive->rows[seen->row][at];
+        if (image->committed && naive_changes(scanner, seen->row, image)) {
+            return image->writer;
+        }
+    }
+    return 0;
+}
+
 static void edges_of_scan(struct naive *naive, int reader, const struct seen *seen) {
     const struct attempt *scanner = &naive->attempts[reader];
     if (seen->sight == SIGHT_ROW || seen->writer == reader || !naive_is_version(naive, seen)) {
         return;
     }
     int at = naive_position(naive, seen->row, seen->writer);
-    if (naive_changes(scanner, seen->row, &naive->rows[seen->row][at])) {
-        naive->wr[seen->writer] |= UINT64_C(1) << reader;
+    int changer = naive_last_changer(naive, scanner, seen);
+    if (changer != reader) {
+        naive->wr[changer] |= UINT64_C(1) << reader;
     }
     for (int next = naive_committed_above(naive, seen->row, at); next >= 0;
          next = naive_committed_above(naive, seen->row, next)) {

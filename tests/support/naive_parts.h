@@ -84,6 +84,8 @@ void naive_find_edges(struct naive *naive);
 uint64_t naive_reached(const struct naive *naive, uint64_t from);
 /* Does the image change whether the row is one that the scan wants? */
 bool naive_changes(const struct attempt *scanner, int row, const struct image *image);
+/* The last writer, up to the version seen, that changed whether the row matches; 0 if there is none. */
+int naive_last_changer(const struct naive *naive, const struct attempt *scanner, const struct seen *seen);
 /* Is what was seen a version of the history? */
 bool naive_is_version(const struct naive *naive, const struct seen *seen);
 

@@ -83,9 +83,8 @@ static uint64_t builds_on(const struct naive *naive, int number) {
     for (int row = 0; row < ROWS; row++) {
         const struct seen *seen = &attempt->scanned[row];
         from |= attempt->wishes[row].any ? UINT64_C(1) << attempt->wishes[row].base : 0;
-        if (attempt->scanned_all && seen->sight != SIGHT_ROW && counts(naive, number, seen) &&
-            naive_changes(attempt, row, &naive->rows[row][naive_position(naive, row, seen->writer)])) {
-            from |= UINT64_C(1) << seen->writer;
+        if (attempt->scanned_all && seen->sight != SIGHT_ROW && counts(naive, number, seen)) {
+            from |= UINT64_C(1) << naive_last_changer(naive, attempt, seen);
         }
     }
     return from;
