@@ -134,13 +134,26 @@ static double read_mean(const void *row, const char *column) {
     return metric_find(column) != NULL ? estimate_of(row, metric_number(column)).mean : (double)NAN;
 }
 
+static double read_run(const void *row, const char *column) {
+    const struct table_run *run = row;
+    return metric_find(column) != NULL ? table_value(run->cells[TABLE_RUN_METRICS + metric_number(column)])
+                                       : (double)NAN;
+}
+
 void advice_look_for_starvation(struct advice *advice, const struct experiment *experiment, size_t point,
-                                const char *summary_row, struct text *sentence) {
+                                const char *summary_row, char *const *run_rows, size_t run_count,
+                                struct text *sentence) {
     struct looked_at row;
     struct point settings;
     open_row(&row, summary_row);
     experiment_point(experiment, point, &settings);
-    struct starvation starvation = starvation_judge(read_mean, &row, (double)settings.spec.system.terminals);
+    double terminals = (double)settings.spec.system.terminals;
+    struct starvation starvation = starvation_judge(read_mean, &row, terminals);
+    for (size_t i = 0; i < run_count; i++) {
+        struct table_run run = table_run_read(run_rows[i]);
+        starvation_judge_replication(&starvation, read_run, &run, terminals);
+        table_run_free(&run);
+    }
     if (starvation.kind != STARVATION_NONE) {
         enum advice_kind kind = starvation.kind == STARVATION_NO_COMMITS ? ADVICE_NO_COMMITS : ADVICE_ONE_TERMINAL;
         note(advice, kind, point, read_mean(&row, "aborts"), 0, 0);
@@ -185,7 +198,7 @@ static void add_starved(const struct advice *advice, enum advice_kind kind, cons
                         struct text *out) {
     const struct starvation *starvation = &advice->kinds[kind].starvation;
     add_start(advice, kind, experiment, starvation_fact(starvation->kind), out);
-    text_add(out, ", because ");
+    text_add(out, "%s, because ", starvation->partial ? " in some replications" : "");
     starvation_add_reason(starvation, out);
     text_add(out, ". %s", remedy_of(starvation));
 }

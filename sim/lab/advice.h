@@ -34,9 +34,10 @@ struct advice {
 /* Looks at a row of summary.csv; `batches`: NULL unless the intervals come from them. */
 void advice_look(struct advice *advice, const struct experiment_facts *facts, size_t point, const char *summary_row,
                  const struct table_batches *batches);
-/* Judges whether the point starves. If it does, notes a warning and adds the fact and its reason to `sentence`. */
+/* Judges whether the point or one of its runs starves. If so, notes a warning and adds the fact and its reason to `sentence`. */
 void advice_look_for_starvation(struct advice *advice, const struct experiment *experiment, size_t point,
-                                const char *summary_row, struct text *sentence);
+                                const char *summary_row, char *const *run_rows, size_t run_count,
+                                struct text *sentence);
 void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds);
 
 /* Prints one warning for each kind that was found, wrapped to the width of `out`. */

@@ -20,15 +20,15 @@ void caption_add_change(const char *set, struct text *changes) {
 
 /* ---- Judging the points ---- */
 
-struct summary_row {
-    const struct drawing_data *summary;
+struct file_row {
+    const struct drawing_data *file;
     size_t number;
 };
 
 static double read_cell(const void *from, const char *name) {
-    const struct summary_row *row = from;
-    size_t column = drawing_column(row->summary, name);
-    return column < row->summary->width ? table_value(drawing_cell(row->summary, row->number, column)) : (double)NAN;
+    const struct file_row *row = from;
+    size_t column = drawing_column(row->file, name);
+    return column < row->file->width ? table_value(drawing_cell(row->file, row->number, column)) : (double)NAN;
 }
 
 static size_t axes_end(const struct drawing_data *summary) { return drawing_column(summary, "replications"); }
@@ -61,23 +61,6 @@ static double terminals_of(const struct drawing_data *summary, size_t row, const
     return terminals;
 }
 
-struct starvation *caption_judge(const struct drawing_data *summary, const struct experiment *experiment) {
-    struct starvation *judged = mem_new(summary->rows, sizeof *judged);
-    size_t next = 0;
-    for (size_t row = 1; row < summary->rows; row++) {
-        double terminals = experiment != NULL ? terminals_of(summary, row, experiment, &next) : 0;
-        judged[row] = starvation_judge(read_cell, &(struct summary_row){summary, row}, terminals);
-    }
-    return judged;
-}
-
-static bool shows_times(const struct figure *figure) {
-    if (figure->kind == FIGURE_MAP) {
-        return starvation_distorts(figure->value);
-    }
-    return figure->source == FIGURE_HISTOGRAMS || starvation_distorts(figure->x) || starvation_distorts(figure->y);
-}
-
 /* All result files start with the same `count` columns, which identify the point. */
 static bool same_point(const struct drawing_data *a, size_t a_row, const struct drawing_data *b, size_t b_row,
                        size_t count) {
@@ -87,6 +70,34 @@ static bool same_point(const struct drawing_data *a, size_t a_row, const struct 
         }
     }
     return true;
+}
+
+struct starvation *caption_judge(const struct drawing_data *summary, const struct drawing_data *runs,
+                                 const struct experiment *experiment) {
+    struct starvation *judged = mem_new(summary->rows, sizeof *judged);
+    size_t next = 0;
+    for (size_t row = 1; row < summary->rows; row++) {
+        double terminals = experiment != NULL ? terminals_of(summary, row, experiment, &next) : 0;
+        judged[row] = starvation_judge(read_cell, &(struct file_row){summary, row}, terminals);
+        size_t count = axes_end(summary);
+        for (size_t run = 1; run < runs->rows; run++) {
+            if (same_point(runs, run, summary, row, count)) {
+                starvation_judge_replication(&judged[row], read_cell, &(struct file_row){runs, run}, terminals);
+            }
+        }
+    }
+    return judged;
+}
+
+static bool has_misleading_times(const struct starvation *point) {
+    return point->kind == STARVATION_ONE_TERMINAL || point->partial;
+}
+
+static bool shows_times(const struct figure *figure) {
+    if (figure->kind == FIGURE_MAP) {
+        return starvation_distorts(figure->value);
+    }
+    return figure->source == FIGURE_HISTOGRAMS || starvation_distorts(figure->x) || starvation_distorts(figure->y);
 }
 
 bool *caption_misleading_rows(const struct figure *figure, const struct drawing_data *data,
@@ -99,7 +110,7 @@ bool *caption_misleading_rows(const struct figure *figure, const struct drawing_
             point = (point + 1) % summary->rows;
             tried++;
         }
-        misleading[row] = tried < summary->rows && judged[point].kind == STARVATION_ONE_TERMINAL;
+        misleading[row] = tried < summary->rows && has_misleading_times(&judged[point]);
     }
     return misleading;
 }
@@ -176,7 +187,7 @@ static void note_point(struct caption *caption, size_t row, const struct starvat
 
 static const char *marking_of(const struct figure *figure) {
     if (figure->kind == FIGURE_MAP) {
-        return "Points with one committing terminal are left out";
+        return "Starved points are left out";
     }
     return figure->source == FIGURE_SUMMARY ? "Crossed-out points are misleading" : "Curves with * are misleading";
 }
@@ -184,15 +195,15 @@ static const char *marking_of(const struct figure *figure) {
 void caption_add(const struct figure *figure, const struct drawing_data *summary, const struct starvation *judged,
                  struct text *out) {
     struct caption caption = {.summary = summary};
-    bool one_terminal = false;
+    bool misleads = false;
     choose_columns(&caption, figure);
     for (size_t row = 1; row < summary->rows; row++) {
         if (judged[row].kind != STARVATION_NONE) {
             note_point(&caption, row, &judged[row]);
         }
-        one_terminal = one_terminal || judged[row].kind == STARVATION_ONE_TERMINAL;
+        misleads = misleads || has_misleading_times(&judged[row]);
     }
-    if (one_terminal && shows_times(figure)) {
+    if (misleads && shows_times(figure)) {
         text_add(out, "%s: their times omit the transactions that never commit.\n", marking_of(figure));
     }
     for (size_t i = 0; i < caption.count; i++) {
@@ -205,7 +216,7 @@ void caption_add(const struct figure *figure, const struct drawing_data *summary
         line_free(line);
     }
     if (caption.omitted > 0) {
-        text_add(out, "Further points that starved: %zu. See commits and fairness_jain in summary.csv.\n",
+        text_add(out, "Further points that starved: %zu. See commits and fairness_jain in runs.csv.\n",
                  caption.omitted);
     }
     vector_free(&caption.keys);

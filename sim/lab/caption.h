@@ -9,8 +9,9 @@
 void caption_add_change(const char *set, struct text *changes);
 
 /* Judges every row of summary.csv; free the array with mem_free. The experiment supplies the number of terminals
- * where that is not a column. It may be NULL. */
-struct starvation *caption_judge(const struct drawing_data *summary, const struct experiment *experiment);
+ * where that is not a column. It may be NULL. `runs` holds runs.csv and may be empty. */
+struct starvation *caption_judge(const struct drawing_data *summary, const struct drawing_data *runs,
+                                 const struct experiment *experiment);
 
 /* For each row of `data`, whether the figure would show a misleading time there. Free the array with mem_free. */
 bool *caption_misleading_rows(const struct figure *figure, const struct drawing_data *data,

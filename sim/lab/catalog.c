@@ -62,7 +62,7 @@ static const char *const kind_choices[] = {"curves", "map", NULL};
 
 static const struct option figure_rows[] = {
     {"title", OPTION_TEXT, offsetof(struct figure_settings, title), "Throughput", 0, 0, NULL, OPTION_OPTIONAL,
-     "the heading, the experiment's title if there is none"},
+     "the heading, by default the experiment's title; {section.key} stands for the value of that key"},
     {"source", OPTION_CHOICE, offsetof(struct figure_settings, source), "summary", 0, 0, figure_sources, 0,
      "summary: means; series: over the time, where series is not 0; histograms: what share took at most so long, where "
      "histograms = yes"},

@@ -70,7 +70,7 @@ void drawing_add_label(const struct drawing_data *data, const size_t *columns, s
         const char *name = drawing_cell(data, 0, column), *value = drawing_cell(data, row, column);
         text_add(label, "%s", k > 0 ? ", " : "");
         if (strcmp(name, "algorithm") != 0 && strcmp(name, "workload") != 0) {
-            text_add(label, "%s ", label_short(name));
+            text_add(label, "%s ", label_distinct(name, data->cells, data->width));
         }
         const char *unit = isfinite(table_value(value)) ? label_unit(name, drawing_cell(data, row, 1)) : "";
         text_add(label, "%s%s%s", drawing_shown(value), unit[0] != '\0' && strcmp(unit, "share") != 0 ? " " : "",

@@ -103,6 +103,20 @@ const struct glossary_term glossary_terms[] = {
      "The journal stores each finished run, so an interrupted experiment continues if the command is repeated. A "
      "revision number identifies the rules by which a result was computed.",
      "run, digest"},
+    {"set aside",
+     "Outdated figures, unreadable journals and the results of another config with the same name move to set-aside/N in the results folder. A run of another revision stays in its journal and is computed again.",
+     "journal, run"},
+    {"crashed, out of memory",
+     "A worker process died during a run. The other runs continue, and a message gives the command that repeats the run.",
+     "run, plan"},
+    {"gnuplot, font",
+     "gnuplot draws the figures. PNG and PDF need an installed font for every character. SVG uses the viewer's fonts.",
+     "plot"},
+    {"decimal comma, thousands separator",
+     "A comma separates the values of a list. Write 0.5 with a point, and write 1500 or 1_500 without a comma.",
+     "sweep"},
+    {"UTF-8, UTF-16, encoding, byte order mark", "Input files must be in UTF-8, with or without a byte order mark.",
+     "run, check"},
 
     /* Capacity planning */
     {"objective, SLO, SLA, capacity",

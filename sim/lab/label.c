@@ -28,6 +28,14 @@ const char *label_short(const char *column) {
     return dot != NULL ? dot + 1 : column;
 }
 
+const char *label_distinct(const char *column, char *const *header, size_t count) {
+    size_t alike = 0;
+    for (size_t i = 0; i < count; i++) {
+        alike += strchr(header[i], '.') != NULL && strcmp(label_short(header[i]), label_short(column)) == 0;
+    }
+    return alike > 1 ? column : label_short(column);
+}
+
 const char *label_unit(const char *column, const char *workload) {
     const struct metric *metric = metric_find(column);
     if (metric != NULL) {

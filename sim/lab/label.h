@@ -13,5 +13,7 @@ void label_add(const char *column, const char *workload, struct text *out);
 
 /* The axis without its section. */
 const char *label_short(const char *column);
+/* The short name, or the whole name if another key in the header has the same short name. */
+const char *label_distinct(const char *column, char *const *header, size_t count);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -86,6 +87,7 @@ static void execute(enum picture_program program, const char *script, const char
     text_add(&path, "./%s", script);
     if (program == PICTURE_GNUPLOT) {
         text_add(&argument, "picture = '%s'", temporary);
+        setenv("LC_ALL", "C.UTF-8", 1); /* in an ASCII locale, `set encoding utf8` prints a warning */
         execlp("gnuplot", "gnuplot", "-d", "-e", text_string(&argument), text_string(&path), (char *)NULL);
     } else {
         text_add(&argument, "-T%s", format);

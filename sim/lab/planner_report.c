@@ -436,7 +436,8 @@ static void add_law(const struct answer *answer, struct text *out) {
     if (usl_peak(usl, answer->sweep, answer->rung_count, &peak)) {
         text_add(out, "; by the law the peak is %.4g at N = %.3g\n", usl_at(usl, peak), peak);
     } else {
-        text_add(out, "; it shows no peak among the N = %g .. %g that were tried\n", usl->n_least, usl->n_most);
+        text_add(out, "; the law gives no reliable peak among the N = %g .. %g that were tried\n", usl->n_least,
+                 usl->n_most);
     }
 }
 

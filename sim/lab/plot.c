@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
@@ -24,12 +25,12 @@ struct data {
     struct drawing_data parts;
 };
 
-static bool data_load(struct data *data, const char *folder, enum figure_source source) {
+static bool data_load(struct data *data, const char *folder, const char *name) {
     if (data->content != NULL) {
         return true;
     }
     struct text path = {0};
-    text_add(&path, "%s/%s.csv", folder, figure_sources[source]);
+    text_add(&path, "%s/%s.csv", folder, name);
     *data = (struct data){.content = outfile_load(text_string(&path))};
     bool good = data->content != NULL;
     if (!good) {
@@ -168,20 +169,33 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     return good;
 }
 
+/* Without a readable runs.csv, only the means are judged. */
+static void points_judge(struct plot *plot) {
+    struct data runs = {0};
+    struct text path = {0};
+    text_add(&path, "%s/runs.csv", plot->request->folder);
+    if (access(text_string(&path), F_OK) != 0 || !data_load(&runs, plot->request->folder, "runs")) {
+        runs.parts.rows = 0;
+    }
+    plot->judged = caption_judge(&plot->data[FIGURE_SUMMARY].parts, &runs.parts, plot->experiment);
+    data_free(&runs);
+    text_free(&path);
+}
+
 /* Loads the summary and the source. If nothing committed, the run wrote no histograms, and their data stay empty. */
 static bool sources_load(struct plot *plot, enum figure_source source) {
     struct data *summary = &plot->data[FIGURE_SUMMARY];
-    if (!data_load(summary, plot->request->folder, FIGURE_SUMMARY)) {
+    if (!data_load(summary, plot->request->folder, figure_sources[FIGURE_SUMMARY])) {
         return false;
     }
     if (plot->judged == NULL) {
-        plot->judged = caption_judge(&summary->parts, plot->experiment);
+        points_judge(plot);
     }
     bool is_empty = source == FIGURE_HISTOGRAMS;
     for (size_t row = 1; is_empty && row < summary->parts.rows; row++) {
-        is_empty = plot->judged[row].kind == STARVATION_NO_COMMITS;
+        is_empty = plot->judged[row].kind == STARVATION_NO_COMMITS && !plot->judged[row].partial;
     }
-    return is_empty || data_load(&plot->data[source], plot->request->folder, source);
+    return is_empty || data_load(&plot->data[source], plot->request->folder, figure_sources[source]);
 }
 
 static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure) {

@@ -154,7 +154,7 @@ static void columns_choose(struct sheet *sheet) {
     }
     for (size_t i = 2; i < end; i++) {
         const char *name = cell_of(sheet, 0, i), *workload = cell_of(sheet, sheet->rows > 1 ? 1 : 0, 1);
-        column_add(sheet, i, label_short(name), label_unit(name, workload), KIND_TEXT);
+        column_add(sheet, i, label_distinct(name, sheet->cells, end), label_unit(name, workload), KIND_TEXT);
     }
     sheet->grid.keys = sheet->grid.columns.count;
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {

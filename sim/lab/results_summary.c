@@ -94,7 +94,8 @@ static void point_write(struct results *results, size_t point, const struct rows
         compare(results, point, rows, &words);
     }
     struct text starvation = {0};
-    advice_look_for_starvation(&results->advice, results->experiment, point, text_string(&row), &starvation);
+    advice_look_for_starvation(&results->advice, results->experiment, point, text_string(&row), rows->items,
+                               rows->count, &starvation);
     if (point < RESULTS_REPORT_POINTS) {
         report_line(results, &row, text_string(&starvation), text_string(&words));
     }

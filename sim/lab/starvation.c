@@ -48,9 +48,19 @@ struct starvation starvation_judge(starvation_reader *read, const void *row, dou
     bool one_terminal = terminals >= 2 && commits >= COMMITS_MIN && effective <= EFFECTIVE_TERMINALS_MAX;
     if (commits <= 0 || one_terminal) {
         return (struct starvation){one_terminal ? STARVATION_ONE_TERMINAL : STARVATION_NO_COMMITS, cause_of(read, row),
-                                   most_frequent_abort(read, row)};
+                                   most_frequent_abort(read, row), false};
     }
     return (struct starvation){.kind = STARVATION_NONE};
+}
+
+void starvation_judge_replication(struct starvation *point, starvation_reader *read, const void *run,
+                                  double terminals) {
+    struct starvation found = starvation_judge(read, run, terminals);
+    /* Under a light load, a replication without any transaction is an ordinary sample. */
+    if (point->kind == STARVATION_NONE && found.kind != STARVATION_NONE && found.cause != STARVATION_IDLE) {
+        *point = found;
+        point->partial = true;
+    }
 }
 
 const char *starvation_fact(enum starvation_kind kind) {
@@ -73,7 +83,8 @@ void starvation_add_reason(const struct starvation *starvation, struct text *out
 }
 
 void starvation_add_sentence(const struct starvation *starvation, struct text *out) {
-    text_add(out, "%s, because ", starvation_fact(starvation->kind));
+    text_add(out, "%s%s, because ", starvation_fact(starvation->kind),
+             starvation->partial ? " in some replications" : "");
     starvation_add_reason(starvation, out);
 }
 

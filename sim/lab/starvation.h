@@ -23,6 +23,7 @@ struct starvation {
     enum starvation_kind kind;
     enum starvation_cause cause;
     const char *abort_reason; /* the most frequent one, such as "deadlock"; NULL if nothing aborted */
+    bool partial;             /* found in a replication, but not in the means of its point */
 };
 
 /* Returns the value of a column of summary.csv in `row`, or not-a-number if the cell is empty or missing. */
@@ -31,6 +32,8 @@ typedef double starvation_reader(const void *row, const char *column);
 /* Judges one row. `terminals` is the point's system.terminals. If it is 0 or not-a-number, the row's column
  * system.terminals is used. If that column is missing too, only STARVATION_NO_COMMITS can be found. */
 struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals);
+/* Means can hide a starved run. Call this with each replication of a point, after judging the means into `point`. */
+void starvation_judge_replication(struct starvation *point, starvation_reader *read, const void *run, double terminals);
 
 /* "nothing committed" or "one terminal made nearly all commits". */
 const char *starvation_fact(enum starvation_kind kind);

@@ -190,3 +190,18 @@ only_fonts() { # FILE...
         [[ "$(words out/$figure.svg)" == *"nothing committed, because"* ]]
     done
 }
+
+@test "plot prints no warning in an ASCII locale" {
+    "$ccsim" run hot.ini -o out --quiet --no-plot
+    LC_ALL=C "$ccsim" plot out 2>warnings
+    [ ! -s warnings ]
+}
+
+@test "axes with the same short name get their whole names in the table and the legend" {
+    printf '%s\n' '[experiment]' 'algorithm = 2pl' 'warmup = 0' 'duration = 100ms' '[workload]' 'name = mix' \
+        '[table a]' 'rows = 5' '[table b]' 'rows = 5' '[transaction t]' 'let k = 1' 'steps = r(a k) r(b k)' \
+        '[sweep]' 'table.a.rows = 5 6' 'table.b.rows = 7 8' 'system.terminals = 1 2' \
+        '[figure f]' 'x = system.terminals' 'y = throughput_tps' >two.ini
+    "$ccsim" run two.ini -o out | grep 'table.a.rows  *table.b.rows  *terminals'
+    grep -q 'table.a.rows 5, table.b.rows 7' out/f.gp
+}

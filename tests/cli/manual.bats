@@ -141,3 +141,9 @@ all_explained() {
     [ "$status" -eq 2 ]
     [[ "$output" == *"did you mean livelock?" ]]
 }
+
+@test "the words of messages and the placeholder of titles are explained" {
+    all_explained < <(printf '%s\n' 'lost wake-up' 'not judged' 'set aside' set-aside revision crashed font gnuplot \
+        'decimal comma' UTF-16)
+    "$ccsim" help title | grep -F '{section.key}'
+}

@@ -15,7 +15,7 @@ hot_row() {
         --set experiment.replications=1 "$@"
 }
 
-@test "a livelock is reported with its reason, and the remedy ends it" {
+write_livelock() {
     cat >c.ini <<'END'
 [experiment]
 title        = Updates and inserts on one table
@@ -47,6 +47,10 @@ let n = sequence(task)
 let last = last(task)
 steps = w(task id>=last-5 & v=0, 1) i(task n, 0)
 END
+}
+
+@test "a livelock is reported with its reason, and the remedy ends it" {
+    write_livelock
     run -0 --separate-stderr "$ccsim" run c.ini -o out
     [[ "$output" == *"* next_key: nothing committed, because transactions were aborted again and again (deadlock)."* ]]
     [[ "$output" != *"* no_gaps"* ]]
@@ -82,4 +86,18 @@ END
 @test "a single commit in a short run is no starvation" {
     run -0 hot_row --only algorithm=2pl --set system.terminals=8 --set cost.cpu_access=250ms
     [[ "$output" == *" 0.125 "* && "$output" != *"one terminal"* ]]
+}
+
+@test "a livelock in only some replications is reported in the table and the figure" {
+    write_livelock
+    printf '[figure times]\nx = system.terminals\ny = response_p95_ms\n' >>c.ini
+    "$ccsim" run c.ini -o out --set algorithm=next_key --set 'system.terminals=4 12' --set experiment.replications=4 \
+        --set experiment.duration=300ms --set experiment.warmup=300ms >table 2>warnings
+    [ "$(awk '/[0-9]\*/ { print $2 }' table)" = 12 ]
+    grep 'nothing committed in some replications, because .*(deadlock)' table
+    grep 'nothing committed at 1 of 2 points.* in some replications' warnings
+    grep -q 'Crossed-out' out/times.svg
+    grep -q 'terminals = 12: nothing committed in some replications' out/times.svg
+    rm out/runs.csv
+    "$ccsim" plot out
 }
