@@ -34,6 +34,12 @@ headers_alone() {
     done
 }
 
+# Headers include each other in one direction only. tsort names the files of each cycle.
+include_cycles() {
+    grep -Ho '^#include "[^"]*' "${headers[@]}" | sed 's/:#include "/ /' | LC_ALL=C tsort 2>&1 >/dev/null |
+        sed -n 's/^tsort: \([^ :]*\.h\)$/\1:1: this header is part of a cycle of includes/p'
+}
+
 # A file of these folders is the contract's own, or an algorithm or workload that the registry lists, or a part of one:
 # mix_scan.c beside mix.c.
 registered() {
@@ -67,6 +73,7 @@ run_checks() {
     words
     shellcheck --format=gcc scripts/*.sh bench/*.sh .ci/run 2>&1 | sed "s/: note: /: shellcheck: /"
     headers_alone
+    include_cycles
     [ ${#sources[@]} -eq 0 ] || clang "${language[@]}" "${warnings[@]}" -fsyntax-only "${sources[@]}" 2>&1
     [ "$quick" != quick ] || return 0
     printf '%s\0' "${sources[@]}" | xargs -0 -P "$jobs" -n 4 scripts/lint_tidy.sh "${language[@]}" --

@@ -34,6 +34,12 @@ finds() { # finds FILE:LINE TEXT
     finds sim/base/thing.c:4 "sim/base may not include sim/kernel/tick.h"
 }
 
+@test "headers of one layer may not include each other" {
+    printf '/* other.h - a thing. */\n#pragma once\n#include "sim/base/thing.h"\n' >"$tree/sim/base/other.h"
+    echo '#include "sim/base/other.h"' >>"$tree/sim/base/thing.h"
+    finds sim/base/other.h:1 "cycle of includes"
+}
+
 @test "workloads may not see the algorithms" {
     echo '#include "sim/cc/cc.h"' >>"$tree/workloads/workload.c"
     finds workloads/workload.c:4 "may not include"
