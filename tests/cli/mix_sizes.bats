@@ -45,16 +45,19 @@ column() { mlr --icsv --onidx cut -f "$1" out/runs.csv; }
     [[ "$output" == *comma* ]]
 }
 
-# instructions STEPS: what 20 simulated seconds take if a transaction updates one row STEPS times.
+# instructions STEPS DURATION: what a run takes if a transaction updates one row STEPS times.
 instructions() {
     { cat mix.ini && printf '[transaction x]\nsteps =' && yes '  w(t0 1, +=1)' | head -n "$1"; } >long.ini
     valgrind --tool=callgrind --callgrind-out-file=/dev/null "$ccsim" run long.ini -q --no-plot --fresh -j1 -o out \
-        --set cost.cpu_write=1ms 2>&1 | awk '/Collected/ { sum += $NF } END { printf "%.0f\n", sum }'
+        --set cost.cpu_write=1ms --set "experiment.duration=$2" 2>&1 |
+        awk '/Collected/ { sum += $NF } END { printf "%.0f\n", sum }'
 }
 
 @test "a step of a long transaction takes about as many instructions as a step of a short one" {
-    short=$(instructions 500) long=$(instructions 4000)
-    echo "$short $long"
+    read_short=$(instructions 250 1ms) read_long=$(instructions 2000 1ms)
+    short=$(($(instructions 250 20s) - read_short)) long=$(($(instructions 2000 20s) - read_long))
+    echo "reading: $read_short, $read_long; simulating: $short, $long"
+    [ "$read_long" -lt $((9 * read_short)) ]
     [ "$(column commits)" -ge 4 ]
-    [ "$long" -lt $((3 * short)) ]
+    [ "$long" -lt $((2 * short)) ]
 }
