@@ -320,12 +320,51 @@ void graph_index_late(struct graph *graph, struct node *node, size_t number) {
     }
 }
 
+static void remove_reader(struct graph *graph, struct install *install, const struct node *node) {
+    for (struct reader **link = &install->readers; *link != NULL;) {
+        struct reader *reader = *link;
+        if (reader->node == node) {
+            *link = reader->next;
+            pool_put(&graph->readers, reader);
+        } else {
+            link = &reader->next;
+        }
+    }
+}
+
+bool graph_is_read_by(const struct graph *graph, const struct install *install, const struct node *node) {
+    for (size_t i = 0; i < node->accesses.count; i++) {
+        const struct access *access = &node->accesses.items[i];
+        if (access->writer == install->writer->id && access->key == install->key && access->table == install->table &&
+            access_counts(access)) {
+            return true;
+        }
+    }
+    return predicate_passed_over(graph, node, install);
+}
+
+/* Renews the scanner's entry among the readers of the version. True if a scan left out the row because of it. */
+static bool index_again(struct graph *graph, struct install *install, struct node *scanner) {
+    if (scanner == install->writer) {
+        return false;
+    }
+    remove_reader(graph, install, scanner);
+    if (scanner->indexed && graph_is_read_by(graph, install, scanner)) {
+        add_reader(graph, install, scanner);
+    }
+    bool depends = predicate_passed_over(graph, scanner, install) || predicate_saw_leave(scanner, install);
+    scanner->held |= depends;
+    return depends;
+}
+
 void graph_index_beneath(struct graph *graph, struct install *install) {
+    struct install *above = install->newer;
+    above->before = install->after;
+    above->before_absent = install->after_absent;
     for (struct node *scanner = graph->scanners.first; scanner != NULL; scanner = scanner->scan_next) {
-        bool passed = predicate_passed_over(graph, scanner, install);
-        scanner->held |= passed || predicate_saw_leave(scanner, install);
-        if (passed && scanner->indexed) {
-            add_reader(graph, install, scanner);
+        if (predicate_concerns(scanner, install)) {
+            index_again(graph, install, scanner);
+            scanner->gained_at = index_again(graph, above, scanner) ? install->writer->seq : scanner->gained_at;
         }
     }
 }
@@ -404,18 +443,6 @@ static void forget(struct graph *graph, struct node *node) {
     node_list_remove(&graph->committed, node);
     graph->kept--;
     graph_recycle(graph, node);
-}
-
-static void remove_reader(struct graph *graph, struct install *install, const struct node *node) {
-    for (struct reader **link = &install->readers; *link != NULL;) {
-        struct reader *reader = *link;
-        if (reader->node == node) {
-            *link = reader->next;
-            pool_put(&graph->readers, reader);
-        } else {
-            link = &reader->next;
-        }
-    }
 }
 
 /* A node that is dropped although others lead to it leaves their versions' lists of readers. A scan can be listed at

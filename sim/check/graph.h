@@ -16,7 +16,7 @@
  *
  * Commits are numbered (seq). An edge to a node that committed earlier points *backward*. All edges that a commit adds
  * touch the node that commits, so a new cycle passes through it and leaves it by a backward edge: no backward edge, no
- * search.
+ * search. The exception is a version put beneath another: it can add an edge from the upper one to a scan (`gained_at`).
  *
  * What is forgotten. A node is *closed* when every attempt that was running at its commit has ended. Who begins after a
  * node's commit neither reads a version that it superseded nor writes beneath it (the certifier reports a `dead` read
@@ -109,6 +109,7 @@ struct node {
     VECTOR(struct scan) scans;
     VECTOR(struct waiting_reader) waiting;
     struct node *scan_previous, *scan_next; /* committed nodes with scans */
+    uint64_t gained_at;                     /* the last commit that gave one of its scans an edge from a third node */
     uint64_t judged_after;                  /* of a refused one: the latest attempt that had begun when it ended */
     uint64_t marks[NODE_MARKS];             /* of the latest search that came here, by its state */
 };
@@ -201,8 +202,11 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked);
 /* A reader whose pending access was resolved: to be indexed again. */
 void graph_index_late(struct graph *graph, struct node *node, size_t number);
 
-/* Adds the edges to committed scans from a version that was linked beneath others. */
+/* A version was linked beneath another, which therefore replaced a different value. Corrects that value and the edges
+ * from both versions to committed scans. */
 void graph_index_beneath(struct graph *graph, struct install *install);
+/* Does a wr edge lead from the version to `node`, by a read or by a row that a scan visited? */
+bool graph_is_read_by(const struct graph *graph, const struct install *install, const struct node *node);
 
 /* Forgets what is in no new cycle. All nodes with seq <= closed_seq are closed. */
 void graph_prune(struct graph *graph, uint64_t closed_seq);
@@ -229,6 +233,8 @@ bool predicate_would_change(const struct graph *graph, const struct node *node, 
 struct install *predicate_last_change(const struct graph *graph, const struct scan *scan, const struct access *access);
 /* Did a scan of `node` visit the row and pass over it because of that version? */
 bool predicate_passed_over(const struct graph *graph, const struct node *node, const struct install *install);
+/* Does the version move its row into or out of the predicate of a scan of `node`? */
+bool predicate_concerns(const struct node *node, const struct install *install);
 /* Does the version change whether the row is in the scan's range? */
 bool predicate_changes(const struct scan *scan, const struct install *install);
 

@@ -55,14 +55,7 @@ static const struct install *own_of(const struct node *node, uint32_t table, int
 }
 
 static bool saw(const struct graph *graph, const struct node *refused, const struct install *install) {
-    for (size_t i = 0; i < refused->accesses.count; i++) {
-        const struct access *access = &refused->accesses.items[i];
-        if (access->writer == install->writer->id && access->key == install->key && access->table == install->table &&
-            access_counts(access)) {
-            return true;
-        }
-    }
-    return predicate_passed_over(graph, refused, install) || predicate_saw_leave(refused, install);
+    return graph_is_read_by(graph, install, refused) || predicate_saw_leave(refused, install);
 }
 
 static bool is_built_on(const struct node *refused, const struct install *install) {

@@ -17,6 +17,15 @@ static bool in_range(const struct scan *scan, const struct install *install) {
     return install->table == scan->table && scan->first <= install->key && install->key <= scan->last;
 }
 
+bool predicate_concerns(const struct node *node, const struct install *install) {
+    for (size_t i = 0; i < node->scans.count; i++) {
+        if (in_range(&node->scans.items[i], install) && predicate_changes(&node->scans.items[i], install)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The number of the scan's first access with a key >= `key`. */
 static size_t place_of(const struct node *node, const struct scan *scan, int64_t key) {
     size_t low = scan->from, high = scan->to;
@@ -119,7 +128,8 @@ bool predicate_passed_over(const struct graph *graph, const struct node *node, c
         if (!in_range(scan, install) || !predicate_changes(scan, install)) {
             continue;
         }
-        for (size_t j = place_of(node, scan, install->key); j < scan->to && node->accesses.items[j].key == install->key; j++) {
+        for (size_t j = place_of(node, scan, install->key); j < scan->to && node->accesses.items[j].key == install->key;
+             j++) {
             const struct access *access = &node->accesses.items[j];
             if (access->kind == ACCESS_PEEK && !access->pending && !access->gone &&
                 predicate_last_change(graph, scan, access) == install) {

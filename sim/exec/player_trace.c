@@ -28,19 +28,20 @@ static void push(struct player *player, const struct txn *txn, struct trace_even
 
 /* ---- Whose version is it? ---- */
 
-/* The life that installed the row's version just before that of `before` did, or its last one (PLAY_NONE). */
-static uint32_t installed_before(const struct player *player, uint32_t row, uint32_t before) {
-    bool reached = before == PLAY_NONE;
-    for (size_t i = player->trace.count; i-- > 0;) {
+/* The life whose version of the row was the newest before event `end`, or before the life `before` installed its own.
+ * That need not be the last one installed: a version can be put beneath another. */
+static uint32_t newest_before(const struct player *player, uint32_t row, size_t end, uint32_t before) {
+    uint32_t newest = PLAY_NONE;
+    for (size_t i = 0; i < end; i++) {
         const struct trace_event *event = &player->trace.items[i];
         if (event->kind == TRACE_INSTALL && event->row == row) {
-            if (reached) {
-                return event->life;
+            if (event->life == before) {
+                break;
             }
-            reached = event->life == before;
+            newest = event->other == newest ? event->life : newest;
         }
     }
-    return PLAY_NONE;
+    return newest;
 }
 
 /* The store forgets rows that are absent for everybody. When one of them is met again, what stands there is the
@@ -56,7 +57,7 @@ static uint32_t writer_of(const struct player *player, uint32_t row, const struc
         above = store_committed_above(record, above);
     }
     uint32_t before = above != NULL ? life_of(above->writer) : but != NULL ? life_of(but->writer) : PLAY_NONE;
-    return installed_before(player, row, before);
+    return newest_before(player, row, player->trace.count, before);
 }
 
 /* ---- Reads ---- */
@@ -206,12 +207,7 @@ static uint32_t deleter_of(struct player *player, const struct txn *txn, uint32_
            !(trace[i].life == life_of(txn->id) && trace[i].scan && rows[trace[i].row].id > rows[row].id)) {
         i++;
     }
-    while (i-- > 0) {
-        if (trace[i].kind == TRACE_INSTALL && trace[i].row == row && trace[i].absent) {
-            return trace[i].life;
-        }
-    }
-    return PLAY_NONE;
+    return newest_before(player, row, i, PLAY_NONE);
 }
 
 /* Rows that a scan did not visit were absent for everybody. */

@@ -182,7 +182,8 @@ static void report_version(struct world *world, struct actor *actor, const struc
 static __attribute__((noinline)) void read_slowly(struct world *world, struct actor *actor, const struct row *row,
                                                   const struct version *seen, bool wanted) {
     /* A scan reads every row that matches its predicate, even if its second condition then rejects the row. */
-    bool there = !seen->absent && (!actor->step.scan || wanted || condition_holds(&actor->step.condition, row->key, seen->value));
+    bool there = !seen->absent &&
+                 (!actor->step.scan || wanted || condition_holds(&actor->step.condition, row->key, seen->value));
     report_version(world, actor, row, seen, there ? SIGHT_ROW : actor->step.scan ? SIGHT_NO_MATCH : SIGHT_NO_ROW);
 }
 

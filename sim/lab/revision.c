@@ -52,25 +52,32 @@ static bool may_find_no_row(const struct run_spec *spec) {
     return is_among(spec->workload->name, workloads);
 }
 
-static bool pays_for_validating_absent_rows(const struct run_spec *spec) {
-    static const char *const algorithms[] = {"occ", "occ-parallel", "silo", "tictoc", "ssn", NULL};
-    bool scans_inserts = strcmp(spec->workload->name, "ycsb") == 0 && !workload_has(spec, "scan_fraction", "0") &&
-                         !workload_has(spec, "insert_fraction", "0");
-    return !distribution_is_zero(&spec->cost.cpu_validate) && is_among(spec->algorithm->name, algorithms) &&
-           (scans_inserts || may_find_no_row(spec));
+static bool scans_inserts(const struct run_spec *spec) {
+    return strcmp(spec->workload->name, "ycsb") == 0 && !workload_has(spec, "scan_fraction", "0") &&
+           !workload_has(spec, "insert_fraction", "0");
 }
 
-/* In the other workloads no scan has a condition, and no transaction deletes a row that it inserted. */
+static bool pays_for_validating_absent_rows(const struct run_spec *spec) {
+    static const char *const algorithms[] = {"occ", "occ-parallel", "silo", "tictoc", "ssn", NULL};
+    return !distribution_is_zero(&spec->cost.cpu_validate) && is_among(spec->algorithm->name, algorithms) &&
+           (scans_inserts(spec) || may_find_no_row(spec));
+}
+
+/* In the other workloads no row enters or leaves a scan's predicate. In ycsb only a write over an uncommitted insert matters. */
 static bool certifies_rejected_rows(const struct run_spec *spec) {
-    static const char *const workloads[] = {"job_queue", "mix", "wild", NULL};
-    return spec->certify && is_among(spec->workload->name, workloads) && may_find_no_row(spec);
+    bool shows_dirty = (spec->algorithm->flags & CC_SHOWS_DIRTY) != 0;
+    return spec->certify && (may_find_no_row(spec) || (shows_dirty && scans_inserts(spec)));
 }
 
 /* Each correction names the runs that it can change. docs/MODEL.md describes them. */
 static const struct correction corrections[] = {
-    {"scan_marks", 1, marks_whole_tables},   {"cpu_detect", 1, pays_for_detection},
-    {"cpu_hop", 1, pays_for_hops_of_claims}, {"cpu_validate", 1, pays_for_validating_absent_rows},
-    {"no_row", 1, may_find_no_row},          {"scan_edges", 1, certifies_rejected_rows}, {0},
+    {"scan_marks", 1, marks_whole_tables},
+    {"cpu_detect", 1, pays_for_detection},
+    {"cpu_hop", 1, pays_for_hops_of_claims},
+    {"cpu_validate", 1, pays_for_validating_absent_rows},
+    {"no_row", 1, may_find_no_row},
+    {"scan_edges", 1, certifies_rejected_rows},
+    {0},
 };
 
 const struct revisions revisions_now = {.kernel = 0, .corrections = corrections};

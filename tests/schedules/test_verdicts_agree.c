@@ -11,14 +11,15 @@
 enum { TXNS_MAX = 4, SHOWN_MAX = 20 };
 
 /* In a form, # is the transaction, ? a row that exists, ! any row, * a predicate and % a value. */
-static const char *const forms[] = {
-    "r#(?)", "r#(!)", "r#(x,y)", "w#(?,%)", "w#(?,+=1)", "w#(?,@?+1)", "r#(x) w#(?,$x+1)", "u#(?)", "s#(?)", "q#(*)",
-    "u#(*)", "q#(*):1", "q#(*):2", "w#(*,%)", "w#(*,+=1)", "w#(?,%,if=%)", "p#(s) w#(?,+=1) f#(s)", "i#(t,%)", "d#(!)",
-    "d#(*)", "i#(!,%)",
-    /* `check` takes these as written, but `none` has no locks and chooses values. */
-    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait", "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)"};
+static const char *const forms[] = {"r#(?)", "r#(!)", "r#(x,y)", "w#(?,%)", "w#(?,+=1)", "w#(?,@?+1)",
+                                    "r#(x) w#(?,$x+1)", "u#(?)", "s#(?)", "q#(*)", "u#(*)", "q#(*):1", "q#(*):2",
+                                    "w#(*,%)", "w#(*,+=1)", "w#(?,%,if=%)", "p#(s) w#(?,+=1) f#(s)", "i#(t,%)", "d#(!)",
+                                    "d#(*)", "i#(!,%)",
+                                    /* `check` takes these as written, but `none` has no locks and chooses values. */
+                                    "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait",
+                                    "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)"};
 /* The first forms are reads and writes by key. Plain scans follow them. */
-enum { KEY_FORMS = 9, TEXTBOOK_FORMS = 11, FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
+enum { TEXTBOOK_FORMS = 11, FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
 
 static void add_form(struct stream *stream, const char *form, unsigned txn, struct text *out) {
     for (; *form != '\0'; form++) {
@@ -172,8 +173,7 @@ static bool agrees_with_certifier(const struct play *play) {
 }
 
 /* `none` gets the verdict of `check`, which also counts conflicts with intermediate writes. Here a copy of it is judged by
- * versions like any other algorithm. The schedule has no scans: the certifier misses some edges of scans over
- * uncommitted rows. */
+ * versions like any other algorithm. */
 static void compare_none(struct tally *tally, const char *schedule) {
     struct cc_ops copy = *cc_find("none");
     struct schedule_book book = {0};
@@ -208,7 +208,6 @@ static void every_algorithm_agrees_with_the_certifier(void **state) {
                 compare(&tally, cc_registry[i]->name, schedule.bytes);
             }
         }
-        draw_schedule(seed, KEY_FORMS, &schedule);
         compare_none(&tally, schedule.bytes);
         compare(&tally, variants[seed % (sizeof variants / sizeof variants[0])], schedule.bytes);
     }
@@ -219,16 +218,20 @@ static void every_algorithm_agrees_with_the_certifier(void **state) {
 
 static void both_find_cycles_through_rows_that_a_scan_rejects(void **state) {
     (void)state;
-    static const char *const schedules[] = {
-        "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 w3(z,4) c3 q2(P) c2",
-        "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 d3(z) c3 q2(P) c2",
-        "init x=0 z=2\npred P: v=2\nr2(x) w1(x,1) w1(z,3) c1 d3(z) c3 q2(P) c2",
-        "init x=0 z=2\npred P: v>=2\nw1(P,5,if=3) w2(z,3) w2(x,1) c2 r1(x) c1"};
+    static const char *const schedules[] = {"init z=2\npred P: v=2\nr2(z) w1(z,3) c1 w3(z,4) c3 q2(P) c2",
+                                            "init z=2\npred P: v=2\nr2(z) w1(z,3) c1 d3(z) c3 q2(P) c2",
+                                            "init x=0 z=2\npred P: v=2\nr2(x) w1(x,1) w1(z,3) c1 d3(z) c3 q2(P) c2",
+                                            "init x=0 z=2\npred P: v>=2\nw1(P,5,if=3) w2(z,3) w2(x,1) c2 r1(x) c1"};
     struct tally tally = {0};
     for (size_t i = 0; i < sizeof schedules / sizeof schedules[0]; i++) {
         compare(&tally, "mvcc-rc", schedules[i]);
         assert_int_equal(tally.cycles, i + 1);
     }
+    compare_none(&tally, "init y=1\npred Q: v%2=0\nw2(y,0) w1(y,+=1) c1 u2(Q) c2");
+    compare_none(&tally, "init x=0 y=1\npred Q: v=0\nr3(x) w2(y,0) w1(y,1) w1(x,1) c1 q3(Q) c3 c2");
+    compare_none(&tally, "init x=5 y=1\npred Q: v=0\nr3(x) w2(y,0) w1(y,1) w1(x,1) c1 q3(Q) c3 c2");
+    compare_none(&tally, "init y=1 z=2\nw3(y,0) w1(z,1) d2(y) r2(z) c2 c3 r1(y) c1");
+    assert_int_equal(tally.cycles, tally.compared);
     assert_int_equal(tally.differences, 0);
 }
 

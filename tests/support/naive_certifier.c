@@ -303,6 +303,32 @@ uint64_t naive_before_commit(struct naive *naive, int number) {
     return fresh;
 }
 
+/* Did the commit of `number` make the scan depend on the version above one of those that it installed? */
+static bool gained_edge(const struct naive *naive, int number, int reader) {
+    const struct attempt *scanner = &naive->attempts[reader];
+    for (int row = 0; reader != number && scanner->state == COMMITTED && scanner->scanned_all && row < ROWS; row++) {
+        const struct seen *seen = &scanner->scanned[row];
+        int at = naive_position(naive, row, number), above = at < 0 ? -1 : naive_committed_above(naive, row, at);
+        if (above >= 0 && seen->sight != SIGHT_ROW && seen->writer != reader && naive_is_version(naive, seen) &&
+            naive_changes(scanner, row, &naive->rows[row][at]) && naive->rows[row][above].writer != reader &&
+            naive_last_changer(naive, scanner, seen) == naive->rows[row][above].writer) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Searches from the readers in commit order, until one is on a cycle. */
+static bool judge_readers(struct naive *naive, int number, uint64_t readers) {
+    bool found = false;
+    while (!found && readers != 0) {
+        int reader = first_of(naive, readers);
+        found = judge_cycles(naive, number, reader);
+        readers &= ~(UINT64_C(1) << reader);
+    }
+    return found;
+}
+
 void naive_after_commit(struct naive *naive, int number, uint64_t fresh) {
     judge_reads(naive, number);
     judge_snapshot(naive, number);
@@ -310,11 +336,12 @@ void naive_after_commit(struct naive *naive, int number, uint64_t fresh) {
         each_read(naive, __builtin_ctzll(rest), number, settle);
     }
     naive_find_edges(naive);
-    bool found = judge_cycles(naive, number, number);
-    while (!found && fresh != 0) {
-        int reader = first_of(naive, fresh);
-        found = judge_cycles(naive, number, reader);
-        fresh &= ~(UINT64_C(1) << reader);
+    uint64_t gained = 0;
+    for (int reader = 1; reader <= naive->begun; reader++) {
+        gained |= (uint64_t)gained_edge(naive, number, reader) << reader;
+    }
+    if (!judge_cycles(naive, number, number) && !judge_readers(naive, number, fresh)) {
+        judge_readers(naive, number, gained);
     }
 }
 

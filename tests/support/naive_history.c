@@ -216,8 +216,16 @@ static void install_all(struct naive *naive, int number) {
         }
         struct image *image = &naive->rows[row][at];
         int above = naive_committed_above(naive, row, at);
-        image->before = image[-1].value;
-        image->before_absent = image[-1].absent;
+        const struct image *below = image - 1;
+        while (!below->committed) {
+            below--;
+        }
+        image->before = below->value;
+        image->before_absent = below->absent;
+        if (above >= 0) {
+            naive->rows[row][above].before = image->value;
+            naive->rows[row][above].before_absent = image->absent;
+        }
         if (above < 0 && note_update(naive->attempts[number].node, row, image)) {
             continue;
         }
