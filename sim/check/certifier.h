@@ -94,7 +94,7 @@ void certifier_free(struct certifier *certifier);
 
 /* The name of a table, for messages: copied. Tables are numbered from 0, below 65,536. */
 void certifier_table(struct certifier *certifier, int table, const char *name);
-/* Writes everything that is reported to a history file (docs/HISTORY.md); NULL: nothing. The certifier does not
+/* Writes everything that is reported to a history file (docs/history-format.md); NULL: nothing. The certifier does not
  * close it. */
 void certifier_record(struct certifier *certifier, FILE *file);
 

@@ -1,5 +1,5 @@
 /* recording.c - writes what is reported to the certifier as a history file, one event a line; the form is described in
- * docs/HISTORY.md. */
+ * docs/history-format.md. */
 #include "sim/check/recording.h"
 
 #include <inttypes.h>

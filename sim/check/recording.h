@@ -1,4 +1,4 @@
-/* recording.h - history files: a run's history as text, one event a line (docs/HISTORY.md), and their judgement. */
+/* recording.h - history files: a run's history as text, one event a line (docs/history-format.md), and their judgement. */
 #ifndef CCSIM_CHECK_RECORDING_H
 #define CCSIM_CHECK_RECORDING_H
 

@@ -456,7 +456,7 @@ static bool take_event(struct reader_state *state, const char *word) {
             return event_read(state, (enum certifier_sight)(sight - recording_sights));
         }
     }
-    return bad(state, "no event of a history begins so (docs/HISTORY.md)");
+    return bad(state, "no event of a history begins so (docs/history-format.md)");
 }
 
 /* ---- The file ---- */

@@ -131,3 +131,7 @@ run_all() {
     [ "$(commands after.md | wc -l)" -ge 5 ]
     run_all after.md
 }
+
+@test "each experiment has a name of its own, across all folders" {
+    [ -z "$(find configs -name '*.ini' -printf '%f\n' | sort | uniq -d)" ]
+}

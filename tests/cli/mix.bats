@@ -24,7 +24,7 @@ short() { "$ccsim" run "$configs/$1" --quiet --no-plot --fresh -o out --set expe
 }
 
 @test "doctors: nobody on call under si alone" {
-    short mix/doctors.ini --set experiment.duration=2s
+    short mix/doctors_mix.ini --set experiment.duration=2s
     [ "$(mlr --icsv --onidx --ofs : cut -o -f algorithm,audit out/runs.csv | tr '\n' ' ')" = "si:broken ssi:ok 2pl:ok " ]
 }
 
