@@ -170,10 +170,10 @@ static enum cc_status await_gap(struct cc *cc, struct txn *txn, const struct sto
     store_next(cc->store, stop->table, stop->key + 1, lock_bounds_gap, &key);
     struct row *bound = key == INT64_MAX ? txn_row_of_end(txn, stop->table) : txn_row(txn, cc->store, stop->table, key);
     bool is_free = lock_gap_is_free(txn, bound);
-    if (txn->queued != NULL && (is_free || txn->queued->head != lock_head_of(bound->record))) {
+    if (txn->locks.queued != NULL && (is_free || txn->locks.queued->head != lock_head_of(bound->record))) {
         lock_cancel(cc, txn);
     }
-    if (!is_free && txn->queued == NULL) {
+    if (!is_free && txn->locks.queued == NULL) {
         lock_gap_enqueue(cc, txn, bound);
     }
     return is_free ? CC_OK : CC_WAIT;
@@ -183,7 +183,7 @@ static enum cc_status take_record(struct cc *cc, struct txn *txn, struct row *ro
     if (row->lock != NULL && row->lock->mode >= mode) {
         return CC_OK;
     }
-    if (txn->queued != NULL) {
+    if (txn->locks.queued != NULL) {
         return CC_WAIT;
     }
     txn->work.locks++;

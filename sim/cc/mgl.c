@@ -131,7 +131,7 @@ static void count_again(const struct cc *cc, struct txn *txn) {
     for (int i = 0; i < STORE_TABLES_MAX; i++) {
         tail->count[i] = 0;
     }
-    for (const struct lock *lock = txn->held; lock != NULL; lock = lock->held_next) {
+    for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         const struct row *row = lock_row(lock);
         tail->count[row->table->index] += granule_level(row) == tail->goal && !lock->gap ? 1 : 0;
     }

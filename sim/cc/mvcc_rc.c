@@ -49,7 +49,7 @@ static enum cc_status mvcc_rc_begin(struct cc *cc, struct txn *txn) {
 
 static enum cc_status mvcc_rc_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
-    CHECK(txn->snapshot == 0);
+    CHECK(txn->snapshot.stamp == 0);
     snapshot_open(cc, txn);
     return CC_OK;
 }
@@ -100,10 +100,10 @@ static void mvcc_rc_release(struct cc *cc, struct txn *txn) {
     if (!lock_is_waited_for(txn)) {
         lock_release_all(cc, txn);
     }
-    while (txn->held != NULL) {
-        struct lock_head *head = txn->held->head;
-        bool changed = txn->rows.items[txn->held->row].own != NULL;
-        lock_weaken(cc, txn->held, MODE_NONE);
+    while (txn->locks.held != NULL) {
+        struct lock_head *head = txn->locks.held->head;
+        bool changed = txn->rows.items[txn->locks.held->row].own != NULL;
+        lock_weaken(cc, txn->locks.held, MODE_NONE);
         if (changed && lock_more(head) != NULL) {
             lock_step_aside(cc, head);
         }

@@ -80,7 +80,7 @@ static void fcw_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
 static bool lost(struct cc *cc, const struct txn *txn, const struct row *row) {
     const struct fcw_record *tail = tail_of(row);
     const struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
-    return newest->stamp > txn->snapshot || tail->writers > 0 || (row->own != NULL && tail->lockers > 0);
+    return newest->stamp > txn->snapshot.stamp || tail->writers > 0 || (row->own != NULL && tail->lockers > 0);
 }
 
 /* Adds `sign` to the counts of the rows written and locked. */

@@ -99,7 +99,7 @@ static void take_snapshot(struct cc *cc, struct txn *txn) {
     struct serial *serial = siread_begin(cc->state, txn);
     tail_of(txn)->serial = serial;
     if (serial->read_only) {
-        for (struct txn *active = cc->snapshot_first; active != NULL; active = active->snapshot_next) {
+        for (struct txn *active = cc->snapshot_first; active != NULL; active = active->snapshot.next) {
             if (tail_of(active)->serial != NULL) {
                 siread_watch(serial, tail_of(active)->serial);
             }
@@ -113,7 +113,7 @@ static void forget(struct cc *cc) {
     struct siread_table *marks = cc->state;
     const struct txn *oldest = cc->snapshot_first;
     while (oldest != NULL && tail_of(oldest)->serial == NULL) {
-        oldest = oldest->snapshot_next;
+        oldest = oldest->snapshot.next;
     }
     siread_forget(marks, oldest != NULL ? tail_of(oldest)->serial->begun : marks->clock);
 }
@@ -136,13 +136,13 @@ static enum cc_status ssi_statement(struct cc *cc, struct txn *txn, enum intent 
     if (tail->serial == NULL) {
         take_snapshot(cc, txn);
     }
-    CHECK(intent != SEE_WRITE || !txn->read_only);
-    while (txn->deferrable && tail->serial != NULL && tail->serial->unsafe) {
+    CHECK(intent != SEE_WRITE || !txn->declared.read_only);
+    while (txn->declared.deferrable && tail->serial != NULL && tail->serial->unsafe) {
         drop_snapshot(cc, txn);
         take_snapshot(cc, txn);
     }
     CHECK(tail->serial != NULL);
-    tail->serial->waits = txn->deferrable && tail->serial->read_only && !tail->serial->safe;
+    tail->serial->waits = txn->declared.deferrable && tail->serial->read_only && !tail->serial->safe;
     return tail->serial->waits ? CC_WAIT : CC_OK;
 }
 
@@ -192,7 +192,7 @@ static enum cc_status approach(struct cc *cc, struct txn *txn, struct row *row, 
 static enum cc_status ssi_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                 enum patience patience, struct version **base) {
     enum lock_mode mode = change == LOCK_SHARE ? MODE_S : MODE_X;
-    if (txn->queued != NULL) {
+    if (txn->locks.queued != NULL) {
         return rowlock_take(cc, &options_of(cc)->deadlock, txn, row, mode, patience);
     }
     if (row->lock == NULL || row->lock->mode < mode) {

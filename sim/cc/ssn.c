@@ -129,7 +129,7 @@ static void add_write(const struct cc *cc, struct bounds *bounds, const struct r
 /* The version that the snapshot shows; the own ones, and others' uncommitted ones, stand above it. */
 static struct version *visible(const struct txn *txn, const struct record *record) {
     struct version *version = record->newest;
-    while (version->stamp == 0 || version->stamp > txn->snapshot) {
+    while (version->stamp == 0 || version->stamp > txn->snapshot.stamp) {
         version = version->older;
         CHECK(version != NULL);
     }
@@ -161,7 +161,7 @@ static enum cc_status ssn_begin(struct cc *cc, struct txn *txn) {
 
 static enum cc_status ssn_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
-    if (txn->snapshot == 0) {
+    if (txn->snapshot.stamp == 0) {
         tail_of(txn)->began = ((const struct ssn_state *)cc->state)->clock;
     }
     snapshot_open(cc, txn);

@@ -79,7 +79,7 @@ static bool any_waiter(struct cc *cc, const struct txn *txn, lock_visit *is_it) 
     bool found = lock_visit_waiters(cc, txn, is_it);
     struct txn *waiter = predicate_lock_may_block(txn) ? cc->waiting_first : NULL;
     for (; waiter != NULL && !found; waiter = waiter->wait_next) {
-        found = waiter->predicate_queued != NULL && waiter != txn && is_it(cc, txn, waiter) &&
+        found = waiter->predicates.queued != NULL && waiter != txn && is_it(cc, txn, waiter) &&
                 waits_in_line_for(cc, waiter, txn);
     }
     return found;
@@ -87,7 +87,7 @@ static bool any_waiter(struct cc *cc, const struct txn *txn, lock_visit *is_it) 
 
 /* Calls `visit` for those whom it waits for, or the holders among them, until it answers true. */
 static bool visit_blockers(struct cc *cc, struct txn *waiting, lock_visit *visit, bool holders_only) {
-    if (waiting->predicate_queued == NULL) {
+    if (waiting->predicates.queued == NULL) {
         return holders_only ? lock_visit_holders(cc, waiting, visit) : lock_visit_blockers(cc, waiting, visit);
     }
     struct txn_list *list = &cc->search; /* a table's line is short */
@@ -128,7 +128,7 @@ static enum cc_status decide_about_holder(struct cc *cc, struct txn *txn, struct
 static void find_waiting_holders(struct cc *cc, const struct txn *txn) {
     struct txn_list *list = &cc->search;
     list->count = 0;
-    if (txn->predicate_queued != NULL) {
+    if (txn->predicates.queued != NULL) {
         locking_holders(txn, list);
     } else {
         lock_sleeping_holders(txn, list);

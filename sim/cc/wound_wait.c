@@ -47,13 +47,13 @@ static enum cc_status conflict(struct cc *cc, struct txn *txn) {
             return txn_refuse(txn, REASON_WOUNDED);
         }
     }
-    if (txn->predicate_queued != NULL) {
+    if (txn->predicates.queued != NULL) {
         wound_in_line(cc, txn);
     } else {
         lock_visit_holders(cc, txn, wound_if_younger);
     }
     /* Who waits is younger than everyone ahead of it: behind the first older one there is nobody to wound. */
-    const struct lock *ahead = txn->queued != NULL ? lock_live_ahead(txn->queued) : NULL;
+    const struct lock *ahead = txn->locks.queued != NULL ? lock_live_ahead(txn->locks.queued) : NULL;
     for (; ahead != NULL && ahead->owner->age > txn->age; ahead = lock_live_ahead(ahead)) {
         txn_doom(cc, ahead->owner, REASON_WOUNDED);
     }

@@ -98,7 +98,8 @@ static void check_quiescent(struct world *world) {
     CHECK(world->cpu.busy == 0 && station_first(&world->cpu) == NULL);
     for (size_t i = 0; i < world->actor_count; i++) {
         const struct txn *txn = &world->actors[i]->txn;
-        CHECK(txn->state == TXN_IDLE && txn->held == NULL && txn->queued == NULL && txn_lock_count(txn) == 0);
+        CHECK(txn->state == TXN_IDLE && txn->locks.held == NULL && txn->locks.queued == NULL &&
+              txn_lock_count(txn) == 0);
     }
     if (world->ops->flags & CC_KEEPS_VERSIONS) {
         store_vacuum(&world->store);

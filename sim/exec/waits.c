@@ -131,11 +131,11 @@ void waits_check_cycles(struct world *world) {
     for (struct txn *from = world->cc.waiting_first; from != NULL; from = from->wait_next) {
         uint64_t walk = ++world->cc.search_count;
         struct txn *txn = from;
-        while (txn != NULL && txn->search_mark <= before) {
-            txn->search_mark = walk;
+        while (txn != NULL && txn->search.mark <= before) {
+            txn->search.mark = walk;
             txn = is_asleep(txn) ? live_blocker_among(world, txn, 1) : NULL;
         }
-        if (txn != NULL && txn->search_mark == walk) {
+        if (txn != NULL && txn->search.mark == walk) {
             report_deadlock(world, txn);
         }
     }

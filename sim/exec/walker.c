@@ -72,7 +72,7 @@ void walker_wait(struct world *world, struct actor *actor) {
         actor->wait_since_ns = world->agenda.now_ns;
         tally_wait(world, actor);
         link_waiting(&world->cc, txn);
-        if (world->cc.knows_sleepers && txn->held != NULL) {
+        if (world->cc.knows_sleepers && txn->locks.held != NULL) {
             lock_sleep(&world->cc, txn);
         }
         tally_blocked(world, 1);
@@ -130,8 +130,8 @@ bool walker_passes_slowly(struct world *world, struct actor *actor, enum cc_stat
 static void declare(const struct world *world, struct actor *actor) {
     const struct workload_ops *workload = world->spec->workload;
     enum declaration said = workload->declares(world->workload_state, actor->arguments);
-    actor->txn.read_only = said != DECLARES_NOTHING;
-    actor->txn.deferrable = said == DECLARES_DEFERRABLE;
+    actor->txn.declared.read_only = said != DECLARES_NOTHING;
+    actor->txn.declared.deferrable = said == DECLARES_DEFERRABLE;
 }
 
 /* False: the algorithm cannot run it. */
@@ -179,7 +179,7 @@ void walker_start_attempt(struct world *world, struct actor *actor) {
     txn->first_attempt = actor->attempts == 0;
     if (txn->first_attempt) {
         txn->age = ++world->age;
-        txn->victim_count = 0;
+        txn->search.victim_count = 0;
     }
     actor->attempts++;
     txn->state = TXN_ACTIVE;

@@ -153,7 +153,7 @@ static void drop_dependents(struct cc *cc, struct cascade *cascade, struct txn *
         struct txn *dependent = tail->dependents.first->dependent;
         bool awaited = tail_of(cascade, dependent)->awaited == tail->dependents.first;
         unlink_pair(cascade, tail->dependents.first);
-        if (awaited || (dependent->queued == NULL && tail_of(cascade, dependent)->writers.first == NULL)) {
+        if (awaited || (dependent->locks.queued == NULL && tail_of(cascade, dependent)->writers.first == NULL)) {
             txn_wake(cc, dependent);
         }
     }

@@ -16,12 +16,14 @@ enum { BACKS_MAX = 10 }; /* of one attempt */
 
 /* ---- Search ---- */
 
-static bool can_wait(const struct txn *txn) { return txn->state == TXN_WAITING && !txn->doomed && !txn->condemned; }
+static bool can_wait(const struct txn *txn) {
+    return txn->state == TXN_WAITING && !txn->doomed && !txn->search.condemned;
+}
 
 /* A transaction whose request was granted in this instant stays in TXN_WAITING until its wake-up is handled. A search
  * does not pay for visiting it. */
 static bool is_blocked(struct cc *cc, const struct txn *txn) {
-    if (txn->queued != NULL) {
+    if (txn->locks.queued != NULL) {
         return true;
     }
     size_t begin = cc->search.count;
@@ -34,7 +36,7 @@ static bool is_blocked(struct cc *cc, const struct txn *txn) {
 /* Appends the path from `last` back to the start of the search: the cycle. */
 static size_t unwind(struct cc *cc, struct txn *last, size_t *begin) {
     *begin = cc->search.count;
-    for (struct txn *txn = last; txn != NULL; txn = txn->search_parent) {
+    for (struct txn *txn = last; txn != NULL; txn = txn->search.parent) {
         txn_list_add(&cc->search, txn);
     }
     return cc->search.count - *begin;
@@ -71,11 +73,11 @@ static bool follows_all(struct cc *cc, const struct txn *visited) {
 /* Whether the search came to `visited` from a later request in the same queue. It has then seen all requests ahead of
  * `visited`, and only the holders can be new. This keeps a search linear in the length of the queue. */
 static bool is_queue_seen(const struct txn *visited) {
-    const struct txn *parent = visited->search_parent;
-    if (parent == NULL || parent->predicate_queued != NULL || visited->predicate_queued != NULL) {
+    const struct txn *parent = visited->search.parent;
+    if (parent == NULL || parent->predicates.queued != NULL || visited->predicates.queued != NULL) {
         return false;
     }
-    const struct lock *request = visited->queued, *later = parent->queued;
+    const struct lock *request = visited->locks.queued, *later = parent->locks.queued;
     return request != NULL && later != NULL && request->head == later->head && !request->gap && !later->gap &&
            later->upgrades == NULL;
 }
@@ -88,7 +90,7 @@ static bool has_marked_blockers(struct cc *cc, const struct txn *visited) {
     bool marked = true;
     for (size_t i = begin; marked && i < list->count; i++) {
         const struct txn *blocker = list->items[i];
-        marked = blocker != list->items[0] && (!can_wait(blocker) || blocker->search_mark == cc->search_count);
+        marked = blocker != list->items[0] && (!can_wait(blocker) || blocker->search.mark == cc->search_count);
     }
     list->count = begin;
     return marked;
@@ -98,8 +100,8 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
     struct txn_list *list = &cc->search; /* visited in order; then the blockers of the one being visited */
     uint64_t mark = ++cc->search_count;
     list->count = 0;
-    txn->search_mark = mark;
-    txn->search_parent = NULL;
+    txn->search.mark = mark;
+    txn->search.parent = NULL;
     txn_list_add(list, txn);
     for (size_t at = 0; at < list->count; at++) {
         struct txn *visited = list->items[at];
@@ -119,9 +121,9 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
                 list->count = kept;
                 return unwind(cc, visited, begin);
             }
-            if (blocker->search_mark != mark && can_wait(blocker)) {
-                blocker->search_mark = mark;
-                blocker->search_parent = visited;
+            if (blocker->search.mark != mark && can_wait(blocker)) {
+                blocker->search.mark = mark;
+                blocker->search.parent = visited;
                 list->items[kept++] = blocker;
             }
         }
@@ -136,7 +138,7 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
  * carries the mark after it. Each one entered is counted as its own work. */
 
 static void enter(struct cc *cc, struct txn *txn, uint64_t mark) {
-    txn->search_mark = mark;
+    txn->search.mark = mark;
     txn->work.searched += is_blocked(cc, txn);
     size_t next = cc->search.count;
     cc->blockers(cc, txn, &cc->search, SIZE_MAX);
@@ -160,16 +162,16 @@ static size_t cycle_from(struct cc *cc, struct txn *start, uint64_t mark, size_t
     while (cc->frames.count > 0) {
         struct search_frame *frame = &cc->frames.items[cc->frames.count - 1];
         if (frame->next == frame->end) {
-            frame->txn->search_mark = mark + 1;
+            frame->txn->search.mark = mark + 1;
             cc->frames.count--;
             cc->search.count = cc->frames.count > 0 ? cc->frames.items[cc->frames.count - 1].end : 0;
             continue;
         }
         struct txn *blocker = cc->search.items[frame->next++];
-        if (!can_wait(blocker) || blocker->search_mark == mark + 1) {
+        if (!can_wait(blocker) || blocker->search.mark == mark + 1) {
             continue;
         }
-        if (blocker->search_mark == mark) {
+        if (blocker->search.mark == mark) {
             return cut_path(cc, blocker, begin);
         }
         enter(cc, blocker, mark);
@@ -182,7 +184,7 @@ static size_t find_any_cycle(struct cc *cc, size_t *begin) {
     uint64_t mark = cc->search_count + 1;
     cc->search_count += 2;
     for (struct txn *txn = cc->waiting_first; txn != NULL; txn = txn->wait_next) {
-        size_t length = can_wait(txn) && txn->search_mark < mark ? cycle_from(cc, txn, mark, begin) : 0;
+        size_t length = can_wait(txn) && txn->search.mark < mark ? cycle_from(cc, txn, mark, begin) : 0;
         if (length > 0) {
             return length;
         }
@@ -201,7 +203,7 @@ static uint64_t cost_of(struct cc *cc, const struct deadlock_options *options, c
     case VICTIM_REQUESTER: return txn == requester ? 0 : 1;
     case VICTIM_FEWEST_LOCKS: return txn_lock_count(txn);
     case VICTIM_FEWEST_WRITES: return txn->writes.count;
-    case VICTIM_LEAST_WORK: return txn->rows.count - txn->granule_count;
+    case VICTIM_LEAST_WORK: return txn->rows.count - txn->locks.granule_count;
     case VICTIM_LEAST_REMAINING: return cc->harness->remaining(cc->harness->world, txn);
     case VICTIM_RANDOM: return random_mix(cc->seed ^ random_mix(txn->id));
     }
@@ -211,8 +213,8 @@ static uint64_t cost_of(struct cc *cc, const struct deadlock_options *options, c
 /* Is `a` rather sacrificed than `b`? Who was not a victim too often goes first, then by the rule, then the youngest. */
 static bool goes_before(struct cc *cc, const struct deadlock_options *options, const struct txn *a, const struct txn *b,
                         const struct txn *requester) {
-    bool a_spared = a->victim_count >= options->spare_after;
-    bool b_spared = b->victim_count >= options->spare_after;
+    bool a_spared = a->search.victim_count >= options->spare_after;
+    bool b_spared = b->search.victim_count >= options->spare_after;
     if (a_spared != b_spared) {
         return b_spared;
     }
@@ -229,7 +231,7 @@ static struct txn *choose_victim(struct cc *cc, const struct deadlock_options *o
             victim = cc->search.items[i];
         }
     }
-    victim->victim_count++;
+    victim->search.victim_count++;
     return victim;
 }
 
@@ -245,12 +247,12 @@ static const struct txn *waiter_of(const struct cc *cc, size_t begin, size_t len
 /* The first statement to be undone so that `waiter` need not wait for the holder any more: the one that took what
  * is in its way or, if it only stands before it in the queue, the present one. */
 static uint32_t first_in_the_way(const struct txn *holder, const struct txn *waiter) {
-    const struct lock *request = waiter->queued;
+    const struct lock *request = waiter->locks.queued;
     uint32_t mark = holder->statement;
     if (request == NULL) {
         return predicate_lock_mark(holder, waiter, mark);
     }
-    for (const struct lock *lock = holder->held; lock != NULL; lock = lock->held_next) {
+    for (const struct lock *lock = holder->locks.held; lock != NULL; lock = lock->held_next) {
         for (int mode = MODE_NONE + 1; mode < LOCK_DIRECT && lock->head == request->head; mode++) {
             bool conflicts = request->gap || lock_conflict((enum lock_mode)request->mode, (enum lock_mode)mode);
             if (lock->gap == request->gap && conflicts && lock->since[mode] != 0 && lock->since[mode] < mark) {
@@ -296,17 +298,17 @@ static bool break_cycles(struct cc *cc, const struct deadlock_options *options, 
         }
         struct txn *victim = choose_victim(cc, options, begin, length, txn);
         refused = victim == txn;
-        victim->condemned = !refused;
+        victim->search.condemned = !refused;
         victim->back_to = mark_of(cc, options, begin, length, victim);
         txn_list_add(&cc->condemned, victim);
     }
     for (size_t i = 0; i < cc->condemned.count; i++) {
         struct txn *victim = cc->condemned.items[i];
-        victim->condemned = false;
+        victim->search.condemned = false;
         if (!refused) {
             sacrifice(cc, victim);
         } else if (victim != txn) {
-            victim->victim_count--;
+            victim->search.victim_count--;
             victim->back_to = 0;
         }
     }
@@ -344,7 +346,7 @@ static void break_all_cycles(struct cc *cc, const struct deadlock_options *optio
 
 /* First in line behind X: does it wait for nobody but one who does not wait? Then a search would end where it begins. */
 static bool waits_for_active(const struct txn *txn) {
-    const struct lock *request = txn->queued;
+    const struct lock *request = txn->locks.queued;
     if (request == NULL || request->gap || request->previous != NULL) {
         return false;
     }
@@ -385,9 +387,9 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
         break;
     case DETECT_AFTER:
         if (fresh) {
-            txn->overdue = false;
+            txn->search.overdue = false;
             txn_timer(cc, txn, options->detect.integer[0], TIMER_DEADLOCK);
-        } else if (txn->overdue && search_now(cc, options, txn)) { /* a hint: it may wait for others now */
+        } else if (txn->search.overdue && search_now(cc, options, txn)) { /* a hint: it may wait for others now */
             return txn_refuse(txn, REASON_DEADLOCK);
         }
         break;
@@ -397,7 +399,7 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
 
 void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
     if (txn != NULL) {
-        txn->overdue = true;
+        txn->search.overdue = true;
         if (can_wait(txn) && break_cycles(cc, options, txn)) {
             txn_doom(cc, txn, REASON_DEADLOCK);
         }

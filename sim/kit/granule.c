@@ -43,7 +43,7 @@ static uint32_t meet(struct cc *cc, struct txn *txn, struct table *granules, int
     struct row *row = txn_row(txn, cc->store, granules, key);
     if (row->note == GRANULE_ROW) {
         row->note = (uint8_t)level;
-        txn->granule_count++;
+        txn->locks.granule_count++;
     }
     return txn_row_number(txn, row);
 }
@@ -126,7 +126,7 @@ bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
     uint32_t since[LOCK_DIRECT] = {
         0}; /* the first statement for each mode, so that rollbacks see what they would have */
     enum lock_mode mode = MODE_NONE;
-    for (const struct lock *lock = txn->held; lock != NULL; lock = lock->held_next) {
+    for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         for (int reached = MODE_S; reached < LOCK_DIRECT && is_inside(lock, table); reached++) {
             if (lock->since[reached] != 0) {
                 bool first = since[reached] == 0 || lock->since[reached] < since[reached];
@@ -140,7 +140,7 @@ bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
         return false;
     }
     struct lock *next, *coarse = table->lock;
-    for (struct lock *lock = txn->held; lock != NULL; lock = next) {
+    for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
         if (is_inside(lock, table)) {
             lock_weaken(cc, lock, MODE_NONE);
@@ -212,7 +212,7 @@ static void give_back(struct cc *cc, struct granules *granules, struct txn *txn,
                       enum lock_mode (*left_of)(struct lock *lock, uint32_t mark)) {
     note_reads(txn);
     struct lock *next;
-    for (struct lock *lock = txn->held; lock != NULL; lock = next) {
+    for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
         struct row *row = lock_row(lock);
         enum lock_mode intention = MODE_NONE;

@@ -54,14 +54,14 @@ static struct lock *new_lock(struct cc *cc, struct txn *txn, struct row *row, en
 }
 
 static void hold(struct txn *txn, struct lock *lock) {
-    lock->order = txn->locks_taken++;
+    lock->order = txn->locks.taken++;
     lock_enlist(txn, lock);
 }
 
 static void unhold(struct txn *txn, struct lock *lock) {
-    txn->locks_returned++;
-    if (txn->held == lock) {
-        txn->held = lock->held_next;
+    txn->locks.returned++;
+    if (txn->locks.held == lock) {
+        txn->locks.held = lock->held_next;
         return;
     }
     lock->held_previous->held_next = lock->held_next;
@@ -206,7 +206,7 @@ static void dequeue(struct lock_queue *more, struct lock *request) {
 /* The request has left the queue. */
 static void grant(struct cc *cc, struct lock_head *head, struct lock *request) {
     struct txn *owner = request->owner;
-    owner->queued = NULL;
+    owner->locks.queued = NULL;
     if (request->upgrades != NULL) {
         strengthen(cc, request->upgrades, (enum lock_mode)request->mode);
         pool_put(&cc->locks, request);
@@ -238,7 +238,7 @@ static void grant_waiters(struct cc *cc, struct lock_head *head) {
 static bool acquire_alone(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     const struct lock_head *head = lock_head_of(row->record);
     if (!lock_is_thin(head)) {
-        return txn->locks_thinly && lock_acquire_thin(txn, row, mode);
+        return txn->locks.start_thin && lock_acquire_thin(txn, row, mode);
     }
     bool done = lock_is_thin_of(txn, head) && lock_strengthen_thin(cc, txn, row, mode);
     if (!done) {
@@ -296,7 +296,7 @@ bool lock_acquire(struct cc *cc, struct txn *txn, struct row *row, enum lock_mod
 }
 
 void lock_enqueue(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
-    CHECK(txn->queued == NULL);
+    CHECK(txn->locks.queued == NULL);
     struct lock_queue *more = queue_of(cc, txn, row);
     struct lock *request = new_lock(cc, txn, row, mode);
     request->waits = true;
@@ -309,11 +309,11 @@ void lock_enqueue(struct cc *cc, struct txn *txn, struct row *row, enum lock_mod
     }
     list_insert(&more->first, &more->last, before, request);
     more->strong += !lock_only_reads(request->mode);
-    txn->queued = request;
+    txn->locks.queued = request;
 }
 
 void lock_cancel(struct cc *cc, struct txn *txn) {
-    struct lock *request = txn->queued;
+    struct lock *request = txn->locks.queued;
     if (request == NULL) {
         return;
     }
@@ -325,7 +325,7 @@ void lock_cancel(struct cc *cc, struct txn *txn) {
     } else {
         dequeue(more, request);
     }
-    txn->queued = NULL;
+    txn->locks.queued = NULL;
     pool_put(&cc->locks, request);
     if (stood_in_the_way) { /* else the first one goes on waiting for the same */
         grant_waiters(cc, head);
@@ -376,12 +376,12 @@ bool lock_gap_is_wanted_by_older(const struct txn *txn, const struct row *row) {
 }
 
 void lock_gap_enqueue(struct cc *cc, struct txn *txn, struct row *bound) {
-    CHECK(txn->queued == NULL);
+    CHECK(txn->locks.queued == NULL);
     struct lock *request = new_lock(cc, txn, bound, MODE_X);
     struct lock_queue *more = queue_of(cc, txn, bound);
     request->waits = request->gap = true;
     list_insert(&more->inserts_first, &more->inserts_last, NULL, request);
-    txn->queued = request;
+    txn->locks.queued = request;
 }
 
 /* ---- Giving back ---- */
@@ -438,9 +438,9 @@ static bool is_waited_for(const struct lock *lock) {
  * one chain. Returns the others, linked by held_next. */
 static struct lock *release_unwanted(struct cc *cc, struct txn *txn) {
     struct lock *wanted = NULL, **wanted_end = &wanted, *last = NULL;
-    for (struct lock *next, *lock = txn->held; lock != NULL; lock = next) {
+    for (struct lock *next, *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
-        txn->locks_returned++;
+        txn->locks.returned++;
         if (lock->head->granted == lock) { /* first of the granted ones, and there is no queue object */
             lock->head->granted = lock->next;
             last = lock;
@@ -448,7 +448,7 @@ static struct lock *release_unwanted(struct cc *cc, struct txn *txn) {
             unlink_granted(lock->head, lock);
             last = lock;
         } else {
-            *(last != NULL ? &last->held_next : &txn->held) = next;
+            *(last != NULL ? &last->held_next : &txn->locks.held) = next;
             if (is_waited_for(lock)) {
                 *wanted_end = lock;
                 wanted_end = &lock->held_next;
@@ -459,8 +459,8 @@ static struct lock *release_unwanted(struct cc *cc, struct txn *txn) {
     }
     *wanted_end = NULL;
     if (last != NULL) {
-        pool_put_chain(&cc->locks, txn->held, last);
-        txn->held = NULL;
+        pool_put_chain(&cc->locks, txn->locks.held, last);
+        txn->locks.held = NULL;
     }
     return wanted;
 }
@@ -472,7 +472,7 @@ static inline bool hand_over(struct cc *cc, struct lock *lock) {
     struct lock_queue *more = lock_more(head);
     struct lock *request = more->first;
     bool is_last = more->granted == lock && lock->next == NULL && !lock->sleeps && request == more->last;
-    if (!is_last || more->gaps != NULL || more->inserts_first != NULL || !request->owner->locks_thinly ||
+    if (!is_last || more->gaps != NULL || more->inserts_first != NULL || !request->owner->locks.start_thin ||
         request->mode > MODE_X) {
         return false;
     }
@@ -480,7 +480,7 @@ static inline bool hand_over(struct cc *cc, struct lock *lock) {
     head->word = 0;
     bool taken = lock_acquire_thin(owner, lock_row(request), (enum lock_mode)request->mode);
     CHECK(taken);
-    owner->queued = NULL;
+    owner->locks.queued = NULL;
     more->first = more->last = more->aside_last = more->oldest = NULL;
     more->strong = 0;
     put_queue(cc, more);
@@ -492,7 +492,7 @@ static inline bool hand_over(struct cc *cc, struct lock *lock) {
 
 static __attribute__((noinline)) void release_objects(struct cc *cc, struct txn *txn) {
     struct lock *wanted = release_unwanted(cc, txn);
-    if (wanted != NULL && txn->locks_thinly) {
+    if (wanted != NULL && txn->locks.start_thin) {
         wanted = lock_newest_first(wanted);
     }
     for (struct lock *next; wanted != NULL; wanted = next) {
@@ -504,10 +504,10 @@ static __attribute__((noinline)) void release_objects(struct cc *cc, struct txn 
 }
 
 void lock_release_all(struct cc *cc, struct txn *txn) {
-    if (txn->held != NULL) {
+    if (txn->locks.held != NULL) {
         release_objects(cc, txn);
     }
-    if (txn_lock_count(txn) > 0 && txn->locks_thinly) {
+    if (txn_lock_count(txn) > 0 && txn->locks.start_thin) {
         lock_release_thin(txn);
     }
 }

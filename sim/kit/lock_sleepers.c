@@ -65,7 +65,7 @@ void lock_forget_sleepers(struct lock_queue *more) {
 }
 
 static void add_locks(struct cc *cc, struct txn *txn) {
-    for (struct lock *lock = txn->held; lock != NULL; lock = lock->held_next) {
+    for (struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         if (lock->mode != MODE_X && !lock->gap) { /* X needs no look at its record */
             lock_add_sleeper(cc, lock);
         }
@@ -102,15 +102,15 @@ static void add_sleepers(const struct lock *request, struct txn_list *out) {
 }
 
 void lock_sleeping_holders(const struct txn *waiting, struct txn_list *out) {
-    if (waiting->queued->gap) {
+    if (waiting->locks.queued->gap) {
         lock_holders(waiting, out);
     } else {
-        add_sleepers(waiting->queued, out);
+        add_sleepers(waiting->locks.queued, out);
     }
 }
 
 void lock_sleeping_blockers(const struct txn *waiting, struct txn_list *out) {
-    const struct lock *request = waiting->queued;
+    const struct lock *request = waiting->locks.queued;
     if (request == NULL || request->gap) {
         lock_blockers(waiting, out, SIZE_MAX, false);
         return;

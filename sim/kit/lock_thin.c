@@ -128,8 +128,8 @@ struct lock *lock_newest_first(struct lock *locks) {
 /* ---- All of them ---- */
 
 struct lock *lock_all(struct cc *cc, struct txn *txn) {
-    if (!txn->locks_thinly) {
-        return txn->held;
+    if (!txn->locks.start_thin) {
+        return txn->locks.held;
     }
     for (uint32_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
@@ -137,11 +137,11 @@ struct lock *lock_all(struct cc *cc, struct txn *txn) {
             lock_inflate(cc, txn, row);
         }
     }
-    txn->held = lock_newest_first(txn->held);
-    for (struct lock *lock = txn->held; lock != NULL && lock->held_next != NULL; lock = lock->held_next) {
+    txn->locks.held = lock_newest_first(txn->locks.held);
+    for (struct lock *lock = txn->locks.held; lock != NULL && lock->held_next != NULL; lock = lock->held_next) {
         lock->held_next->held_previous = lock;
     }
-    return txn->held;
+    return txn->locks.held;
 }
 
 void lock_release_thin(struct txn *txn) {
@@ -153,5 +153,5 @@ void lock_release_thin(struct txn *txn) {
             count++;
         }
     }
-    txn->locks_returned += count;
+    txn->locks.returned += count;
 }

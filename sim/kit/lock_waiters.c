@@ -64,7 +64,7 @@ static void blockers_in_line(const struct lock *request, struct txn_list *out, s
 }
 
 void lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool line_only) {
-    const struct lock *request = waiting->queued;
+    const struct lock *request = waiting->locks.queued;
     if (request == NULL) {
         return;
     }
@@ -82,10 +82,10 @@ void lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most,
 }
 
 void lock_holders(const struct txn *waiting, struct txn_list *out) {
-    if (waiting->queued->gap) {
-        gap_blockers(waiting->queued, out, SIZE_MAX);
+    if (waiting->locks.queued->gap) {
+        gap_blockers(waiting->locks.queued, out, SIZE_MAX);
     } else {
-        add_holders(waiting->queued, out, SIZE_MAX);
+        add_holders(waiting->locks.queued, out, SIZE_MAX);
     }
 }
 
@@ -101,7 +101,7 @@ static const struct lock *oldest_of(const struct lock_head *head) {
 
 /* Those in the way of a weaker mode stand first: what can stand beside one can stand beside all behind it. */
 bool lock_older_holds(const struct txn *waiting) {
-    const struct lock *request = waiting->queued;
+    const struct lock *request = waiting->locks.queued;
     if (!request->gap && request->mode == MODE_X) {
         return oldest_of(request->head)->owner->age < waiting->age;
     }
@@ -151,7 +151,7 @@ void lock_each(const struct record *record, void (*show)(void *user, const struc
 /* ---- Visits ---- */
 
 void lock_overtaken(const struct txn *waiting, struct txn_list *out) {
-    const struct lock *request = waiting->queued;
+    const struct lock *request = waiting->locks.queued;
     if (request == NULL || request->upgrades == NULL) {
         return;
     }
@@ -161,14 +161,14 @@ void lock_overtaken(const struct txn *waiting, struct txn_list *out) {
 }
 
 bool lock_is_waited_for(const struct txn *txn) {
-    for (const struct lock *lock = txn->held; lock != NULL; lock = lock->held_next) {
+    for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         const struct lock_queue *more = lock_more(lock->head);
         if (more != NULL && (more->first != NULL || more->inserts_first != NULL)) {
             return true;
         }
     }
     /* an upgrade that overtook others is waited for as well */
-    return txn->queued != NULL && txn->queued->next != NULL;
+    return txn->locks.queued != NULL && txn->locks.queued->next != NULL;
 }
 
 /* The owners of the requests that wait for this lock, in its record's queue. Behind a reader those who want to read as well
@@ -195,7 +195,7 @@ static bool visit_inserts(struct cc *cc, const struct lock *gap, const struct lo
 }
 
 bool lock_visit_waiters(struct cc *cc, const struct txn *holder, lock_visit *visit) {
-    for (const struct lock *lock = holder->held; lock != NULL; lock = lock->held_next) {
+    for (const struct lock *lock = holder->locks.held; lock != NULL; lock = lock->held_next) {
         const struct lock_queue *more = lock_more(lock->head);
         if (more != NULL && (lock->gap ? visit_inserts : visit_queue)(cc, lock, more, visit)) {
             return true;
@@ -206,7 +206,7 @@ bool lock_visit_waiters(struct cc *cc, const struct txn *holder, lock_visit *vis
 
 /* Those in the way of a request for a record stand first: what can stand beside one can stand beside all behind it. */
 bool lock_visit_holders(struct cc *cc, struct txn *waiting, lock_visit *visit) {
-    const struct lock *request = waiting->queued;
+    const struct lock *request = waiting->locks.queued;
     const struct lock *lock = request->gap ? lock_more(request->head)->gaps : lock_granted(request->head);
     for (; lock != NULL; lock = lock->next) {
         if (lock->owner == waiting) {
@@ -226,7 +226,7 @@ bool lock_visit_blockers(struct cc *cc, struct txn *waiting, lock_visit *visit) 
     if (lock_visit_holders(cc, waiting, visit)) {
         return true;
     }
-    const struct lock *request = waiting->queued;
+    const struct lock *request = waiting->locks.queued;
     const struct lock *ahead = request->gap ? request : lock_more(request->head)->first;
     for (; ahead != request; ahead = ahead->next) {
         if (visit(cc, waiting, ahead->owner)) {

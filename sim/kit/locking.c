@@ -26,8 +26,8 @@ void locking_stop(struct cc *cc) {
 
 enum cc_status locking_begin(struct cc *cc, struct txn *txn) {
     const struct locking *how = locking_of(cc);
-    txn->locks_plainly = txn->level != LEVEL_RU && how->phantoms != PHANTOMS_PREDICATE;
-    txn->locks_thinly = txn->locks_plainly && txn->level == LEVEL_SER && !how->shrinks;
+    txn->locks.on_every_read = txn->level != LEVEL_RU && how->phantoms != PHANTOMS_PREDICATE;
+    txn->locks.start_thin = txn->locks.on_every_read && txn->level == LEVEL_SER && !how->shrinks;
     return CC_OK;
 }
 
@@ -61,8 +61,8 @@ static enum cc_status stay_in_line(struct cc *cc, struct txn *txn, enum patience
 /* A lock that the transaction has not got yet. */
 static __attribute__((noinline)) enum cc_status take_anew(struct cc *cc, struct txn *txn, struct row *row,
                                                           enum lock_mode mode, enum patience patience) {
-    if (txn->queued != NULL) {
-        CHECK(txn->queued->head == lock_head_of(row->record)); /* who is queued asks for the same again */
+    if (txn->locks.queued != NULL) {
+        CHECK(txn->locks.queued->head == lock_head_of(row->record)); /* who is queued asks for the same again */
         return stay(cc, txn);
     }
     txn->work.locks++;
@@ -134,7 +134,7 @@ static __attribute__((noinline)) enum cc_status read_busy(struct cc *cc, struct 
                                                           struct version **seen) {
     enum cc_status status = locking_take(cc, txn, row, locking_mode_to_see[intent], patience);
     if (status == CC_OK) {
-        bool is_alone = intent == SEE_WRITE && txn->locks_thinly;
+        bool is_alone = intent == SEE_WRITE && txn->locks.start_thin;
         row->claimed = is_alone ? CLAIMED_ALONE : intent != SEE ? CLAIMED : CLAIMED_NOT;
         *seen = store_see(cc->store, row->table, row->key, row->record);
     }
@@ -173,7 +173,7 @@ static __attribute__((noinline)) enum cc_status read_otherwise(struct cc *cc, st
 static __attribute__((noinline)) enum cc_status read_for_now(struct cc *cc, struct txn *txn, struct row *row,
                                                              enum intent intent, enum patience patience,
                                                              struct version **seen) {
-    if (!txn->locks_plainly) {
+    if (!txn->locks.on_every_read) {
         return read_otherwise(cc, txn, row, intent, patience, seen);
     }
     bool is_free = lock_acquire_free(cc, txn, row, locking_mode_to_see[intent]);
@@ -183,7 +183,7 @@ static __attribute__((noinline)) enum cc_status read_for_now(struct cc *cc, stru
 /* Almost every read meets a record that nobody has locked or wants, the asker itself included: that is short work. */
 enum cc_status locking_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience,
                             struct version **seen) {
-    if (!txn->locks_thinly) {
+    if (!txn->locks.start_thin) {
         return read_for_now(cc, txn, row, intent, patience, seen);
     }
     bool is_free = lock_acquire_thin(txn, row, locking_mode_to_see[intent]);
@@ -218,10 +218,10 @@ enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row
     if (!locking_of(cc)->waits) {
         return txn_refuse(txn, locking_of(cc)->reason);
     }
-    if (txn->queued != NULL && txn->queued->head != lock_head_of(bound->record)) {
+    if (txn->locks.queued != NULL && txn->locks.queued->head != lock_head_of(bound->record)) {
         lock_cancel(cc, txn); /* meanwhile another insert split the gap */
     }
-    if (txn->queued == NULL) {
+    if (txn->locks.queued == NULL) {
         lock_gap_enqueue(cc, txn, bound);
     }
     return stay(cc, txn);
@@ -269,7 +269,8 @@ static void release_short(struct cc *cc, struct txn *txn) {
     if (txn->intent != SEE_WRITE) {
         predicate_lock_release(cc, &locking_of(cc)->predicates, txn, txn->statement);
     }
-    for (struct lock *lock = txn->held; lock != NULL && lock_before(lock, txn->statement) == MODE_NONE; lock = next) {
+    for (struct lock *lock = txn->locks.held; lock != NULL && lock_before(lock, txn->statement) == MODE_NONE;
+         lock = next) {
         next = lock->held_next;
         if (is_short(txn, lock)) {
             lock_weaken(cc, lock, MODE_NONE);
@@ -328,7 +329,7 @@ void locking_abort(struct cc *cc, struct txn *txn) {
 }
 
 void locking_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
-    if (waiting->predicate_queued != NULL) {
+    if (waiting->predicates.queued != NULL) {
         predicate_lock_blockers(waiting, out, most, false);
     } else if (cc->follows_sleepers) {
         lock_sleeping_blockers(waiting, out);
@@ -338,7 +339,7 @@ void locking_blockers(struct cc *cc, const struct txn *waiting, struct txn_list 
 }
 
 void locking_holders(const struct txn *waiting, struct txn_list *out) {
-    if (waiting->predicate_queued != NULL) {
+    if (waiting->predicates.queued != NULL) {
         predicate_lock_blockers(waiting, out, SIZE_MAX, true);
     } else {
         lock_holders(waiting, out);

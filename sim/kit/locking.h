@@ -88,7 +88,7 @@ void locking_blockers(struct cc *cc, const struct txn *waiting, struct txn_list 
 /* Of those, who holds what the request conflicts with. */
 void locking_holders(const struct txn *waiting, struct txn_list *out);
 static inline bool locking_is_queued(const struct txn *txn) {
-    return txn->queued != NULL || txn->predicate_queued != NULL;
+    return txn->locks.queued != NULL || txn->predicates.queued != NULL;
 }
 
 /* What a transaction may ask for; who asks for more keeps it. */

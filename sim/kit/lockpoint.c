@@ -68,7 +68,7 @@ static bool is_still_needed(struct cc *cc, const struct txn *txn, const struct l
 
 static void shrink(struct cc *cc, struct txn *txn) {
     struct lock *next;
-    for (struct lock *lock = txn->held; lock != NULL; lock = next) {
+    for (struct lock *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
         if (!is_still_needed(cc, txn, lock)) {
             lock_weaken(cc, lock, MODE_NONE);
@@ -80,7 +80,7 @@ static void shrink(struct cc *cc, struct txn *txn) {
 static bool may_ask_again(struct cc *cc, const struct txn *txn) {
     bool asks = false;
     if (((const struct lockpoint_options *)cc->options)->phantoms == PHANTOMS_PREDICATE) {
-        for (const struct lock *lock = txn->held; lock != NULL && !asks; lock = lock->held_next) {
+        for (const struct lock *lock = txn->locks.held; lock != NULL && !asks; lock = lock->held_next) {
             asks = cc->harness->uses_again(cc->harness->world, txn, &txn->rows.items[lock->row]);
         }
     }

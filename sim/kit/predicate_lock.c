@@ -69,10 +69,10 @@ static void grant(struct cc *cc, struct predicate_lock *entry) {
     struct txn *owner = entry->owner;
     if (!entry->is_change) {
         entry->waits = false;
-        entry->held_next = owner->predicates;
-        owner->predicates = entry;
-        owner->predicate_queued = NULL;
-        owner->locks_taken++;
+        entry->held_next = owner->predicates.held;
+        owner->predicates.held = entry;
+        owner->predicates.queued = NULL;
+        owner->locks.taken++;
     }
     txn_wake(cc, owner);
 }
@@ -100,18 +100,18 @@ static void leave(struct cc *cc, struct predicate_locks *locks, struct predicate
 }
 
 void predicate_lock_cancel(struct cc *cc, struct predicate_locks *locks, struct txn *txn) {
-    struct predicate_lock *entry = txn->predicate_queued;
+    struct predicate_lock *entry = txn->predicates.queued;
     if (entry != NULL) {
-        txn->predicate_queued = NULL;
+        txn->predicates.queued = NULL;
         leave(cc, locks, entry);
     }
 }
 
 void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct txn *txn, uint32_t mark) {
-    while (txn->predicates != NULL && txn->predicates->statement >= mark) {
-        struct predicate_lock *entry = txn->predicates;
-        txn->predicates = entry->held_next;
-        txn->locks_returned++;
+    while (txn->predicates.held != NULL && txn->predicates.held->statement >= mark) {
+        struct predicate_lock *entry = txn->predicates.held;
+        txn->predicates.held = entry->held_next;
+        txn->locks.returned++;
         leave(cc, locks, entry);
     }
 }
@@ -122,7 +122,7 @@ bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct tx
     if (predicate_lock_of_statement(txn) != NULL) {
         return true;
     }
-    if (txn->predicate_queued != NULL) {
+    if (txn->predicates.queued != NULL) {
         return false; /* it is granted before it is woken */
     }
     struct predicate_lock *entry =
@@ -131,19 +131,19 @@ bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct tx
                  .table = range->table, .first = range->first, .last = range->last, .condition = range->condition});
     entry->waits = is_blocked(entry);
     if (entry->waits) {
-        txn->predicate_queued = entry;
+        txn->predicates.queued = entry;
         return false;
     }
-    entry->held_next = txn->predicates;
-    txn->predicates = entry;
-    txn->locks_taken++;
+    entry->held_next = txn->predicates.held;
+    txn->predicates.held = entry;
+    txn->locks.taken++;
     (void)cc;
     return true;
 }
 
 bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct row *row,
                            struct image after) {
-    struct predicate_lock *entry = txn->predicate_queued;
+    struct predicate_lock *entry = txn->predicates.queued;
     if (entry == NULL) {
         struct predicate_lock change = {.table = row->table,
                                         .first = row->key,
@@ -152,7 +152,7 @@ bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct 
                                         .waits = true,
                                         .row = txn_row_number(txn, row),
                                         .after = after};
-        entry = txn->predicate_queued = join(locks, txn, change);
+        entry = txn->predicates.queued = join(locks, txn, change);
     }
     CHECK(entry->is_change && entry->first == row->key);
     if (is_blocked(entry)) {
@@ -174,7 +174,7 @@ static bool has(const struct txn_list *list, size_t begin, const struct txn *txn
 }
 
 void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool holders_only) {
-    const struct predicate_lock *entry = waiting->predicate_queued;
+    const struct predicate_lock *entry = waiting->predicates.queued;
     size_t begin = out->count;
     if (entry == NULL) {
         return;
@@ -189,8 +189,8 @@ void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, si
 
 uint32_t predicate_lock_mark(const struct txn *holder, const struct txn *waiting, uint32_t otherwise) {
     uint32_t mark = otherwise;
-    for (struct predicate_lock *ahead = waiting->predicate_queued; ahead != NULL; ahead = ahead->previous) {
-        bool blocks = ahead->owner == holder && !ahead->waits && conflicts(ahead, waiting->predicate_queued);
+    for (struct predicate_lock *ahead = waiting->predicates.queued; ahead != NULL; ahead = ahead->previous) {
+        bool blocks = ahead->owner == holder && !ahead->waits && conflicts(ahead, waiting->predicates.queued);
         mark = blocks && ahead->statement < mark ? ahead->statement : mark;
     }
     return mark;

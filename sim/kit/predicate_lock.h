@@ -44,7 +44,7 @@ void predicate_locks_stop(struct predicate_locks *locks);
 
 /* Does the present statement hold the predicate of its scan? NULL: it does not. */
 static inline const struct predicate_lock *predicate_lock_of_statement(const struct txn *txn) {
-    const struct predicate_lock *newest = txn->predicates;
+    const struct predicate_lock *newest = txn->predicates.held;
     return newest != NULL && newest->statement == txn->statement ? newest : NULL;
 }
 
@@ -67,7 +67,7 @@ void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, si
 
 /* May somebody wait for it in the line of a table? The lines are not looked through. */
 static inline bool predicate_lock_may_block(const struct txn *txn) {
-    return txn->predicates != NULL || txn->predicate_queued != NULL;
+    return txn->predicates.held != NULL || txn->predicates.queued != NULL;
 }
 
 /* The statement that asked for the oldest predicate of `holder` for which `waiting` waits; `otherwise` if there is none. */

@@ -21,7 +21,7 @@ static enum cc_status wait_in_line(struct cc *cc, const struct deadlock_options 
 static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const struct deadlock_options *options,
                                                             struct txn *txn, struct row *row, enum lock_mode mode,
                                                             enum patience patience) {
-    if (txn->queued != NULL) {
+    if (txn->locks.queued != NULL) {
         return wait_in_line(cc, options, txn);
     }
     txn->work.locks++;
@@ -40,7 +40,7 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
 
 enum cc_status rowlock_take(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
                             enum lock_mode mode, enum patience patience) {
-    if (txn->queued != NULL || !lock_acquire_free(cc, txn, row, mode)) {
+    if (txn->locks.queued != NULL || !lock_acquire_free(cc, txn, row, mode)) {
         return take_slowly(cc, options, txn, row, mode, patience);
     }
     txn->work.locks++;
@@ -48,7 +48,7 @@ enum cc_status rowlock_take(struct cc *cc, const struct deadlock_options *option
 }
 
 bool rowlock_changed_since(struct cc *cc, const struct txn *txn, struct row *row) {
-    return store_committed(cc->store, row->table, row->key, row->record)->stamp > txn->snapshot;
+    return store_committed(cc->store, row->table, row->key, row->record)->stamp > txn->snapshot.stamp;
 }
 
 enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,

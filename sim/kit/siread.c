@@ -435,7 +435,7 @@ struct serial *siread_begin(struct siread_table *table, struct txn *txn) {
                               .id = txn->id,
                               .txn = txn,
                               .begun = table->clock,
-                              .read_only = txn->read_only && table->rule == SIREAD_READ_ONLY,
+                              .read_only = txn->declared.read_only && table->rule == SIREAD_READ_ONLY,
                               .watches = before.watches,
                               .watchers = before.watchers,
                               .pages = before.pages};

@@ -4,14 +4,14 @@
 #include "sim/kit/versions.h"
 
 void snapshot_open(struct cc *cc, struct txn *txn) {
-    if (txn->snapshot != 0) {
+    if (txn->snapshot.stamp != 0) {
         return;
     }
-    txn->snapshot = cc->store->stamp;
-    txn->snapshot_next = NULL;
-    txn->snapshot_previous = cc->snapshot_last;
+    txn->snapshot.stamp = cc->store->stamp;
+    txn->snapshot.next = NULL;
+    txn->snapshot.previous = cc->snapshot_last;
     if (cc->snapshot_last != NULL) {
-        cc->snapshot_last->snapshot_next = txn;
+        cc->snapshot_last->snapshot.next = txn;
     } else {
         cc->snapshot_first = txn;
     }
@@ -19,18 +19,18 @@ void snapshot_open(struct cc *cc, struct txn *txn) {
 }
 
 void snapshot_close(struct cc *cc, struct txn *txn) {
-    if (txn->snapshot != 0) {
-        if (txn->snapshot_previous != NULL) {
-            txn->snapshot_previous->snapshot_next = txn->snapshot_next;
+    if (txn->snapshot.stamp != 0) {
+        if (txn->snapshot.previous != NULL) {
+            txn->snapshot.previous->snapshot.next = txn->snapshot.next;
         } else {
-            cc->snapshot_first = txn->snapshot_next;
+            cc->snapshot_first = txn->snapshot.next;
         }
-        if (txn->snapshot_next != NULL) {
-            txn->snapshot_next->snapshot_previous = txn->snapshot_previous;
+        if (txn->snapshot.next != NULL) {
+            txn->snapshot.next->snapshot.previous = txn->snapshot.previous;
         } else {
-            cc->snapshot_last = txn->snapshot_previous;
+            cc->snapshot_last = txn->snapshot.previous;
         }
-        txn->snapshot = 0;
+        txn->snapshot.stamp = 0;
     }
     versions_settle(cc);
 }
@@ -41,7 +41,7 @@ struct version *snapshot_version(struct cc *cc, struct txn *txn, struct row *row
     }
     struct version *version = store_newest(cc->store, row->table, row->key, row->record);
     uint32_t passed = 0;
-    while (version->stamp == 0 || version->stamp > txn->snapshot) {
+    while (version->stamp == 0 || version->stamp > txn->snapshot.stamp) {
         passed++;
         version = version->older;
         CHECK(version != NULL);

@@ -233,12 +233,12 @@ static __attribute__((noinline)) void release_rows(struct txn *txn, struct store
 }
 
 void txn_clear(struct txn *txn, struct store *store) {
-    CHECK(txn->held == NULL && txn->locks_taken == txn->locks_returned);
+    CHECK(txn->locks.held == NULL && txn->locks.taken == txn->locks.returned);
     if (txn->has_sparse) {
         release_rows(txn, store);
     }
     txn->rows.count = 0;
-    txn->granule_count = 0;
+    txn->locks.granule_count = 0;
     txn->writes.count = 0;
     txn->has_sparse = txn->has_notes = false;
     txn->scans.count = 0;

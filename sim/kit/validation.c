@@ -19,7 +19,7 @@ struct version *validation_base(struct cc *cc, struct row *row) {
 
 static bool row_is_current(const struct txn *txn, const struct row *row, bool by_version) {
     uint64_t stamp = row->record->newest->stamp;
-    return by_version ? stamp == row->mark : stamp <= txn->snapshot;
+    return by_version ? stamp == row->mark : stamp <= txn->snapshot.stamp;
 }
 
 static bool has_versions(const struct record *record) { return record->newest != NULL; }
@@ -39,7 +39,7 @@ static bool row_passes(const struct txn *txn, const struct row *row, bool by_ver
 /* Did anything in the range change that the row-wise validation does not cover? */
 static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *scan, bool by_version,
                             bool (*is_others)(const struct txn *, struct record *)) {
-    uint64_t since = by_version ? scan->stamp : txn->snapshot;
+    uint64_t since = by_version ? scan->stamp : txn->snapshot.stamp;
     int64_t key;
     struct record *record = store_next(cc->store, scan->table, scan->first, has_versions, &key);
     while (record != scan->table->end && key <= scan->last) {

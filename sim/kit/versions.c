@@ -21,7 +21,7 @@ static void set_vacuum(struct cc *cc) {
 }
 
 void versions_settle(struct cc *cc) {
-    store_purge(cc->store, cc->snapshot_first != NULL ? cc->snapshot_first->snapshot : cc->store->stamp);
+    store_purge(cc->store, cc->snapshot_first != NULL ? cc->snapshot_first->snapshot.stamp : cc->store->stamp);
     if (!cc->vacuum_set) {
         set_vacuum(cc);
     }

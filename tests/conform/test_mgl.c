@@ -241,7 +241,7 @@ static void at_5000_locks_the_table(void **state) {
         assert_int_equal(lock_row_of(&desk, 0, 4999, intent), 2); /* the row, then the table */
         assert_int_equal(desk.cc.escalations, 1);
         assert_int_equal(txn_lock_count(&desk.txns[0]), 2);
-        assert_int_equal(desk.txns[0].held->mode, writes ? MODE_X : MODE_S);
+        assert_int_equal(desk.txns[0].locks.held->mode, writes ? MODE_X : MODE_S);
         for (int64_t key = 0; key < ROWS; key++) {
             assert_int_equal(lock_row_of(&desk, 0, key, intent), 0);
         }

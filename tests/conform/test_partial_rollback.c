@@ -30,9 +30,9 @@ static void back(struct cc *cc, struct txn *txn, uint32_t mark) {
     }
     CHECK(txn->doomed && mark > 1);
     inner->back(cc, txn, mark);
-    CHECK(txn->queued == NULL && txn->predicate_queued == NULL);
+    CHECK(txn->locks.queued == NULL && txn->predicates.queued == NULL);
     uint32_t locks = 0;
-    for (const struct lock *lock = txn->held; lock != NULL; lock = lock->held_next) {
+    for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         for (int mode = MODE_NONE + 1; mode < LOCK_DIRECT; mode++) {
             CHECK(lock->since[mode] < mark);
         }
@@ -109,4 +109,5 @@ static void saves_work(void **state) {
     run_result_free(&partial);
 }
 
-TEST_GROUP(partial_rollback, cmocka_unit_test(goes_back_to_the_lock), cmocka_unit_test(goes_back_no_further_than_what_counts), cmocka_unit_test(saves_work))
+TEST_GROUP(partial_rollback, cmocka_unit_test(goes_back_to_the_lock),
+           cmocka_unit_test(goes_back_no_further_than_what_counts), cmocka_unit_test(saves_work))

@@ -12,9 +12,9 @@
 #include <unistd.h>
 
 #include "sim/cc/cc.h"
+#include "sim/exec/spec.h"
 #include "sim/kit/lock.h"
 #include "sim/kit/locking.h"
-#include "sim/exec/spec.h"
 #include "sim/kit/snapshot.h"
 #include "tests/support/harness.h"
 #include "tests/support/wild.h"
@@ -66,7 +66,7 @@ static enum cc_status read_a_dead_version(struct cc *cc, struct txn *txn, struct
 static void release_early(struct cc *cc, struct txn *txn, bool failed) {
     sound->statement_end(cc, txn, failed);
     while (lock_all(cc, txn) != NULL) {
-        lock_weaken(cc, txn->held, MODE_NONE);
+        lock_weaken(cc, txn->locks.held, MODE_NONE);
     }
 }
 
@@ -110,7 +110,7 @@ static enum cc_status commit_after_refusal(struct cc *cc, struct txn *txn, struc
 static bool waits_for(struct cc *cc, struct txn *from, const struct txn *wanted, int depth) {
     struct txn_list list = {0};
     bool found = false;
-    if (from->state == TXN_WAITING || from->queued != NULL) {
+    if (from->state == TXN_WAITING || from->locks.queued != NULL) {
         cc->blockers(cc, from, &list, SIZE_MAX);
     }
     for (size_t i = 0; i < list.count && !found && depth > 0; i++) {

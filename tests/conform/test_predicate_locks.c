@@ -99,7 +99,7 @@ static enum cc_status claim(struct cc *cc, struct txn *txn, struct row *row, enu
     uint32_t number = txn_row_number(txn, row);
     enum cc_status status = inner->claim(cc, txn, row, change, patience, base);
     row = &txn->rows.items[number];
-    bool in_line = txn->predicate_queued != NULL;
+    bool in_line = txn->predicates.queued != NULL;
     if (change < PUT_UPDATE || (status == CC_WAIT ? !in_line : status != CC_OK)) {
         return status;
     }

@@ -166,7 +166,7 @@ static void watch_release(struct cc *cc, struct txn *txn) {
     if (watched->release != NULL) {
         watched->release(cc, txn);
     }
-    CHECK(txn->held == NULL && txn->queued == NULL && txn_lock_count(txn) == 0);
+    CHECK(txn->locks.held == NULL && txn->locks.queued == NULL && txn_lock_count(txn) == 0);
 }
 
 static void watch_abort(struct cc *cc, struct txn *txn) {
@@ -175,7 +175,7 @@ static void watch_abort(struct cc *cc, struct txn *txn) {
     check_versions_are_there(txn);
     *stage_of(txn) = STAGE_NONE;
     watched->abort(cc, txn);
-    CHECK(txn->held == NULL && txn->queued == NULL && txn_lock_count(txn) == 0);
+    CHECK(txn->locks.held == NULL && txn->locks.queued == NULL && txn_lock_count(txn) == 0);
 }
 
 static void watch_timer(struct cc *cc, struct txn *txn, int tag) {

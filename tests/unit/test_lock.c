@@ -304,7 +304,7 @@ static void compare_waiters(struct fixture *f, int key) {
     const struct naive_record *record = &f->naive.records[key];
     const struct lock *previous = NULL;
     for (int i = 0; i < record->queued; i++) {
-        const struct lock *request = f->txns[record->queue[i].txn].queued;
+        const struct lock *request = f->txns[record->queue[i].txn].locks.queued;
         assert_non_null(request);
         assert_ptr_equal(request->previous, previous);
         assert_int_equal(request->mode, record->queue[i].mode);
@@ -318,7 +318,7 @@ static void compare_waits(struct fixture *f) {
     struct txn_list list = {0};
     unsigned waited_for = 0;
     for (int txn = 0; txn < TXNS; txn++) {
-        assert_int_equal(f->txns[txn].queued != NULL, f->naive.waits_at[txn] >= 0);
+        assert_int_equal(f->txns[txn].locks.queued != NULL, f->naive.waits_at[txn] >= 0);
         for (int line_only = 0; line_only < 2; line_only++) {
             list.count = 0;
             lock_blockers(&f->txns[txn], &list, SIZE_MAX, line_only);
@@ -328,7 +328,7 @@ static void compare_waits(struct fixture *f) {
             lock_blockers(&f->txns[txn], &list, 1, line_only);
             assert_int_equal(list.count, all > 0);
         }
-        if (f->txns[txn].queued != NULL) {
+        if (f->txns[txn].locks.queued != NULL) {
             list.count = 0;
             lock_holders(&f->txns[txn], &list);
             assert_int_equal(lock_older_holds(&f->txns[txn]), (set_of(f, &list) & ((1u << txn) - 1)) != 0);
@@ -369,7 +369,7 @@ static void compare_visits(struct fixture *f) {
     struct txn_list list = {0};
     first_txn = f->txns;
     for (int txn = 0; txn < TXNS; txn++) {
-        if (f->txns[txn].queued != NULL) {
+        if (f->txns[txn].locks.queued != NULL) {
             list.count = 0;
             lock_holders(&f->txns[txn], &list);
             holders[txn] = holders_of(f, txn, note_visit);
@@ -409,7 +409,7 @@ static void compare(struct fixture *f) {
             count += (f->naive.records[key].held[txn] != MODE_NONE) + (f->naive.records[key].gap[txn] != 0);
             thin += lock_is_thin_of(&f->txns[txn], head_of(f, key));
         }
-        for (const struct lock *lock = f->txns[txn].held; lock != NULL; lock = lock->held_next) {
+        for (const struct lock *lock = f->txns[txn].locks.held; lock != NULL; lock = lock->held_next) {
             listed++;
         }
         assert_int_equal(txn_lock_count(&f->txns[txn]), count);
@@ -572,7 +572,7 @@ static void agrees_with_the_naive_one(void **state) {
         open_fixture(&f, seed);
         f.coarse = seed % 2 == 0;
         for (int txn = 0; txn < TXNS; txn++) {
-            f.txns[txn].locks_thinly = !f.coarse && txn % 3 != 0;
+            f.txns[txn].locks.start_thin = !f.coarse && txn % 3 != 0;
         }
         for (int i = 0; i < STEPS; i++) {
             random_step(&f);

@@ -31,7 +31,7 @@ static void open_fixture(struct fixture *f) {
     for (int txn = 0; txn <= KEYS; txn++) {
         f->txns[txn].id = f->txns[txn].age = (uint64_t)txn + 1;
         f->txns[txn].statement = 1;
-        f->txns[txn].locks_thinly = true;
+        f->txns[txn].locks.start_thin = true;
     }
 }
 
@@ -165,7 +165,7 @@ static void who_waited_last_has_a_thin_lock(void **state) {
             assert_false(acquire(&f, txn, 0, MODE_X));
             lock_enqueue(&f.cc, &f.txns[txn], row_at(&f, txn, 0), MODE_X);
         }
-        f.txns[1].locks_thinly = thinly != 0;
+        f.txns[1].locks.start_thin = thinly != 0;
         const struct lock_head *head = lock_head_of(row_at(&f, 1, 0)->record);
         lock_release_all(&f.cc, &f.txns[OWNER]);
         assert_int_equal(f.woken_count, 1);
@@ -173,7 +173,7 @@ static void who_waited_last_has_a_thin_lock(void **state) {
         assert_false(lock_is_thin(head));
         lock_release_all(&f.cc, &f.txns[0]);
         assert_int_equal(f.woken_count, 2);
-        assert_null(f.txns[1].queued);
+        assert_null(f.txns[1].locks.queued);
         assert_int_equal(lock_is_thin(head), thinly);
         assert_int_equal(lock_held(&f.txns[1], row_at(&f, 1, 0)), MODE_X);
         assert_int_equal(txn_lock_count(&f.txns[1]), 1);
@@ -208,7 +208,7 @@ static void failed_statements_leave_nothing(void **state) {
     struct fixture f;
     open_fixture(&f);
     struct txn *txn = &f.txns[0];
-    txn->locks_thinly = false;
+    txn->locks.start_thin = false;
     assert_true(lock_acquire(&f.cc, txn, row_at(&f, 0, 0), MODE_S));
     lock_gap(&f.cc, txn, row_at(&f, 0, 0));
     txn->statement = 2;
@@ -235,7 +235,7 @@ static void who_left_the_line_earlier_goes_first(void **state) {
     static const int order[] = {3, 2, 5, 4};
     struct fixture f;
     open_fixture(&f);
-    f.txns[0].locks_thinly = false;
+    f.txns[0].locks.start_thin = false;
     assert_true(lock_acquire(&f.cc, &f.txns[0], row_at(&f, 0, 0), MODE_X));
     for (int txn = 1; txn <= 5; txn++) {
         if (txn == 4) {
