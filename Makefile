@@ -1,6 +1,7 @@
-# `make help` lists what there is to make. Everything is found by its place: a new file needs no line here.
+# `make help` lists the targets. Sources and tests are found by their folders, so a new file needs no line here.
 #   make CC=clang BUILD=build-clang      another compiler, built elsewhere
 #   make OPT=-O0   make LTO=no   make WERROR=yes   make V=1 (shows the commands)
+#   make WITHOUT="PLAIN THIN AHEAD"      switches fast paths off; the results stay the same
 
 ifeq ($(origin CC),default)
 CC := gcc
@@ -26,7 +27,7 @@ WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes -
 LANGUAGE := -std=c11 -D_GNU_SOURCE -ffp-contract=off -I.
 FLAVOUR := $(OPT) $(if $(filter yes,$(LTO)),-flto=auto) $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-omit-frame-pointer) \
            $(if $(filter yes,$(COVERAGE)),--coverage)
-COMPILE := $(CC) $(CPPFLAGS) $(LANGUAGE) $(WARNINGS) $(FLAVOUR) $(CFLAGS)
+COMPILE := $(CC) $(CPPFLAGS) $(WITHOUT:%=-DCCSIM_NO_%) $(LANGUAGE) $(WARNINGS) $(FLAVOUR) $(CFLAGS)
 LIBRARIES := -lgsl -lgslcblas -linih -ljansson -lm
 LINK := $(CC) $(FLAVOUR) $(CFLAGS) $(LDFLAGS)
 say = $(if $(V),,@echo '  $(1)' $(patsubst $(BUILD)/%,%,$@);)
@@ -58,7 +59,7 @@ demo: ## install what is missing, build, run the hot row and draw its figure
 	    test -e "$$figure" && echo "figure: $$figure" || { echo "no figure in results/hot_row" >&2; exit 3; }; done
 
 .PHONY: test check-long
-test check-long: ## install what is missing, build, run all that must hold (check-long: what takes longer, too)
+test check-long: ## install what is missing, build, run the test suite (check-long: also the long tests)
 	@scripts/setup.sh test
 	@+$(MAKE) --no-print-directory programs
 	@CCSIM_LONG=$(if $(filter check-long,$@),1) scripts/test.sh $(BUILD) $(JOBS)
@@ -88,20 +89,20 @@ cover: ## which lines the tests reach: build-cover/coverage.html
 
 .PHONY: fuzz fuzzers storm bench figures gallery
 fuzzers: $(patsubst tests/fuzz/%.c,$(BUILD)/%,$(FUZZERS))
-fuzz: ## feed the parsers with what libFuzzer makes up (FUZZ_SECONDS=60 each)
+fuzz: ## test the parsers with libFuzzer (FUZZ_SECONDS=60 each)
 	@+$(MAKE) --no-print-directory BUILD=build-fuzz CC=clang SANITIZE=fuzzer-no-link,address,undefined OPT='-O1 -g' fuzzers
 	@set -e; for name in $(basename $(notdir $(FUZZERS))); do mkdir -p build-fuzz/corpus/$$name; \
 	    build-fuzz/$$name -max_total_time=$(FUZZ_SECONDS) -timeout=20 -artifact_prefix=build-fuzz/$$name- \
 	        build-fuzz/corpus/$$name $(wildcard tests/fuzz/corpus); done
 storm: all ## random worlds through every algorithm until time is up (STORM_SECONDS=60)
 	$(BUILD)/ccsim storm --seconds $(STORM_SECONDS)
-bench: all $(BENCH_PROGRAMS) ## how fast the simulator is, against the floor of its model
+bench: all $(BENCH_PROGRAMS) ## measure the speed of the simulator against its limits
 	@$(firstword $(wildcard bench/bench.sh scripts/bench.sh)) $(BUILD)
 figures: all ## run every experiment of configs/ and draw its figures, as svg and png
 	@set -e; for config in $(wildcard configs/*.ini); do echo "== $$config"; $(BUILD)/ccsim run $$config; \
 	    $(BUILD)/ccsim plot results/$$(basename $$config .ini) --format png; done
 	@set -e; for config in $(wildcard configs/trace/*.ini); do echo "== $$config"; $(BUILD)/ccsim trace $$config; done
-gallery: figures ## the pictures of docs/gallery.md anew
+gallery: figures ## draw the pictures of docs/gallery.md again
 	@set -e; sed -n 's|.*(gallery/\([a-z0-9_]*\)-\([a-z0-9_]*\)\.svg).*|\1 \2|p' docs/gallery.md | \
 	    while read -r stem figure; do cp results/$$stem/$$figure.svg docs/gallery/$$stem-$$figure.svg; done
 
@@ -126,7 +127,7 @@ docs: all ## print docs/OPTIONS.md and docs/METRICS.md from the program's own ta
 install: all $(BUILD)/ccsim.1 ## install program and man page under PREFIX=/usr/local
 	install -D -m 755 $(BUILD)/ccsim $(DESTDIR)$(PREFIX)/bin/ccsim
 	install -D -m 644 $(BUILD)/ccsim.1 $(DESTDIR)$(PREFIX)/share/man/man1/ccsim.1
-clean: ## remove everything that was built, results not
+clean: ## remove all builds; results stay
 	rm -rf build build-*/ $(BUILD)
 help: ## this list
 	@sed -n 's/^\([a-z][a-z -]*\):[^#]*## /\1\t/p' Makefile | while IFS="$$(printf '\t')" read -r name text; do \
@@ -151,7 +152,7 @@ $(BUILD)/tests/groups.o $(BUILD)/tests/tutorial.o: %.o: %.c $(BUILD)/flags
 $(TEST_OBJECTS): private DEFINE := -DCCSIM_BUILD_DIR='"$(BUILD)"'
 $(TEST_OBJECTS): | $(BUILD)/libraries-test
 
-# Written anew only when the content changes, so that other flags or a file less rebuild what they must.
+# Rewrites the file only if its content changes. Changed flags or a deleted source then cause a rebuild.
 remember = @mkdir -p $(@D); printf '%s\n' $(1) > $@.new; cmp -s $@.new $@ && rm $@.new || mv $@.new $@
 .SECONDARY:
 .PHONY: force
