@@ -12,7 +12,10 @@
 #include "sim/base/digest.h"
 #include "sim/base/inline.h"
 #include "sim/base/wrap.h"
+#include "sim/exec/price_cpu.h"
 #include "sim/exec/report.h"
+#include "sim/exec/statement.h"
+#include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 
 /* What is known of the statement at hand, so that it need not be asked at each turn; always a constant. The same functions
@@ -38,6 +41,27 @@ bool statement_leave_out(struct world *world, struct actor *actor); /* SKIP LOCK
 bool statement_leave_out_found(struct world *world, struct actor *actor);
 bool statement_leave_unwanted(struct world *world, struct actor *actor); /* it does not match, or is there already */
 bool statement_any_row_done(struct world *world, struct actor *actor);
+
+/* ---- Entries to the fast path: plain.c ---- */
+
+/* Starts the plain access in actor->step. */
+bool plain_begin(struct world *world, struct actor *actor);
+/* Starts the next access in the workload's list, or asks the program if the list has none. */
+bool plain_go_on(struct world *world, struct actor *actor);
+
+/* ---- Dependencies under early publication (durable.h) ---- */
+
+static inline void durable_read(struct world *world, struct actor *actor, const struct version *seen) {
+    if (world_publishes_early(world)) {
+        durable_read_now(world, actor, seen);
+    }
+}
+
+static inline void durable_scan(struct world *world, struct actor *actor) {
+    if (world_publishes_early(world) && actor->step.scan) {
+        durable_scan_now(world, actor);
+    }
+}
 
 /* ---- The statement ---- */
 
@@ -131,7 +155,7 @@ ALWAYS_INLINE bool pay_cpu(struct world *world, struct actor *actor) {
     if (actor->row_first_visit) {
         service_ns += price_draw(actor, &cost->cpu_access);
     }
-    if (actor->row_written && !world->write_is_free) {
+    if (actor->row_written && !world->prices.write_is_free) {
         service_ns += price_write(world, actor);
     }
     actor->phase = PHASE_ROW_DONE;
@@ -141,7 +165,7 @@ ALWAYS_INLINE bool pay_cpu(struct world *world, struct actor *actor) {
 /* Nobody looks at `visited` before the price is paid, and now the row is at hand. */
 ALWAYS_INLINE bool pay_row(struct world *world, struct actor *actor, struct row *row) {
     row->visited = true;
-    if (world->row_is_cpu_only) {
+    if (world->prices.row_is_cpu_only) {
         return pay_cpu(world, actor);
     }
     actor->phase = PHASE_LATCH;
@@ -319,7 +343,7 @@ ALWAYS_INLINE void count_statement(struct world *world, struct actor *actor, boo
     struct txn *txn = &actor->txn;
     txn->statement++;
     txn->last_lock = last_lock && !txn->plan_lost;
-    if (txn->last_lock && world->draws_ahead) {
+    if (txn->last_lock && world->ahead.draws_early) {
         traffic_draw_ahead(world, actor);
     }
 }
@@ -331,7 +355,7 @@ ALWAYS_INLINE bool next_statement(struct world *world, struct actor *actor, enum
     if (world->cc.keeps_programs) {
         checkpoint_take(world, actor);
     }
-    if (world->round_trip_is_free) {
+    if (world->prices.round_trip_is_free) {
         return begin_statement(world, actor, known);
     }
     return price_delay(world, actor, price_draw(actor, &world->spec->cost.round_trip));

@@ -1,5 +1,6 @@
 #include "sim/exec/ahead.h"
 
+#include "sim/exec/world.h"
 #include "sim/kit/lock.h"
 
 enum {
@@ -23,7 +24,7 @@ static struct record *next_record(const struct world *world, const struct actor 
 }
 
 /* The places that the next access fills, and its record; where no lock is taken any more, all rows, which are given back. */
-static void look_again(const struct world *world, const struct actor *actor) {
+static void fetch_second_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     __builtin_prefetch(&txn->id, 1);
     if (txn->last_lock) {
@@ -38,7 +39,7 @@ static void look_again(const struct world *world, const struct actor *actor) {
 }
 
 /* The record's version, and who has locked it. */
-static void look_for_the_last_time(const struct world *world, const struct actor *actor) {
+static void fetch_third_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     if (txn->last_lock) {
         for (uint32_t i = 0; i < txn->rows.count; i++) {
@@ -64,15 +65,15 @@ static void expect(struct world *world, const struct actor *actor) {
     ahead->passed[count % AHEAD_PASSED] = actor;
     ahead_fetch_actor(actor);
     if (third != NULL) {
-        look_again(world, second);
-        look_for_the_last_time(world, third);
+        fetch_second_stage(world, second);
+        fetch_third_stage(world, third);
     }
 }
 
 /* ---- Who is due, where many are pending ---- */
 
 static const struct actor *actor_at(const struct world *world, uint32_t slot) {
-    return slot != AGENDA_NONE && slot >= SLOT_ACTORS ? world->actors[slot - SLOT_ACTORS] : NULL;
+    return slot != AGENDA_NONE && slot >= SLOT_ACTORS ? world->actors.items[slot - SLOT_ACTORS] : NULL;
 }
 
 /* The event before this one has left its part of the agenda to another, who comes soon. A crowd that has its events at one
@@ -111,5 +112,11 @@ void ahead_look(struct world *world, const struct actor *actor) {
         foresee(world, actor->job.slot);
     } else if (actor->job.at == &world->cpu) {
         expect_follower(world);
+    }
+}
+
+void ahead_fetch_rows(const struct world *world, const void *arguments) {
+    if (world->ahead.is_on && world->spec->workload->expect != NULL) {
+        world->spec->workload->expect(world->workload_state, arguments);
     }
 }

@@ -1,37 +1,53 @@
-/* ahead.h - fetching ahead: whose event comes soon is brought into the cache before it comes. Private to exec.
+/* ahead.h - a fast path: prefetches the memory of the actors whose events come soon. Private to exec.
  *
- * Between two events of one terminal come those of all the others: of 64, its state has left the first-level cache by
- * then, of 10,000 the second, too. And what it needs is a chain, each link of which tells where the next one lies: the
- * actor, the record of its next row, that one's version. So in a crowded world whoever is expected is looked at three
- * times, a few events apart, and each time that is fetched which the time before has brought within reach.
+ * The events of all other terminals lie between two events of one terminal. With 64 terminals its state has left the
+ * first-level cache by then, with 10,000 also the second-level cache. An access follows a chain of pointers: actor,
+ * record, version. With many actors, the chain is prefetched in three stages, a few events apart.
  *
- * Who is expected: where few events are pending, whoever begins a service, since its end will come soon; where many are,
- * whoever has become the first in its part of the agenda, since the one before it came: as a rule some dozens of events
- * before its own.
- * All this is hints: nothing depends on them but time. */
+ * If few events are pending, the actor that starts its CPU service is prefetched. Otherwise it is the actor that has
+ * just become the first in its part of the agenda, usually some dozens of events before its own.
+ *
+ * This path leaves out no step of the simulation, only the stalls on cache misses. -DCCSIM_NO_AHEAD switches it off.
+ * tests/conform/test_fast_paths.c compares runs with and without it. */
 #ifndef CCSIM_EXEC_AHEAD_H
 #define CCSIM_EXEC_AHEAD_H
 
-#include "sim/base/inline.h"
-#include "sim/exec/world.h"
+#include <stdbool.h>
+#include <stdint.h>
 
-/* What every access touches of an actor, and the first of what its program has. */
+#include "sim/base/inline.h"
+#include "sim/exec/actor.h"
+
+#ifdef CCSIM_NO_AHEAD
+#define AHEAD_IS_BUILT false
+#else
+#define AHEAD_IS_BUILT true
+#endif
+
+enum { AHEAD_PASSED = 4 };
+struct ahead {
+    bool is_on;
+    bool is_crowded;  /* the actors do not fit into a second-level cache */
+    bool draws_early; /* a terminal's next arguments are drawn before its current transaction ends */
+    const struct actor *passed[AHEAD_PASSED]; /* ring of the actors that were prefetched last */
+    uint32_t passed_count;
+    uint32_t part;  /* the part of the agenda that held the previous event */
+    int64_t now_ns; /* the time of the previous event */
+};
+
+/* Prefetches the fields that every access uses, and the start of the program's memory. */
 ALWAYS_INLINE void ahead_fetch_actor(const struct actor *actor) {
-    const size_t from = offsetof(struct actor, txn.state), to = sizeof *actor + MEMORY_LINE;
+    const size_t from = offsetof(struct actor, txn.locks.taken), to = sizeof *actor + MEMORY_LINE;
 #pragma GCC unroll 8
     for (size_t at = from; at < to; at += MEMORY_LINE) {
         __builtin_prefetch((const char *)actor + at, 1);
     }
 }
 
-/* The rows of a transaction that begins soon, or that goes on after a wait. */
-static inline void ahead_fetch_rows(const struct world *world, const void *arguments) {
-    if (world->spec->workload->expect != NULL) {
-        world->spec->workload->expect(world->workload_state, arguments);
-    }
-}
+/* Prefetches the rows of a transaction that begins soon or resumes after a wait. */
+void ahead_fetch_rows(const struct world *world, const void *arguments);
 
-/* In a crowded world: before the event of `actor`. */
+/* Advances the three stages. If is_crowded is set, call it before each event of an actor. */
 void ahead_look(struct world *world, const struct actor *actor);
 
 #endif

@@ -7,11 +7,13 @@
 #include <string.h>
 
 #include "sim/base/check.h"
+#include "sim/exec/price_cpu.h"
 #include "sim/exec/report.h"
+#include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 
 static char *registers_of(const struct world *world, const struct actor *actor, size_t index) {
-    return actor->kept_registers + index * world->registers_size;
+    return actor->checkpoints.registers + index * world->actors.registers_size;
 }
 
 void checkpoint_take(struct world *world, struct actor *actor) {
@@ -23,15 +25,15 @@ void checkpoint_take(struct world *world, struct actor *actor) {
     memcpy(taken.savepoints, actor->savepoints, sizeof taken.savepoints);
     vector_push(&actor->checkpoints, taken);
     if (actor->checkpoints.capacity != capacity) {
-        size_t size = world->registers_size;
-        actor->kept_registers = mem_resize(actor->kept_registers, actor->checkpoints.capacity, size);
+        size_t size = world->actors.registers_size;
+        actor->checkpoints.registers = mem_resize(actor->checkpoints.registers, actor->checkpoints.capacity, size);
     }
-    memcpy(registers_of(world, actor, index), actor->registers, world->registers_size);
+    memcpy(registers_of(world, actor, index), actor->registers, world->actors.registers_size);
 }
 
 void checkpoint_free(struct actor *actor) {
     vector_free(&actor->checkpoints);
-    mem_free(actor->kept_registers);
+    mem_free(actor->checkpoints.registers);
 }
 
 /* The reads, scans and first visits of statement `mark` and later ones have not been. */
@@ -52,7 +54,7 @@ static void forget(struct txn *txn, uint32_t mark, uint32_t rows) {
 static void restore(struct world *world, struct actor *actor, size_t index) {
     const struct checkpoint *to = &actor->checkpoints.items[index];
     const struct workload_ops *workload = world->spec->workload;
-    memcpy(actor->registers, registers_of(world, actor, index), world->registers_size);
+    memcpy(actor->registers, registers_of(world, actor, index), world->actors.registers_size);
     memcpy(actor->savepoints, to->savepoints, sizeof actor->savepoints);
     actor->fold = to->fold;
     actor->step = to->step;
@@ -65,7 +67,7 @@ static void restore(struct world *world, struct actor *actor, size_t index) {
 }
 
 /* The marked statement stands among the checkpoints: it is one that the attempt has begun and not undone. */
-bool phase_back(struct world *world, struct actor *actor) {
+bool checkpoint_go_back(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     uint32_t mark = txn->back_to;
     size_t index = actor->checkpoints.count;

@@ -19,10 +19,11 @@ static struct actor *unanswered(struct world *world, uint64_t id) {
 }
 
 void durable_read_now(struct world *world, struct actor *actor, const struct version *seen) {
-    size_t count = actor->read_from.count;
-    bool known = seen->writer == actor->txn.id || (count > 0 && actor->read_from.items[count - 1] == seen->writer);
+    size_t count = actor->durable.read_from.count;
+    bool known =
+        seen->writer == actor->txn.id || (count > 0 && actor->durable.read_from.items[count - 1] == seen->writer);
     if (!known && unanswered(world, seen->writer) != NULL) {
-        vector_push(&actor->read_from, seen->writer);
+        vector_push(&actor->durable.read_from, seen->writer);
     }
 }
 
@@ -37,53 +38,53 @@ static bool writes_into(const struct txn *txn, const struct step *scan) {
 }
 
 void durable_scan_now(struct world *world, struct actor *actor) {
-    for (struct actor *other = world->published_first; other != NULL; other = other->published_next) {
+    for (struct actor *other = world->published.first; other != NULL; other = other->durable.next) {
         if (writes_into(&other->txn, &actor->step)) {
-            vector_push(&actor->read_from, other->txn.id);
+            vector_push(&actor->durable.read_from, other->txn.id);
         }
     }
 }
 
 void durable_publish(struct world *world, struct actor *actor) {
-    actor->published_next = NULL;
-    actor->published_previous = world->published_last;
-    if (world->published_last != NULL) {
-        world->published_last->published_next = actor;
+    actor->durable.next = NULL;
+    actor->durable.previous = world->published.last;
+    if (world->published.last != NULL) {
+        world->published.last->durable.next = actor;
     } else {
-        world->published_first = actor;
+        world->published.first = actor;
     }
-    world->published_last = actor;
+    world->published.last = actor;
 }
 
 bool durable_wait(struct world *world, struct actor *actor) {
-    while (actor->read_from.count > 0) {
-        struct actor *other = unanswered(world, actor->read_from.items[actor->read_from.count - 1]);
+    while (actor->durable.read_from.count > 0) {
+        struct actor *other = unanswered(world, actor->durable.read_from.items[actor->durable.read_from.count - 1]);
         if (other != NULL) {
             CHECK(other != actor && other->txn.state == TXN_SEALED);
-            actor->dependent_next = other->dependent_first;
-            other->dependent_first = actor;
+            actor->durable.dependent_next = other->durable.dependent_first;
+            other->durable.dependent_first = actor;
             return false;
         }
-        actor->read_from.count--;
+        actor->durable.read_from.count--;
     }
     actor->phase = PHASE_DEFERRED;
     return true;
 }
 
 void durable_answer(struct world *world, struct actor *actor) {
-    if (actor->published_previous != NULL) {
-        actor->published_previous->published_next = actor->published_next;
+    if (actor->durable.previous != NULL) {
+        actor->durable.previous->durable.next = actor->durable.next;
     } else {
-        world->published_first = actor->published_next;
+        world->published.first = actor->durable.next;
     }
-    if (actor->published_next != NULL) {
-        actor->published_next->published_previous = actor->published_previous;
+    if (actor->durable.next != NULL) {
+        actor->durable.next->durable.previous = actor->durable.previous;
     } else {
-        world->published_last = actor->published_previous;
+        world->published.last = actor->durable.previous;
     }
-    while (actor->dependent_first != NULL) {
-        struct actor *dependent = actor->dependent_first;
-        actor->dependent_first = dependent->dependent_next;
+    while (actor->durable.dependent_first != NULL) {
+        struct actor *dependent = actor->durable.dependent_first;
+        actor->durable.dependent_first = dependent->durable.dependent_next;
         agenda_schedule(&world->agenda, dependent->txn.slot, world->agenda.now_ns);
     }
 }

@@ -11,19 +11,19 @@ static void write_step(struct actor *actor, struct table *table, int64_t key, st
                                 .last = key,
                                 .operand = change.adds};
     actor->plain = true;
-    plain_tell(&actor->txn, change);
+    plain_open_statement(&actor->txn, change);
 }
 
 /* It may have to wait before it begins, and then begins anew. */
-static bool begin_usually(struct world *world, struct actor *actor) {
+static bool begin_slowly(struct world *world, struct actor *actor) {
     actor->phase = PHASE_STATEMENT;
     return begin_statement(world, actor, KNOWN_STEP);
 }
 
-bool plain_begin_usually(struct world *world, struct actor *actor, struct table *table, int64_t key,
-                         struct plain_change change) {
+bool plain_begin_slowly(struct world *world, struct actor *actor, struct table *table, int64_t key,
+                        struct plain_change change) {
     write_step(actor, table, key, change);
-    return begin_usually(world, actor);
+    return begin_slowly(world, actor);
 }
 
 bool plain_leave_at_begin(struct world *world, struct actor *actor, struct table *table, int64_t key,
@@ -91,7 +91,7 @@ bool plain_begin(struct world *world, struct actor *actor) {
     struct plain_change change = {.adds = writes ? step->operand : 0, .writes = writes};
     count_statement(world, actor, step->last_lock);
     if (!table_is_dense(table, key) || txn_find_row(&actor->txn, table, key) != NULL) {
-        return begin_usually(world, actor);
+        return begin_slowly(world, actor);
     }
     return world->is_silent ? plain_make(world, actor, table, key, change, true, true)
                             : plain_make(world, actor, table, key, change, true, false);
@@ -105,17 +105,17 @@ bool plain_ask(struct world *world, struct actor *actor) {
 
 bool plain_done(struct world *world, struct actor *actor) { return plain_next(world, actor, true); }
 
-static __attribute__((noinline)) bool next_told(struct world *world, struct actor *actor) {
+static __attribute__((noinline)) bool next_not_silent(struct world *world, struct actor *actor) {
     return plain_next(world, actor, false);
 }
 
-bool plain_told(struct world *world, struct actor *actor) {
+bool plain_end(struct world *world, struct actor *actor) {
     if (!actor->txn.ends_silently) {
         world->ops->statement_end(&world->cc, &actor->txn, false);
     }
-    return next_told(world, actor);
+    return next_not_silent(world, actor);
 }
 
 bool plain_go_on(struct world *world, struct actor *actor) {
-    return world->is_silent ? plain_done(world, actor) : next_told(world, actor);
+    return world->is_silent ? plain_done(world, actor) : next_not_silent(world, actor);
 }

@@ -12,11 +12,25 @@
 #include "sim/base/wrap.h"
 #include "sim/exec/access.h"
 
+#ifdef CCSIM_NO_PLAIN
+#define PLAIN_IS_BUILT false
+#else
+#define PLAIN_IS_BUILT true
+#endif
+
+/* ---- Phase functions (walker.c) ---- */
+
+/* Repeats the read after a wait, in a silent world. */
+bool plain_read_again(struct world *world, struct actor *actor);
+/* End the statement and start the next step: plain_done in a silent world, plain_end in any other. */
+bool plain_done(struct world *world, struct actor *actor);
+bool plain_end(struct world *world, struct actor *actor);
+
 /* ---- What is rarer: plain.c ---- */
 
 /* From its begin the statement goes the usual way. */
-bool plain_begin_usually(struct world *world, struct actor *actor, struct table *table, int64_t key,
-                         struct plain_change change);
+bool plain_begin_slowly(struct world *world, struct actor *actor, struct table *table, int64_t key,
+                        struct plain_change change);
 /* The same from where the algorithm has answered: to the begin of the statement; to the read of the row with this number, or to
  * the claim of it once it was read. It had passed `hops` versions before. */
 bool plain_leave_at_begin(struct world *world, struct actor *actor, struct table *table, int64_t key,
@@ -35,7 +49,7 @@ bool plain_ask(struct world *world, struct actor *actor);
 ALWAYS_INLINE enum intent plain_intent(struct plain_change change) { return change.writes ? SEE_WRITE : SEE; }
 
 /* What an algorithm may ask of the statement at hand. */
-ALWAYS_INLINE void plain_tell(struct txn *txn, struct plain_change change) {
+ALWAYS_INLINE void plain_open_statement(struct txn *txn, struct plain_change change) {
     txn->intent = (uint8_t)plain_intent(change);
     txn->in_statement = true;
 }
@@ -59,7 +73,7 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
         actor->only_row = (struct reply_row){.key = row->key, .value = value};
         actor->reply = (struct reply){.count = 1, .rows = &actor->only_row};
     }
-    actor->phase = silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_TOLD;
+    actor->phase = silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_END;
     return price_cpu(world, actor, price_draw(actor, &world->spec->cost.cpu_access));
 }
 
@@ -110,10 +124,10 @@ ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct t
     const struct cc_ops *ops = world->ops;
     struct txn *txn = &actor->txn;
     if (!txn_has_room(txn)) {
-        return plain_begin_usually(world, actor, table, key, change);
+        return plain_begin_slowly(world, actor, table, key, change);
     }
     if (!silent) {
-        plain_tell(txn, change);
+        plain_open_statement(txn, change);
     }
     if (!silent && ops->statement != NULL) {
         enum cc_status status = ops->statement(&world->cc, txn, plain_intent(change));
@@ -143,7 +157,7 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
     count_statement(world, actor, next[1] == 0);
     /* Each access was to a row of its own: if there are no more rows, this one is new. Algorithms may have met others. */
     if (actor->txn.rows.count != made && txn_find_row(&actor->txn, list->table, key) != NULL) {
-        return plain_begin_usually(world, actor, list->table, key, change);
+        return plain_begin_slowly(world, actor, list->table, key, change);
     }
     return plain_make(world, actor, list->table, key, change, false, silent);
 }

@@ -212,7 +212,7 @@ static void look_at(struct player *player, uint32_t number) {
 static void begin(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     if (txn->state == PLAYER_UNBEGUN) {
-        txn->actor = world_actor(&player->world);
+        txn->actor = actor_acquire(&player->world);
         CHECK(txn->actor != NULL);
         txn->actor->number = number;
         txn->actor->terminal = 0;
@@ -371,11 +371,11 @@ static bool fire_timer(struct player *player) {
         return false;
     }
     if (slot != SLOT_ALGORITHM) {
-        walker_event(world, world->actors[slot - SLOT_ACTORS]);
+        walker_event(world, world->actors.items[slot - SLOT_ACTORS]);
         return true;
     }
     agenda_take_out(&world->agenda, slot);
-    world_timer(world);
+    services_run_timer(world);
     bool only_itself = player->doomed.count == 0 && first_woken(player) == NULL;
     for (struct txn *txn = world->cc.waiting_first; txn != NULL && only_itself; txn = txn->wait_next) {
         only_itself = actor_of(txn)->wait_event != EVENT_TIMER;

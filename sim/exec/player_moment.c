@@ -13,7 +13,7 @@ static int by_number(const void *a, const void *b) {
 void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out) {
     struct txn_list *list = &player->world.cc.search;
     list->count = 0;
-    player->world.ops->blockers(&player->world.cc, waiting, list, SIZE_MAX);
+    cc_blockers(player->world.ops, &player->world.cc, waiting, list, SIZE_MAX);
     for (size_t i = 0; i < list->count; i++) {
         vector_push(out, (uint32_t)player->schedule->txns[player_number(actor_of(list->items[i]))]);
     }

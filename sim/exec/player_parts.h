@@ -3,7 +3,9 @@
 #define CCSIM_EXEC_PLAYER_PARTS_H
 
 #include "sim/exec/player.h"
+#include "sim/exec/services.h"
 #include "sim/exec/spec.h"
+#include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 
 /* What a row looked like to one who read it, or was left as by one who committed. TRACE_REREAD: to one who waited and
@@ -87,7 +89,7 @@ void player_list_blockers(struct player *player, const struct txn *waiting, stru
 void player_moment(struct player *player);
 void player_final(struct player *player);
 
-/* player_wakes.c: world.on_lost_wake. Notes the first one in play->lost_wake. */
+/* player_wakes.c: world.waits.on_lost_wake. Notes the first one in play->lost_wake. */
 void player_lost_wake(struct world *world, const struct actor *actor);
 
 /* player_trace.c: the algorithm's functions with a watcher before each. */

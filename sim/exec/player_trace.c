@@ -302,7 +302,7 @@ void player_publishing(void *context, struct txn *txn) {
 }
 
 static void watch_abort(struct cc *cc, struct txn *txn) {
-    player_of(cc)->play->algorithm->abort(cc, txn);
+    cc_abort(player_of(cc)->play->algorithm, cc, txn);
     push(player_of(cc), txn, (struct trace_event){.kind = TRACE_END});
 }
 
@@ -313,7 +313,7 @@ static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
         struct trace_life life = {.txn = (uint32_t)(program - player->txns), .attempt = ++program->attempts};
         vector_push(&player->lives, life);
     }
-    return player->play->algorithm->begin(cc, txn);
+    return cc_begin(player->play->algorithm, cc, txn);
 }
 
 void player_watch(struct player *player) {

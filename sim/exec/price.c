@@ -3,6 +3,7 @@
  * Every function here either starts a service - the actor's phase already names what comes after it - and returns
  * false, or finds nothing to pay and returns true, so that the walker goes on in the same instant. */
 #include "sim/base/check.h"
+#include "sim/exec/price_cpu.h"
 #include "sim/exec/world.h"
 
 static int64_t draw_many(struct actor *actor, const struct distribution *price, uint32_t count) {

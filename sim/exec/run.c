@@ -6,7 +6,9 @@
 #include "sim/exec/ahead.h"
 #include "sim/exec/plain.h"
 #include "sim/exec/report.h"
+#include "sim/exec/services.h"
 #include "sim/exec/waits.h"
+#include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 
 static __attribute__((noinline)) void handle_other(struct world *world, uint32_t slot) {
@@ -14,7 +16,7 @@ static __attribute__((noinline)) void handle_other(struct world *world, uint32_t
     if (slot == SLOT_ARRIVAL) {
         traffic_arrival(world);
     } else {
-        world_timer(world);
+        services_run_timer(world);
     }
 }
 
@@ -50,7 +52,7 @@ ALWAYS_INLINE void handle(struct world *world, struct actor *actor, enum manner 
         return;
     }
     struct station_job *next = station_take_first(&world->cpu, world->agenda.now_ns);
-    if (manner == PLAIN && next != NULL) {
+    if (AHEAD_IS_BUILT && manner == PLAIN && next != NULL) {
         expect(next);
     }
     actor->cpu_ns += station_finish_at(&world->cpu, &world->agenda, &actor->job, next);
@@ -65,7 +67,7 @@ ALWAYS_INLINE void handle_all(struct world *world, enum manner manner) {
     uint32_t slot;
     while ((slot = agenda_come(&world->agenda)) != AGENDA_NONE) {
         if (slot >= SLOT_ACTORS) {
-            handle(world, world->actors[(size_t)slot - SLOT_ACTORS], manner);
+            handle(world, world->actors.items[(size_t)slot - SLOT_ACTORS], manner);
         } else {
             handle_other(world, slot);
         }
@@ -80,7 +82,7 @@ static void handle_traced(struct world *world) { handle_all(world, TRACED); }
 static void run_until(struct world *world, int64_t limit_ns) {
     if (!world->stopped) {
         agenda_limit(&world->agenda, limit_ns);
-        (world->trace != NULL ? handle_traced : world->is_crowded ? handle_crowded : handle_plain)(world);
+        (world->trace != NULL ? handle_traced : world->ahead.is_crowded ? handle_crowded : handle_plain)(world);
     }
     if (!world->stopped && world->agenda.now_ns < limit_ns) {
         world->agenda.now_ns = limit_ns; /* nothing is pending any more: time passes all the same */
@@ -93,11 +95,11 @@ static void run_until(struct world *world, int64_t limit_ns) {
 
 /* All transactions have ended: nothing of them may be left anywhere. */
 static void check_quiescent(struct world *world) {
-    CHECK(world->tally.live == 0 && world->admitted == 0 && world->ready_first == NULL);
+    CHECK(world->tally.live == 0 && world->traffic.admitted == 0 && world->traffic.ready_first == NULL);
     CHECK(world->cc.waiting_first == NULL && world->cc.snapshot_first == NULL);
     CHECK(world->cpu.busy == 0 && station_first(&world->cpu) == NULL);
-    for (size_t i = 0; i < world->actor_count; i++) {
-        const struct txn *txn = &world->actors[i]->txn;
+    for (size_t i = 0; i < world->actors.count; i++) {
+        const struct txn *txn = &world->actors.items[i]->txn;
         CHECK(txn->state == TXN_IDLE && txn->locks.held == NULL && txn->locks.queued == NULL &&
               txn_lock_count(txn) == 0);
     }

@@ -41,7 +41,9 @@ struct run_spec {
     uint64_t live_max;
     bool asks_toll; /* fill result->toll */
     bool certify;
-    FILE *history; /* of a certified run: everything that happens is written there (docs/history-format.md); may be NULL */
+    bool without_plain, without_ahead; /* for tests: avoid the fast paths of plain.h and ahead.h */
+    FILE *
+        history; /* of a certified run: everything that happens is written there (docs/history-format.md); may be NULL */
     struct trace *trace; /* filled with what happens in the measured window (trace.h); may be NULL */
     const char *replay;  /* the command that replays this run, for messages of bugs; may be NULL */
 };

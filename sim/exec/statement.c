@@ -61,7 +61,7 @@ __attribute__((noinline)) bool statement_next_any(struct world *world, struct ac
 __attribute__((noinline)) bool statement_next_other(struct world *world, struct actor *actor) {
     struct step *step = &actor->step;
     actor->phase = phase_of_step[step->kind];
-    if (step->kind == STEP_COMMIT && world->round_trip_is_free) {
+    if (step->kind == STEP_COMMIT && world->prices.round_trip_is_free) {
         return true;
     }
     if (step->kind == STEP_THINK) {
@@ -204,7 +204,7 @@ bool statement_source(struct world *world, struct actor *actor) {
 }
 
 /* A refused claim: what it would have changed. */
-static void tell_refused_change(struct world *world, struct actor *actor) {
+static void note_refused_change(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     struct row *row = row_of(actor);
     if (!report_judges(world, actor) || step->kind == STEP_SELECT) {
@@ -226,7 +226,7 @@ struct image statement_result(void *world, const struct txn *txn, const struct r
 }
 
 bool statement_pass_over_claim(struct world *world, struct actor *actor) {
-    tell_refused_change(world, actor);
+    note_refused_change(world, actor);
     return walker_goes_on(actor);
 }
 
@@ -325,7 +325,7 @@ void statement_fail(struct world *world, struct actor *actor) {
     while (txn->scans.count > 0 && txn->scans.items[txn->scans.count - 1].statement == txn->statement) {
         txn->scans.count--;
     }
-    world->ops->rollback(&world->cc, txn, txn->statement);
+    cc_rollback(world->ops, &world->cc, txn, txn->statement);
     report_fail(world, actor);
     txn_undo(txn, &world->store, txn->statement, world_is_private(world));
     if (world->ops->statement_end != NULL) {

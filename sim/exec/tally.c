@@ -75,9 +75,9 @@ void tally_start(struct world *world) {
     for (uint64_t i = 0; i < world->disk_count; i++) {
         station_reset(&world->disks[i]);
     }
-    for (size_t i = 0; i < world->actor_count; i++) {
-        const struct station_job *job = &world->actors[i]->job; /* whose service counts as a whole when it ends */
-        world->actors[i]->cpu_ns = job->at == &world->cpu ? -station_got_ns(job) : 0;
+    for (size_t i = 0; i < world->actors.count; i++) {
+        const struct station_job *job = &world->actors.items[i]->job; /* whose service counts as a whole when it ends */
+        world->actors.items[i]->cpu_ns = job->at == &world->cpu ? -station_got_ns(job) : 0;
     }
     if (world->commits_by_terminal != NULL) {
         for (int64_t i = 0; i <= world->spec->system.terminals; i++) {
@@ -149,9 +149,10 @@ void tally_commit(struct world *world, struct actor *actor) {
     if (world->commits_by_terminal != NULL) {
         world->commits_by_terminal[actor->terminal]++;
     }
-    if (world->asks_response) {
-        world->response_count++;
-        world->response_mean_ns += ((double)response_ns - world->response_mean_ns) / (double)world->response_count;
+    if (world->traffic.asks_response) {
+        world->traffic.response_count++;
+        world->traffic.response_mean_ns +=
+            ((double)response_ns - world->traffic.response_mean_ns) / (double)world->traffic.response_count;
     }
     tally_versions(world);
     tally_outcome(world, actor, OUTCOME_COMMIT);
@@ -200,15 +201,15 @@ void tally_sample(struct world *world, struct run_samples *samples) {
 
 static void check_laws(struct world *world) {
     struct tally *tally = &world->tally;
-    for (size_t i = 0; i < world->actor_count; i++) {
-        if (world->actors[i]->live) {
-            tally->live_pieces += piece_ns(world, world->actors[i]);
+    for (size_t i = 0; i < world->actors.count; i++) {
+        if (world->actors.items[i]->live) {
+            tally->live_pieces += piece_ns(world, world->actors.items[i]);
         }
     }
     CHECK_MSG(tally->live_area == tally->live_pieces, "Little's law does not hold");
     int64_t served_ns = world->cpu.served_ns;
-    for (size_t i = 0; i < world->actor_count; i++) {
-        const struct station_job *job = &world->actors[i]->job;
+    for (size_t i = 0; i < world->actors.count; i++) {
+        const struct station_job *job = &world->actors.items[i]->job;
         served_ns += job->at == &world->cpu ? station_got_ns(job) : 0;
     }
     station_settle(&world->cpu);

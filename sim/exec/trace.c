@@ -68,7 +68,7 @@ static void close_span(struct trace *trace, const struct actor *actor, int64_t n
 static const struct txn_list *blockers_of(struct world *world, const struct actor *actor) {
     struct txn_list *list = &world->cc.search;
     list->count = 0;
-    world->ops->blockers(&world->cc, &actor->txn, list, TRACE_BLOCKERS_MOST);
+    cc_blockers(world->ops, &world->cc, &actor->txn, list, TRACE_BLOCKERS_MOST);
     return list;
 }
 
@@ -111,8 +111,8 @@ static void add_wait(struct world *world, const struct actor *actor, struct trac
 void trace_start(struct world *world) {
     world->trace = world->spec->trace;
     world->trace->from_ns = world->agenda.now_ns;
-    for (size_t i = 0; i < world->actor_count; i++) {
-        trace_pauses(world, world->actors[i]);
+    for (size_t i = 0; i < world->actors.count; i++) {
+        trace_pauses(world, world->actors.items[i]);
     }
 }
 
@@ -164,7 +164,7 @@ void trace_graph(struct world *world) {
 
 void trace_finish(struct world *world) {
     for (size_t i = 0; i < world->trace->open.count; i++) {
-        close_span(world->trace, world->actors[i], world->agenda.now_ns);
+        close_span(world->trace, world->actors.items[i], world->agenda.now_ns);
     }
     world->trace->to_ns = world->agenda.now_ns;
 }

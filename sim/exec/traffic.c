@@ -5,6 +5,7 @@
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"
+#include "sim/exec/walker.h"
 
 enum { STILL_MOST = 1000 }; /* restarts, or whole transactions, of one actor in one instant */
 
@@ -27,7 +28,7 @@ static bool is_the_last(const struct world *world, uint64_t number) {
 /* ---- Arrivals of an open system: Poisson, at the rate of the profile's current part ---- */
 
 static double current_rate(const struct world *world) {
-    return world->spec->system.arrival_rate.part[world->arrivals.part].per_second;
+    return world->spec->system.arrival_rate.part[world->traffic.arrivals.part].per_second;
 }
 
 /* Where a part's end cuts a gap, the rest is drawn anew at the next part's rate: the process has no memory. */
@@ -35,29 +36,29 @@ static void schedule_arrival(struct world *world) {
     const struct option_profile *profile = &world->spec->system.arrival_rate;
     int64_t from_ns = world->agenda.now_ns;
     for (;;) {
-        bool last = world->arrivals.part == profile->count - 1;
+        bool last = world->traffic.arrivals.part == profile->count - 1;
         double rate = current_rate(world);
         int64_t at_ns = INT64_MAX;
         if (rate > 0) {
-            double gap_ns = stream_exponential(&world->arrivals.stream) * 1e9 / rate;
+            double gap_ns = stream_exponential(&world->traffic.arrivals.stream) * 1e9 / rate;
             at_ns = gap_ns < 9e18 ? from_ns + (int64_t)(gap_ns + 0.5) : INT64_MAX;
         }
-        if (last || at_ns <= world->arrivals.part_end_ns) {
+        if (last || at_ns <= world->traffic.arrivals.part_end_ns) {
             if (at_ns != INT64_MAX) {
                 agenda_schedule(&world->agenda, SLOT_ARRIVAL, at_ns);
             }
             return;
         }
-        from_ns = world->arrivals.part_end_ns;
-        world->arrivals.part++;
-        world->arrivals.part_end_ns += profile->part[world->arrivals.part].duration_ns;
+        from_ns = world->traffic.arrivals.part_end_ns;
+        world->traffic.arrivals.part++;
+        world->traffic.arrivals.part_end_ns += profile->part[world->traffic.arrivals.part].duration_ns;
     }
 }
 
 void traffic_arrival(struct world *world) {
     uint64_t live_max = world->spec->live_max;
     bool too_many = live_max > 0 && world->tally.live >= (int64_t)live_max;
-    struct actor *actor = too_many ? NULL : world_actor(world);
+    struct actor *actor = too_many ? NULL : actor_acquire(world);
     if (actor == NULL) {
         world_stop(
             world, RUN_TOO_MANY_LIVE,
@@ -66,8 +67,8 @@ void traffic_arrival(struct world *world) {
                 : "more than a million transactions are under way: the arrival rate is beyond what the system can carry");
         return;
     }
-    actor->number = world->arrivals.number++;
-    if (!is_the_last(world, world->arrivals.number)) {
+    actor->number = world->traffic.arrivals.number++;
+    if (!is_the_last(world, world->traffic.arrivals.number)) {
         schedule_arrival(world);
     }
     open_streams(world, actor, 0, actor->number + 1);
@@ -80,13 +81,13 @@ void traffic_start(struct world *world) {
     if (system->terminals == 0) {
         struct stream_key key = {
             .seed = world->spec->seed, .replication = world->spec->replication, .purpose = STREAM_ARRIVAL};
-        stream_open(&world->arrivals.stream, &key);
-        world->arrivals.part_end_ns = system->arrival_rate.part[0].duration_ns;
+        stream_open(&world->traffic.arrivals.stream, &key);
+        world->traffic.arrivals.part_end_ns = system->arrival_rate.part[0].duration_ns;
         schedule_arrival(world);
         return;
     }
     for (int64_t terminal = 1; terminal <= system->terminals; terminal++) {
-        struct actor *actor = world_actor(world);
+        struct actor *actor = actor_acquire(world);
         open_streams(world, actor, actor->terminal, 0);
         int64_t start_ns = 0;
         if (system->start_within_ns > 0) {
@@ -101,8 +102,8 @@ void traffic_start(struct world *world) {
 
 /* Takes a slot, or queues for one; true if the attempt can begin. */
 static bool admit(struct world *world, struct actor *actor) {
-    if (world->spec->system.mpl == OPTION_UNLIMITED || world->admitted < world->spec->system.mpl) {
-        world->admitted++;
+    if (world->spec->system.mpl == OPTION_UNLIMITED || world->traffic.admitted < world->spec->system.mpl) {
+        world->traffic.admitted++;
         actor->admitted = true;
         tally_active(world, 1);
         walker_start_attempt(world, actor);
@@ -110,12 +111,12 @@ static bool admit(struct world *world, struct actor *actor) {
     }
     actor->queued_ns = world->agenda.now_ns;
     actor->ready_next = NULL;
-    if (world->ready_last != NULL) {
-        world->ready_last->ready_next = actor;
+    if (world->traffic.ready_last != NULL) {
+        world->traffic.ready_last->ready_next = actor;
     } else {
-        world->ready_first = actor;
+        world->traffic.ready_first = actor;
     }
-    world->ready_last = actor;
+    world->traffic.ready_last = actor;
     actor->phase = PHASE_READY;
     return false;
 }
@@ -124,15 +125,15 @@ static bool admit(struct world *world, struct actor *actor) {
 void traffic_leave(struct world *world, struct actor *actor) {
     CHECK(actor->admitted);
     actor->admitted = false;
-    struct actor *next = world->ready_first;
+    struct actor *next = world->traffic.ready_first;
     if (next == NULL) {
-        world->admitted--;
+        world->traffic.admitted--;
         tally_active(world, -1);
         return;
     }
-    world->ready_first = next->ready_next;
-    if (world->ready_first == NULL) {
-        world->ready_last = NULL;
+    world->traffic.ready_first = next->ready_next;
+    if (world->traffic.ready_first == NULL) {
+        world->traffic.ready_last = NULL;
     }
     next->admitted = true;
     next->admission_ns += world->agenda.now_ns - next->queued_ns;
@@ -242,7 +243,7 @@ static __attribute__((noinline)) bool rest(struct world *world, struct actor *ac
     actor->live = false;
     traffic_leave(world, actor);
     if (actor->terminal == 0) {
-        world_release_actor(world, actor);
+        actor_release(world, actor);
         return false;
     }
     actor->phase = PHASE_SUBMIT;
@@ -252,14 +253,15 @@ static __attribute__((noinline)) bool rest(struct world *world, struct actor *ac
 bool traffic_finish(struct world *world, struct actor *actor, bool committed) {
     tally_end_transaction(world, actor);
     CHECK(actor->admitted);
-    bool follows = world->follows_at_once && world->ready_first == NULL && actor->still_ns != world->agenda.now_ns;
+    bool follows =
+        world->traffic.follows_at_once && world->traffic.ready_first == NULL && actor->still_ns != world->agenda.now_ns;
     return follows ? follow_at_once(world, actor) : rest(world, actor, committed);
 }
 
 /* ---- Restarts ---- */
 
 static int64_t adaptive_delay_ns(struct world *world, struct actor *actor) {
-    double mean_ns = world->response_mean_ns > 0 ? world->response_mean_ns : 10e6;
+    double mean_ns = world->traffic.response_mean_ns > 0 ? world->traffic.response_mean_ns : 10e6;
     return (int64_t)(stream_exponential(&actor->restart) * mean_ns + 0.5);
 }
 

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "sim/base/check.h"
+#include "sim/exec/world.h"
 #include "sim/kit/lock.h"
 
 /* The sample checks one waiter in SPACING_MAX attempts. It starts denser, so that short runs are checked too. */
@@ -38,8 +39,8 @@ static void add_wait(const struct actor *actor, struct text *out) {
 }
 
 static void report_lost(struct world *world, const struct actor *actor) {
-    if (world->on_lost_wake != NULL) {
-        world->on_lost_wake(world, actor);
+    if (world->waits.on_lost_wake != NULL) {
+        world->waits.on_lost_wake(world, actor);
         return;
     }
     struct text wait = {0};
@@ -67,10 +68,10 @@ static bool is_asleep(const struct txn *txn) {
 }
 
 static struct txn *live_blocker_among(struct world *world, const struct txn *txn, size_t most) {
-    struct txn_list *list = &world->blockers;
+    struct txn_list *list = &world->waits.blockers;
     list->count = 0;
     struct txn *live = NULL;
-    world->ops->blockers(&world->cc, txn, list, most);
+    cc_blockers(world->ops, &world->cc, txn, list, most);
     for (size_t i = 0; i < list->count && live == NULL; i++) {
         live = list->items[i] != NULL && list->items[i]->state != TXN_IDLE ? list->items[i] : NULL;
     }
@@ -106,7 +107,7 @@ void waits_check_victim(struct world *world, const struct txn *victim, enum reas
     }
 }
 
-void waits_check_all(struct world *world) {
+__attribute__((noinline)) void waits_check_all(struct world *world) {
     const struct txn *txn = world->cc.waiting_first;
     while (txn != NULL && (!is_asleep(txn) || is_blocked(world, txn))) {
         txn = txn->wait_next;
@@ -116,7 +117,13 @@ void waits_check_all(struct world *world) {
     }
     /* The jitter keeps the sample from meeting the same terminal every time. */
     int64_t spacing = (int64_t)(world->serial / ATTEMPTS_PER_SPACING), jitter = (int64_t)(world->digest % JITTER);
-    world->waits_countdown = (world->tally.blocked + 1) * (spacing < SPACING_MAX ? spacing : SPACING_MAX) + jitter;
+    world->waits.countdown = (world->tally.blocked + 1) * (spacing < SPACING_MAX ? spacing : SPACING_MAX) + jitter;
+}
+
+void waits_sample(struct world *world) {
+    if (--world->waits.countdown < 0) {
+        waits_check_all(world);
+    }
 }
 
 /* ---- Deadlocks ---- */

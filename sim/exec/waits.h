@@ -11,11 +11,19 @@
  * The sample finds a waiter that still points to an ended blocker, before the next attempt reuses the blocker's struct.
  * It also ends a run in which other transactions restart forever behind the forgotten one.
  *
- * A lost wake-up fails a CHECK, unless world->on_lost_wake is set. */
+ * A lost wake-up fails a CHECK, unless world->waits.on_lost_wake is set. */
 #ifndef CCSIM_EXEC_WAITS_H
 #define CCSIM_EXEC_WAITS_H
 
-#include "sim/exec/world.h"
+#include "sim/exec/actor.h"
+#include "sim/kit/instance.h"
+
+struct waits {
+    int64_t countdown;        /* calls of waits_sample until it checks all waiters */
+    struct txn_list blockers; /* scratch list of waits.c; the algorithm may be walking cc.search */
+    /* Called for a lost wake-up, perhaps several times for the same one. NULL: the process aborts with a message. */
+    void (*on_lost_wake)(struct world *world, const struct actor *actor);
+};
 
 /* The actor waits without a timer, so it must have a blocker. */
 void waits_check_one(struct world *world, const struct actor *actor);
@@ -27,10 +35,6 @@ void waits_check_all(struct world *world);
 void waits_check_cycles(struct world *world);
 
 /* Calls waits_check_all so rarely that the mean cost is a small constant. */
-static inline void waits_sample(struct world *world) {
-    if (--world->waits_countdown < 0) {
-        waits_check_all(world);
-    }
-}
+void waits_sample(struct world *world);
 
 #endif

@@ -27,8 +27,12 @@
 #include "sim/base/check.h"
 #include "sim/base/inline.h"
 #include "sim/exec/ahead.h"
+#include "sim/exec/plain.h"
+#include "sim/exec/price_cpu.h"
 #include "sim/exec/report.h"
+#include "sim/exec/statement.h"
 #include "sim/exec/waits.h"
+#include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 #include "sim/kit/lock.h"
 
@@ -118,7 +122,7 @@ bool walker_passes_slowly(struct world *world, struct actor *actor, enum cc_stat
     case CC_OK:
     case CC_SKIP: break;
     }
-    if (world->is_crowded && actor->txn.state == TXN_WAITING && !world->store.settles) {
+    if (world->ahead.is_crowded && actor->txn.state == TXN_WAITING && !world->store.settles) {
         ahead_fetch_rows(world, actor->arguments); /* others had the cache meanwhile */
     }
     end_wait(world, actor);
@@ -153,7 +157,7 @@ static void stop_for_level(struct world *world, const struct actor *actor) {
 }
 
 /* What the program says of itself, and what a certified run is told. */
-static __attribute__((noinline)) void tell_begin(struct world *world, struct actor *actor) {
+static __attribute__((noinline)) void call_begin_hooks(struct world *world, struct actor *actor) {
     if (world->spec->workload->declares != NULL) {
         declare(world, actor);
     }
@@ -190,16 +194,16 @@ void walker_start_attempt(struct world *world, struct actor *actor) {
     txn->back_to = 0;
     actor->checkpoints.count = 0;
     clear_room(txn->tail, world->ops->txn_size);
-    clear_room(actor->registers, world->registers_size);
+    clear_room(actor->registers, world->actors.registers_size);
     memset(actor->savepoints, 0, sizeof actor->savepoints);
     actor->attempt_start_ns = world->agenda.now_ns;
     actor->cpu_ns = 0;
     actor->fold = 0;
-    actor->read_from.count = 0;
+    actor->durable.read_from.count = 0;
     actor->reply = (struct reply){0};
     actor->phase = PHASE_BEGIN;
-    if (world->tells_begin) {
-        tell_begin(world, actor);
+    if (world->has_begin_hooks) {
+        call_begin_hooks(world, actor);
     }
 }
 
@@ -209,7 +213,7 @@ static bool phase_ready(struct world *world, struct actor *actor) {
 }
 
 static bool phase_begin(struct world *world, struct actor *actor) {
-    enum cc_status status = world->ops->begin(&world->cc, &actor->txn);
+    enum cc_status status = cc_begin(world->ops, &world->cc, &actor->txn);
     if (!walker_passes(world, actor, status)) {
         return walker_goes_on(actor);
     }
@@ -231,7 +235,7 @@ static bool phase_savepoint(struct world *world, struct actor *actor) {
 static bool phase_rollback_to(struct world *world, struct actor *actor) {
     uint32_t mark = actor->savepoints[actor->step.savepoint];
     CHECK_MSG(mark > 0, "rolls back to a savepoint that is not set");
-    world->ops->rollback(&world->cc, &actor->txn, mark);
+    cc_rollback(world->ops, &world->cc, &actor->txn, mark);
     report_rollback(world, actor, mark);
     txn_undo(&actor->txn, &world->store, mark, world_is_private(world));
     for (int i = 0; i < STEP_SAVEPOINTS_MAX; i++) {
@@ -299,12 +303,12 @@ static bool phase_prepare(struct world *world, struct actor *actor) {
     if (actor->drawn > actor->number && !world->store.settles) {
         ahead_fetch_rows(world, actor->upcoming);
     }
-    enum cc_status status = world->ops->prepare(&world->cc, &actor->txn);
+    enum cc_status status = cc_prepare(world->ops, &world->cc, &actor->txn);
     if (!walker_passes(world, actor, status)) {
         return walker_goes_on(actor);
     }
     actor->txn.state = TXN_SEALED;
-    if (world->commits_at_once) {
+    if (world->prices.commits_at_once) {
         commit(world, actor);
         return phase_release(world, actor);
     }
@@ -347,7 +351,7 @@ static bool phase_deferred(struct world *world, struct actor *actor) {
 static void undo_attempt(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     walker_end_wait(world, actor);
-    world->ops->abort(&world->cc, txn);
+    cc_abort(world->ops, &world->cc, txn);
     report_abort(world, actor);
     txn_undo(txn, &world->store, 0, world_is_private(world));
     txn_clear(txn, &world->store);
@@ -398,7 +402,7 @@ static bool (*const phases[PHASE_COUNT])(struct world *, struct actor *) = {
     [PHASE_ROW_DONE] = statement_row_done,
     [PHASE_PLAIN_READ] = plain_read_again,
     [PHASE_PLAIN_DONE] = plain_done,
-    [PHASE_PLAIN_TOLD] = plain_told,
+    [PHASE_PLAIN_END] = plain_end,
     [PHASE_STATEMENT_END] = statement_end,
     [PHASE_SAVEPOINT] = phase_savepoint,
     [PHASE_ROLLBACK_TO] = phase_rollback_to,
@@ -410,7 +414,7 @@ static bool (*const phases[PHASE_COUNT])(struct world *, struct actor *) = {
     [PHASE_RELEASE] = phase_release,
     [PHASE_ROLLBACK] = phase_rollback,
     [PHASE_ROLLED_BACK] = phase_rolled_back,
-    [PHASE_BACK] = phase_back,
+    [PHASE_BACK] = checkpoint_go_back,
     [PHASE_ABORT] = phase_abort,
     [PHASE_RESTART] = traffic_restart,
     [PHASE_READMIT] = traffic_readmit,
@@ -443,7 +447,7 @@ void walker_run(struct world *world, struct actor *actor) { go_on(world, actor);
 
 /* An event that is not the end of a service at the CPUs; returns whether the actor goes on. Out of the way, for the sake of
  * the registers. */
-static __attribute__((noinline)) bool meet_event(struct world *world, struct actor *actor) {
+static __attribute__((noinline)) bool handle_other_event(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     if (actor->job.at != NULL) {
         station_finish(&actor->job);
@@ -467,7 +471,7 @@ static __attribute__((noinline)) bool meet_event(struct world *world, struct act
 void walker_event(struct world *world, struct actor *actor) {
     if (actor->job.at == &world->cpu) {
         actor->cpu_ns += station_finish(&actor->job);
-    } else if (!meet_event(world, actor)) {
+    } else if (!handle_other_event(world, actor)) {
         return;
     }
     go_on(world, actor);

@@ -1,0 +1,178 @@
+/* actor.h - an actor runs one transaction at a time. It is a terminal of a closed system, or carries one arrival of
+ * an open system.
+ *
+ * An actor has at most one pending event, so it needs only one slot of the agenda. A wake-up or an abort replaces the
+ * pending event. */
+#ifndef CCSIM_EXEC_ACTOR_H
+#define CCSIM_EXEC_ACTOR_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "sim/base/memory.h"
+#include "sim/exec/checkpoint.h"
+#include "sim/exec/durable.h"
+#include "sim/kernel/station.h"
+#include "sim/kit/txn.h"
+#include "workloads/workload.h"
+
+struct world;
+
+/* What an actor does next. walker.c lists the transitions. */
+enum phase {
+    PHASE_SUBMIT,
+    PHASE_ENTER,
+    PHASE_READY,
+    PHASE_BEGIN,
+    PHASE_NEXT,
+    PHASE_STATEMENT,
+    PHASE_SOURCE,
+    PHASE_LOCATE,
+    PHASE_RANGE,
+    PHASE_READ,
+    PHASE_CLAIM,
+    PHASE_LATCH,
+    PHASE_DISK,
+    PHASE_CPU,
+    PHASE_ROW_DONE,
+    PHASE_PLAIN_READ,
+    PHASE_PLAIN_DONE,
+    PHASE_PLAIN_END,
+    PHASE_STATEMENT_END,
+    PHASE_SAVEPOINT,
+    PHASE_ROLLBACK_TO,
+    PHASE_PREPARE,
+    PHASE_LOG,
+    PHASE_COMMIT,
+    PHASE_DURABLE,
+    PHASE_DEFERRED,
+    PHASE_RELEASE,
+    PHASE_ROLLBACK,
+    PHASE_ROLLED_BACK,
+    PHASE_BACK,
+    PHASE_ABORT,
+    PHASE_RESTART,
+    PHASE_READMIT,
+    PHASE_COUNT
+};
+
+/* The pending event of a waiting transaction. */
+enum wait_event { EVENT_NONE, EVENT_WAKE, EVENT_TIMER };
+
+/* What a plain access (plain.h) does to its row: it reads the value, or adds to it. */
+struct plain_change {
+    int64_t adds;
+    bool writes;
+};
+
+/* The fields that every access uses stand at the end, close to the program's registers and arguments, which follow in
+ * the same block of memory. */
+struct actor {
+    /* the transaction */
+    uint64_t terminal, number; /* both count from 1; terminal is 0 in an open system */
+    uint64_t programs;         /* stream_family() from which the arguments are drawn */
+    void *upcoming;            /* arguments of the next transaction, if drawn in advance */
+    uint64_t drawn;            /* number of the transaction that `upcoming` belongs to */
+    struct run_result *type;   /* counts of its transaction type; NULL if there is only one type */
+    int64_t submitted_ns;
+    int64_t admission_ns, queued_ns; /* total time in the admission queue; when it last joined the queue */
+    int64_t wait_ns, wait_since_ns;
+    uint64_t attempts;
+    const char *wait_table; /* for toll.h: the table of the awaited row, or NULL */
+    int64_t wait_key;
+    /* the attempt */
+    int64_t attempt_start_ns;
+    size_t deferred;                          /* number of deferred writes that have been charged */
+    uint32_t savepoints[STEP_SAVEPOINTS_MAX]; /* first statement undone by rolling back to it; 0: not set */
+    struct checkpoints checkpoints;
+    /* a statement on several rows */
+    int64_t cursor;    /* next key of a scan */
+    int64_t key_index; /* position in step.extra->keys */
+    VECTOR(struct reply_row) reply_rows;
+    /* the wait */
+    int64_t timer_ns; /* when its timer expires, or -1; stays set if the transaction wakes and waits again */
+    int timer_tag;
+    struct plain_change change; /* the access to repeat in PHASE_PLAIN_READ */
+                                /* counters that detect endless loops in which no simulated time passes */
+    uint32_t still_restarts, still_transactions;
+    int64_t still_ns;
+    struct stream think, restart;
+    struct actor *ready_next; /* link in the admission queue, a group commit or the list of free actors */
+    struct durable_links durable;
+    /* for report.c, if the run is certified */
+    struct node *reported;
+    uint64_t begin_stamp; /* stamp of the latest commit when the attempt began */
+    bool scan_incomplete; /* the statement has skipped a row */
+
+    /* the current step; accesses from a plain_list do not fill it */
+    _Alignas(MEMORY_LINE) struct step step;
+    struct reply reply;
+    struct reply_row only_row; /* the reply's row for a statement on one row */
+    uint64_t seen_writer;      /* writer of the version that was read last */
+
+    struct txn txn;
+    struct station_job job;
+    uint8_t phase;      /* enum phase: what comes next */
+    uint8_t wait_event; /* enum wait_event */
+    bool live;          /* submitted, not ended */
+    bool admitted;      /* holds an admission slot */
+    bool row_written, row_first_visit;
+    bool blind;       /* the statement writes its row without reading it */
+    bool plain;       /* the statement is a plain access: is_plain in access.h */
+    bool leads_force; /* its pending event is the end of a group commit's log force */
+    bool tail;        /* the current row lies behind the range of the scan */
+    bool at_source;   /* the current row is step.extra's source */
+    uint32_t row;     /* number of the current row in txn.rows */
+    uint64_t fold;    /* running hash of what the attempt saw and wrote */
+    int64_t cpu_ns;   /* CPU the attempt got inside the measured window */
+    struct stream service;
+    void *arguments, *registers;
+};
+
+/* The first slots of the agenda belong to the algorithm's timers and to the next arrival. */
+enum { SLOT_ALGORITHM, SLOT_ARRIVAL, SLOT_ACTORS };
+
+/* All actors of a run. */
+struct actors {
+    struct actor **items; /* indexed by slot - SLOT_ACTORS */
+    size_t count, capacity;
+    size_t block_size;     /* bytes of each actor's block of memory */
+    size_t registers_at;   /* offset of the program's registers in the block; the arguments follow */
+    size_t few_at;         /* offset of the struct txn_few */
+    size_t registers_size; /* in bytes */
+    struct pool pool;
+    struct actor *first_free;
+};
+
+void actors_init(struct world *world);
+void actors_free(struct world *world);
+/* Returns a free actor or a new one. Returns NULL if SYSTEM_TERMINALS_MAX actors are in use. */
+struct actor *actor_acquire(struct world *world);
+void actor_release(struct world *world, struct actor *actor);
+
+static inline const struct actor *actor_seen(const struct txn *txn) {
+    return (const struct actor *)(const void *)((const char *)txn - offsetof(struct actor, txn));
+}
+static inline struct actor *actor_of(struct txn *txn) {
+    return (struct actor *)(void *)((char *)txn - offsetof(struct actor, txn));
+}
+static inline const struct actor *actor_served(const struct station_job *job) {
+    return (const struct actor *)(const void *)((const char *)job - offsetof(struct actor, job));
+}
+/* The actor's next access in the workload's list. */
+static inline const uint32_t *plain_place(const struct plain_list *list, const struct actor *actor) {
+    const uint32_t *position = (const uint32_t *)(const void *)((const char *)actor->registers + list->position_at);
+    return (const uint32_t *)(const void *)((const char *)actor->arguments + list->accesses_at) + *position;
+}
+/* The rows that the statement has returned so far. */
+static inline const struct reply_row *actor_reply_rows(const struct actor *actor) {
+    return actor->reply.rows != NULL ? actor->reply.rows : actor->reply_rows.items;
+}
+/* The row that a waiting actor waits for, or NULL if it waits for something else. */
+static inline const struct row *actor_awaited_row(const struct actor *actor) {
+    bool is_at_row = actor->phase == PHASE_SOURCE || actor->phase == PHASE_RANGE || actor->phase == PHASE_READ ||
+                     actor->phase == PHASE_CLAIM || actor->phase == PHASE_PLAIN_READ;
+    return is_at_row && actor->row < actor->txn.rows.count ? &actor->txn.rows.items[actor->row] : NULL;
+}
+
+#endif

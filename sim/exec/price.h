@@ -1,0 +1,42 @@
+/* price.h - charges simulated time for work: at a disk, the latch or the log, or as a plain delay.
+ *
+ * The functions that return bool return false if they have started a service, and true if there is nothing to charge.
+ * The caller sets the actor's next phase first. */
+#ifndef CCSIM_EXEC_PRICE_H
+#define CCSIM_EXEC_PRICE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "sim/base/distribution.h"
+
+struct actor;
+struct world;
+
+/* Which costs are zero. Computed once for each run. */
+struct prices {
+    bool work_is_free;  /* cpu_lock, cpu_detect, cpu_validate and cpu_hop */
+    bool write_is_free; /* cpu_write */
+    bool round_trip_is_free;
+    bool row_is_cpu_only; /* a row needs neither the latch nor a disk */
+    bool commits_at_once; /* no time passes between a successful prepare and the release */
+};
+
+/* The state of group commit. */
+struct log_group {
+    struct actor *first, *last; /* the transactions that wait for the next force */
+    int64_t forces;             /* number of forces in progress */
+};
+
+bool price_disk(struct world *world, struct actor *actor, const struct distribution *service);
+bool price_latch(struct world *world, struct actor *actor);
+bool price_log(struct world *world, struct actor *actor);
+bool price_delay(struct world *world, struct actor *actor, int64_t delay_ns);
+/* Returns the CPU time for the work counted in txn->work, and resets the counts. */
+int64_t price_work_done(struct world *world, struct actor *actor);
+/* Returns the extra CPU time for writing a row. */
+int64_t price_write(struct world *world, struct actor *actor);
+/* Ends the force that `actor` leads, and resumes the other members of its group. */
+void price_log_done(struct world *world, struct actor *actor);
+
+#endif

@@ -1,0 +1,150 @@
+#include "sim/exec/services.h"
+
+#include "sim/base/check.h"
+#include "sim/exec/statement.h"
+#include "sim/exec/world.h"
+#include "sim/kit/versions.h"
+
+static void harness_wake(void *context, struct txn *txn) {
+    struct world *world = context;
+    struct actor *actor = actor_of(txn);
+    if (txn->state != TXN_WAITING || txn->doomed || actor->wait_event == EVENT_WAKE) {
+        return;
+    }
+    actor->wait_event = EVENT_WAKE;
+    agenda_schedule_now(&world->agenda, txn->slot);
+}
+
+static bool harness_doom(void *context, struct txn *txn, int reason) {
+    struct world *world = context;
+    if (txn->state == TXN_IDLE || txn->state == TXN_SEALED) {
+        return false;
+    }
+    if (txn->doomed && txn->back_to == 0) {
+        return true;
+    }
+    waits_check_victim(world, txn, (enum reason)reason);
+    struct actor *actor = actor_of(txn);
+    txn->doomed = true;
+    txn->back_to = 0;
+    txn->reason = (uint8_t)reason;
+    station_leave(&actor->job);
+    agenda_schedule_urgent(&world->agenda, txn->slot);
+    actor->phase = PHASE_ABORT;
+    return true;
+}
+
+static void harness_back(void *context, struct txn *txn, uint32_t mark) {
+    struct world *world = context;
+    struct actor *actor = actor_of(txn);
+    CHECK((txn->state == TXN_ACTIVE || txn->state == TXN_WAITING) && !txn->doomed && actor->job.at == NULL);
+    txn->doomed = true;
+    txn->back_to = mark;
+    agenda_schedule_urgent(&world->agenda, txn->slot);
+    actor->phase = PHASE_BACK;
+}
+
+/* One slot serves all timers of the algorithm's own: it is set for the first that is due. */
+static int first_timer(const struct world *world) {
+    int first = 0;
+    for (int i = 1; i < TIMER_COUNT; i++) {
+        first = world->timer_due_ns[i] < world->timer_due_ns[first] ? i : first;
+    }
+    return first;
+}
+
+static void schedule_timers(struct world *world) {
+    int64_t due_ns = world->timer_due_ns[first_timer(world)];
+    if (due_ns != INT64_MAX) {
+        agenda_schedule(&world->agenda, SLOT_ALGORITHM, due_ns);
+    }
+}
+
+void services_run_timer(struct world *world) {
+    int timer = first_timer(world);
+    CHECK(world->timer_due_ns[timer] == world->agenda.now_ns);
+    world->timer_due_ns[timer] = INT64_MAX;
+    schedule_timers(world);
+    if (timer == TIMER_VACUUM) {
+        versions_vacuum(&world->cc);
+        tally_versions(world);
+    } else {
+        world->ops->timer(&world->cc, NULL, timer);
+    }
+    waits_sample(world);
+}
+
+static void harness_timer(void *context, struct txn *txn, int64_t delay_ns, int tag) {
+    struct world *world = context;
+    int64_t due_ns = world->agenda.now_ns + delay_ns;
+    if (txn == NULL) {
+        world->timer_due_ns[tag] = due_ns;
+        schedule_timers(world);
+    } else {
+        actor_of(txn)->timer_ns = due_ns; /* scheduled when the wait begins */
+        actor_of(txn)->timer_tag = tag;
+    }
+}
+
+static struct txn *harness_find(void *context, uint64_t id) {
+    struct world *world = context;
+    uint32_t index = (uint32_t)(id & (AGENDA_SLOTS_MAX - 1)) - SLOT_ACTORS;
+    struct txn *txn = index < world->actors.count ? &world->actors.items[index]->txn : NULL;
+    return txn != NULL && txn->id == id && txn->state != TXN_IDLE ? txn : NULL;
+}
+
+static uint64_t harness_remaining(void *context, const struct txn *txn) {
+    struct world *world = context;
+    const struct actor *actor = actor_seen(txn);
+    const struct workload_ops *workload = world->spec->workload;
+    return workload->remaining != NULL ? workload->remaining(world->workload_state, actor->arguments, actor->registers)
+                                       : UINT64_MAX;
+}
+
+static const struct footprint *harness_plan_uses(void *context, const struct txn *txn) {
+    struct world *world = context;
+    const struct actor *actor = actor_seen(txn);
+    const struct workload_ops *workload = world->spec->workload;
+    struct footprint *plan = &world->plan;
+    if (workload->plan == NULL) {
+        return NULL;
+    }
+    plan->count = workload->plan(world->workload_state, actor->arguments, plan->items, plan->capacity);
+    if (plan->count == PLAN_UNKNOWN) {
+        return NULL;
+    }
+    if (plan->count > plan->capacity) {
+        plan->capacity = plan->count;
+        plan->items = mem_resize(plan->items, plan->capacity, sizeof *plan->items);
+        workload->plan(world->workload_state, actor->arguments, plan->items, plan->capacity);
+    }
+    footprint_arrange(plan);
+    return plan;
+}
+
+static bool harness_uses_again(void *context, const struct txn *txn, const struct row *row) {
+    struct world *world = context;
+    const struct actor *actor = actor_seen(txn);
+    const struct workload_ops *workload = world->spec->workload;
+    return workload->uses_again != NULL &&
+           workload->uses_again(world->workload_state, actor->arguments, actor->registers, row->table, row->key);
+}
+
+static int64_t harness_now(void *memory) { return ((const struct world *)memory)->agenda.now_ns; }
+
+void services_init(struct world *world) {
+    for (int i = 0; i < TIMER_COUNT; i++) {
+        world->timer_due_ns[i] = INT64_MAX;
+    }
+    world->harness = (struct harness){.world = world,
+                                      .wake = harness_wake,
+                                      .doom = harness_doom,
+                                      .back = harness_back,
+                                      .timer = harness_timer,
+                                      .find = harness_find,
+                                      .remaining = harness_remaining,
+                                      .plan_uses = harness_plan_uses,
+                                      .uses_again = harness_uses_again,
+                                      .change_result = statement_result,
+                                      .now = harness_now};
+}

@@ -1,0 +1,42 @@
+/* traffic.h - starts and ends transactions: terminals, arrivals, admission and restarts.
+ *
+ * At most `mpl` transactions hold an admission slot. The rest queue in FIFO order. A restarting transaction keeps its
+ * slot during the delay. With keeps_slot = no, it releases the slot and queues again. */
+#ifndef CCSIM_EXEC_TRAFFIC_H
+#define CCSIM_EXEC_TRAFFIC_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "sim/exec/actor.h"
+
+struct traffic {
+    struct actor *ready_first, *ready_last; /* the admission queue */
+    int64_t admitted;
+    struct {
+        struct stream stream;
+        uint64_t number;
+        int part;
+        int64_t part_end_ns;
+    } arrivals;
+    bool follows_at_once;    /* each terminal always starts its next transaction without a pause */
+    bool asks_response;      /* a restart delay may depend on response_mean_ns */
+    double response_mean_ns; /* of all commits so far, including the warm-up */
+    uint64_t response_count;
+};
+
+void traffic_start(struct world *world);
+void traffic_arrival(struct world *world);
+/* Draws the arguments of the terminal's next transaction early, so that its rows can be prefetched. */
+void traffic_draw_ahead(struct world *world, struct actor *actor);
+/* Ends the transaction. Returns whether the actor continues in the same instant. */
+bool traffic_finish(struct world *world, struct actor *actor, bool committed);
+void traffic_leave(struct world *world, struct actor *actor); /* gives up the admission slot */
+
+/* Phase functions (walker.c). */
+bool traffic_submit(struct world *world, struct actor *actor);
+bool traffic_enter(struct world *world, struct actor *actor);
+bool traffic_readmit(struct world *world, struct actor *actor);
+bool traffic_restart(struct world *world, struct actor *actor);
+
+#endif
