@@ -1,4 +1,4 @@
-/* algorithms.c - which algorithms a command is to take: --algorithm NAME,... or all. */
+/* algorithms.c - parses the value of --algorithm: a list of names, or `all`. */
 #include <string.h>
 
 #include "sim/cc/cc.h"

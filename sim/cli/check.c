@@ -1,5 +1,5 @@
-/* check.c - `ccsim check SCHEDULE|FILE|-`: judges schedules as written (sim/check/judge.h) and tells the verdict, for a
- * person, as JSON or as a graph for graphviz. */
+/* check.c - `ccsim check SCHEDULE|FILE|-`: judges written schedules (sim/check/judge.h). Prints the verdict as text,
+ * as JSON or as a graph for graphviz. */
 #include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
@@ -41,7 +41,7 @@ static bool satisfied(const struct check *check, const struct verdict *verdict) 
     return check->required < 0 || check_level_answer(verdict, (enum judge_level)check->required) == JUDGE_YES;
 }
 
-/* --- for programs --- */
+/* --- JSON and graphviz --- */
 
 static json_t *answer_json(enum judge_answer answer) {
     return answer == JUDGE_OPEN ? json_null() : json_boolean(answer == JUDGE_YES);
@@ -167,7 +167,7 @@ static bool read_file(const char *path, struct text *out) {
     return good;
 }
 
-/* The text to judge and the name of its source. */
+/* Reads the input from standard input, a file or the argument itself. Sets *source to its name for messages. */
 static bool read_argument(const char *argument, const char **source, struct text *out) {
     struct stat status;
     *source = argument;

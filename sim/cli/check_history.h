@@ -1,4 +1,4 @@
-/* check_history.h - ccsim check of a history file: what the certifier of the run said, said again. */
+/* check_history.h - `ccsim check` for a recorded history: runs the certifier on the file. */
 #ifndef CCSIM_CLI_CHECK_HISTORY_H
 #define CCSIM_CLI_CHECK_HISTORY_H
 
@@ -6,12 +6,12 @@
 
 #include "sim/base/text.h"
 
-/* Does the text begin as history files do? */
+/* Whether the text begins with the header of a history file. */
 bool check_is_history(const struct text *text);
 
-/* Judges it and prints what came out; `required`: the level it must have (an index of certifier_level_names), or -1.
- * Returns the exit code: 1 if it breaks that level or, with -1, the one that its algorithm promised. A required
- * level that is not judged also gives 1. */
+/* Judges the history and prints the verdict. `required` is an enum certifier_level, or -1 for the level that the
+ * algorithm promised. Returns the exit code: 1 if the history breaks that level, or if a required level was not
+ * judged. */
 int check_history(const char *source, const struct text *text, int required, bool as_json);
 
 #endif

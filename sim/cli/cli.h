@@ -1,9 +1,9 @@
-/* cli.h - the commands of the program: one file each. argv[0] of a command is "ccsim COMMAND"; the result is the exit
+/* cli.h - the program's commands, one file each. A command gets "ccsim COMMAND" as argv[0] and returns the exit
  * code. */
 #ifndef CCSIM_CLI_CLI_H
 #define CCSIM_CLI_CLI_H
 
-/* argp.h brings getopt's `struct option`, of which there is one of our own: it gets another name here. */
+/* argp.h declares getopt's `struct option`, which clashes with ccsim's. Rename getopt's during the include. */
 #define option getopt_option
 #include <argp.h>
 #undef option
@@ -33,26 +33,27 @@ struct cli_command {
 extern const struct cli_command cli_commands[];
 extern const size_t cli_command_count;
 
-/* argp_parse, but an unknown long option gets the nearest valid one suggested. Exits with 2 on bad usage. */
+/* Like argp_parse, but suggests the nearest name for an unknown long option. Exits with 2 on a usage error. */
 void cli_parse(const struct argp *argp, int argc, char **argv, void *input);
 
-/* The whole number from `low` to `high` that an option's argument is; else bad usage. */
+/* Parses a flag's value as an integer from `low` to `high`. Any other value is a usage error. */
 int64_t cli_whole(const char *command, const char *option, const char *text, int64_t low, int64_t high);
 
-/* Adds the algorithms of a list, `2pl,occ` or `all`, each once; bad usage if one is not there, or none is named. */
+/* cli_add_algorithms adds each algorithm of a list such as `2pl,occ` or `all` once. An unknown name or an empty list
+ * is a usage error. */
 struct cc_ops;
 struct cli_algorithms {
     const struct cc_ops **items;
     size_t count, capacity;
-    bool all; /* among the names */
+    bool all; /* the list contained the word `all` */
 };
 void cli_add_algorithms(const char *command, const char *list, struct cli_algorithms *algorithms);
 
-/* An option's argument that must not be empty; `what` is whose name it is: "-o: the folder's". */
+/* Returns `text`. An empty text is a usage error, whose message begins with `what`, such as "-o: the folder's". */
 const char *cli_named(const char *command, const char *what, const char *text);
 
-/* CONFIG..., and the options that the commands with configs share, under these keys and 'o'; a command's own table says
- * which of them it has. */
+/* The arguments that all commands with configs share. Their argp keys are these constants and 'o'. Each command
+ * lists the flags that it accepts in its own table. */
 enum { CLI_SET = 1024, CLI_ONLY, CLI_SEED };
 struct cli_config {
     const char *command;
@@ -61,14 +62,14 @@ struct cli_config {
     int64_t seed;
     bool has_seed;
 };
-/* For a parser to end with: takes the key, or answers ARGP_ERR_UNKNOWN. */
+/* The default case of a command's parser. Handles a shared argument, or returns ARGP_ERR_UNKNOWN. */
 error_t cli_take_config(struct cli_config *config, int key, char *text);
 struct experiment_request cli_request(const struct cli_config *config);
-/* `ccsim run` with what decides about the outcome, as typed: the start of replay commands. */
+/* Adds the start of a replay command: `ccsim run` with the configs, --set and --seed. */
 void cli_add_run(const struct cli_config *config, struct text *out);
 void cli_config_free(struct cli_config *config);
 
-/* `ccsim: MESSAGE`, a pointer to --help, exit code 2. */
+/* Prints "COMMAND: MESSAGE" and a reference to --help, then exits with 2. */
 _Noreturn void cli_bad_usage(const char *command, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

@@ -1,5 +1,6 @@
-/* flags.c - see flags.h. Values of flags that the table does not list, such as file names, stay as they were typed.
- * The plan converts --set and --only of a config, because only the plan knows the user's names. */
+/* flags.c - the standard spelling of flag values. Values of flags that the table does not list, such as file names,
+ * stay as they were typed. The config loader converts --set and --only, because only it knows the names that the
+ * user defined. */
 #include "sim/cli/flags.h"
 
 #include <string.h>

@@ -50,7 +50,7 @@ static const struct cli_command *find_command(const char *word) {
     return NULL;
 }
 
-/* A command describes itself. */
+/* Runs the command with --help. */
 static int describe_command(const struct cli_command *command) {
     struct text name = {0};
     char help[] = "--help";

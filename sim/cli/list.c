@@ -1,5 +1,5 @@
-/* list.c - `ccsim list [KIND] [--json]`: what there is, one line each. Every kind is an array of JSON objects with a
- * name and a summary; the plain lines are made from the same objects. */
+/* list.c - `ccsim list [KIND] [--json]`: lists algorithms, workloads, metrics, options and reasons. Each list is
+ * built as an array of JSON objects, and the text is printed from that array. */
 #include "sim/cli/cli.h"
 
 #include <jansson.h>
@@ -93,7 +93,7 @@ static const char *field(const json_t *object, const char *key) {
     return value != NULL ? value : "";
 }
 
-/* The name, and of an option that only one workload has, which. */
+/* Adds the entry's name. An option of a workload is followed by the workload's name. */
 static void add_name(const json_t *object, struct text *out) {
     text_add(out, "%s", field(object, "name"));
     if (field(object, "workload")[0] != '\0') {

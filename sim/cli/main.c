@@ -50,8 +50,8 @@ static _Noreturn void unknown_command(const char *word) {
     cli_bad_usage("ccsim", "there is no command `%s'%s", word, suggestion);
 }
 
-/* An answer that did not get out whole is no answer. A pipe takes everything until its reader goes away, who then had
- * enough of it. */
+/* Flushes standard output and returns the exit code: `end`, or LAB_INCOMPLETE if output was lost. A closed pipe is
+ * not an error, because a reader such as `head` stops on purpose. */
 static int deliver(int end) {
     errno = 0;
     fflush(stdout);
@@ -60,7 +60,7 @@ static int deliver(int end) {
     if (ferror(stdout) == 0 || is_pipe || end == LAB_INCOMPLETE) {
         return end;
     }
-    /* What failed before the last flush has left no reason behind. */
+    /* errno is 0 if only an earlier write failed. */
     fprintf(stderr, "ccsim: standard output: %s\n", errno != 0 ? strerror(errno) : "not all could be written");
     return LAB_INCOMPLETE;
 }
@@ -89,7 +89,7 @@ int main(int argc, char **argv) {
     argv[0] = name;
     char *doc = commands_text();
     struct argp argp = {.args_doc = "COMMAND [ARGUMENT...]", .doc = doc};
-    /* Only what stands before the command is ours: cut the rest off, lest its options be taken for the program's. */
+    /* Parse only the flags before the command's name. The later flags belong to the command. */
     int own = 1;
     while (own < argc && argv[own][0] == '-' && argv[own][1] != '\0') {
         own++;

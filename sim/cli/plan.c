@@ -1,4 +1,4 @@
-/* plan.c - ccsim plan CONFIG: reads the objectives and what may vary; the planner does the rest. */
+/* plan.c - `ccsim plan CONFIG...`: parses the objectives and the option to vary, then calls the planner. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -98,7 +98,8 @@ static const struct argp argp = {
         "bottlenecks in order. Where the objectives are met only from some value on, that is told, too. Every "
         "replication is searched by itself, with the same random numbers for all."};
 
-/* A bound of the search: `50/s` or 50 for rates, else a whole number. 0: not given. */
+/* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
+ * flag was not given. */
 static double bound(const struct plan_arguments *arguments, const char *option, const char *text) {
     double value;
     if (text == NULL) {
@@ -128,7 +129,7 @@ static void check_arguments(const struct plan_arguments *arguments) {
 static int plan(const struct plan_arguments *arguments) {
     struct experiment_request experiment = cli_request(&arguments->config);
     struct text command = {0};
-    cli_add_run(&arguments->config, &command); /* what replays one of its runs, but for the value and the selection */
+    cli_add_run(&arguments->config, &command); /* the planner adds the varied value and the point */
     struct planner_request request = {.experiment = &experiment,
                                       .vary = arguments->vary,
                                       .objectives = arguments->objectives.items,

@@ -36,7 +36,8 @@ struct request {
 
 /* ---- The algorithms' options ---- */
 
-/* `2pl.victim` names the algorithm, `victim` means every one that has such an option. */
+/* The option's name if `key` applies to this algorithm, else NULL. `2pl.victim` applies only to 2pl, and `victim` to
+ * every algorithm. */
 static const char *key_for(const struct cc_ops *algorithm, const char *key) {
     size_t length = strlen(algorithm->name);
     if (strncmp(key, algorithm->name, length) == 0 && key[length] == '.') {
@@ -45,7 +46,7 @@ static const char *key_for(const struct cc_ops *algorithm, const char *key) {
     return strchr(key, '.') == NULL ? key : NULL;
 }
 
-/* Is there an algorithm played here that has this option? Then it is set in `values`. */
+/* Applies KEY=VALUE to `values`. Returns false if the algorithm has no such option. */
 static bool set_option(const struct request *request, const struct cc_ops *algorithm, const char *setting,
                        void *values) {
     char *key = mem_string(setting);
@@ -97,7 +98,7 @@ static void check_settings(const struct request *request) {
 
 /* ---- The schedules ---- */
 
-/* A schedule on the command line; what is the name of a file is that file. */
+/* Whether the argument is itself a schedule. An existing file of that name takes precedence. */
 static bool is_written(const char *source) { return access(source, F_OK) != 0 && schedule_looks_like(source); }
 
 static bool read_stream(FILE *stream, struct text *out) {
@@ -153,7 +154,8 @@ static bool parse_schedules(const struct request *request, struct schedule_book 
 
 /* ---- Levels ---- */
 
-/* `all` means all that can run it; the others that are named must be able to. */
+/* Removes the algorithms that lack an isolation level that the schedules request. This is an error unless the user
+ * chose `all`. */
 static bool check_levels(struct request *request, const struct schedule_book *book) {
     bool good = true;
     size_t kept = 0;

@@ -15,7 +15,7 @@ static void add_ending(const struct play *play, uint32_t txn, struct text *out) 
         }
     }
     text_add(out, "%s", word);
-    for (size_t i = play->step_count; i-- > 0;) { /* the newest reason */
+    for (size_t i = play->step_count; i-- > 0;) { /* find the reason of the last abort */
         const struct play_step *step = &play->steps[i];
         if (play->step_txns[i] == txn && step->outcome == PLAY_ABORT && strcmp(word, "abort") == 0) {
             text_add(out, " (%s)", reason_texts[step->reason].name);

@@ -1,5 +1,5 @@
-/* play_dot.c - who waited for whom while a schedule was played, as a graph for graphviz: one edge for every wait,
- * with the step that waited; the edges of deadlocks are thick. */
+/* play_dot.c - the waits of a played schedule as a graph for graphviz. Each edge is labelled with the step that
+ * waited. The edges of deadlocks are bold. */
 #include <inttypes.h>
 
 #include "sim/cc/cc.h"

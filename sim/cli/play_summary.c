@@ -59,7 +59,7 @@ static void add_properties(const struct play *play, struct text *out) {
     }
 }
 
-/* Several names often tell the same story: it is told once. */
+/* Adds the phenomena and anomalies. A witness that several of them share is printed once. */
 static void add_findings(const struct verdict *verdict, struct text *out) {
     bool any = false;
     for (enum anomaly_name name = 0; name < ANOMALY_COUNT; name++) {
@@ -79,7 +79,7 @@ static void add_findings(const struct verdict *verdict, struct text *out) {
     }
 }
 
-/* Of mixed levels: was each transaction given what it asked for? */
+/* For schedules with mixed isolation levels: reports whether each transaction got its level. */
 static void add_levels(const struct play *play, struct text *out) {
     if (!play->mixed) {
         return;
@@ -92,7 +92,7 @@ static void add_levels(const struct play *play, struct text *out) {
     const char *before = "broken: ";
     for (const char *line = text_string(&play->witness); *line != '\0'; before = "               ") {
         size_t length = strcspn(line, "\n");
-        if (memmem(line, length, " began at ", strlen(" began at ")) == NULL) { /* time stands still */
+        if (memmem(line, length, " began at ", strlen(" began at ")) == NULL) { /* omit times: steps take no time */
             text_add(out, "%s%.*s\n", before, (int)length, line);
         }
         line += length + (line[length] == '\n');

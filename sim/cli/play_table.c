@@ -1,5 +1,5 @@
-/* play_table.c - a played schedule as a class can follow it: one column a transaction, one line for everything that
- * happens. A colon stands in the column of whoever waits meanwhile. Steps are numbered from 1.
+/* play_table.c - a played schedule as a table, with a column for each transaction and a line for each event. A colon
+ * marks a waiting transaction. Steps are numbered from 1.
  *
  * If the columns do not fit, the table is a list that names the transaction on each line. */
 #include <inttypes.h>
@@ -31,7 +31,7 @@ void play_add_final(const struct play *play, struct text *out) {
     }
 }
 
-/* ---- What a step says ---- */
+/* ---- The text of a step ---- */
 
 static void add_rows(const struct play *play, const struct play_step *step, struct text *out) {
     for (size_t i = 0; i < step->rows.count; i++) {
@@ -71,7 +71,7 @@ static void add_outcome(const struct play *play, uint32_t index, struct text *ou
     }
 }
 
-/* What stands in the transaction's column. */
+/* Adds the text for the event's cell in the transaction's column. */
 static void add_cell(const struct play *play, const struct play_event *event, struct text *out) {
     if (event->kind == PLAY_KILLED) {
         text_add(out, "ABORTED (%s)", reason_texts[event->reason].name);
@@ -110,7 +110,7 @@ void play_add_granule(const struct play_lock *lock, struct text *out) {
     }
 }
 
-/* The holders of a row, who queues for it, who holds the gap before it, who waits to insert there. */
+/* Adds one lock or request to the line of a lock table. `last` is the previous entry, or NULL. */
 static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *last,
                      struct text *out) {
     bool same = last != NULL && last->row == lock->row && last->gap == lock->gap && last->level == lock->level;
@@ -233,7 +233,7 @@ static void add_event(struct chart *chart, const struct play_event *event) {
     if (given) {
         snprintf(head, sizeof head, "%" PRIu32, event->step + 1);
     } else if (event->kind == PLAY_BACK && chart->play->step_txns[event->during] == event->txn) {
-        snprintf(head, sizeof head, "%" PRIu32, event->during + 1); /* by the step it was given */
+        snprintf(head, sizeof head, "%" PRIu32, event->during + 1); /* the step that caused the rollback */
     }
     if (event->kind == PLAY_RESUMED || event->kind == PLAY_KILLED || event->kind == PLAY_BACK) {
         chart->waiting[event->txn] = false;
@@ -286,7 +286,7 @@ void play_table(const struct play *play, bool locks, struct text *out) {
     add_start(play, &lines);
     measure(&chart);
     add_titles(&chart);
-    const struct play_event *held = NULL; /* a deadlock is found inside a step: it is told behind it */
+    const struct play_event *held = NULL; /* a deadlock is printed after the step during which it was found */
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         bool last = i + 1 == play->events.count || play->events.items[i + 1].during != event->during;

@@ -1,4 +1,4 @@
-/* run.c - ccsim run CONFIG...: reads the command line, lets the experiment be loaded and either shown or run. */
+/* run.c - `ccsim run CONFIG...`: loads the experiment and runs it, or prints it with --dry-run. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,7 +38,7 @@ struct run_arguments {
     bool dry_run, fresh, quiet, no_plot;
 };
 
-/* The replication is no axis of the config: it is picked here. */
+/* Handles --only replication=N here, because the replication is not an axis of the config. */
 static void take_only(struct run_arguments *arguments, char *text) {
     static const char replication[] = "replication=";
     if (strncmp(text, replication, sizeof replication - 1) == 0) {

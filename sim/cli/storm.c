@@ -1,4 +1,4 @@
-/* storm.c - ccsim storm: random small worlds through every algorithm and the checker. */
+/* storm.c - `ccsim storm`: tests the algorithms in small random simulations, called worlds. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -86,7 +86,7 @@ static const struct argp parser = {
         "algorithm none, which grants everything, breaks what it promises in every other world: it is a violation if it is not "
         "caught in any."};
 
-/* Every setting must mean something to some algorithm, and its value must be one. */
+/* Rejects --set unless all values are valid and at least one chosen algorithm has all the options. */
 static void check_settings(const struct arguments *arguments) {
     size_t words = 0, fewest_unknown = SIZE_MAX;
     for (const char *at = text_string(&arguments->settings); *at != '\0'; at++) {

@@ -1,4 +1,4 @@
-/* trace.c - ccsim trace CONFIG: the timeline of one short run, and who waits for whom at an instant of it. */
+/* trace.c - `ccsim trace CONFIG...`: the timeline of one short run, and its wait-for graph at one instant. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -67,7 +67,8 @@ static const struct argp argp = {
 
 /* --- The run --- */
 
-/* Once, and again if the instant of the graph is to be found first: the same run, so the same waits. */
+/* Simulates the run and records its trace. Without --at, a first run finds the instant with the most waiters, and an
+ * identical second run records the graph at that instant. */
 static bool look(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
     struct run_result result;
     for (int times = at_ns < 0 ? 2 : 1; times > 0; times--) {
@@ -173,7 +174,7 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     return end;
 }
 
-/* More points than one: says how to pick one, by the axes' keys. */
+/* Reports that the config has several points, and shows the flags that select one. */
 static int too_many(const struct experiment *experiment) {
     const struct experiment_facts *facts = experiment_facts(experiment);
     struct text select = {0};

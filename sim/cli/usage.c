@@ -1,4 +1,4 @@
-/* usage.c - the commands, and what all of them do with bad usage. */
+/* usage.c - the table of commands, the parsing of flags, and usage errors. */
 #include "sim/cli/cli.h"
 
 #include <inttypes.h>
@@ -50,10 +50,10 @@ static bool is_end(const struct argp_option *option) {
 }
 
 static bool is_option(const struct argp_option *option, const char *name, size_t length) {
-    return option->name != NULL && strncmp(option->name, name, length) == 0; /* getopt accepts what is unambiguous */
+    return option->name != NULL && strncmp(option->name, name, length) == 0; /* getopt accepts abbreviations */
 }
 
-/* The option that `name` (up to `=`) may mean, or NULL. */
+/* The first option that begins with the first `length` bytes of `name`, or NULL. */
 static const struct argp_option *option_meant(const struct argp *argp, const char *name, size_t length) {
     for (const struct argp_option *o = argp->options; !is_end(o); o++) {
         if (is_option(o, name, length)) {
@@ -115,7 +115,7 @@ void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
             if (option == NULL) {
                 unknown_option(argp, argv[0], name, length);
             }
-            i += option->arg != NULL && name[length] == '\0'; /* what follows is its argument */
+            i += option->arg != NULL && name[length] == '\0'; /* skip the option's value */
         }
     }
     struct parsing parsing = {argp, argv[0], input};

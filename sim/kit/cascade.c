@@ -4,15 +4,15 @@
 
 struct cascade_link {
     struct txn *dependent, *writer;
-    struct cascade_link *next_writer, *previous_writer;       /* among those its dependent depends on */
-    struct cascade_link *next_dependent, *previous_dependent; /* among those that depend on its writer */
-    uint32_t row;                                             /* number in dependent->rows */
-    uint32_t since;                                           /* the dependent's statement */
-    uint32_t of;                                              /* the writer's statement that made the version */
-    bool read;                                                /* else it was only overwritten */
+    struct cascade_link *next_writer, *previous_writer;       /* in the dependent's list of writers */
+    struct cascade_link *next_dependent, *previous_dependent; /* in the writer's list of dependents */
+    uint32_t row;                                             /* index in dependent->rows */
+    uint32_t since; /* the dependent's first statement that used the version */
+    uint32_t of;    /* the writer's statement that made the version */
+    bool read;      /* false: the version was only overwritten */
 };
 
-enum { STATEMENT_BITS = 0x7fffff }; /* that a version keeps of its statement's number */
+enum { STATEMENT_BITS = 0x7fffff }; /* a version stores only these bits of its statement's number */
 
 static struct cascade_txn *tail_of(const struct cascade *cascade, const struct txn *txn) {
     return (struct cascade_txn *)(void *)((char *)txn->tail + cascade->tail_offset);
@@ -57,14 +57,14 @@ static void unlink_pair(struct cascade *cascade, struct cascade_link *link) {
 
 static struct cascade_link *find_link(const struct cascade_txn *tail, uint32_t row, const struct txn *writer,
                                       uint32_t of) {
-    struct cascade_link *link = tail->writers.last; /* the latest is the likeliest */
+    struct cascade_link *link = tail->writers.last; /* recent links are the most likely to match */
     while (link != NULL && (link->row != row || link->writer != writer || link->of != of)) {
         link = link->previous_writer;
     }
     return link;
 }
 
-/* ---- Meeting what is not committed ---- */
+/* ---- Access to uncommitted versions ---- */
 
 static enum cc_status await_end(struct cascade *cascade, struct txn *txn, struct txn *writer, enum patience patience) {
     struct cascade_txn *tail = tail_of(cascade, txn);
@@ -100,7 +100,7 @@ enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *
     return CC_OK;
 }
 
-/* ---- Taking back ---- */
+/* ---- Rollback ---- */
 
 void cascade_forget_statement(struct cascade *cascade, struct txn *txn) {
     struct cascade_link *previous, *link = tail_of(cascade, txn)->writers.last;
@@ -112,7 +112,7 @@ void cascade_forget_statement(struct cascade *cascade, struct txn *txn) {
     }
 }
 
-/* What was read counts although it is undone. */
+/* Removes the links of undone overwrites. Links of reads stay, because an undone read still counts. */
 static void forget_overwritten(struct cascade *cascade, struct txn *txn, uint32_t mark) {
     struct cascade_link *previous, *link = tail_of(cascade, txn)->writers.last;
     for (; link != NULL && link->since >= mark; link = previous) {
@@ -133,7 +133,7 @@ void cascade_rollback(struct cc *cc, struct cascade *cascade, struct txn *txn, u
     }
 }
 
-/* ---- The end ---- */
+/* ---- Commit and abort ---- */
 
 enum cc_status cascade_prepare(const struct cascade *cascade, const struct txn *txn) {
     return cascade->recoverable && tail_of(cascade, txn)->writers.first != NULL ? CC_WAIT : CC_OK;
@@ -146,7 +146,8 @@ static void drop_writers(struct cascade *cascade, struct txn *txn) {
     }
 }
 
-/* Nobody depends on it any more: who waited for that, or for its end, looks again. A wake is a hint. */
+/* Removes all dependencies on `txn`, and wakes the dependents that may be able to continue. A needless wake-up is
+ * harmless. */
 static void drop_dependents(struct cc *cc, struct cascade *cascade, struct txn *txn) {
     struct cascade_txn *tail = tail_of(cascade, txn);
     while (tail->dependents.first != NULL) {
@@ -170,7 +171,7 @@ void cascade_abort(struct cc *cc, struct cascade *cascade, struct txn *txn) {
     for (struct cascade_link *link = tail_of(cascade, txn)->dependents.first; link != NULL;
          link = link->next_dependent) {
         if (tail_of(cascade, link->dependent)->awaited != link) {
-            txn_doom(cc, link->dependent, REASON_CASCADE); /* too late for one that is sealed */
+            txn_doom(cc, link->dependent, REASON_CASCADE); /* no effect on a dependent that has passed prepare */
         }
     }
     drop_dependents(cc, cascade, txn);

@@ -1,20 +1,24 @@
-/* cascade.h - dirty data and its price: who has read or overwritten what another has not committed yet.
+/* cascade.h - dependencies on uncommitted data, and cascading aborts.
  *
- * Such a one depends on the writer: if the writer aborts, or takes the version back (a savepoint), it is doomed, and so
- * are those that depend on it. With `recoverable` it may not commit before the writer has; without, it may, and what it
- * has read may turn out never to have been.
+ * A transaction that reads or overwrites an uncommitted version depends on its writer. If the writer aborts, or
+ * undoes the version by rolling back to a savepoint, the dependent is doomed, and its own dependents follow. With
+ * `recoverable`, a dependent commits only after its writers. Without it, a committed transaction may have read data
+ * that is rolled back later.
  *
- * A version of a writer that is doomed already would be gone in this instant: it is waited for instead.
+ * If the writer is already doomed, its version is about to disappear. The transaction then waits for the writer's
+ * end.
  *
  * Invariants
- *  1. There is one link for each version that a dependent has read or overwritten, between live transactions, in the lists
- *     of both; both are in the order of linking.
- *  2. Dependence has no cycles: with locks it follows the order of lock points (the writer was beyond its own when the
- *     dependent got its lock, and so before the dependent's), with timestamps that of begin. So has waiting at the commit:
- *     those who wait there wait for none but those who are earlier in that order, and these wait for nothing else.
- *  3. Uncommitted versions of several transactions stand on one another; they leave in any order.
- * Bernstein, Hadzilacos, Goodman, "Concurrency control and recovery in database systems" (1987), sections 1.2 and 2.4.
- * The transaction's tail has a struct cascade_txn somewhere. */
+ *  1. A dependent has one link for each uncommitted version that it has read or overwritten. The link is in the
+ *     lists of both live transactions. Both lists are in order of creation.
+ *  2. Dependencies form no cycle. With locks they follow the order of the lock points, because the writer released
+ *     its lock before the dependent acquired it. With timestamps they follow the order of begin. Waits at commit
+ *     follow the same order, so they cannot deadlock.
+ *  3. A row can have uncommitted versions of several transactions. They can be removed in any order.
+ *
+ * The transaction's tail must contain a struct cascade_txn.
+ * Bernstein, Hadzilacos, Goodman, "Concurrency control and recovery in database systems" (1987), sections 1.2 and
+ * 2.4. */
 #ifndef CCSIM_KIT_CASCADE_H
 #define CCSIM_KIT_CASCADE_H
 
@@ -31,9 +35,9 @@ struct cascade_list {
     struct cascade_link *first, *last;
 };
 struct cascade_txn {
-    struct cascade_list writers;    /* whom it depends on */
-    struct cascade_list dependents; /* who depends on it */
-    struct cascade_link *awaited;   /* the end of a doomed writer that it waits for */
+    struct cascade_list writers;    /* links to the transactions that this transaction depends on */
+    struct cascade_list dependents; /* links to the transactions that depend on this transaction */
+    struct cascade_link *awaited;   /* the link to a doomed writer whose end it waits for, or NULL */
 };
 
 enum cascade_how { CASCADE_READ, CASCADE_OVERWRITE };
@@ -48,21 +52,22 @@ enum cascade_how { CASCADE_READ, CASCADE_OVERWRITE };
 void cascade_start(struct cascade *cascade, bool recoverable, size_t tail_offset);
 void cascade_stop(struct cascade *cascade);
 
-/* `txn` is about to read or overwrite `version`, the newest of `row`. CC_OK, noting the dependence if it is another's and
- * not committed; CC_WAIT if its writer is doomed; then CC_ERROR or CC_SKIP, as patience asks. */
+/* Call before `txn` reads or overwrites `version`, the newest version of `row`. Records the dependency, if there is
+ * one, and returns CC_OK. If the writer is doomed, returns CC_WAIT, CC_ERROR or CC_SKIP, according to `patience`. */
 enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *txn, const struct row *row,
                             const struct version *version, enum cascade_how how, enum patience patience);
 
-/* Part of cc_ops.statement_end for a statement that failed: what it read does not count, but for a duplicate key. */
+/* For cc_ops.statement_end: removes the dependencies of a failed statement, except one on a duplicate key. */
 void cascade_forget_statement(struct cascade *cascade, struct txn *txn);
-/* Part of cc_ops.rollback: those who saw what goes are doomed; what `txn` overwrote since is as it was. */
+/* For cc_ops.rollback: dooms the transactions that used an undone version, and removes the dependencies of undone
+ * overwrites. */
 void cascade_rollback(struct cc *cc, struct cascade *cascade, struct txn *txn, uint32_t mark);
-/* May it commit now? CC_OK, or CC_WAIT. */
+/* Returns CC_WAIT while the commit must wait for a writer, else CC_OK. */
 enum cc_status cascade_prepare(const struct cascade *cascade, const struct txn *txn);
 void cascade_commit(struct cc *cc, struct cascade *cascade, struct txn *txn);
 void cascade_abort(struct cc *cc, struct cascade *cascade, struct txn *txn);
 
-/* Whom `waiting`, which waits for no lock, waits for; at most `most`, without repetition. */
+/* Adds the writers that `waiting` waits for, each once, at most `most`. Not for a transaction that waits for a lock. */
 void cascade_blockers(const struct cascade *cascade, const struct txn *waiting, struct txn_list *out, size_t most);
 
 #endif

@@ -12,7 +12,7 @@ const char *const deadlock_victim_choices[] = {"youngest",        "oldest",     
 
 const char *const deadlock_rollback_choices[] = {"whole", "partial", NULL};
 
-enum { BACKS_MAX = 10 }; /* of one attempt */
+enum { BACKS_MAX = 10 }; /* limit of partial rollbacks in one attempt */
 
 /* ---- Search ---- */
 
@@ -42,14 +42,15 @@ static size_t unwind(struct cc *cc, struct txn *last, size_t *begin) {
     return cc->search.count - *begin;
 }
 
-/* Appends the blockers that may be a part of a cycle, and perhaps others. */
+/* Appends the blockers of `visited` to cc->search. May omit blockers that do not wait, because they cannot be in a
+ * cycle. */
 static void follow(struct cc *cc, const struct txn *visited) {
     cc->follows_sleepers = cc->knows_sleepers;
     cc->blockers(cc, visited, &cc->search, SIZE_MAX);
     cc->follows_sleepers = false;
 }
 
-/* Are they, but for those who do not wait, all blockers in the same order? The list is left as it was. */
+/* For assertions: whether follow() finds the same waiting blockers as cc->blockers, in the same order. */
 static bool follows_all(struct cc *cc, const struct txn *visited) {
     const struct txn_list *list = &cc->search;
     size_t begin = list->count;
@@ -97,7 +98,7 @@ static bool has_marked_blockers(struct cc *cc, const struct txn *visited) {
 }
 
 size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
-    struct txn_list *list = &cc->search; /* visited in order; then the blockers of the one being visited */
+    struct txn_list *list = &cc->search; /* the queue of the breadth-first search, then the current blockers */
     uint64_t mark = ++cc->search_count;
     list->count = 0;
     txn->search.mark = mark;
@@ -133,9 +134,9 @@ size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin) {
     return 0;
 }
 
-/* ---- Search from everybody ----
- * Depth first over all waiting transactions, nobody entered twice: who is on the path carries the mark, who was left
- * carries the mark after it. Each one entered is counted as its own work. */
+/* ---- Periodic search ----
+ * A depth-first search visits each waiting transaction once. A transaction on the current path has the search's
+ * mark, and a finished one has mark + 1. Each visit is charged to the visited transaction. */
 
 static void enter(struct cc *cc, struct txn *txn, uint64_t mark) {
     txn->search.mark = mark;
@@ -146,7 +147,8 @@ static void enter(struct cc *cc, struct txn *txn, uint64_t mark) {
     vector_push(&cc->frames, frame);
 }
 
-/* The cycle that the edge from the end of the path to `txn`, which is on it, closes. */
+/* The last transaction of the path waits for `txn`, which is also on the path. Appends this cycle and returns its
+ * length. */
 static size_t cut_path(struct cc *cc, const struct txn *txn, size_t *begin) {
     *begin = cc->search.count;
     size_t i = cc->frames.count;
@@ -179,7 +181,7 @@ static size_t cycle_from(struct cc *cc, struct txn *start, uint64_t mark, size_t
     return 0;
 }
 
-/* Some cycle among all who wait; its length, 0 if there is none. */
+/* Finds a cycle among all waiting transactions. Returns its length, or 0 if there is none. */
 static size_t find_any_cycle(struct cc *cc, size_t *begin) {
     uint64_t mark = cc->search_count + 1;
     cc->search_count += 2;
@@ -194,7 +196,7 @@ static size_t find_any_cycle(struct cc *cc, size_t *begin) {
 
 /* ---- Victims ---- */
 
-/* How much there is to be said against sacrificing it: the smallest goes, the youngest among equals. */
+/* Ranks `txn` by the option `victim`. The transaction with the lowest cost becomes the victim. */
 static uint64_t cost_of(struct cc *cc, const struct deadlock_options *options, const struct txn *txn,
                         const struct txn *requester) {
     switch ((enum victim)options->victim) {
@@ -210,7 +212,8 @@ static uint64_t cost_of(struct cc *cc, const struct deadlock_options *options, c
     return 0;
 }
 
-/* Is `a` rather sacrificed than `b`? Who was not a victim too often goes first, then by the rule, then the youngest. */
+/* Whether `a` is a better victim than `b`. The option spare_after decides first, then the cost. In a tie, the
+ * younger transaction is the victim. */
 static bool goes_before(struct cc *cc, const struct deadlock_options *options, const struct txn *a, const struct txn *b,
                         const struct txn *requester) {
     bool a_spared = a->search.victim_count >= options->spare_after;
@@ -235,7 +238,8 @@ static struct txn *choose_victim(struct cc *cc, const struct deadlock_options *o
     return victim;
 }
 
-/* Who of the cycle waits for the member: each waits for the one before it, the first for the last. */
+/* The transaction of the cycle that waits for `member`. Each entry waits for the previous one, and the first for the
+ * last. */
 static const struct txn *waiter_of(const struct cc *cc, size_t begin, size_t length, const struct txn *member) {
     size_t i = 0;
     while (cc->search.items[begin + i] != member) {
@@ -244,8 +248,8 @@ static const struct txn *waiter_of(const struct cc *cc, size_t begin, size_t len
     return cc->search.items[begin + (i + 1) % length];
 }
 
-/* The first statement to be undone so that `waiter` need not wait for the holder any more: the one that took what
- * is in its way or, if it only stands before it in the queue, the present one. */
+/* The earliest statement that `holder` must undo to unblock `waiter`: the statement that took the conflicting lock.
+ * If `holder` is only ahead in the queue, this is its current statement. */
 static uint32_t first_in_the_way(const struct txn *holder, const struct txn *waiter) {
     const struct lock *request = waiter->locks.queued;
     uint32_t mark = holder->statement;
@@ -263,7 +267,7 @@ static uint32_t first_in_the_way(const struct txn *holder, const struct txn *wai
     return mark;
 }
 
-/* How far the chosen one of the cycle goes back: a statement, or 0: it is aborted. */
+/* The statement to which the victim rolls back, or 0 if it must abort. */
 static uint32_t mark_of(const struct cc *cc, const struct deadlock_options *options, size_t begin, size_t length,
                         const struct txn *victim) {
     if (options->rollback == ROLLBACK_WHOLE || victim->backs >= BACKS_MAX) {
@@ -283,9 +287,9 @@ static void sacrifice(struct cc *cc, struct txn *victim) {
     }
 }
 
-/* Breaks every cycle through `txn`; true if `txn` itself is to be aborted (then it is not doomed yet). Victims are condemned
- * first and doomed when all cycles are known: if `txn` is among them, its end alone breaks every cycle through it, and the
- * others are spared. */
+/* Breaks every cycle through `txn`. Returns true if the caller must abort `txn` itself. Victims are only marked as
+ * condemned until all cycles are known. If `txn` becomes a victim, that breaks all these cycles, and the other
+ * victims are spared. */
 static bool break_cycles(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
     size_t begin;
     size_t length;
@@ -319,7 +323,7 @@ static bool break_cycles(struct cc *cc, const struct deadlock_options *options, 
     return refused;
 }
 
-/* Nobody asked for the search: the one of a cycle that began to wait last counts as the one that closed it. */
+/* A periodic search has no requester. The member of the cycle that began to wait last takes that role. */
 static const struct txn *closer_of(const struct cc *cc, size_t begin, size_t length) {
     for (const struct txn *waiting = cc->waiting_last; waiting != NULL; waiting = waiting->wait_previous) {
         for (size_t i = begin; i < begin + length; i++) {
@@ -344,7 +348,7 @@ static void break_all_cycles(struct cc *cc, const struct deadlock_options *optio
 
 /* ---- When to search ---- */
 
-/* First in line behind X: does it wait for nobody but one who does not wait? Then a search would end where it begins. */
+/* Whether `txn` is first in the queue behind an X lock whose holder does not wait. Then `txn` cannot be in a cycle. */
 static bool waits_for_active(const struct txn *txn) {
     const struct lock *request = txn->locks.queued;
     if (request == NULL || request->gap || request->previous != NULL) {
@@ -361,7 +365,7 @@ static bool search_now(struct cc *cc, const struct deadlock_options *options, st
         return false;
     }
     if (waits_for_active(txn)) {
-        txn->work.searched++; /* it visits itself */
+        txn->work.searched++; /* a search would have visited only the requester */
         return false;
     }
     uint8_t state = txn->state;
@@ -389,7 +393,8 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
         if (fresh) {
             txn->search.overdue = false;
             txn_timer(cc, txn, options->detect.integer[0], TIMER_DEADLOCK);
-        } else if (txn->search.overdue && search_now(cc, options, txn)) { /* a hint: it may wait for others now */
+            /* after a wake-up, the transaction may have new blockers */
+        } else if (txn->search.overdue && search_now(cc, options, txn)) {
             return txn_refuse(txn, REASON_DEADLOCK);
         }
         break;

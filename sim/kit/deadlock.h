@@ -1,12 +1,14 @@
-/* deadlock.h - the waits-for graph, its cycles, and who is sacrificed.
+/* deadlock.h - deadlock detection and the choice of victims.
  *
- * The graph is never stored: its edges are what cc_ops.blockers answers. A search walks it breadth first from the
- * transaction whose wait may have closed a cycle, visits nobody twice, and so finds a shortest cycle; the victim is one
- * of that cycle. Searching goes on until no cycle through the new wait is left.
- * Options: when to search (detect), whom to sacrifice (victim), whom to spare (spare_after), how far (rollback).
- * A partial rollback ends at the lock that closes the cycle: the victim gives up what the next one of the cycle waits for
- * and all it did since, and does that again, behind the one that waited. Who was sent back several times, or would keep
- * nothing, is aborted: two that send each other back could do so for ever.
+ * The wait-for graph is not stored: cc_ops.blockers supplies its edges. A breadth-first search starts at the
+ * transaction whose wait may have closed a cycle, and finds a shortest cycle. One member of this cycle becomes the
+ * victim. The search repeats until no cycle through the new wait is left.
+ *
+ * With rollback = partial, the victim rolls back only to the statement that took the lock for which the next member
+ * of the cycle waits. It repeats its work from there and queues behind that waiter. It aborts instead if it would
+ * keep no statement, or after ten partial rollbacks, because two transactions could otherwise roll each other back
+ * forever.
+ *
  * Fussell, Kedem, Silberschatz, "Deadlock removal using partial rollback in database systems" (1981).
  * Agrawal, Carey, McVoy, "The performance of alternative strategies for dealing with deadlocks" (1987). */
 #ifndef CCSIM_KIT_DEADLOCK_H
@@ -32,14 +34,14 @@ enum victim_rollback { ROLLBACK_WHOLE, ROLLBACK_PARTIAL };
 struct deadlock_options {
     struct option_call detect;
     int victim;
-    int rollback;        /* whole, where it is no option */
+    int rollback;        /* ROLLBACK_WHOLE if the algorithm does not offer this option */
     int64_t spare_after; /* OPTION_UNLIMITED: never */
 };
 
 extern const char *const deadlock_detect_choices[], *const deadlock_victim_choices[],
                                                         *const deadlock_rollback_choices[];
 
-/* The rows of an option table for the `struct deadlock_options` `member` of `struct_type`. */
+/* Rows for an option table. `member` is the struct deadlock_options in `struct_type`. */
 #define DEADLOCK_OPTIONS(struct_type, member, default_victim)                                                        \
     {.name = "detect",                                                                                               \
      .type = OPTION_CALL,                                                                                            \
@@ -60,7 +62,8 @@ extern const char *const deadlock_detect_choices[], *const deadlock_victim_choic
         .help = "spare a transaction that was a victim so many times, if another of the cycle was not"               \
     }
 
-/* One more row, of schemes whose cc_ops have `back`; start() sets cc->keeps_programs if it is partial. */
+/* An additional option for algorithms that implement cc_ops.back. With `partial`, start() must set
+ * cc->keeps_programs. */
 #define DEADLOCK_OPTION_ROLLBACK(struct_type, member)                                                              \
     {                                                                                                              \
         .name = "rollback", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member.rollback),               \
@@ -69,14 +72,14 @@ extern const char *const deadlock_detect_choices[], *const deadlock_victim_choic
                 "next one of the cycle waits for, to go on from there"                                             \
     }
 
-/* `txn` is about to wait, or goes on waiting after a hint: searches now or sees to it that it is searched later.
- * CC_WAIT, or CC_ABORT if the victim is `txn` itself. */
+/* Call when `txn` is about to wait, or must keep waiting after a wake-up. Searches for deadlocks at once or sets a
+ * timer. Returns CC_WAIT, or CC_ABORT if `txn` is the victim. */
 enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
 
 /* To be called by cc_ops.timer. */
 void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
 
-/* A shortest cycle of waiting transactions through `txn`, into cc->search's tail from *begin on; its length, 0 if
+/* Finds a shortest cycle through `txn` and stores it in cc->search from index *begin. Returns its length, or 0 if
  * there is none. */
 size_t deadlock_find_cycle(struct cc *cc, struct txn *txn, size_t *begin);
 

@@ -3,8 +3,8 @@
 #include "sim/base/check.h"
 #include "sim/store/key_order.h"
 
-/* Scratch in row->note while locks are given back: what is still held beneath, what was read beneath without a lock of
- * its own. */
+/* Temporary flags in a granule's row->note during a rollback. NEEDS_*: the intention that the remaining locks inside
+ * the granule need. WAS_*: a row inside, without a lock of its own, was read or was a duplicate key. */
 enum { NEEDS_IS = 4, NEEDS_IX = 8, WAS_READ = 16, WAS_KEPT = 32, SCRATCH = NEEDS_IS | NEEDS_IX | WAS_READ | WAS_KEPT };
 
 void granules_start(struct cc *cc, struct granules *granules) {
@@ -22,7 +22,7 @@ void granules_stop(struct granules *granules) {
     }
 }
 
-/* ---- What contains what ---- */
+/* ---- The hierarchy ---- */
 
 int64_t granule_page(const struct cc *cc, int64_t key) {
     int64_t page = key / cc->rows_per_page;
@@ -114,7 +114,7 @@ enum cc_status granule_lock(struct cc *cc, struct granules *granules, struct txn
     }
 }
 
-/* ---- Many locks for one ---- */
+/* ---- Escalation ---- */
 
 static bool is_inside(const struct lock *lock, const struct row *table) {
     const struct row *row = lock_row(lock);
@@ -123,8 +123,7 @@ static bool is_inside(const struct lock *lock, const struct row *table) {
 
 bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
     struct row *table = &txn->rows.items[number];
-    uint32_t since[LOCK_DIRECT] = {
-        0}; /* the first statement for each mode, so that rollbacks see what they would have */
+    uint32_t since[LOCK_DIRECT] = {0}; /* the first statement that reached each mode, for rollbacks */
     enum lock_mode mode = MODE_NONE;
     for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         for (int reached = MODE_S; reached < LOCK_DIRECT && is_inside(lock, table); reached++) {
@@ -151,18 +150,18 @@ bool granule_escalate(struct cc *cc, struct txn *txn, uint32_t number) {
             coarse->since[reached] = since[reached];
         }
     }
-    enum lock_mode direct = lock_before(coarse, UINT32_MAX); /* nothing is left beneath to announce */
+    enum lock_mode direct = lock_before(coarse, UINT32_MAX); /* no intention is needed: the locks inside are released */
     if (direct != (enum lock_mode)coarse->mode) {
         lock_weaken(cc, coarse, direct);
     }
     return true;
 }
 
-/* ---- Giving back ----
- * One pass over the locks, newest first: each is met after all that lie beneath it (invariant 2) and told by them what
- * it has to go on announcing. */
+/* ---- Rollback ----
+ * One pass visits the locks, newest first. A granule's lock comes after all locks inside the granule (invariant 2),
+ * so the intention that it must keep is known by then. */
 
-/* Tells all that contains a row that it was read there under their lock alone. */
+/* For each row that was read without a lock of its own, flags the granules that contain the row. */
 static void note_reads(struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
@@ -189,7 +188,7 @@ static void announce(struct cc *cc, struct granules *granules, struct txn *txn, 
     txn->rows.items[above].note |= writes ? NEEDS_IX : NEEDS_IS;
 }
 
-/* What is left of the right to the granule or row itself after a rollback to `mark`. */
+/* The mode, without intentions, that the lock keeps after a rollback to statement `mark`. */
 static enum lock_mode left(struct lock *lock, uint32_t mark) {
     const struct row *row = lock_row(lock);
     if (lock->gap) {
@@ -200,7 +199,7 @@ static enum lock_mode left(struct lock *lock, uint32_t mark) {
     return lock_left(lock, mark, reads);
 }
 
-/* The same after the statement `mark` failed. */
+/* The mode, without intentions, that the lock keeps after statement `mark` has failed. */
 static enum lock_mode left_by_failure(struct lock *lock, uint32_t mark) {
     const struct row *row = lock_row(lock);
     bool kept = row->kept || (row->note & WAS_KEPT) != 0;

@@ -76,7 +76,7 @@ static inline bool is_empty(const struct lock_queue *more) {
     return memcmp((const char *)more + begin, (const char *)&nothing + begin, sizeof nothing - begin) == 0;
 }
 
-/* One that was given back is empty, and need not be cleared. */
+/* Only a never used object needs clearing, because queues return to the pool empty. */
 static struct lock_queue *new_queue(struct cc *cc) {
     bool is_used = pool_has_used(&cc->queues);
     struct lock_queue *more = pool_get(&cc->queues);
@@ -123,7 +123,8 @@ static void drop_queue_if_empty(struct cc *cc, struct lock_head *head) {
 
 /* ---- Granting ---- */
 
-/* Can `mode` stand beside the granted locks, `own` (may be NULL) not counted? Invariant 1 makes two looks enough. */
+/* Whether `mode` is compatible with all granted locks except `own`, which may be NULL. The strongest of them decides
+ * (lock.h, invariant 1). */
 static inline bool fits(struct lock_head *head, const struct lock *own, enum lock_mode mode) {
     const struct lock *first = lock_granted(head);
     if (first == own && first != NULL) {
@@ -132,7 +133,7 @@ static inline bool fits(struct lock_head *head, const struct lock *own, enum loc
     return first == NULL || !lock_conflict(mode, (enum lock_mode)first->mode);
 }
 
-/* Puts a lock among the granted where invariant 1 wants it: behind those it does not cover. */
+/* Inserts a lock into the sorted list of granted locks, after the stronger locks. */
 static void place(struct cc *cc, struct lock_head *head, struct lock *lock) {
     lock->placed = ++cc->placements;
     struct lock_queue *more = lock_more(head);
@@ -155,7 +156,8 @@ static void place(struct cc *cc, struct lock_head *head, struct lock *lock) {
     }
 }
 
-/* Notes the statement that reached a mode: the first one, for a SIX may come of a later intention. */
+/* Records the first statement that reached a mode. A later upgrade from S to SIX must not overwrite the statement of
+ * S. */
 static inline void note_since(struct lock *lock, enum lock_mode mode, uint32_t statement) {
     uint32_t *since = &lock->since[lock_direct(mode)];
     *since = *since == 0 ? statement : *since;
@@ -192,10 +194,10 @@ static void strengthen(struct cc *cc, struct lock *lock, enum lock_mode mode) {
     cc->lock_upgrades++;
 }
 
-/* A request for the record leaves the queue. */
+/* Removes a request from the record's queue. Not for waiting inserts. */
 static void dequeue(struct lock_queue *more, struct lock *request) {
     if (request == more->upgrades_last) {
-        more->upgrades_last = request->previous; /* an upgrade, or there is none */
+        more->upgrades_last = request->previous; /* another upgrade or NULL, because upgrades queue first */
     } else if (request == more->aside_last) {
         more->aside_last = request->previous != NULL && request->previous->aside ? request->previous : NULL;
     }
@@ -203,7 +205,7 @@ static void dequeue(struct lock_queue *more, struct lock *request) {
     more->strong -= !lock_only_reads(request->mode);
 }
 
-/* The request has left the queue. */
+/* Grants a request that has been removed from the queue, and wakes its owner. */
 static void grant(struct cc *cc, struct lock_head *head, struct lock *request) {
     struct txn *owner = request->owner;
     owner->locks.queued = NULL;
@@ -220,8 +222,8 @@ static void grant(struct cc *cc, struct lock_head *head, struct lock *request) {
     txn_wake(cc, owner);
 }
 
-/* On a record with a queue object, which goes if nothing is left in it: grants from the front of the queue as long as the
- * front can be granted. */
+/* Grants requests from the front of the queue until one conflicts. The record must have a queue object, which is
+ * freed if it becomes empty. */
 static void grant_waiters(struct cc *cc, struct lock_head *head) {
     struct lock_queue *more = lock_more(head);
     for (struct lock *request; (request = more->first) != NULL;) {
@@ -234,7 +236,8 @@ static void grant_waiters(struct cc *cc, struct lock_head *head) {
     drop_queue_if_empty(cc, head);
 }
 
-/* The record has no queue: a thin lock may do. One that does not becomes an object. */
+/* Tries to take or upgrade a thin lock on a record without a queue. If that fails, an existing thin lock is
+ * converted to a struct lock. */
 static bool acquire_alone(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     const struct lock_head *head = lock_head_of(row->record);
     if (!lock_is_thin(head)) {
@@ -247,8 +250,8 @@ static bool acquire_alone(struct cc *cc, struct txn *txn, struct row *row, enum 
     return done;
 }
 
-/* Is another's lock in the way of what would be the transaction's first on the record? Often the answer, and found without
- * making an object of a thin lock. */
+/* A quick test that converts no thin lock: whether `txn` has no lock on the record and another transaction's lock
+ * conflicts with `mode`. */
 static inline bool is_held_off(const struct txn *txn, const struct row *row, enum lock_mode mode) {
     const struct lock_head *head = lock_head_of(row->record);
     if (lock_is_thin(head)) {
@@ -327,7 +330,7 @@ void lock_cancel(struct cc *cc, struct txn *txn) {
     }
     txn->locks.queued = NULL;
     pool_put(&cc->locks, request);
-    if (stood_in_the_way) { /* else the first one goes on waiting for the same */
+    if (stood_in_the_way) { /* otherwise the first request is still blocked */
         grant_waiters(cc, head);
     }
 }
@@ -384,7 +387,7 @@ void lock_gap_enqueue(struct cc *cc, struct txn *txn, struct row *bound) {
     txn->locks.queued = request;
 }
 
-/* ---- Giving back ---- */
+/* ---- Releasing ---- */
 
 static void give_back_gap(struct cc *cc, struct lock *lock) {
     struct lock_head *head = lock->head;
@@ -395,7 +398,7 @@ static void give_back_gap(struct cc *cc, struct lock *lock) {
     drop_queue_if_empty(cc, head);
 }
 
-/* The lock is no longer in the list of what its owner holds. */
+/* Releases a lock that the caller has already removed from its owner's list. */
 static void give_back(struct cc *cc, struct lock *lock) {
     if (lock->gap) {
         give_back_gap(cc, lock);
@@ -434,14 +437,14 @@ static bool is_waited_for(const struct lock *lock) {
     return more->first != NULL || more->inserts_first != NULL;
 }
 
-/* Those that nobody waits for go in any order; what has no queue stays in the list of what was held, and goes to the pool as
- * one chain. Returns the others, linked by held_next. */
+/* Releases the locks without waiters, whose order does not matter. Locks on records without a queue return to the
+ * pool as one chain. Returns the locks with waiters, linked by held_next. */
 static struct lock *release_unwanted(struct cc *cc, struct txn *txn) {
     struct lock *wanted = NULL, **wanted_end = &wanted, *last = NULL;
     for (struct lock *next, *lock = txn->locks.held; lock != NULL; lock = next) {
         next = lock->held_next;
         txn->locks.returned++;
-        if (lock->head->granted == lock) { /* first of the granted ones, and there is no queue object */
+        if (lock->head->granted == lock) { /* the first granted lock of a record without a queue object */
             lock->head->granted = lock->next;
             last = lock;
         } else if (lock_more(lock->head) == NULL) {
@@ -465,8 +468,8 @@ static struct lock *release_unwanted(struct cc *cc, struct txn *txn) {
     return wanted;
 }
 
-/* What a wait ends with as a rule: the lock goes, which nobody stands beside, and one waits for the record. For that one a
- * thin lock does, and nothing else is left there. False: it is not so. */
+/* Fast path for the usual end of a wait: the only holder releases the record, and the only waiter gets a thin lock.
+ * Returns false, without changing anything, in all other cases. */
 static inline bool hand_over(struct cc *cc, struct lock *lock) {
     struct lock_head *head = lock->head;
     struct lock_queue *more = lock_more(head);
@@ -515,7 +518,7 @@ void lock_release_all(struct cc *cc, struct txn *txn) {
 void lock_step_aside(struct cc *cc, struct lock_head *head) {
     struct lock_queue *more = lock_more(head);
     const struct lock *stays = more->aside_last != NULL ? more->aside_last : more->upgrades_last;
-    struct lock *place = stays != NULL ? stays->next : more->first; /* the first that leaves now */
+    struct lock *place = stays != NULL ? stays->next : more->first; /* the first request that steps aside */
     if (place != NULL) {
         more->aside_last = place;
     }

@@ -1,40 +1,42 @@
-/* lock_parts.h - what the files of the lock table share. Private to them. */
+/* lock_parts.h - private declarations of lock.c and the lock_*.c files. */
 #ifndef CCSIM_KIT_LOCK_PARTS_H
 #define CCSIM_KIT_LOCK_PARTS_H
 
 #include "sim/kit/lock.h"
 
-/* Goes once all but `granted` is NULL. */
+/* The waiting requests and gap locks of one record. Freed when it has no requests, no gap locks and no cached
+ * `oldest`. */
 struct lock_queue {
-    struct lock *granted;                        /* first here: lock_granted */
-    struct lock *first, *last;                   /* requests for the record */
-    size_t strong;                               /* of them, those that want more than to read */
-    struct lock *upgrades_last;                  /* of the upgrades, which stand first among the requests */
-    struct lock *aside_last;                     /* of those that left the line, which stand behind the upgrades */
-    struct lock *gaps;                           /* granted gap locks */
-    struct lock *oldest;                         /* the granted lock of the oldest owner; NULL: to be looked for */
-    struct lock *inserts_first, *inserts_last;   /* inserts that wait for them */
+    struct lock *granted;       /* must be the first member, for lock_granted */
+    struct lock *first, *last;  /* requests for the record */
+    size_t strong;              /* number of requests in modes other than S and IS */
+    struct lock *upgrades_last; /* the last upgrade; upgrades queue first */
+    struct lock *aside_last;    /* the last request moved by lock_step_aside; these follow the upgrades */
+    struct lock *gaps;          /* granted gap locks */
+    struct lock *oldest;        /* the granted lock of the oldest owner; NULL: not known */
+    struct lock *inserts_first, *inserts_last;   /* inserts that wait for the gap locks */
     struct lock *sleepers_first, *sleepers_last; /* granted locks whose owner waits: lock_sleepers.c */
 };
 
-/* Of a request or a lock: can all who only read be beside each other? */
+/* Whether the mode is S or IS. Such locks never conflict with each other. */
 static inline bool lock_only_reads(int mode) { return mode == MODE_S || mode == MODE_IS; }
 
-/* The record of `row`, which is a row of `txn`, has a thin lock, of whomsoever: makes it an object. */
+/* Converts the thin lock on the record of `row` to a struct lock. `row` belongs to `txn`, but any transaction may
+ * own the lock. */
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row);
-/* What a thin lock looks like to others: its owner and its mode. */
+/* For display: a temporary struct lock with the owner and mode of a thin lock. */
 struct lock lock_as_object(const struct lock_head *head);
-/* The transaction has a thin lock on its row: makes it as strong as is asked for. False: that needs an object. */
+/* Upgrades the transaction's thin lock so that it covers `mode`. False: the upgrade needs a struct lock. */
 bool lock_strengthen_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode);
-/* Gives back all thin ones. */
+/* Releases all thin locks of the transaction. */
 void lock_release_thin(struct txn *txn);
-/* Puts locks that are linked by held_next in order of their coming. */
+/* Sorts a list linked by held_next, the most recently acquired lock first. */
 struct lock *lock_newest_first(struct lock *locks);
 
-/* The owner of the granted lock waits: enters it, if its record has a queue and others can stand beside it. */
+/* Lists a granted lock whose owner waits as a sleeper. Does nothing for an X lock or on a record without a queue. */
 void lock_add_sleeper(struct cc *cc, struct lock *lock);
 void lock_remove_sleeper(struct lock *lock);
-/* The record has just got a queue, or loses it. */
+/* Build the list of sleepers when a record gets its queue object, and clear the list before the object is freed. */
 void lock_find_sleepers(struct cc *cc, struct lock_head *head);
 void lock_forget_sleepers(struct lock_queue *more);
 

@@ -1,4 +1,4 @@
-/* lock_rollback.c - what is left of the locks when statements are undone. */
+/* lock_rollback.c - weakens or releases locks when statements are undone. */
 #include "sim/kit/lock.h"
 
 enum lock_mode lock_before(const struct lock *lock, uint32_t mark) {
@@ -15,7 +15,8 @@ enum lock_mode lock_left(struct lock *lock, uint32_t mark, bool read) {
     if (!read || mode != MODE_NONE) {
         return mode;
     }
-    for (int reached = MODE_U; reached <= MODE_X && lock->since[MODE_S] == 0; reached++) { /* the weakest came first */
+    /* the weakest mode was acquired first */
+    for (int reached = MODE_U; reached <= MODE_X && lock->since[MODE_S] == 0; reached++) {
         lock->since[MODE_S] = lock->since[reached];
     }
     return MODE_S;

@@ -1,19 +1,18 @@
-/* lock_sleepers.c - which of those who hold a lock wait themselves: the only ones that a search for deadlocks can go on
- * from.
+/* lock_sleepers.c - finds the holders of a record that are waiting themselves. A deadlock search needs no other
+ * holders.
  *
- * A crowd of readers may hold what one of them wants to write, and hardly any of them waits for anything. So a record
- * with a queue lists the granted locks whose owners wait, the sleepers, in the order of the granted locks: a search
- * finds the same transactions in the same order as by a look at every holder, and looks at no others. Beside X stands
- * nobody: it is looked at itself, and never listed.
+ * A record can have many readers, and few of them wait. So a record with a queue lists its sleepers: the granted
+ * locks whose owners wait. A search that follows this list finds the same transactions, in the same order, as one
+ * that examines every holder. An X lock is never listed, because it is the only lock on its record.
  *
- * Invariants (since the first call of lock_sleep: who never searches pays nothing)
- *  1. Where there is a queue object, every granted lock but X whose owner waits is among the sleepers. Others may be: an
- *     owner that goes on leaves its locks there until a search passes them, so that each is taken out once.
- *  2. The granted locks, and so the sleepers, stand in order of strength and, where that is equal, the latest first. */
+ * Invariants (from the first call of lock_sleep on, so algorithms without deadlock searches pay nothing)
+ *  1. On a record with a queue object, every granted lock except X is listed if its owner waits. A lock can stay
+ *     listed after the wait has ended. The next search that passes it removes it.
+ *  2. Sleepers are sorted like granted locks: the strongest first, and among equals the newest first. */
 #include "sim/base/check.h"
 #include "sim/kit/lock_parts.h"
 
-/* Modes that can be held beside each other, by strength; those that cannot never meet in one list. */
+/* Ranks the modes for sorting. S and IX can share a rank, because they are never granted together. */
 static const uint8_t strength[MODE_COUNT] = {
     [MODE_IS] = 1, [MODE_S] = 2, [MODE_IX] = 2, [MODE_U] = 3, [MODE_SIX] = 4, [MODE_X] = 5};
 
@@ -66,7 +65,7 @@ void lock_forget_sleepers(struct lock_queue *more) {
 
 static void add_locks(struct cc *cc, struct txn *txn) {
     for (struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
-        if (lock->mode != MODE_X && !lock->gap) { /* X needs no look at its record */
+        if (lock->mode != MODE_X && !lock->gap) { /* testing X here saves a memory access to the record */
             lock_add_sleeper(cc, lock);
         }
     }
@@ -81,7 +80,7 @@ void lock_sleep(struct cc *cc, struct txn *txn) {
     add_locks(cc, txn);
 }
 
-/* Appends those who hold what the request, for a record, conflicts with and wait themselves. */
+/* Appends the waiting transactions whose locks conflict with the request. Not for inserts. */
 static void add_sleepers(const struct lock *request, struct txn_list *out) {
     const struct lock *first = lock_granted(request->head);
     if (first != NULL && first->mode == MODE_X) {

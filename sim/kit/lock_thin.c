@@ -1,18 +1,24 @@
-/* lock_thin.c - thin locks: how they are strengthened, become objects, and go; and the order in which objects go.
+/* lock_thin.c - the fast path for uncontended locks: upgrade, conversion and release of thin locks (lock.h).
  *
- * Nobody waits for a thin lock, so it does not matter in which order they are given back: one walk over the transaction's
- * rows. Of locks that are waited for it does, since it decides who is woken first: the newest go first. One that was thin
- * counts from when it was taken, and not from when it became an object; so objects are numbered by order of their coming, and
- * sorted when the order is asked for.
+ * A thin lock leaves out the struct lock, and with it the entries in the record's list of granted locks and in the
+ * owner's list. So it cannot be shared, waited for, weakened or released early, and it records only one upgrade. It
+ * is converted to a struct lock when any of this is needed.
+ *
+ * The results are the same as with the slow path, in which every lock is a struct lock.
+ * tests/conform/test_thin_worlds.c compares the two. Compiling with -DCCSIM_NO_THIN switches thin locks off.
+ *
+ * Thin locks have no waiters, so they are released in any order. Locks with waiters are released newest first, which
+ * decides the order of wake-ups. A converted lock must keep its place in this order. So locks are numbered when they
+ * are acquired, and sorted when the order matters.
  *
  * Invariants
  *  1. A record with a thin lock has no other lock, no queue and no gap lock.
- *  2. The owner's row has no lock object, but says when the lock was taken: its order, the statement that reached its mode
- *     and, in the lower half of the word, the one that reached the weaker mode that it had at first, if any. */
+ *  2. In the owner's row, `lock` is NULL, lock_order is the lock's number, and lock_statements is the statement that
+ *     took the lock. After an upgrade, the upper half of lock_statements is the statement that upgraded it. */
 #include "sim/base/check.h"
 #include "sim/kit/lock_parts.h"
 
-enum { STATEMENT_BITS = 16 }; /* where there are two */
+enum { STATEMENT_BITS = 16 }; /* width of each half of row->lock_statements after an upgrade */
 
 static inline struct txn *owner_of(const struct lock_head *head) {
     return (struct txn *)(head->word - (head->word & LOCK_THIN_MASK));
@@ -37,7 +43,7 @@ bool lock_strengthen_thin(struct cc *cc, struct txn *txn, struct row *row, enum 
     return true;
 }
 
-/* ---- Becoming an object ---- */
+/* ---- Conversion to a struct lock ---- */
 
 static void note_statements(struct lock *lock, enum lock_mode weaker, uint32_t statements) {
     if (weaker == MODE_NONE) {
@@ -48,7 +54,7 @@ static void note_statements(struct lock *lock, enum lock_mode weaker, uint32_t s
     }
 }
 
-/* The owner's row of a record that it has locked. */
+/* The entry in owner->rows for the same record as `row`. */
 static struct row *row_of(struct txn *owner, const struct row *row) {
     if (owner->rows.count > TXN_INDEX_FROM) {
         return txn_find_row(owner, row->table, row->key);
@@ -68,7 +74,7 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     struct lock *lock = lock_new(cc, owner, row, lock_thin_mode(head));
     note_statements(lock, weaker_of(head), row->lock_statements);
     lock->order = row->lock_order;
-    lock->placed = 0; /* before all that come beside it */
+    lock->placed = 0; /* older than every lock that joins it */
     lock->upgrades = NULL;
     lock->aside = false;
     head->granted = row->lock = lock;
@@ -81,7 +87,7 @@ struct lock lock_as_object(const struct lock_head *head) {
 
 /* ---- Order ---- */
 
-/* The numbers may begin again at 0 on the way. */
+/* Correct even if the numbers wrap around. */
 static inline bool is_newer(const struct lock *a, const struct lock *b) { return (int32_t)(a->order - b->order) > 0; }
 
 static struct lock *merge(struct lock *a, struct lock *b) {
@@ -96,9 +102,9 @@ static struct lock *merge(struct lock *a, struct lock *b) {
     return first;
 }
 
-/* Merges lists as long as each other, like the digits of a number that counts the locks. */
+/* A bottom-up merge sort of the list, newest lock first. */
 static __attribute__((noinline)) struct lock *sort(struct lock *locks) {
-    struct lock *sorted[32], *all = NULL; /* the i-th: NULL, or 2^i locks */
+    struct lock *sorted[32], *all = NULL; /* sorted[i] is NULL or a sorted list of 2^i locks */
     int digits = 0;
     for (struct lock *next, *lock = locks; lock != NULL; lock = next) {
         next = lock->held_next;
@@ -125,7 +131,7 @@ struct lock *lock_newest_first(struct lock *locks) {
     return lock == NULL || lock->held_next == NULL ? locks : sort(locks);
 }
 
-/* ---- All of them ---- */
+/* ---- All locks of a transaction ---- */
 
 struct lock *lock_all(struct cc *cc, struct txn *txn) {
     if (!txn->locks.start_thin) {

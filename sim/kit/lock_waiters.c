@@ -1,14 +1,12 @@
-/* lock_waiters.c - who waits for whom: lists of them, as the queues say at this moment, and visits to those whom a transaction
- * waits for and to those who wait for it.
+/* lock_waiters.c - lists or visits the blockers and the waiters of a transaction.
  *
- * A visit can end the walk, so that a decision which one of a crowd settles is not delayed by the others. For who waits
- * only the queues of the transaction's own locks are looked at: the time is that of its locks and of those who wait for
- * them, whoever else waits. */
+ * A visitor can stop early, which saves time if one of many transactions settles a decision. Finding the waiters of
+ * a transaction examines only the queues of its own locks, however many other transactions wait. */
 #include "sim/kit/lock_parts.h"
 
 /* ---- Lists ---- */
 
-/* A transaction appears once among the holders and once among the waiters; an upgrade's owner may be both. */
+/* The owner of a waiting upgrade is both a holder and a waiter, but must be listed only once. */
 static void add_once(struct txn_list *out, struct txn *txn, size_t begin) {
     for (size_t i = begin; i < out->count; i++) {
         if (out->items[i] == txn) {
@@ -18,7 +16,7 @@ static void add_once(struct txn_list *out, struct txn *txn, size_t begin) {
     txn_list_add(out, txn);
 }
 
-/* They stand first: what can stand beside one can stand beside all behind it. */
+/* Adds the holders of conflicting locks. They come first in the list of granted locks (lock.h, invariant 1). */
 static void add_holders(const struct lock *request, struct txn_list *out, size_t limit) {
     for (const struct lock *lock = lock_granted(request->head); lock != NULL && out->count < limit; lock = lock->next) {
         if (lock->owner == request->owner) {
@@ -39,7 +37,7 @@ static void gap_blockers(const struct lock *request, struct txn_list *out, size_
     }
 }
 
-/* Those ahead in the queue; from `begin` on the list has holders. */
+/* Adds the owners of the requests ahead in the queue. `out` already contains the holders, from index `begin`. */
 static void add_queue(const struct lock *request, struct txn_list *out, size_t limit, size_t begin) {
     size_t holders = out->count;
     for (struct lock *lock = lock_more(request->head)->first; lock != request && out->count < limit;
@@ -89,8 +87,8 @@ void lock_holders(const struct txn *waiting, struct txn_list *out) {
     }
 }
 
-/* Looked for only when the one that was known has gone: in a crowd of readers that is once for each that gets through,
- * however many ask in between. */
+/* The granted lock of the oldest holder. It is cached until that lock is released or changed, so requests do not
+ * scan a long list of readers each time. */
 static const struct lock *oldest_of(const struct lock_head *head) {
     struct lock **oldest = &lock_more(head)->oldest;
     for (struct lock *lock = *oldest == NULL ? lock_granted(head) : NULL; lock != NULL; lock = lock->next) {
@@ -99,7 +97,8 @@ static const struct lock *oldest_of(const struct lock_head *head) {
     return *oldest;
 }
 
-/* Those in the way of a weaker mode stand first: what can stand beside one can stand beside all behind it. */
+/* X conflicts with every holder, so the oldest holder decides. For other modes the scan stops at the first
+ * compatible lock. */
 bool lock_older_holds(const struct txn *waiting) {
     const struct lock *request = waiting->locks.queued;
     if (!request->gap && request->mode == MODE_X) {
@@ -167,12 +166,12 @@ bool lock_is_waited_for(const struct txn *txn) {
             return true;
         }
     }
-    /* an upgrade that overtook others is waited for as well */
+    /* requests behind the transaction's own request also wait for it */
     return txn->locks.queued != NULL && txn->locks.queued->next != NULL;
 }
 
-/* The owners of the requests that wait for this lock, in its record's queue. Behind a reader those who want to read as well
- * do not, and where nobody else is left the walk ends: a queue of readers may be long. */
+/* Visits the owners of the requests that conflict with `lock`. For a read lock, the loop stops when only read
+ * requests are left, because there may be many. */
 static bool visit_queue(struct cc *cc, const struct lock *lock, const struct lock_queue *more, lock_visit *visit) {
     size_t left = lock_only_reads(lock->mode) ? more->strong : SIZE_MAX;
     for (const struct lock *request = more->first; request != NULL && left > 0; request = request->next) {
@@ -204,7 +203,7 @@ bool lock_visit_waiters(struct cc *cc, const struct txn *holder, lock_visit *vis
     return false;
 }
 
-/* Those in the way of a request for a record stand first: what can stand beside one can stand beside all behind it. */
+/* Stops at the first compatible lock, because all later locks are compatible too (lock.h, invariant 1). */
 bool lock_visit_holders(struct cc *cc, struct txn *waiting, lock_visit *visit) {
     const struct lock *request = waiting->locks.queued;
     const struct lock *lock = request->gap ? lock_more(request->head)->gaps : lock_granted(request->head);

@@ -31,13 +31,13 @@ enum cc_status locking_begin(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* Leaves whatever queue it stands in. */
+/* Withdraws the transaction's request for a lock or a predicate lock. */
 static void cancel(struct cc *cc, struct txn *txn) {
     lock_cancel(cc, txn);
     predicate_lock_cancel(cc, &locking_of(cc)->predicates, txn);
 }
 
-/* The request is queued: may it stay there? A refused one leaves the queue. */
+/* Lets the algorithm decide whether the queued request waits. Withdraws the request if it does not. */
 ALWAYS_INLINE enum cc_status stay(struct cc *cc, struct txn *txn) {
     enum cc_status status = locking_of(cc)->conflict(cc, txn);
     if (status != CC_WAIT) {
@@ -46,7 +46,8 @@ ALWAYS_INLINE enum cc_status stay(struct cc *cc, struct txn *txn) {
     return status;
 }
 
-/* It stands in the line of a table: the same, where waiting is allowed at all. */
+/* Decides whether a request in a table's predicate queue waits. Both `patience` and the algorithm must allow the
+ * wait. */
 static enum cc_status stay_in_line(struct cc *cc, struct txn *txn, enum patience patience) {
     if (patience == BLOCK && locking_of(cc)->waits) {
         return stay(cc, txn);
@@ -58,11 +59,11 @@ static enum cc_status stay_in_line(struct cc *cc, struct txn *txn, enum patience
     return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : txn_refuse(txn, locking_of(cc)->reason);
 }
 
-/* A lock that the transaction has not got yet. */
+/* Acquires a lock that the transaction does not hold in this mode yet. */
 static __attribute__((noinline)) enum cc_status take_anew(struct cc *cc, struct txn *txn, struct row *row,
                                                           enum lock_mode mode, enum patience patience) {
     if (txn->locks.queued != NULL) {
-        CHECK(txn->locks.queued->head == lock_head_of(row->record)); /* who is queued asks for the same again */
+        CHECK(txn->locks.queued->head == lock_head_of(row->record)); /* a waiter must repeat the same request */
         return stay(cc, txn);
     }
     txn->work.locks++;
@@ -88,7 +89,7 @@ enum cc_status locking_take(struct cc *cc, struct txn *txn, struct row *row, enu
     return held != MODE_NONE && lock_covers(held, mode) ? CC_OK : take_anew(cc, txn, row, mode, patience);
 }
 
-/* SKIP LOCKED leaves out rows, not what stands before the scan as a whole. */
+/* SKIP LOCKED applies only to rows, so such a scan still waits for its predicate lock. */
 static enum cc_status take_predicate(struct cc *cc, struct txn *txn, const struct range *range,
                                      enum patience patience) {
     bool taken = predicate_lock_scan(cc, &locking_of(cc)->predicates, txn, range);
@@ -115,8 +116,8 @@ enum cc_status locking_range(struct cc *cc, struct txn *txn, const struct range 
     return status;
 }
 
-/* A row that the scan's predicate covers and that does not satisfy it, whatever becomes of what is pending: it is seen as
- * it is for everybody else, without a lock. */
+/* Whether a scan with a predicate lock can pass the row without locking it: neither its committed version nor an
+ * uncommitted one matches. If so, sets *seen. */
 static bool passes_over(struct cc *cc, struct txn *txn, const struct row *row, struct version **seen) {
     const struct predicate_lock *predicate = predicate_lock_of_statement(txn);
     if (predicate == NULL ||
@@ -128,7 +129,7 @@ static bool passes_over(struct cc *cc, struct txn *txn, const struct row *row, s
     return true;
 }
 
-/* The record may be locked, by the transaction itself perhaps, or wanted. */
+/* The general case of a read: the record may have waiters or holders, including `txn` itself. */
 static __attribute__((noinline)) enum cc_status read_busy(struct cc *cc, struct txn *txn, struct row *row,
                                                           enum intent intent, enum patience patience,
                                                           struct version **seen) {
@@ -141,7 +142,7 @@ static __attribute__((noinline)) enum cc_status read_busy(struct cc *cc, struct 
     return status;
 }
 
-/* The record was free, and has just been locked. */
+/* Completes a read after a free record has been locked. */
 static inline enum cc_status read_free(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                        enum claimed claimed, struct version **seen) {
     txn->work.locks++;
@@ -150,7 +151,7 @@ static inline enum cc_status read_free(struct cc *cc, struct txn *txn, struct ro
     return CC_OK;
 }
 
-/* It does not lock plainly. */
+/* Reads at READ UNCOMMITTED or with predicate locks, where some rows need no lock. */
 static __attribute__((noinline)) enum cc_status read_otherwise(struct cc *cc, struct txn *txn, struct row *row,
                                                                enum intent intent, enum patience patience,
                                                                struct version **seen) {
@@ -164,12 +165,12 @@ static __attribute__((noinline)) enum cc_status read_otherwise(struct cc *cc, st
     }
     enum cc_status status = read_busy(cc, txn, row, intent, patience, seen);
     if (by_predicate) {
-        row->claimed = CLAIMED_NOT; /* the change has yet to pass the predicates */
+        row->claimed = CLAIMED_NOT; /* a write must still be checked against the predicate locks */
     }
     return status;
 }
 
-/* Its locks may go before its end, or it does not lock plainly. */
+/* Reads for a transaction that does not use thin locks. */
 static __attribute__((noinline)) enum cc_status read_for_now(struct cc *cc, struct txn *txn, struct row *row,
                                                              enum intent intent, enum patience patience,
                                                              struct version **seen) {
@@ -180,7 +181,7 @@ static __attribute__((noinline)) enum cc_status read_for_now(struct cc *cc, stru
     return is_free ? read_free(cc, txn, row, intent, CLAIMED, seen) : read_busy(cc, txn, row, intent, patience, seen);
 }
 
-/* Almost every read meets a record that nobody has locked or wants, the asker itself included: that is short work. */
+/* Most reads find a record without any lock or waiter, so this case is tested first. */
 enum cc_status locking_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience,
                             struct version **seen) {
     if (!txn->locks.start_thin) {
@@ -195,18 +196,19 @@ enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row
     uint32_t number = txn_row_number(txn, row);
     int64_t bound_key;
     const struct record *record = store_next(cc->store, row->table, row->key, lock_bounds_gap, &bound_key);
-    if (record == row->record) { /* the key bounds a gap already: nothing is split */
+    if (record == row->record) { /* the key already bounds a gap, so no gap is split */
         if (!cc->keeps_programs) {
             return CC_OK;
         }
-        /* but for one whose insert was undone partway: it may yet lie within a range that was scanned before */
+        /* After a partial rollback of an insert, the key may still lie inside a range that was scanned earlier.
+         * Check the next gap. */
         store_next(cc->store, row->table, row->key + 1, lock_bounds_gap, &bound_key);
     }
     struct row *bound =
         bound_key == INT64_MAX ? txn_row_of_end(txn, row->table) : txn_row(txn, cc->store, row->table, bound_key);
     if (lock_gap_is_free(txn, bound)) {
         lock_cancel(cc, txn);
-        if (bound->gap != NULL) { /* the new half is as old as the whole */
+        if (bound->gap != NULL) { /* both halves of the split gap keep the statement that locked it */
             row = &txn->rows.items[number];
             lock_gap(cc, txn, row);
             if (bound->gap->since[MODE_S] < row->gap->since[MODE_S]) {
@@ -227,7 +229,8 @@ enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row
     return stay(cc, txn);
 }
 
-/* The change must not touch what others have asked for. An insert waits whatever its patience, as for a gap. */
+/* Checks a write against the predicate locks of other transactions. An insert ignores NOWAIT and SKIP LOCKED here,
+ * as it does for gap locks. */
 static enum cc_status pass_predicates(struct cc *cc, struct txn *txn, const struct row *row, enum change change,
                                       enum patience patience, const struct version *base) {
     struct image after = txn_change_result(cc, txn, row, base);
@@ -256,7 +259,8 @@ enum cc_status locking_claim(struct cc *cc, struct txn *txn, struct row *row, en
 
 /* ---- Ends of statements ---- */
 
-/* A row locked S in a statement that is no FOR SHARE was read plainly: by it, or as the source of what it writes. */
+/* Whether a lock of the current statement ends with the statement. Outside FOR SHARE, an S lock protects a plain
+ * read. */
 static bool is_short(const struct txn *txn, const struct lock *lock) {
     if (lock->gap) {
         return txn->intent != SEE_WRITE;
@@ -294,8 +298,8 @@ void locking_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     }
 }
 
-/* Below SER a savepoint keeps nothing; a statement that failed keeps the duplicate key it met, where rows read are kept
- * at all. */
+/* Below SERIALIZABLE, a rollback to a savepoint also releases read locks. At REPEATABLE READ, a failed statement
+ * keeps them here, so that a duplicate key stays locked. */
 void locking_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     bool keeps_reads = txn->level == LEVEL_SER || (txn->level == LEVEL_RR && txn->in_statement);
     lock_rollback(cc, txn, mark, keeps_reads);

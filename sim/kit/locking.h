@@ -1,36 +1,35 @@
-/* locking.h - what all schemes of rigorous two-phase locking share: which lock protects what, and until when. The
- * schemes differ in one thing only, what happens when a request conflicts: their `conflict` function.
+/* locking.h - common code of rigorous two-phase locking: which locks an access takes, and how long they are held.
+ * The algorithms differ in their `conflict` function, which decides whether a blocked request waits.
  *
- *   plain read, FOR SHARE   S on the record, to the end
+ *   plain read, FOR SHARE   S on the record
  *   FOR UPDATE              U
- *   write                   X (from S or U: an upgrade)
- *   scan                    additionally the gap before each row it meets and before the first one behind it
- *                           (phantoms = predicate: instead what it asks for, predicate_lock.h; rows that do not match,
- *                           whatever becomes of what is pending, are not locked)
- *   insert                  X on the key; waits for others' locks on the gap it falls into; its own gap lock then
- *                           covers both halves
- * All locks are held until the deferred writes are done. Rolling back to a savepoint gives up the rights to write, not
- * the protection of what was read (contract, law 7).
+ *   write                   X (an upgrade if S or U is held)
+ *   scan                    also the gap before each row in the range, and before the first row after it
+ *   insert                  X on the key; waits for other transactions' locks on the key's gap
  *
- * That is SERIALIZABLE. A transaction may ask for less: the levels below are a matter of how long locks are held
- * (Berenson et al. 1995, table 2).
+ * If a transaction inserts into a gap that it has locked, its lock covers both halves. With phantoms = predicate, a
+ * scan takes a predicate lock instead of gap locks, and does not lock rows that cannot match (predicate_lock.h).
+ *
+ * At SERIALIZABLE, all locks are held until the deferred writes are done. A rollback to a savepoint releases write
+ * locks, but reads stay protected (cc.h, law 7). Lower levels release some locks earlier (Berenson et al. 1995,
+ * table 2):
  *
  *                     plain reads: rows        their ranges            writes: rows and ranges
  *   READ UNCOMMITTED  no lock, dirty reads     none                    long
  *   READ COMMITTED    short                    short                   long
  *   REPEATABLE READ   long                     short                   long
  *
- * Short is to the end of the statement, long to the end of the transaction. FOR SHARE and FOR UPDATE ask for the row
- * itself: long at every level; their ranges are those of a read. A write's range and every row it looked at stay locked,
- * matched or not: the paper's long predicate locks of writes. Rolling back to a savepoint gives up what was locked since,
- * the protection of reads included. Since all write alike, a transaction that asked for more gets it, whatever others asked
- * for: nobody reads or overwrites what it wrote or, as far as its own locks go, changes what it read (Adya 1999, the
- * mixing theorem).
+ * A short lock ends with the statement, a long lock with the transaction. FOR SHARE and FOR UPDATE take long row
+ * locks at every level, but lock their ranges like a plain read. A write keeps its range and every examined row
+ * locked, whether the row matched or not. At these levels, a rollback to a savepoint also releases read locks.
  *
- * Invariant: between two statements no short lock is held. A plain read only takes locks that its transaction did not
- * have, so short locks are the newest it holds, and releasing them looks at no older one.
+ * Levels can be mixed. Write locks are long at every level, so each transaction gets the guarantees of its own level
+ * (Adya 1999, the mixing theorem).
  *
- * The instance's state begins with `struct locking`, the record's tail with struct lock_head. */
+ * Invariant: no short lock is held between statements. A plain read upgrades no lock, so the short locks are the
+ * transaction's newest locks, and releasing them examines no older lock.
+ *
+ * The instance's state must begin with struct locking, and the record's tail with struct lock_head. */
 #ifndef CCSIM_KIT_LOCKING_H
 #define CCSIM_KIT_LOCKING_H
 
@@ -43,16 +42,15 @@ extern const char *const locking_phantoms_choices[], *const locking_phantoms_by_
 
 struct locking {
     int phantoms; /* enum phantoms */
-    bool waits;   /* false: a conflict refuses at once, nothing is queued */
-    bool shrinks; /* locks may go before the end */
-    /* The request of `txn` is queued (txn->queued) and cannot be granted: wait, or refuse? Called again, with
-     * txn->state
-     * WAITING, when a call is repeated that must go on waiting. */
+    bool waits;   /* false: a conflict aborts the requester at once */
+    bool shrinks; /* the algorithm may release locks before the transaction ends */
+    /* Decides about the queued request of `txn`, which cannot be granted: returns CC_WAIT or CC_ABORT. It is called
+     * again, with txn->state == TXN_WAITING, if the request is still blocked after a wake-up. */
     enum cc_status (*conflict)(struct cc *cc, struct txn *txn);
-    enum reason reason; /* if it does not wait */
-    /* May `txn` take the gap before `row`, which never waits? NULL: always. */
+    enum reason reason; /* the reason for the abort if `waits` is false */
+    /* Called before `txn` locks the gap before `row`. CC_OK allows it. May be NULL. */
     enum cc_status (*gap)(struct cc *cc, struct txn *txn, struct row *row);
-    struct predicate_locks predicates; /* phantoms = predicate */
+    struct predicate_locks predicates; /* used with phantoms = predicate */
 };
 
 #define LOCKING_OPTION_PHANTOMS_OF(struct_type, member, names, what)                                                \
@@ -63,7 +61,7 @@ struct locking {
 #define LOCKING_OPTION_PHANTOMS(struct_type, member)                          \
     LOCKING_OPTION_PHANTOMS_OF(struct_type, member, locking_phantoms_choices, \
                                "not at all, or by locks on what they ask for")
-/* Of schemes without predicate locks. */
+/* The option `phantoms` for algorithms without predicate locks. */
 #define LOCKING_OPTION_PHANTOMS_BY_KEY(struct_type, member) \
     LOCKING_OPTION_PHANTOMS_OF(struct_type, member, locking_phantoms_by_key_choices, "or not at all")
 
@@ -85,25 +83,26 @@ void locking_commit(struct cc *cc, struct txn *txn);
 void locking_release(struct cc *cc, struct txn *txn);
 void locking_abort(struct cc *cc, struct txn *txn);
 void locking_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
-/* Of those, who holds what the request conflicts with. */
+/* Like locking_blockers, but adds only the holders of conflicting locks. */
 void locking_holders(const struct txn *waiting, struct txn_list *out);
 static inline bool locking_is_queued(const struct txn *txn) {
     return txn->locks.queued != NULL || txn->predicates.queued != NULL;
 }
 
-/* What a transaction may ask for; who asks for more keeps it. */
+/* The isolation levels that a transaction can request under locking. */
 #define LOCKING_LEVELS (1u << LEVEL_RU | 1u << LEVEL_RC | 1u << LEVEL_RR | 1u << LEVEL_SER)
 
-/* The lock that a row needs to be seen with an intent, to be changed. */
+/* The lock mode for each enum intent, and for each enum change. */
 extern const enum lock_mode locking_mode_to_see[], locking_mode_to_change[];
-/* Takes a lock or waits for it, as the scheme and the statement's patience say: to be called again after a wake. */
+/* Acquires a lock. On a conflict, `patience` and the algorithm decide the result. After CC_WAIT, repeat the call at
+ * the wake-up. */
 enum cc_status locking_take(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode,
                             enum patience patience);
-/* An insert of `row`, which is locked: the gap its key falls into must be nobody else's; it is split, and its locks cover
- * both halves. */
+/* For an insert of the locked `row`: waits until no other transaction locks the gap of its key. A lock of `txn` on
+ * that gap then covers both halves. */
 enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row);
 
-/* All fields of a cc_ops that rigorous locking fills the same way. */
+/* The fields of cc_ops that all algorithms with rigorous locking share. */
 #define LOCKING_OPS                                                                                                   \
     .record_size = sizeof(struct lock_head), .stop = locking_stop, .begin = locking_begin, .range = locking_range,    \
     .read = locking_read, .claim = locking_claim, .statement_end = locking_statement_end,                             \

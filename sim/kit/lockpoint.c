@@ -25,7 +25,8 @@ void lockpoint_start(struct cc *cc, bool keeps_writes) {
 
 /* ---- Growing ---- */
 
-/* Every request is counted as work: so it is seen whether one was made. */
+/* Asserts that no lock is requested after the lock point. `requests` is the value of txn->work.locks before the
+ * access. */
 static enum cc_status check_grows(const struct txn *txn, uint32_t requests, enum cc_status status) {
     CHECK_MSG(!tail_of(txn)->reached || txn->work.locks == requests, "a lock is asked for after the lock point");
     return status;
@@ -76,7 +77,8 @@ static void shrink(struct cc *cc, struct txn *txn) {
     }
 }
 
-/* With predicate locks each change asks anew, though its row is locked: it is the last one where no row is used again. */
+/* With predicate locks, every write is a new request, even on a locked row. So the lock point is delayed while a
+ * locked row will be used again. */
 static bool may_ask_again(struct cc *cc, const struct txn *txn) {
     bool asks = false;
     if (((const struct lockpoint_options *)cc->options)->phantoms == PHANTOMS_PREDICATE) {

@@ -1,16 +1,17 @@
-/* lockpoint.h - two-phase locking that gives locks back before the end: the growing phase ends at the lock point, where
- * the last new lock was obtained; from then on locks may go.
+/* lockpoint.h - two-phase locking that releases locks early. The growing phase ends at the lock point, when the
+ * transaction has acquired its last lock.
  *
- * The lock point is the end of the statement with txn->last_lock, if it does not fail; at the latest it is prepare. From
- * there on a lock goes at the end of each statement, and when a savepoint is rolled back to, unless the row will be used
- * again (harness uses_again) or, where that is chosen, the transaction wrote it: then it stays to the end. An X under
- * which nothing was written only protects a read, and goes like one.
+ * The lock point is the successful end of the statement with txn->last_lock, or prepare at the latest. From then on,
+ * locks are released after each statement and after each rollback to a savepoint. A lock stays if its row will be
+ * used again (harness.uses_again), or if the row was written and `keeps_writes` is set. An X lock on an unwritten
+ * row is treated as a read lock.
  *
  * Invariants
- *  1. After the lock point no lock is asked for. So the order of lock points serializes, though that of commits may not.
- *  2. Who is beyond its lock point never waits for a lock.
+ *  1. No lock is requested after the lock point. So the order of the lock points is a serial order, even if the
+ *     order of the commits is not.
+ *  2. A transaction never waits for a lock after its lock point.
  *
- * The instance's state begins with struct lockpoint, the transaction's tail with struct lockpoint_txn. */
+ * The instance's state must begin with struct lockpoint, and the transaction's tail with struct lockpoint_txn. */
 #ifndef CCSIM_KIT_LOCKPOINT_H
 #define CCSIM_KIT_LOCKPOINT_H
 
@@ -19,24 +20,24 @@
 
 struct lockpoint {
     struct locking locking;
-    bool keeps_writes; /* X on rows written stays to the end */
+    bool keeps_writes; /* X locks on written rows are held to the end */
 };
 struct lockpoint_txn {
-    bool told; /* that it has taken its last lock */
+    bool told; /* the program has declared that it needs no more locks */
     bool reached;
 };
-/* The options of such a scheme begin with it. */
+/* The algorithm's options must begin with this struct. */
 struct lockpoint_options {
     struct deadlock_options deadlock;
     int phantoms;
 };
 
-/* The rows of its option table. */
+/* The rows of an option table for struct lockpoint_options. */
 #define LOCKPOINT_OPTIONS                                             \
     DEADLOCK_OPTIONS(struct lockpoint_options, deadlock, "youngest"), \
         LOCKING_OPTION_PHANTOMS(struct lockpoint_options, phantoms)
 
-/* Locks wait; deadlocks and phantoms are treated as the options (which begin with struct lockpoint_options) say. */
+/* For cc_ops.start. Conflicting requests wait, and deadlocks are detected. */
 void lockpoint_start(struct cc *cc, bool keeps_writes);
 
 enum cc_status lockpoint_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
@@ -53,7 +54,7 @@ void lockpoint_rollback(struct cc *cc, struct txn *txn, uint32_t mark);
 enum cc_status lockpoint_prepare(struct cc *cc, struct txn *txn);
 void lockpoint_timer(struct cc *cc, struct txn *txn, int tag);
 
-/* The fields of a cc_ops that all of them fill the same way. */
+/* The fields of cc_ops that all algorithms with a lock point share. */
 #define LOCKPOINT_OPS                                                                                               \
     .levels = 1u << LEVEL_SER, .level = LEVEL_SER, .record_size = sizeof(struct lock_head), .begin = locking_begin, \
     .range = lockpoint_range, .release = locking_release, .timer = lockpoint_timer, .bounds_gap = lock_bounds_gap

@@ -45,7 +45,7 @@ static bool is_blocked(const struct predicate_lock *entry) {
     return ahead != NULL;
 }
 
-/* ---- The line ---- */
+/* ---- The queue of a table ---- */
 
 static struct predicate_lock *join(struct predicate_locks *locks, struct txn *txn, struct predicate_lock entry) {
     struct predicate_lock *joined = pool_get(&locks->pool);
@@ -64,7 +64,7 @@ static struct predicate_lock *join(struct predicate_locks *locks, struct txn *tx
     return joined;
 }
 
-/* A scan that is free now has what it waits for before its owner is woken; a change asks again. */
+/* Wakes the owner of an unblocked entry. A scan gets its lock here. A write must repeat its request. */
 static void grant(struct cc *cc, struct predicate_lock *entry) {
     struct txn *owner = entry->owner;
     if (!entry->is_change) {
@@ -77,7 +77,7 @@ static void grant(struct cc *cc, struct predicate_lock *entry) {
     txn_wake(cc, owner);
 }
 
-/* Takes the entry out of its line; who waited for it alone is free. */
+/* Removes the entry from its queue, and grants the entries that only it blocked. */
 static void leave(struct cc *cc, struct predicate_locks *locks, struct predicate_lock *entry) {
     int index = entry->table->index;
     struct predicate_lock *behind = entry->next;
@@ -116,14 +116,14 @@ void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct
     }
 }
 
-/* ---- Asking ---- */
+/* ---- Requests ---- */
 
 bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct range *range) {
     if (predicate_lock_of_statement(txn) != NULL) {
         return true;
     }
     if (txn->predicates.queued != NULL) {
-        return false; /* it is granted before it is woken */
+        return false; /* still blocked: a grant would have cleared `queued` */
     }
     struct predicate_lock *entry =
         join(locks, txn,
@@ -162,7 +162,7 @@ bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct 
     return true;
 }
 
-/* ---- Who waits for whom ---- */
+/* ---- Blockers ---- */
 
 static bool has(const struct txn_list *list, size_t begin, const struct txn *txn) {
     for (size_t i = begin; i < list->count; i++) {

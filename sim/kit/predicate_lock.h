@@ -1,35 +1,36 @@
-/* predicate_lock.h - locks on what a scan asked for: the rows of a range that satisfy a condition, those not yet there
- * included.
+/* predicate_lock.h - predicate locks. A scan locks all rows of a range that satisfy its condition, including rows
+ * that do not exist yet.
  *
- * A table has one line of entries in order of arrival: predicates that scans hold, predicates that wait, changes that
- * wait. A change that was granted leaves the line: from then on its version speaks for it, under the X lock on its row.
- * A predicate and a change are in conflict if the change makes a row of the range satisfy the condition that no version
- * of it satisfies yet, committed or pending. If one does, the row itself is between them: a scan locks what matches or may
- * come to match, so it either has its lock, or waits for the one that is changing it, and will see the change. Predicates
- * never conflict with each other, nor do changes.
+ * Each table has one queue in order of arrival. It holds granted predicates, waiting predicates and waiting changes
+ * (writes). A granted change leaves the queue, because its version and its X lock protect it from then on.
+ *
+ * A change conflicts with a predicate if it makes a row of the range match, and no version of that row matches yet,
+ * committed or not. If a version already matches, the row lock orders the two transactions, because a scan locks
+ * every row that may match. Two predicates never conflict, nor do two changes.
  *
  * Invariants
- *  1. An entry waits exactly if another transaction's entry before it, granted or not, is in conflict with it: nobody
- *     overtakes, so that scans cannot starve a change.
- *  2. A transaction waits for one entry at most (txn->predicate_queued), and then for no lock.
- * Eswaran, Gray, Lorie, Traiger, "The notions of consistency and predicate locks in a database system" (1976). There
- * whether two predicates can have a row in common is the hard question; here a change is one row with its two images. */
+ *  1. An entry waits if and only if it conflicts with an earlier entry of another transaction, granted or not. So
+ *     scans cannot starve a change.
+ *  2. A transaction has at most one waiting entry (txn->predicates.queued), and waits for no other lock meanwhile.
+ *
+ * Eswaran, Gray, Lorie, Traiger, "The notions of consistency and predicate locks in a database system" (1976).
+ * Differs from the paper: a change is a single row, so there is no need to decide whether two predicates overlap. */
 #ifndef CCSIM_KIT_PREDICATE_LOCK_H
 #define CCSIM_KIT_PREDICATE_LOCK_H
 
 #include "sim/kit/instance.h"
 
 struct predicate_lock {
-    struct predicate_lock *next, *previous; /* in the table's line */
-    struct predicate_lock *held_next;       /* of its owner, newest first */
+    struct predicate_lock *next, *previous; /* in the table's queue */
+    struct predicate_lock *held_next;       /* the owner's predicate locks, newest first */
     struct txn *owner;
     const struct table *table;
     bool waits, is_change;
-    uint32_t statement; /* that asked for it */
+    uint32_t statement; /* the statement that made the request */
     int64_t first, last;
     struct condition condition;
-    uint32_t row;       /* of a change: its number in owner->rows; its key is `first` */
-    struct image after; /* and what becomes of it */
+    uint32_t row;       /* for a change: the row's index in owner->rows; its key is `first` */
+    struct image after; /* for a change: the row after the write */
 };
 
 struct predicate_locks {
@@ -42,39 +43,40 @@ struct predicate_locks {
 void predicate_locks_start(struct predicate_locks *locks);
 void predicate_locks_stop(struct predicate_locks *locks);
 
-/* Does the present statement hold the predicate of its scan? NULL: it does not. */
+/* The predicate lock that the current statement holds, or NULL. */
 static inline const struct predicate_lock *predicate_lock_of_statement(const struct txn *txn) {
     const struct predicate_lock *newest = txn->predicates.held;
     return newest != NULL && newest->statement == txn->statement ? newest : NULL;
 }
 
-/* Takes the predicate of a scan, or queues for it (again, after a hint); false: it waits. */
+/* Acquires the predicate lock for a scan. False: the request is queued. The call can be repeated after a wake-up. */
 bool predicate_lock_scan(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct range *range);
 
-/* May the row, which is locked X, become so? Queues if not; false: it waits. Once it may, nothing is kept. */
+/* Whether the row, which is locked in X, may be changed to `after`. False: the request is queued. True: no entry
+ * remains in the queue. */
 bool predicate_lock_change(struct cc *cc, struct predicate_locks *locks, struct txn *txn, const struct row *row,
                            struct image after);
 
-/* Leaves the line, if it stands in one. */
+/* Withdraws the transaction's waiting entry, if it has one. */
 void predicate_lock_cancel(struct cc *cc, struct predicate_locks *locks, struct txn *txn);
 
-/* Gives back what statement `mark` and later ones took; 0: everything. */
+/* Releases the predicate locks of statement `mark` and later statements. 0 releases all. */
 void predicate_lock_release(struct cc *cc, struct predicate_locks *locks, struct txn *txn, uint32_t mark);
 
-/* Adds whom the waiting transaction waits for, at most `most`, without repetition: those who hold what is in conflict
- * with it and, unless `holders_only`, those before it in the line. */
+/* Adds the blockers of `waiting`, each once, at most `most`: the owners of conflicting entries ahead in the queue.
+ * With `holders_only`, only granted entries count. */
 void predicate_lock_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool holders_only);
 
-/* May somebody wait for it in the line of a table? The lines are not looked through. */
+/* A quick test. False: no transaction waits for `txn` in a predicate queue. */
 static inline bool predicate_lock_may_block(const struct txn *txn) {
     return txn->predicates.held != NULL || txn->predicates.queued != NULL;
 }
 
-/* The statement that asked for the oldest predicate of `holder` for which `waiting` waits; `otherwise` if there is none. */
+/* The earliest statement of `holder` whose predicate lock blocks `waiting`, or `otherwise` if there is none. */
 uint32_t predicate_lock_mark(const struct txn *holder, const struct txn *waiting, uint32_t otherwise);
 
-/* Could a version of the row that is visible, or pending, satisfy the condition? If none does, whatever becomes of the
- * pending ones, a scan need not wait for them. */
+/* Whether the row's newest committed version or an uncommitted one satisfies the condition. If not, a scan need not
+ * wait for the row's writer. */
 bool predicate_may_match(const struct predicate_lock *predicate, const struct row *row, const struct version *newest);
 
 #endif

@@ -63,7 +63,8 @@ enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *optio
         if (status != CC_OK) {
             return status;
         }
-    } else if (row->own == NULL && rowlock_changed_since(cc, txn, row)) { /* granted after a wait, too late */
+        /* the row was changed during the wait for the lock */
+    } else if (row->own == NULL && rowlock_changed_since(cc, txn, row)) {
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
     *base = store_newest(cc->store, row->table, row->key, row->record);

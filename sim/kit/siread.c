@@ -2,7 +2,7 @@
 
 #include "sim/base/check.h"
 
-enum { PAGE_ROWS = 128 }; /* keys of a page */
+enum { PAGE_ROWS = 128 }; /* number of keys that a page mark covers */
 
 void siread_start(struct siread_table *table, struct cc *cc, int64_t max_marks, enum siread_rule rule) {
     *table = (struct siread_table){.cc = cc, .clock = 1, .max_marks = max_marks, .rule = rule};
@@ -66,7 +66,8 @@ static struct siread *mark_of(struct siread_table *table, struct serial *serial,
     return mark;
 }
 
-/* Those that write have a list of their own: of a crowd that has read the record hardly anyone has written it. */
+/* Adds the mark to the record's list of writers. This list is separate because a record can have many readers and
+ * few writers. */
 static void note_write(struct siread *mark) {
     if (mark->writes) {
         return;
@@ -91,7 +92,7 @@ static void unlink_write(struct siread *mark) {
     }
 }
 
-/* Takes it off its record; the transaction's own list is the caller's business. */
+/* Removes the mark from its record and frees it. The caller removes it from the transaction's list. */
 static void drop_mark(struct siread_table *table, struct siread *mark) {
     if (mark->writes) {
         unlink_write(mark);
@@ -173,7 +174,7 @@ static bool is_covered(const struct serial *serial, int of, int64_t first, int64
     return false;
 }
 
-/* Marks on the keys first .. last became one area: those on records go. */
+/* Removes the transaction's read marks on the keys first .. last, after an area has replaced them. */
 static void absorb(struct siread_table *table, struct serial *serial, const struct table *of, int64_t first,
                    int64_t last) {
     struct siread **link = &serial->marks;
@@ -216,7 +217,7 @@ static void promote_to_page(struct siread_table *table, struct serial *serial, c
     }
 }
 
-/* One more row of that page is marked. */
+/* Counts a new read mark on the key's page. More than max_marks are promoted to one page mark. */
 static void count_mark(struct siread_table *table, struct serial *serial, const struct table *of, int64_t key) {
     int64_t page = key / PAGE_ROWS - (key % PAGE_ROWS < 0);
     size_t at = serial->pages.count;
@@ -245,7 +246,8 @@ void siread_scan(struct siread_table *table, struct serial *serial, const struct
 
 /* ---- Edges ---- */
 
-/* Of in -rw-> pivot -rw-> out, is the last the first to commit, as far as that can be said? */
+/* For in -rw-> pivot -rw-> out: whether `out`, with these times of prepare and commit, counts as the first of the
+ * three to commit. If `in` is read-only, `out` must also have committed before the snapshot of `in`. */
 static bool is_first(uint64_t prepared, uint64_t committed, const struct serial *in, const struct serial *pivot) {
     return prepared != 0 && (in->committed == 0 || prepared <= in->committed) &&
            (pivot->committed == 0 || prepared <= pivot->committed) &&
@@ -278,7 +280,8 @@ static bool makes_dangerous(const struct serial *reader, const struct serial *wr
     return false;
 }
 
-/* Two flags instead of edges. Of one that can still be refused they are looked at when it prepares. */
+/* SIREAD_BASIC keeps two flags instead of edges, and tests them at prepare. False: the edge would make an already
+ * prepared transaction a pivot. */
 static bool add_flags(struct serial *reader, struct serial *writer) {
     if ((writer->prepared != 0 && writer->had_out) || (reader->prepared != 0 && reader->had_in)) {
         return false;
@@ -304,7 +307,7 @@ static void link_edge(struct siread_table *table, struct serial *reader, struct 
     writer->in_last = reader->out_last = edge;
 }
 
-/* Of a row that a crowd has read its writer has as many edges: each goes without a look at the others. */
+/* Takes constant time, because the writer of a popular row has an edge from each of its readers. */
 static void unlink_edge(struct siread_table *table, struct siread_edge *edge) {
     struct serial *reader = edge->reader, *writer = edge->writer;
     *(edge->in_previous != NULL ? &edge->in_previous->in_next : &writer->in_first) = edge->in_next;
@@ -314,7 +317,8 @@ static void unlink_edge(struct siread_table *table, struct siread_edge *edge) {
     pool_put(&table->edges, edge);
 }
 
-/* The edge reader -rw-> writer, found by `acting`, which is one of them; false: it must die. */
+/* Adds the edge reader -rw-> writer. `acting` is the one of the two whose access found it. False: `acting` must
+ * abort. */
 static bool add_edge(struct siread_table *table, struct serial *reader, struct serial *writer,
                      const struct serial *acting) {
     if (table->rule == SIREAD_BASIC) {
@@ -345,8 +349,9 @@ static struct serial *writer_of(const struct row *row, const struct version *ver
     return mark != NULL ? mark->owner : NULL;
 }
 
-/* Who wrote the next version of the row. Where that one asked for less it is remembered nowhere, and its version may have changed
- * nothing for the reader (a row that came and went): then it is whoever wrote over that. NULL: nobody. */
+/* The first tracked transaction that wrote a version newer than `seen`, or NULL. Writers below SERIALIZABLE are not
+ * tracked. Their versions are skipped, because they may have changed nothing for the reader (an insert and a
+ * delete). */
 static struct serial *superseder_of(const struct row *row, const struct version *seen) {
     const struct version *above = store_above(row->record, seen);
     struct serial *writer = NULL;
@@ -410,7 +415,7 @@ bool siread_write(struct siread_table *table, struct serial *serial, struct row 
     serial->wrote = true;
     note_write(mark_of(table, serial, row));
     if (row->own != NULL) {
-        return true; /* who read it since has seen that there is a newer version */
+        return true; /* readers since the first write have added their edges themselves */
     }
     for (struct siread *mark = tail_of(row->record)->marks; mark != NULL; mark = mark->next) {
         if (mark->reads && mark->stamp >= base->stamp && !meets(table, mark->owner, serial)) {
@@ -425,7 +430,7 @@ bool siread_write(struct siread_table *table, struct serial *serial, struct row 
     return true;
 }
 
-/* ---- Life ---- */
+/* ---- Begin, commit and abort ---- */
 
 struct serial *siread_begin(struct siread_table *table, struct txn *txn) {
     struct serial *serial = table->free != NULL ? table->free : mem_new(1, sizeof *serial);
@@ -473,11 +478,11 @@ static void stop_watching(struct serial *serial) {
 void siread_settle(struct siread_table *table, struct serial *serial) {
     if (serial->watches.count == 0 && !serial->unsafe) {
         serial->safe = true;
-        cut(table, serial); /* it is as if it had been alone */
+        cut(table, serial); /* a safe snapshot needs no marks and no edges */
     }
 }
 
-/* Has it an edge to one that committed before `moment`? */
+/* Whether `serial` has an edge to a transaction that committed at or before `moment`. */
 static bool has_out_before(const struct serial *serial, uint64_t moment) {
     bool found = serial->gone_committed != 0 && serial->gone_committed <= moment;
     for (const struct siread_edge *edge = serial->out_first; edge != NULL && !found; edge = edge->out_next) {
@@ -486,7 +491,8 @@ static bool has_out_before(const struct serial *serial, uint64_t moment) {
     return found;
 }
 
-/* `serial` has ended: what does that mean for those that watch it? */
+/* When `serial` ends, decides whether the snapshots of the read-only transactions that watch it have become safe or
+ * unsafe. */
 static void tell_watchers(struct siread_table *table, struct serial *serial) {
     while (serial->watchers.count > 0) {
         struct serial *watcher = serial->watchers.items[0];

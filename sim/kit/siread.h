@@ -1,22 +1,25 @@
-/* siread.h - what serializable snapshot isolation remembers: who read what, who wrote what, and the rw edges between
- * transactions that overlap.
+/* siread.h - the bookkeeping of serializable snapshot isolation: reads, writes, and the read-write edges between
+ * overlapping transactions.
  *
- * A `serial` is a transaction as others remember it. It outlives the commit until every transaction that overlapped it
- * has ended. Its marks lie on records (read, written or both) and on areas: a range that was scanned, a page or a table
- * to which too many marks were promoted.
+ * A struct serial describes one transaction. It is kept after the commit until all overlapping transactions have
+ * ended. It has marks on the records that it read or wrote, and on areas. An area is a scanned range, or a page or
+ * table that replaces too many single marks.
  *
- * Edges T -rw-> U: T read a version that U, overlapping, superseded. Dangerous is Tin -rw-> pivot -rw-> Tout if Tout is
- * the first of the three to commit. Moments are those of one clock that goes on at each prepare and each commit; Tout
- * counts as first if it was prepared before the others had committed. That is the whole rule; two weaker ones serve to
- * show what it saves: SIREAD_COMMIT_ORDER knows nothing of read-only transactions, SIREAD_BASIC nothing of the order
- * either: whoever has an edge in and an edge out, whatever became of the other ends, may not commit.
+ * An edge T -rw-> U means that T read a version that the overlapping U superseded. Tin -rw-> pivot -rw-> Tout is
+ * dangerous if Tout commits first of the three. Times come from a logical clock that advances at each prepare and
+ * commit. Tout counts as first if it prepared before the other two committed.
+ *
+ * SIREAD_READ_ONLY is the full rule. Two simpler rules show how many aborts it saves. SIREAD_COMMIT_ORDER has no
+ * exception for read-only transactions. SIREAD_BASIC also ignores the order of commits: it aborts every transaction
+ * that has had both an incoming and an outgoing edge.
  *
  * Invariants
- *  1. Two transactions with an edge overlap; an edge is in both lists or in none.
- *  2. A mark pins its record; marks of an aborted or forgotten transaction are gone.
- *  3. What a forgotten Tout meant for a pivot stays in the pivot: the earliest moments of those that are gone.
- * Cahill, Roehm, Fekete, "Serializable isolation for snapshot databases" (2008); Ports, Grittner, "Serializable
- * snapshot isolation in PostgreSQL" (2012). */
+ *  1. Only overlapping transactions have an edge. An edge is in the lists of both.
+ *  2. A mark pins its record. An aborted or forgotten transaction has no marks.
+ *  3. A pivot keeps the earliest times of prepare and commit of its forgotten Touts.
+ *
+ * Cahill, Roehm, Fekete, "Serializable isolation for snapshot databases" (2008).
+ * Ports, Grittner, "Serializable snapshot isolation in PostgreSQL" (2012). */
 #ifndef CCSIM_KIT_SIREAD_H
 #define CCSIM_KIT_SIREAD_H
 
@@ -31,11 +34,11 @@ struct serial_list {
     size_t count, capacity;
 };
 
-/* What one transaction did to one record. */
+/* A mark: one transaction has read or written one record. */
 struct siread {
-    struct siread *next, *previous;             /* on the record */
-    struct siread *write_next, *write_previous; /* on the record, of those that write */
-    struct siread *own_next;                    /* of the transaction */
+    struct siread *next, *previous;             /* in the record's list of marks */
+    struct siread *write_next, *write_previous; /* in the record's list of write marks */
+    struct siread *own_next;                    /* in the transaction's list of marks */
     struct serial *owner;
     struct table *table;
     struct record *record;
@@ -44,14 +47,14 @@ struct siread {
     bool reads, writes;
 };
 
-/* What one transaction read as a whole: keys first .. last. */
+/* A read mark of one transaction on all keys first .. last. */
 struct siread_area {
-    struct siread_area *next, *previous; /* of the table */
+    struct siread_area *next, *previous; /* in the table's list of areas */
     struct siread_area *own_next, *own_previous;
     struct serial *owner;
     int64_t first, last;
     int table;
-    bool page; /* a promotion, not a scan */
+    bool page; /* the area is a page that replaced single marks */
 };
 
 struct siread_page {
@@ -62,23 +65,23 @@ struct siread_page {
 /* reader -rw-> writer */
 struct siread_edge {
     struct serial *reader, *writer;
-    struct siread_edge *in_next, *in_previous;   /* of the writer, in order of their coming */
-    struct siread_edge *out_next, *out_previous; /* of the reader, likewise */
+    struct siread_edge *in_next, *in_previous;   /* in the writer's list, oldest first */
+    struct siread_edge *out_next, *out_previous; /* in the reader's list, oldest first */
 };
 
 struct serial {
-    struct serial *next, *previous;          /* all that are remembered */
+    struct serial *next, *previous;          /* in the list of all tracked transactions */
     struct serial *committed_next;           /* in order of commit */
-    struct txn *txn;                         /* NULL once it has ended */
-    uint64_t id, begun, prepared, committed; /* moments; 0: not yet */
-    uint64_t gone_prepared, gone_committed;  /* invariant 3; 0: none */
-    bool read_only;                          /* declared, or committed without having written; if the rule asks */
-    bool had_in, had_out;                    /* SIREAD_BASIC: there was an edge to it, from it */
+    struct txn *txn;                         /* NULL after the transaction has ended */
+    uint64_t id, begun, prepared, committed; /* the attempt's id and its logical times; 0: not yet */
+    uint64_t gone_prepared, gone_committed;  /* earliest times of forgotten Touts (invariant 3); 0: none */
+    bool read_only;                          /* SIREAD_READ_ONLY: declared so, or committed without writes */
+    bool had_in, had_out;                    /* SIREAD_BASIC: has had an incoming, an outgoing edge */
     bool wrote, doomed, safe, unsafe;
-    bool waits; /* for a safe snapshot */
+    bool waits; /* the transaction waits for a safe snapshot */
     struct siread_edge *in_first, *in_last, *out_first, *out_last;
-    struct serial_list watches;  /* of a read-only one: who could make its snapshot unsafe */
-    struct serial_list watchers; /* the other way round */
+    struct serial_list watches;  /* if read-only: the transactions that can make its snapshot unsafe */
+    struct serial_list watchers; /* the read-only transactions that watch this one */
     struct siread *marks;
     struct siread_area *areas;
     VECTOR(struct siread_page) pages;
@@ -90,12 +93,12 @@ struct siread_table {
     int64_t max_marks;
     enum siread_rule rule;
     struct serial *first, *committed_first, *committed_last;
-    struct serial *free; /* forgotten ones, for the next that begin; with what their lists have grown to */
+    struct serial *free; /* unused objects; their vectors keep their memory */
     struct siread_area *areas[STORE_TABLES_MAX];
     struct pool marks, area_pool, edges;
 };
 
-/* The tail of a record begins with it. */
+/* The record's tail must begin with this struct. */
 struct siread_record {
     struct lock_head lock;
     struct siread *marks, *write_marks;
@@ -104,28 +107,29 @@ struct siread_record {
 void siread_start(struct siread_table *table, struct cc *cc, int64_t max_marks, enum siread_rule rule);
 void siread_stop(struct siread_table *table);
 
-/* A transaction takes its snapshot. */
+/* Starts tracking a transaction when it takes its snapshot. */
 struct serial *siread_begin(struct siread_table *table, struct txn *txn);
-/* Called for each that is active when read-only `serial` begins: it watches the one that may write. */
+/* Call for each active transaction when the read-only `serial` begins. `serial` watches it if it may write. */
 void siread_watch(struct serial *serial, struct serial *active);
-/* All that have to be watched are: with none to watch the snapshot is safe. */
+/* Call after the last siread_watch. Declares the snapshot safe if no transaction needs watching. */
 void siread_settle(struct siread_table *table, struct serial *serial);
 
-/* `txn` reads version `seen` of `row`; false: it must die. */
+/* Records a read of version `seen` of `row`. False: the reader must abort. */
 bool siread_read(struct siread_table *table, struct serial *serial, struct row *row, const struct version *seen);
-/* It reads all keys of a range. */
+/* Records a read of all keys first .. last. */
 void siread_scan(struct siread_table *table, struct serial *serial, const struct table *of, int64_t first,
                  int64_t last);
 /* A sequential scan marks the table, and gets an edge to every overlapping transaction that has written to the table.
  * False: the scanning transaction must abort. */
 bool siread_scan_table(struct siread_table *table, struct serial *serial, const struct table *of);
-/* It is about to supersede version `base` of `row`; false: it must die. */
+/* Records a write that will supersede version `base` of `row`. False: the writer must abort. */
 bool siread_write(struct siread_table *table, struct serial *serial, struct row *row, const struct version *base);
-/* False: it must die. */
+/* Checks for dangerous structures before the commit. False: the transaction must abort. */
 bool siread_prepare(struct siread_table *table, struct serial *serial);
 void siread_commit(struct siread_table *table, struct serial *serial);
 void siread_abort(struct siread_table *table, struct serial *serial);
-/* Forgets whom nobody overlaps: who committed before the moment `oldest`, when the oldest active snapshot was taken. */
+/* Forgets the committed transactions that overlap no active transaction. `oldest` is the time of the oldest active
+ * snapshot. */
 void siread_forget(struct siread_table *table, uint64_t oldest);
 
 #endif

@@ -1,18 +1,19 @@
-/* snapshot.h - what a transaction sees as of a moment: the newest versions committed at or before its stamp.
+/* snapshot.h - snapshots. A snapshot shows the newest version of each row that was committed at or before its stamp.
  *
- * Open snapshots form a list, oldest first, because they are taken in stamp order; its head bounds what may be purged.
+ * Open snapshots form a list, oldest first. The oldest one decides which versions can be purged.
  * Invariant: every version that an open snapshot can see is still in its chain. */
 #ifndef CCSIM_KIT_SNAPSHOT_H
 #define CCSIM_KIT_SNAPSHOT_H
 
 #include "sim/kit/instance.h"
 
-/* Takes a snapshot of now, if the transaction has none. */
+/* Takes a snapshot of the committed state, unless the transaction already has one. */
 void snapshot_open(struct cc *cc, struct txn *txn);
-/* Gives it up (none: nothing happens) and frees the versions nobody can see any more. */
+/* Closes the transaction's snapshot, if it has one, and purges the versions that no snapshot needs. */
 void snapshot_close(struct cc *cc, struct txn *txn);
 
-/* The version of `row` that the transaction sees: its own newest one, else the snapshot's. Counts versions passed. */
+/* Returns the transaction's own version of `row`, or else the version in its snapshot. Counts the skipped versions
+ * as work. */
 struct version *snapshot_version(struct cc *cc, struct txn *txn, struct row *row);
 
 #endif

@@ -8,7 +8,7 @@
 static struct timestamp_txn *tail_of(const struct txn *txn) { return txn->tail; }
 
 enum cc_status timestamp_begin(struct cc *cc, struct txn *txn) {
-    snapshot_open(cc, txn); /* the list of snapshots is that of the living, in order of begin */
+    snapshot_open(cc, txn); /* the list of snapshots serves as the list of live transactions, oldest first */
     return CC_OK;
 }
 
@@ -77,7 +77,7 @@ void timestamp_wake(struct cc *cc, struct txn *txn) {
     while (last != NULL && tail_of(last)->next != NULL) {
         last = tail_of(last)->next;
     }
-    for (struct txn *waiter = last; waiter != NULL;) { /* in order of beginning to wait */
+    for (struct txn *waiter = last; waiter != NULL;) { /* the earliest waiter first */
         struct txn *next = tail_of(waiter)->previous;
         stop_waiting(waiter);
         txn_wake(cc, waiter);
@@ -92,7 +92,7 @@ void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_lis
     }
 }
 
-/* ---- Stamps that nobody needs any more ---- */
+/* ---- Clearing obsolete stamps ---- */
 
 static bool is_absent(const struct row *row) {
     const struct version *version = row->record->newest;
@@ -107,7 +107,8 @@ static bool has_stamps(struct record *record) {
     return (mark->read | mark->gap | mark->erased) != 0;
 }
 
-/* Rows that are there do not need it: who deletes them will have met them too. */
+/* Queues the transaction's absent rows, so that their stamps are cleared later. An existing row is queued by the
+ * transaction that deletes it. */
 static void note_stale(struct timestamp_state *state, const struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
@@ -132,7 +133,7 @@ static void wipe_stale(struct cc *cc, struct timestamp_state *state) {
     while (state->first < state->stale.count && state->stale.items[state->first].id < oldest) {
         wipe(cc, &state->stale.items[state->first++], oldest);
     }
-    if (state->first * 2 >= state->stale.count) { /* at constant cost for each entry */
+    if (state->first * 2 >= state->stale.count) { /* compact the queue, in amortised constant time */
         state->stale.count -= state->first;
         if (state->stale.count > 0) {
             memmove(state->stale.items, state->stale.items + state->first,
@@ -168,7 +169,7 @@ enum cc_status timestamp_enter_gap(struct cc *cc, struct txn *txn, struct row *r
     int64_t bound_key;
     struct record *bound = store_next(cc->store, row->table, row->key, bounds_gap, &bound_key);
     if (bound == row->record) {
-        return CC_OK; /* the key bounds a gap already: scans meet it */
+        return CC_OK; /* the key already bounds a gap, so scans stamp its record */
     }
     uint64_t scanned = timestamp_mark_of(bound)->gap;
     if (scanned > txn->id) {

@@ -1,43 +1,43 @@
-/* timestamp.h - what the schemes of timestamp ordering share: who waits for whom, and how long stamps are kept.
+/* timestamp.h - common code of timestamp ordering: waits for uncommitted writers, and the stamps that reads leave.
  *
- * A transaction's timestamp is the id of its attempt: new at each restart, growing in order of begin. The write stamp
- * of a version is its writer. Reads leave stamps in the record's tail: on the row, and on the gap before it for scans.
+ * A transaction's timestamp is the id of its attempt. Ids grow in order of begin, and each restart gets a new one.
+ * The write stamp of a version is its writer's id. Reads leave a stamp in the record's tail. Scans also stamp the
+ * gap before the record.
  *
  * Invariants
- *  1. Who waits is younger than the one it waits for: no cycle can close.
- *  2. A stamp matters only to transactions older than it. So those on a row that is absent are wiped as soon as everybody
- *     alive is younger, and the store can forget the row: a queue of rows in the order in which attempts met them and
- *     ended, whose head goes when the oldest living transaction is younger than the attempt that put it there.
- *  3. A record with a stamp on its gap goes on bounding it: of two gaps the stamps never have to be united. */
+ *  1. A transaction waits only for an older one, so there are no deadlocks.
+ *  2. A stamp affects only older transactions. The stamps of an absent row are cleared when all live transactions
+ *     are younger, so that the store can free its record. Until then the row is in the queue `stale`.
+ *  3. A record with a gap stamp keeps bounding that gap, so the stamps of two gaps never need merging. */
 #ifndef CCSIM_KIT_TIMESTAMP_H
 #define CCSIM_KIT_TIMESTAMP_H
 
 #include "sim/kit/instance.h"
 
-/* A row whose stamps are to be wiped once all who live are younger than `id`. */
+/* A row whose stamps can be cleared when all live transactions are younger than `id`. */
 struct timestamp_stale {
     struct table *table;
     int64_t key;
     uint64_t id;
 };
 
-/* The instance's state begins with it. */
+/* The instance's state must begin with this struct. */
 struct timestamp_state {
     VECTOR(struct timestamp_stale) stale;
-    size_t first; /* of `stale`: the head of the queue */
+    size_t first; /* index of the queue's head in `stale` */
 };
 
-/* The transaction's tail begins with it. */
+/* The transaction's tail must begin with this struct. */
 struct timestamp_txn {
     struct txn *waits_for, *first_waiter;
-    struct txn *next, *previous; /* among those who wait for the same */
+    struct txn *next, *previous; /* in the list of waiters of `waits_for` */
 };
 
 /* The record's tail. */
 struct timestamp_mark {
-    uint64_t read;   /* the youngest that read the row */
-    uint64_t gap;    /* the youngest that scanned the gap before it */
-    uint64_t erased; /* who deleted it: where no old version tells */
+    uint64_t read;   /* highest timestamp that read the row */
+    uint64_t gap;    /* highest timestamp that scanned the gap before the row */
+    uint64_t erased; /* timestamp of the row's deletion, for when no version records it */
 };
 
 static inline struct timestamp_mark *timestamp_mark_of(struct record *record) {
@@ -45,29 +45,31 @@ static inline struct timestamp_mark *timestamp_mark_of(struct record *record) {
 }
 static inline uint64_t timestamp_max(uint64_t a, uint64_t b) { return a > b ? a : b; }
 
-/* cc_ops.begin */
+/* For cc_ops.begin. */
 enum cc_status timestamp_begin(struct cc *cc, struct txn *txn);
-/* cc_ops.stop */
+/* For cc_ops.stop. */
 void timestamp_stop(struct cc *cc);
 
-/* `txn` has to wait for the older writer of `version`, which is not committed: as its patience allows. */
+/* Makes `txn` wait for the older writer of the uncommitted `version`. Returns CC_WAIT, CC_ERROR or CC_SKIP,
+ * according to `patience`. */
 enum cc_status timestamp_wait(struct cc *cc, struct txn *txn, const struct version *version, enum patience patience);
-/* Those who wait for `txn` look again. */
+/* Wakes all transactions that wait for `txn`. */
 void timestamp_wake(struct cc *cc, struct txn *txn);
-/* At commit (after publishing) and abort: it waits no more, nobody waits for it, old stamps go. */
+/* Call at abort, and at commit after publishing. Ends the transaction's wait, wakes its waiters and clears obsolete
+ * stamps. */
 void timestamp_end(struct cc *cc, struct txn *txn);
 
 /* cc_ops.range: a scan leaves its stamp on the gap. */
 enum cc_status timestamp_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                enum patience patience);
-/* An insert of `row`: refused if a younger one scanned the gap it falls into; else the gap's stamp covers both halves.
- * `bounds_gap` is the algorithm's. */
+/* For an insert of `row`: aborts if a younger transaction has scanned the key's gap. Otherwise both halves of the
+ * gap keep its stamp. Pass the algorithm's cc_ops.bounds_gap. */
 enum cc_status timestamp_enter_gap(struct cc *cc, struct txn *txn, struct row *row,
                                    bool (*bounds_gap)(const struct record *));
 
 void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
 
-/* The parts of cc_ops at which timestamps make no difference. */
+/* For cc_ops. A rollback wakes the transaction's waiters, because the version that they wait for may be gone. */
 enum cc_status timestamp_statement(struct cc *cc, struct txn *txn, enum intent intent);
 enum cc_status timestamp_prepare(struct cc *cc, struct txn *txn);
 void timestamp_rollback(struct cc *cc, struct txn *txn, uint32_t mark);

@@ -36,7 +36,7 @@ static bool row_passes(const struct txn *txn, const struct row *row, bool by_ver
     return !counts || is_others == NULL || !is_others(txn, row->record);
 }
 
-/* Did anything in the range change that the row-wise validation does not cover? */
+/* Whether the scanned range is unchanged. This finds phantoms, which the validation of single rows misses. */
 static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *scan, bool by_version,
                             bool (*is_others)(const struct txn *, struct record *)) {
     uint64_t since = by_version ? scan->stamp : txn->snapshot.stamp;

@@ -1,19 +1,21 @@
-/* validation.h - backward validation: is what a transaction has read still what is committed?
+/* validation.h - backward validation: checks that the data that a transaction has read is still current.
  *
- * "Read set against the write sets of all that committed since my start" is asked the other way round: each item read
- * carries the stamp of the latest commit that wrote it, which must not be newer than the start. That is the same test at
- * a cost that depends on the read set alone. Scans are validated by walking the range again, tombstones included. */
+ * The textbook test compares the read set with the write sets of all transactions that have committed since the
+ * start. Here each row has the stamp of its latest commit, which must not be newer than the start. The result is the
+ * same, and the cost depends only on the read set. A scan is validated by walking its range again, deleted rows
+ * included. */
 #ifndef CCSIM_KIT_VALIDATION_H
 #define CCSIM_KIT_VALIDATION_H
 
 #include "sim/kit/instance.h"
 
-/* row->note, a set: how writes without a read met the row. That is all such a write depends on. */
+/* Flags in row->note: whether a write found the row absent or present. A blind write depends on nothing else. */
 enum seen { SEEN_ABSENT = 1, SEEN_PRESENT = 2 };
 
-/* Reads the newest committed version, or one's own; row->mark keeps the stamp of the first one whose reading counts. */
+/* Returns the transaction's own version, or else the newest committed one. The first read stores the committed stamp
+ * in row->mark. */
 struct version *validation_read(struct cc *cc, struct row *row);
-/* What a private write would replace; notes whether it is there. */
+/* Returns the version that a private write would replace, and records in row->note whether the row exists. */
 struct version *validation_base(struct cc *cc, struct row *row);
 
 /* Counts a record of a scanned range for cost.cpu_validate. A record without a row is not counted, because how long the
@@ -22,8 +24,9 @@ static inline void validation_count(struct txn *txn, const struct record *record
     txn->work.validated += record->newest == NULL || !record->newest->absent;
 }
 
-/* Was nothing that `txn` relies on overwritten since its start, or, `by_version`, since it was read? And does nobody else
- * hold what it relies on, to overwrite it: `is_others` says who does; NULL: there are no such locks. */
+/* Whether the rows and ranges that `txn` depends on are unchanged since its start or, with `by_version`, since it
+ * read them. Also fails if `is_others` reports another transaction's write lock on one of them. `is_others` may be
+ * NULL. */
 bool validation_passes(struct cc *cc, struct txn *txn, bool by_version,
                        bool (*is_others)(const struct txn *, struct record *));
 

@@ -1,14 +1,16 @@
-/* versions.h - where the algorithms that keep old versions keep them, and when those go: an option of theirs.
+/* versions.h - the options that say where a multiversion algorithm stores old versions, and when it removes them.
  *
- * undo   The newest version stands in its row's place, older ones behind it, newest first: a reader walks back to the one
- *        it sees, and each version it passes is a hop. What no open snapshot needs is purged at once. (InnoDB, Oracle.)
- * heap   The versions of a row stand side by side: whoever looks the row up passes all but the one he is looking for, and
- *        each is a hop. What no open snapshot needs is dead, and so is what was taken back, but it stays and is passed
- *        until the next vacuum. (PostgreSQL.)
- * In both a version that an open snapshot may have to see stays, and with it, since only the oldest snapshot counts, all
- * that came after. Vacuums come at whole multiples of their period; neither they nor purges take any of the CPUs.
+ * - undo (InnoDB, Oracle): older versions form a chain behind the newest. A reader walks back to the version that it
+ *   sees, and each skipped version costs a hop. Versions that no open snapshot needs are purged at once.
+ * - heap (PostgreSQL): all versions of a row are stored side by side. A lookup costs a hop for each version except
+ *   the wanted one. Versions that were rolled back, or that no open snapshot needs, are dead. They cost hops until
+ *   the next vacuum.
  *
- * Invariant: while anything stored is old and vacuums are on, the next vacuum is set, or no snapshot was closed since. */
+ * Both keep the version that the oldest snapshot sees, and all newer versions. Vacuums run at multiples of their
+ * period. Vacuums and purges use no simulated CPU time.
+ *
+ * Invariant: if vacuums are on and old versions exist when a snapshot closes, the timer of the next vacuum is
+ * running. */
 #ifndef CCSIM_KIT_VERSIONS_H
 #define CCSIM_KIT_VERSIONS_H
 
@@ -25,7 +27,7 @@ struct version_options {
 
 extern const char *const versions_choices[], *const versions_vacuum_choices[];
 
-/* The rows of an option table for the `struct version_options` `member` of `struct_type`. */
+/* Rows for an option table. `member` is the struct version_options in `struct_type`. */
 #define VERSION_OPTIONS(struct_type, member)                                                                           \
     {.name = "versions",                                                                                               \
      .type = OPTION_CHOICE,                                                                                            \
@@ -40,16 +42,16 @@ extern const char *const versions_choices[], *const versions_vacuum_choices[];
         .help = "of a heap: when dead versions are removed; off: never"                                                \
     }
 
-/* cc_ops.start, or part of it. */
+/* Call from cc_ops.start. */
 void versions_start(struct cc *cc, const struct version_options *options);
 
-/* What no open snapshot needs any more goes, or is left to the next vacuum. After one was closed. */
+/* Call after closing a snapshot. Purges the versions that no snapshot needs, or schedules a vacuum for them. */
 void versions_settle(struct cc *cc);
 
-/* The time of TIMER_VACUUM has come. */
+/* Call when TIMER_VACUUM fires. */
 void versions_vacuum(struct cc *cc);
 
-/* A reader has walked back past so many. In a heap it is not the walk that counts: exec counts what was passed. */
+/* Charges a reader for skipping `passed` versions. For a heap, sim/exec counts the hops instead. */
 static inline void versions_walked(struct cc *cc, struct txn *txn, uint32_t passed) {
     if (!cc->store->is_heap) {
         txn->work.hops += passed;

@@ -65,13 +65,13 @@ enum cc_status writelock_await(struct txn *txn, struct row *row, enum patience p
     return wait_for(txn, holder);
 }
 
-/* ---- Taking and giving up ---- */
+/* ---- Acquiring and releasing ---- */
 
 static bool comes_before(const struct row *row, const struct row *other) {
     return row->table->index < other->table->index || (row->table == other->table && row->key < other->key);
 }
 
-/* The first row of the write set, in the order of keys, on which another holds the lock. */
+/* The first row of the write set, in key order, that another transaction has locked, or NULL. */
 static const struct row *first_taken(const struct txn *txn) {
     const struct row *first = NULL;
     for (size_t i = 0; i < txn->writes.count; i++) {

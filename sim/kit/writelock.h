@@ -1,53 +1,54 @@
-/* writelock.h - the short write locks of optimistic schemes: taken at prepare on the whole write set, given up when the
- * writes are installed.
+/* writelock.h - the short write locks of optimistic algorithms. Prepare locks the whole write set in key order. The
+ * locks are released when the writes are installed.
  *
- * They are taken in the order of keys. Who meets another's lock waits for its holder: a validation, holding those of
- * its locks that come before; or a reader, holding nothing. The holder's end wakes all who wait for it, in the order in
- * which they came, and they look again: like spinning, without the CPU it takes.
+ * A reader or a validating transaction that finds a locked row waits for the holder. A release wakes all waiters in
+ * order of arrival, and they try again. This models spinning without its CPU cost.
  *
  * Invariants
- *  1. Who waits holds only locks that come before the one it waits for, so no cycle can close.
- *  2. Locks are held between the first call of prepare and the end of the attempt only; a record's tail is zero else. */
+ *  1. A waiter holds only locks on keys before the key that it waits for, so there are no deadlocks.
+ *  2. Locks are held only between the first call of prepare and the end of the attempt. An unlocked record's head is
+ *     zero. */
 #ifndef CCSIM_KIT_WRITELOCK_H
 #define CCSIM_KIT_WRITELOCK_H
 
 #include "sim/kit/instance.h"
 
-/* The record's tail begins with it. */
+/* The record's tail must begin with this struct. */
 struct writelock_head {
     struct txn *holder;
 };
 
-/* The transaction's tail begins with it. */
+/* The transaction's tail must begin with this struct. */
 struct writelock_txn {
     struct txn *awaited;                    /* the holder it waits for, or NULL */
-    struct txn *next, *previous;            /* among those who wait for the same */
-    struct txn *first_waiter, *last_waiter; /* who wait for it */
+    struct txn *next, *previous;            /* in the list of waiters of `awaited` */
+    struct txn *first_waiter, *last_waiter; /* the transactions that wait for this one */
 };
 
 static inline struct txn *writelock_holder(struct record *record) {
     return ((struct writelock_head *)record_tail(record))->holder;
 }
 
-/* cc_ops.bounds_gap: scans meet the rows that are about to be inserted. */
+/* For cc_ops.bounds_gap: makes scans visit the locked rows that are about to be inserted. */
 bool writelock_bounds_gap(const struct record *record);
 
-/* Does another hold the lock on the record? */
+/* Whether a transaction other than `txn` has locked the record. */
 bool writelock_is_others(const struct txn *txn, struct record *record);
 
-/* Before the row is read or claimed: waits, as its patience allows, while another holds its lock. */
+/* Call before a read or a claim. If another transaction has locked the row, waits, fails or skips according to
+ * `patience`. */
 enum cc_status writelock_await(struct txn *txn, struct row *row, enum patience patience);
 
-/* Takes the locks of the write set, in the order of keys; WAIT: to be called again. */
+/* Locks the write set in key order. After CC_WAIT, repeat the call at the wake-up. */
 enum cc_status writelock_take(struct txn *txn);
 
-/* Gives up the locks it has, but goes on waiting; those who waited for it look again. */
+/* Releases the transaction's locks and wakes its waiters. Its own wait continues. */
 void writelock_yield(struct cc *cc, struct txn *txn);
 
-/* Gives up the locks of the write set; those who waited for them look again. The transaction itself waits no more. */
+/* Releases the transaction's locks, wakes its waiters and ends its own wait. */
 void writelock_release(struct cc *cc, struct txn *txn);
 
-/* cc_ops.blockers. */
+/* For cc_ops.blockers. */
 void writelock_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
 
 #endif
