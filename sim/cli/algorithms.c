@@ -44,6 +44,6 @@ void cli_add_algorithms(const char *command, const char *list, struct cli_algori
     }
     mem_free(copy);
     if (!any) {
-        cli_bad_usage(command, "--algorithm: `%s' names none", list);
+        cli_bad_usage(command, "--algorithm: `%s' names no algorithm. `ccsim list algorithms' prints the names", list);
     }
 }

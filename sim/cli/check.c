@@ -262,7 +262,7 @@ static void take_level(struct check *check, const char *word) {
         }
     }
     char suggestion[SUGGESTION_BYTES];
-    cli_bad_usage(check->command, "--require: `%s' is none of ru, rc, rr, si, ser%s", word,
+    cli_bad_usage(check->command, "--require: `%s' is not one of ru, rc, rr, si, ser%s", word,
                   text_suggestion(suggestion, sizeof suggestion, word, judge_level_names, JUDGE_LEVELS));
 }
 
@@ -277,7 +277,8 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_PRED: vector_push(&check->predicates, argument); return 0;
     case ARGP_KEY_ARG:
         if (check->argument != NULL) {
-            cli_bad_usage(check->command, "one schedule or file at a time: put the steps of a schedule into quotes");
+            cli_bad_usage(check->command,
+                          "more than one schedule or file given. Put the steps of a schedule in quotes");
         }
         check->argument = argument;
         return 0;
@@ -286,8 +287,8 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option check_options[] = {
-    {.name = "json", .key = KEY_JSON, .doc = "one JSON object a line for each schedule"},
-    {.name = "dot", .key = KEY_DOT, .doc = "the conflict graph, for graphviz: | dot -Tsvg > graph.svg"},
+    {.name = "json", .key = KEY_JSON, .doc = "print one line of JSON for each schedule"},
+    {.name = "dot", .key = KEY_DOT, .doc = "print the conflict graph for graphviz: | dot -Tsvg > graph.svg"},
     {.name = "require",
      .key = KEY_REQUIRE,
      .arg = "ru|rc|rr|si|ser",
@@ -295,8 +296,8 @@ static const struct argp_option check_options[] = {
     {.name = "init",
      .key = KEY_INIT,
      .arg = "x=10,y=20",
-     .doc = "the rows there are at the start and their values (default: every row named, with 0)"},
-    {.name = "pred", .key = KEY_PRED, .arg = "P:v%3=0", .doc = "what predicate P matches (default: every row)"},
+     .doc = "the rows that exist at the start and their values (default: every row named, with 0)"},
+    {.name = "pred", .key = KEY_PRED, .arg = "P:v%3=0", .doc = "the condition of predicate P (default: every row)"},
     {.name = "show-input", .key = KEY_SHOW_INPUT, .doc = SCHEDULE_INPUT_HELP},
     {0},
 };
@@ -304,15 +305,16 @@ static const struct argp parser = {
     .options = check_options,
     .parser = take,
     .args_doc = "SCHEDULE|FILE|-",
-    .doc =
-        "Judges a schedule as written: serializable, recoverable, strict, and what went wrong, each with its reason. "
-        "`-' reads standard input; a file holds one schedule on each line, one step on each line, or a table with one column per transaction."
-        "\v"
-        "Steps: r1(x) read, w1(x) w1(x,5) w1(x,+=5) write, c1 commit, a1 roll back, q1(P) read where predicate P "
-        "holds, "
-        "i1(z,5) d1(x) insert, delete, u1(x) s1(x) read for update, for share, p1(s) f1(s) savepoint and back to it; "
-        "the digits are the transaction. Without any c or a all commit at the end. Textbook forms such as R1(A), r1[x] and T1:R(A) are accepted too.\n\n"
-        "ccsim check 'r1(x) r2(x) w1(x) w2(x) c1 c2'",
+    .doc = "Judges whether a written schedule is serializable, recoverable and strict, and names its "
+           "anomalies. Each answer comes with its reason. `-' reads standard input; a file holds one "
+           "schedule on each line, one step on each line, or a table with one column per transaction."
+           "\v"
+           "Steps: r1(x) read, w1(x) w1(x,5) w1(x,+=5) write, c1 commit, a1 roll back, q1(P) read where "
+           "predicate P holds, i1(z,5) d1(x) insert, delete, u1(x) s1(x) read for update, for share, p1(s) "
+           "f1(s) savepoint and back to it; the number names the transaction. If a schedule has no c and "
+           "no a, all transactions commit at the end. Textbook forms such as R1(A), r1[x] and T1:R(A) are "
+           "accepted too.\n\n"
+           "ccsim check 'r1(x) r2(x) w1(x) w2(x) c1 c2'",
 };
 
 int cli_check(int argc, char **argv) {
@@ -324,7 +326,7 @@ int cli_check(int argc, char **argv) {
         cli_bad_usage(check.command, "no schedule given");
     }
     if (check.as_json && check.as_dot) {
-        cli_bad_usage(check.command, "--json or --dot, not both");
+        cli_bad_usage(check.command, "use --json or --dot, not both");
     }
     if (check.show_input && (check.as_json || check.as_dot || check.required >= 0)) {
         cli_bad_usage(check.command, "--show-input judges nothing. Use it without --json, --dot and --require");

@@ -47,7 +47,7 @@ static void add_answer(const struct recording_verdict *verdict, struct text *out
     }
 }
 
-static void tell(const struct recording_verdict *verdict) {
+static void print_text(const struct recording_verdict *verdict) {
     const struct certifier_counts *counts = &verdict->counts;
     struct text out = {0};
     text_add(&out, "%" PRIu64 " transactions committed, %" PRIu64 " attempts rolled back, %" PRIu64 " unfinished\n",
@@ -100,7 +100,7 @@ int check_history(const char *source, const struct text *text, int required, boo
     } else if (as_json) {
         print_json(source, &verdict);
     } else {
-        tell(&verdict);
+        print_text(&verdict);
     }
     bool failed = verdict.counts.broken > 0 || (required >= 0 && is_open(&verdict));
     int end = !good ? LAB_USAGE : failed ? LAB_BROKEN : LAB_DONE;

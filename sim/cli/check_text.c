@@ -90,7 +90,7 @@ static void add_graph(struct text *out, const struct schedule *schedule) {
     if (edges.count == 0) {
         text_add(out, "  no conflicts\n");
     } else if (edges.count > EDGES_SHOWN) {
-        text_add(out, "  and %zu more; --dot tells all\n", edges.count - EDGES_SHOWN);
+        text_add(out, "  and %zu more; --dot prints all edges\n", edges.count - EDGES_SHOWN);
     }
 }
 
@@ -183,12 +183,13 @@ void check_text(const struct schedule *schedule, const char *written, const stru
     add_count(out, verdict->unfinished, "unfinished (left out like those rolled back)", &first);
     text_add(out, "\n");
     add_caveats(out, &verdict->caveats);
-    text_add(out, "\nDoes it do the same as the transactions one after another?\n");
+    text_add(out, "\nIs the schedule equivalent to running the transactions one after another?\n");
     add_properties(out, verdict, JUDGE_CONFLICT_SERIALIZABLE, JUDGE_VIEW_SERIALIZABLE);
-    text_add(out, "\nDoes a rollback leave the others unharmed? (each implies the one above it)\n");
+    text_add(out, "\nAre rollbacks safe for other transactions? (each line implies the one above)\n");
     add_properties(out, verdict, JUDGE_RECOVERABLE, JUDGE_RIGOROUS);
     add_graph(out, schedule);
-    add_anomalies(out, verdict, "Phenomena (Berenson et al.): what happened that can do harm", ANOMALY_P0, ANOMALY_A5B);
+    add_anomalies(out, verdict, "Phenomena (Berenson et al.): patterns of steps that can cause anomalies", ANOMALY_P0,
+                  ANOMALY_A5B);
     add_anomalies(out, verdict, "Anomalies (Adya): harm done to committed transactions", ANOMALY_G0, ANOMALY_G2);
     add_levels(out, verdict, required);
 }

@@ -18,7 +18,7 @@ enum { SUGGESTION_BYTES = 160, KEY_JSON = 256, WIDTH_MAX = 40, SUMMARY_WIDTH_MIN
 
 /* --- the kinds --- */
 
-static json_t *thing(const char *name, const char *summary) {
+static json_t *new_entry(const char *name, const char *summary) {
     json_t *object = json_object();
     json_object_set_new(object, "name", json_string(name));
     json_object_set_new(object, "summary", json_string(summary));
@@ -28,7 +28,7 @@ static json_t *thing(const char *name, const char *summary) {
 static void list_algorithms(json_t *list) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
-        json_t *object = thing(ops->name, ops->summary);
+        json_t *object = new_entry(ops->name, ops->summary);
         json_object_set_new(object, "promises", json_string(level_names[ops->level]));
         json_object_set_new(object, "paper", ops->paper != NULL ? json_string(ops->paper) : json_null());
         json_array_append_new(list, object);
@@ -38,7 +38,7 @@ static void list_algorithms(json_t *list) {
 static void list_workloads(json_t *list) {
     for (size_t i = 0; i < workload_registry_count; i++) {
         const struct workload_ops *ops = workload_registry[i];
-        json_t *object = thing(ops->name, ops->summary);
+        json_t *object = new_entry(ops->name, ops->summary);
         json_object_set_new(object, "lock_point", json_string(ops->tells_last_lock ? "told" : "prepare"));
         json_array_append_new(list, object);
     }
@@ -48,7 +48,7 @@ static void list_metrics(json_t *list) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     for (size_t i = 0; i < count; i++) {
-        json_t *object = thing(metrics[i].name, metrics[i].help);
+        json_t *object = new_entry(metrics[i].name, metrics[i].help);
         json_object_set_new(object, "unit", json_string(metrics[i].unit));
         json_array_append_new(list, object);
     }
@@ -59,7 +59,7 @@ static void list_option(const struct manual_option *entry, void *user) {
     bool has_default = (entry->option->flags & (OPTION_REQUIRED | OPTION_OPTIONAL)) == 0;
     manual_key(entry, &key);
     option_type_name(entry->option, &type);
-    json_t *object = thing(text_string(&key), entry->option->help);
+    json_t *object = new_entry(text_string(&key), entry->option->help);
     json_object_set_new(object, "type", json_string(text_string(&type)));
     json_object_set_new(object, "default", has_default ? json_string(entry->option->fallback) : json_null());
     json_object_set_new(object, "example", json_string(entry->option->fallback));
@@ -73,7 +73,7 @@ static void list_options(json_t *list) { manual_each_option(list_option, list); 
 
 static void list_reasons(json_t *list) {
     for (size_t i = REASON_NONE + 1; i < REASON_COUNT; i++) {
-        json_array_append_new(list, thing(reason_texts[i].name, reason_texts[i].sentence));
+        json_array_append_new(list, new_entry(reason_texts[i].name, reason_texts[i].sentence));
     }
 }
 
@@ -209,7 +209,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_JSON: request->as_json = true; return 0;
     case ARGP_KEY_ARG:
         if (request->kind != NULL) {
-            cli_bad_usage("ccsim list", "one list at a time: `%s' is one too many", argument);
+            cli_bad_usage("ccsim list", "unexpected argument `%s'. Name one list at a time", argument);
         }
         request->kind = find_kind(argument);
         return 0;
@@ -218,14 +218,15 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option list_command_options[] = {
-    {.name = "json", .key = KEY_JSON, .doc = "as JSON: an array of objects, or an object of arrays for all lists"},
+    {.name = "json", .key = KEY_JSON, .doc = "print JSON: an array of objects, or an object of arrays for all lists"},
     {0},
 };
 static const struct argp parser = {
     .options = list_command_options,
     .parser = take,
     .args_doc = "[algorithms|workloads|metrics|options|reasons]",
-    .doc = "What there is, one line each. `ccsim help NAME' tells more.",
+    .doc = "Lists the algorithms, workloads, metrics, options and reasons for aborts, each with a summary. "
+           "`ccsim help NAME' prints the details.",
 };
 
 int cli_list(int argc, char **argv) {

@@ -19,14 +19,15 @@ static void print_version(FILE *stream, struct argp_state *state) {
 }
 
 static const char before_commands[] =
-    "Which concurrency control holds up under this contention, where does it collapse, and what does that cost? A "
-    "deterministic simulator of transactions over swappable concurrency-control algorithms."
+    "A deterministic simulator of database concurrency control. It compares how algorithms perform "
+    "when transactions compete for the same data."
     "\v";
 static const char after_commands[] =
-    "`ccsim COMMAND --help' describes a command, `ccsim help WORD' an option of a config, an algorithm, a workload or a "
-    "metric.\n\n"
-    "Exit codes: 0 done; 1 a run broke what its algorithm promises; 2 bad usage or config; 3 not complete (disk full, no "
-    "gnuplot, a worker crashed), with the command that finishes it; 130 interrupted, finished runs are kept.";
+    "`ccsim COMMAND --help' describes a command. `ccsim help WORD' explains an option of a config, "
+    "an algorithm, a workload or a metric.\n\n"
+    "Exit codes: 0 done; 1 an algorithm broke its promise or a check failed; 2 bad usage or config; "
+    "3 not complete (disk full, no gnuplot, a worker crashed), and the message says how to finish; "
+    "130 interrupted, finished runs are kept.";
 
 static char *commands_text(void) {
     struct text out = {0};
@@ -61,7 +62,7 @@ static int deliver(int end) {
         return end;
     }
     /* errno is 0 if only an earlier write failed. */
-    fprintf(stderr, "ccsim: standard output: %s\n", errno != 0 ? strerror(errno) : "not all could be written");
+    fprintf(stderr, "ccsim: standard output: %s\n", errno != 0 ? strerror(errno) : "some output could not be written");
     return LAB_INCOMPLETE;
 }
 

@@ -10,7 +10,7 @@ enum { KEY_NO_PLOT = 256 };
 static const struct argp_option options[] = {
     {"output", 'o', "DIR", 0,
      "write the result files to DIR (default: the only DIR given, or results/ and the name of the config)", 0},
-    {"quiet", 'q', NULL, 0, "no table", 0},
+    {"quiet", 'q', NULL, 0, "do not print the table", 0},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "draw no figures", 0},
     {0}};
 
@@ -37,10 +37,9 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "DIR...",
-    .doc =
-        "Joins the shards of one experiment, computed by `ccsim run --shard K/N', from the part files in the folders: checks "
-        "that they are of the same plan and that no run is missing, then writes what `ccsim run' would have written. If a "
-        "run is missing, says which shard to run again, and exits with 3."};
+    .doc = "Joins the shards of one experiment that `ccsim run --shard K/N' has written to the folders. "
+           "The result files are the same as those of a single `ccsim run'. If runs are missing, merge "
+           "names the shard to compute and exits with 3."};
 
 int cli_merge(int argc, char **argv) {
     struct merge_arguments arguments = {.command = argv[0]};

@@ -12,21 +12,22 @@ enum { KEY_SLO = 256, KEY_MAX_ABORT_RATE, KEY_VARY, KEY_FROM, KEY_TO, KEY_JSON, 
 
 static const struct argp_option options[] = {
     {"slo", KEY_SLO, "OBJECTIVE", 0,
-     "what must hold, such as 'response_p99_ms < 50': a metric, < <= > or >=, and a value; several must hold together",
+     "an objective such as 'response_p99_ms < 50': a metric, one of < <= > >=, and a value. Repeat "
+     "the flag to require several objectives",
      0},
     {"max-abort-rate", KEY_MAX_ABORT_RATE, "SHARE", 0, "the same as --slo 'abort_rate <= SHARE'", 0},
     {"vary", KEY_VARY, "KEY", 0,
-     "system.arrival_rate (the default), system.terminals or system.mpl, of which the highest value is looked for, or "
-     "system.cpus, of which the lowest",
+     "the option to vary. Finds the highest system.arrival_rate (the default), system.terminals or "
+     "system.mpl, or the lowest system.cpus",
      0},
-    {"from", KEY_FROM, "VALUE", 0, "the lowest value to be tried", 0},
-    {"to", KEY_TO, "VALUE", 0, "the highest value to be tried", 0},
+    {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
+    {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
     {"set", CLI_SET, "KEY=VALUE", 0, "replace a value of the config, or an axis", 0},
     {"seed", CLI_SEED, "N", 0, "replace the experiment's seed", 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0, "keep only the points that match: --only algorithm=2pl", 0},
-    {"json", KEY_JSON, NULL, 0, "one JSON object", 0},
-    {"quiet", 'q', NULL, 0, "no progress", 0},
+    {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
+    {"quiet", 'q', NULL, 0, "do not show progress", 0},
     {0}};
 
 struct plan_arguments {
@@ -50,7 +51,7 @@ static void take_objective(struct plan_arguments *arguments, const char *option,
 static void take_abort_rate(struct plan_arguments *arguments, const char *share) {
     double value;
     if (!text_parse_share(share, &value)) {
-        cli_bad_usage(arguments->command, "--max-abort-rate: `%s' is no share such as 5%%", share);
+        cli_bad_usage(arguments->command, "--max-abort-rate: `%s' is not a share such as 5%%", share);
     }
     struct text words = {0};
     text_add(&words, "abort_rate <= %s", share);
@@ -67,8 +68,8 @@ static void take_variable(struct plan_arguments *arguments, const char *key) {
     }
     char suggestion[128];
     text_suggestion(suggestion, sizeof suggestion, key, planner_keys, PLANNER_VARIABLES);
-    cli_bad_usage(arguments->command, "--vary: `%s' is none of %s, %s, %s, %s%s", key, planner_keys[0], planner_keys[1],
-                  planner_keys[2], planner_keys[3], suggestion);
+    cli_bad_usage(arguments->command, "--vary: `%s' is not one of %s, %s, %s, %s%s", key, planner_keys[0],
+                  planner_keys[1], planner_keys[2], planner_keys[3], suggestion);
 }
 
 static error_t parse(int key, char *text, struct argp_state *state) {
@@ -91,12 +92,12 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "CONFIG...",
-    .doc =
-        "Finds how much the system that the configs describe carries while it meets the objectives: the highest arrival "
-        "rate, number of terminals or admission limit, or the lowest number of CPUs; compares the algorithms and other "
-        "axes of its sweep. Says it in a sentence, then in a table: the interval, what limits it, the headroom, the "
-        "bottlenecks in order. Where the objectives are met only from some value on, that is told, too. Every "
-        "replication is searched by itself, with the same random numbers for all."};
+    .doc = "Finds the capacity of the system that the configs describe: the highest arrival rate, number "
+           "of terminals or admission limit, or the lowest number of CPUs, that meets the objectives. For "
+           "each algorithm and each point of the sweep, it prints the capacity with its confidence "
+           "interval, the limiting objective, the headroom and the bottlenecks. It also reports if the "
+           "objectives are met only above some value. Each replication is searched separately, with the "
+           "same random numbers for all algorithms."};
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
  * flag was not given. */
@@ -109,7 +110,7 @@ static double bound(const struct plan_arguments *arguments, const char *option, 
         return (double)cli_whole(arguments->command, option, text, 1, 1000000);
     }
     if ((!text_parse_rate(text, &value) && !text_parse_number(text, &value)) || !(value > 0 && value <= 1e9)) {
-        cli_bad_usage(arguments->command, "%s: `%s' is no rate such as 50/s", option, text);
+        cli_bad_usage(arguments->command, "%s: `%s' is not a rate such as 50/s", option, text);
     }
     return value;
 }
@@ -117,11 +118,14 @@ static double bound(const struct plan_arguments *arguments, const char *option, 
 static void check_arguments(const struct plan_arguments *arguments) {
     if (arguments->objectives.count == 0) {
         cli_bad_usage(arguments->command,
-                      "what must hold? Say it with --slo, for example --slo 'response_p99_ms < 50'");
+                      "no objective given. Set one with --slo, for example --slo 'response_p99_ms < 50'");
     }
     for (size_t i = 0; i < arguments->config.files.count; i++) {
         if (strcmp(arguments->config.files.items[i], "-") == 0) {
-            cli_bad_usage(arguments->command, "a plan reads its configs more than once: standard input cannot be one");
+            cli_bad_usage(
+                arguments->command,
+                "a config cannot come from standard input, because plan reads it more than once. Save it to a "
+                "file");
         }
     }
 }

@@ -251,7 +251,8 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_DOT: request->dot = true; return 0;
     case ARGP_KEY_ARG:
         if (request->source != NULL) {
-            cli_bad_usage(request->command, "one schedule at a time, in quotes: `%s' is one too many", argument);
+            cli_bad_usage(request->command, "unexpected argument `%s'. Give one schedule at a time, in quotes",
+                          argument);
         }
         request->source = argument;
         return 0;
@@ -261,14 +262,16 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option play_options[] = {
-    {"algorithm", KEY_ALGORITHM, "NAME,...|all", 0, "the algorithms to play it to, one after another (default: 2pl)",
+    {"algorithm", KEY_ALGORITHM, "NAME,...|all", 0,
+     "the algorithms that run the schedule, one after another (default: 2pl)", 0},
+    {"init", KEY_INIT, "x=10,y=20", 0, "the rows that exist at the start and their values. All other rows are absent",
      0},
-    {"init", KEY_INIT, "x=10,y=20", 0, "the rows that are there at the start; others are absent", 0},
-    {"pred", KEY_PRED, "'P: v%3=0'", 0, "what the predicate P means", 0},
-    {"set", KEY_SET, "KEY=VALUE", 0, "an option of the algorithms, victim=oldest, or of one, 2pl.victim=oldest", 0},
-    {"json", KEY_JSON, NULL, 0, "one object a line for each algorithm", 0},
+    {"pred", KEY_PRED, "'P: v%3=0'", 0, "the condition of predicate P", 0},
+    {"set", KEY_SET, "KEY=VALUE", 0, "set an option for all algorithms (victim=oldest) or for one (2pl.victim=oldest)",
+     0},
+    {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm", 0},
     {"locks", KEY_LOCKS, NULL, 0, "show the lock table after each step", 0},
-    {"dot", KEY_DOT, NULL, 0, "the wait-for graph instead, for graphviz", 0},
+    {"dot", KEY_DOT, NULL, 0, "print the wait-for graph for graphviz instead of the table", 0},
     {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
     {0},
 };
@@ -276,14 +279,14 @@ static const struct argp parser = {
     .options = play_options,
     .parser = take,
     .args_doc = "SCHEDULE|FILE|-",
-    .doc =
-        "Feeds a written schedule, such as 'r1(x) w2(x,5) c2 w1(x,$x+1) c1', to algorithms step by step: what is "
-        "granted, who waits for whom and until when, who is aborted and why, what each read returned, and what is left "
-        "in the end."
-        "\v"
-        "A step of a transaction that waits is put off until the wait is over. An aborted transaction skips its steps "
-        "until a new b. A write without a value, w1(x), writes 101, the next of T1 102; those of T2 201, 202. Time "
-        "stands still; timeouts fire when no step is left that could be given."};
+    .doc = "Feeds a written schedule, such as 'r1(x) w2(x,5) c2 w1(x,$x+1) c1', to algorithms step by "
+           "step. Shows the result of each step, the waits, the aborts with their reasons, and the final "
+           "state."
+           "\v"
+           "While a transaction waits, its later steps are put off. An aborted transaction skips its steps "
+           "until it begins again with a step such as b1. Writes without a value, such as w1(x), write "
+           "101, 102, ... in T1 and 201, 202, ... in T2. Steps take no time. Timeouts fire only when no "
+           "step can run."};
 
 int cli_play(int argc, char **argv) {
     struct request request = {.command = argv[0]};
@@ -294,7 +297,7 @@ int cli_play(int argc, char **argv) {
     }
     check_settings(&request);
     if (request.json && request.dot) {
-        cli_bad_usage(request.command, "--json or --dot, not both");
+        cli_bad_usage(request.command, "use --json or --dot, not both");
     }
     if (request.show_input && (request.json || request.dot)) {
         cli_bad_usage(request.command, "--show-input plays nothing. Use it without --json and --dot");

@@ -19,8 +19,7 @@ static void add_edge(int64_t from, int64_t to, const char *label, bool thick, st
 
 void play_dot(const struct play *play, struct text *out) {
     const int64_t *txns = play->schedule->txns;
-    text_add(out, "digraph \"%s\" {\n  label=\"%s: who waited for whom\";\n", play->algorithm->name,
-             play->algorithm->name);
+    text_add(out, "digraph \"%s\" {\n  label=\"%s: wait-for graph\";\n", play->algorithm->name, play->algorithm->name);
     for (size_t i = 0; i < play->schedule->txn_count; i++) {
         text_add(out, "  T%" PRId64 ";\n", txns[i]);
     }

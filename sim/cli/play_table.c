@@ -223,7 +223,7 @@ static void add_event(struct chart *chart, const struct play_event *event) {
         return;
     }
     if (event->kind == PLAY_TIMER) {
-        text_add(chart->out, "%*s  (no step can be given: time passes)\n", chart->step_width, "");
+        text_add(chart->out, "%*s  (no step can run: time passes)\n", chart->step_width, "");
         return;
     }
     char head[16] = "";

@@ -9,7 +9,7 @@
 #include "sim/cli/cli.h"
 
 static const struct argp_option options[] = {
-    {"format", 'f', "svg|png|pdf", 0, "what to draw (default: svg)", 0},
+    {"format", 'f', "svg|png|pdf", 0, "the file format of the figures (default: svg)", 0},
     {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
     {0}};
 
@@ -28,7 +28,7 @@ static void take_format(struct plot_arguments *arguments, const char *text) {
         count++;
     }
     char suggestion[64];
-    cli_bad_usage(arguments->command, "--format: `%s' is none of svg, png, pdf%s", text,
+    cli_bad_usage(arguments->command, "--format: `%s' is not one of svg, png, pdf%s", text,
                   text_suggestion(suggestion, sizeof suggestion, text, plot_formats, count));
 }
 
@@ -63,9 +63,8 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "DIR",
-    .doc =
-        "Draws the figures that the experiment's config named, from summary.csv and manifest.json in DIR. Beside each figure "
-        "stays the gnuplot script that drew it, for editing."};
+    .doc = "Draws the experiment's figures again from summary.csv and manifest.json in DIR. The gnuplot "
+           "script of each figure is saved beside it and can be edited."};
 
 int cli_plot(int argc, char **argv) {
     struct plot_arguments arguments = {.format = plot_formats[0], .command = argv[0]};

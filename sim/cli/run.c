@@ -21,13 +21,14 @@ static const struct argp_option options[] = {
      "that replication alone",
      0},
     {"shard", KEY_SHARD, "K/N|auto", 0,
-     "compute the K-th of N parts of the experiment, for `ccsim merge'; auto: as the launcher says (Slurm, mpirun, Kubernetes)",
+     "compute the K-th of N parts of the experiment, for `ccsim merge'. auto takes K and N from the "
+     "launcher (Slurm, mpirun, Kubernetes)",
      0},
     {"fresh", KEY_FRESH, NULL, 0, "set the stored runs aside and compute all runs again", 0},
     {"dry-run", KEY_DRY_RUN, NULL, 0, "show what would be run: points, axes and the effective config", 0},
-    {"quiet", 'q', NULL, 0, "neither progress nor table", 0},
+    {"quiet", 'q', NULL, 0, "print neither the progress nor the table", 0},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "draw no figures", 0},
-    {"history", KEY_HISTORY, "FILE", 0, "write the history of the run, which must be the only one, to FILE", 0},
+    {"history", KEY_HISTORY, "FILE", 0, "write the run's history to FILE. Exactly one run must be selected", 0},
     {0}};
 
 struct run_arguments {
@@ -84,9 +85,9 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "CONFIG...",
-    .doc =
-        "Runs the experiment that the configs describe (later ones add to and replace what earlier ones say; - is standard "
-        "input): a table on standard output; runs.csv, summary.csv, manifest.json and the figures in the results folder."};
+    .doc = "Runs the experiment that the configs describe. Prints a table, and writes runs.csv, "
+           "summary.csv, manifest.json and the figures to the results folder. Later configs extend and "
+           "override earlier ones. `-' reads a config from standard input."};
 
 static void add_selection(const struct run_arguments *arguments, struct text *out) {
     for (size_t i = 0; i < arguments->config.onlys.count; i++) {
@@ -120,12 +121,12 @@ static void show_plan(const struct experiment *experiment, const struct lab_requ
 static int run_or_show(const struct experiment *experiment, const struct run_arguments *arguments) {
     int64_t replications = experiment_facts(experiment)->replications_most;
     if (arguments->replication > replications) {
-        fprintf(stderr, "ccsim: --only replication=%" PRId64 ": there are %" PRId64 "\n", arguments->replication,
-                replications);
+        fprintf(stderr, "ccsim: --only replication=%" PRId64 ": the last replication is %" PRId64 "\n",
+                arguments->replication, replications);
         return LAB_USAGE;
     }
     if (arguments->shard.count > 0 && (arguments->replication > 0 || arguments->history != NULL)) {
-        fprintf(stderr, "ccsim: --shard is a part of the whole experiment: it does not go with %s\n",
+        fprintf(stderr, "ccsim: --shard cannot be combined with %s. Remove one of them\n",
                 arguments->history != NULL ? "--history" : "--only replication");
         return LAB_USAGE;
     }

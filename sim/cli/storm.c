@@ -33,7 +33,7 @@ static double duration(const struct arguments *arguments, const char *text) {
         seconds = 0;
     }
     if (!(seconds > 0)) {
-        cli_bad_usage(arguments->command, "--seconds: `%s' is no time to storm", text);
+        cli_bad_usage(arguments->command, "--seconds: `%s' is not a positive duration. Give a value such as 30", text);
     }
     return seconds;
 }
@@ -58,33 +58,34 @@ static error_t take(int key, char *text, struct argp_state *state) {
     case KEY_WORLD: arguments->world = cli_whole(arguments->command, "--world", text, 1, INT64_MAX / 2); return 0;
     case KEY_WORLDS: arguments->worlds = cli_whole(arguments->command, "--worlds", text, 1, 1000000000); return 0;
     case KEY_SET: take_setting(arguments, text); return 0;
-    case ARGP_KEY_ARG: cli_bad_usage(arguments->command, "`%s' is one argument too many", text);
+    case ARGP_KEY_ARG:
+        cli_bad_usage(arguments->command, "unexpected argument `%s'. This command takes only flags", text);
     default: return ARGP_ERR_UNKNOWN;
     }
 }
 
 static const struct argp_option storm_options[] = {
-    {"seconds", KEY_SECONDS, "N", 0, "for so long (default: 10, or as long as --worlds takes)", 0},
-    {"worlds", KEY_WORLDS, "N", 0, "so many worlds", 0},
-    {"seed", KEY_SEED, "N", 0, "which worlds; without it others every time", 0},
-    {"world", KEY_WORLD, "N", 0, "only the N-th world of the seed, and what it is", 0},
-    {"algorithm", 'a', "NAME,...", 0, "these algorithms (default: all)", 0},
-    {"set", KEY_SET, "KEY=VALUE", 0, "an option of the algorithms that have it, in every world", 0},
-    {"jobs", 'j', "N", 0, "worker processes (default: one per processor)", 0},
+    {"seconds", KEY_SECONDS, "N", 0, "stop after N seconds (default: 10, or no limit with --worlds)", 0},
+    {"worlds", KEY_WORLDS, "N", 0, "stop after N random worlds", 0},
+    {"seed", KEY_SEED, "N", 0, "the seed from which the worlds are drawn (default: taken from the clock)", 0},
+    {"world", KEY_WORLD, "N", 0, "run only the N-th world of the seed, and print its settings", 0},
+    {"algorithm", 'a', "NAME,...", 0, "the algorithms to test (default: all)", 0},
+    {"set", KEY_SET, "KEY=VALUE", 0, "set this option in every world, for all algorithms that have it", 0},
+    {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
     {0},
 };
 static const struct argp parser = {
     .options = storm_options,
     .parser = take,
     .args_doc = "",
-    .doc =
-        "Puts every algorithm through random small worlds: terminals, CPUs, disks, log, admission, prices, restarts, the "
-        "algorithm's options, the workload and its options, all drawn. Every run is certified and audited, has to come to its "
-        "end and to leave nothing behind; one in eight is run again and has to be the same."
-        "\v"
-        "A violation is reported on standard error with the command that replays that world alone; then the exit code is 1. The "
-        "algorithm none, which grants everything, breaks what it promises in every other world: it is a violation if it is not "
-        "caught in any."};
+    .doc = "Tests the algorithms in small random simulations, called worlds. Each world has random "
+           "resources, costs, restart rules and algorithm options, and a random workload. Every run is "
+           "certified and audited. It must finish and release everything that it held. One run in eight is "
+           "repeated and must give the same result."
+           "\v"
+           "A violation is reported on standard error with a command that replays its world, and the exit "
+           "code is 1. The algorithm `none' has no concurrency control and serves as a test of the checks: "
+           "they must catch it in at least one world."};
 
 /* Rejects --set unless all values are valid and at least one chosen algorithm has all the options. */
 static void check_settings(const struct arguments *arguments) {
@@ -104,7 +105,7 @@ static void check_settings(const struct arguments *arguments) {
         mem_free(values);
     }
     if (words > 0 && fewest_unknown > 0) {
-        cli_bad_usage(arguments->command, "--set: no algorithm here has all of `%s'",
+        cli_bad_usage(arguments->command, "--set: none of the chosen algorithms has all the options in `%s'",
                       text_string(&arguments->settings));
     }
 }
@@ -118,7 +119,7 @@ int cli_storm(int argc, char **argv) {
     struct arguments arguments = {.command = argv[0]};
     cli_parse(&parser, argc, argv, &arguments);
     if (arguments.world > 0 && !arguments.has_seed) {
-        cli_bad_usage(arguments.command, "--world needs --seed: which storm's world?");
+        cli_bad_usage(arguments.command, "--world needs --seed. Give the seed that the storm printed");
     }
     if (arguments.algorithms.count == 0) {
         cli_add_algorithms(arguments.command, "all", &arguments.algorithms);

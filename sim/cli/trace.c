@@ -20,9 +20,9 @@ enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, SPANS_MOST = 200000 };
 static const struct argp_option options[] = {
     {"output", 'o', "DIR", 0, "write the files to DIR (default: results/ and the name of the first config)", 0},
     {"set", CLI_SET, "KEY=VALUE", 0, "replace a value of the config, or an axis: --set system.terminals=6", 0},
-    {"only", CLI_ONLY, "KEY=VALUE", 0, "pick the point, which must be the only one: --only algorithm=2pl", 0},
-    {"from", KEY_FROM, "TIME", 0, "begin so long after the beginning of the run (default: the config's warm-up)", 0},
-    {"for", KEY_FOR, "TIME", 0, "for so long (default: 100ms)", 0},
+    {"only", CLI_ONLY, "KEY=VALUE", 0, "select the one point of the sweep to trace: --only algorithm=2pl", 0},
+    {"from", KEY_FROM, "TIME", 0, "the simulated time at which the trace starts (default: the config's warm-up)", 0},
+    {"for", KEY_FOR, "TIME", 0, "the length of the trace in simulated time (default: 100ms)", 0},
     {"at", KEY_AT, "TIME", 0,
      "the instant of the wait-for graph, since the beginning of the run (default: when the most transactions wait)", 0},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "write trace.csv and the scripts, draw no pictures", 0},
@@ -61,15 +61,15 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "CONFIG...",
-    .doc =
-        "Looks at a short stretch of one run: trace.csv says what every transaction did when, timeline.svg shows it, "
-        "waits.svg shows who waits for whom at one instant; each as png too, and with the script that draws it."};
+    .doc = "Traces a short part of one run. trace.csv lists what each transaction did and when, and "
+           "timeline.svg shows it. waits.svg is the wait-for graph at one instant. Each picture is also "
+           "saved as PNG, with the script that draws it."};
 
 /* --- The run --- */
 
 /* Simulates the run and records its trace. Without --at, a first run finds the instant with the most waiters, and an
  * identical second run records the graph at that instant. */
-static bool look(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
+static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_ns, struct text *error) {
     struct run_result result;
     for (int times = at_ns < 0 ? 2 : 1; times > 0; times--) {
         *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MOST};
@@ -87,7 +87,7 @@ static bool look(struct run_spec *spec, struct trace *trace, int64_t at_ns, stru
         }
     }
     if (trace->full) {
-        text_add(error, "more than %d spans of time: choose a shorter --for", SPANS_MOST);
+        text_add(error, "the trace has more than %d spans of time. Choose a shorter --for", SPANS_MOST);
     }
     return !trace->full;
 }
@@ -157,7 +157,7 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
         fprintf(stderr, "ccsim: --at is not between --from and the end, %.10g ms and %.10g ms\n",
                 (double)point.spec.warmup_ns / 1e6, (double)(point.spec.warmup_ns + point.spec.duration_ns) / 1e6);
         end = LAB_USAGE;
-    } else if (!look(&point.spec, &trace, arguments->at_ns, &error)) {
+    } else if (!record_trace(&point.spec, &trace, arguments->at_ns, &error)) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
         end = LAB_USAGE;
     } else if (!write_files(&trace, &words, text_string(&folder))) {
@@ -179,8 +179,8 @@ static int too_many(const struct experiment *experiment) {
     const struct experiment_facts *facts = experiment_facts(experiment);
     struct text select = {0};
     experiment_select(experiment, 0, &select);
-    fprintf(stderr, "ccsim: a trace is of one run, and here are %zu points: pick one, for example%s\n", facts->points,
-            text_string(&select));
+    fprintf(stderr, "ccsim: the config has %zu points, but a trace shows one run. Pick one, for example%s\n",
+            facts->points, text_string(&select));
     text_free(&select);
     return LAB_USAGE;
 }
@@ -191,7 +191,7 @@ int cli_trace(int argc, char **argv) {
     struct text errors = {0}, again = {0};
     cli_parse(&argp, argc, argv, &arguments);
     if (arguments.for_ns == 0) {
-        cli_bad_usage(arguments.command, "--for: 0 is no time to look at");
+        cli_bad_usage(arguments.command, "--for: the length is 0. Give a duration such as 100ms");
     }
     add_command(&arguments, argc, argv, &again);
     struct experiment_request request = cli_request(&arguments.config);

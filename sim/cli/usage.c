@@ -17,13 +17,13 @@ const struct cli_command cli_commands[] = {
     {"run", cli_run, "run an experiment: table, CSV files, figures"},
     {"merge", cli_merge, "join the shards of one experiment"},
     {"plot", cli_plot, "draw the figures of a results folder again"},
-    {"plan", cli_plan, "capacity planning: how much is carried while an objective is met"},
-    {"trace", cli_trace, "the timeline of one short run, and who waits for whom"},
+    {"plan", cli_plan, "capacity planning: find the highest load that meets an objective"},
+    {"trace", cli_trace, "draw the timeline and the wait-for graph of one short run"},
     {"play", cli_play, "feed a written schedule to algorithms, step by step"},
-    {"check", cli_check, "judge a written schedule: serializable, recoverable, anomalies, with reasons"},
-    {"storm", cli_storm, "random small worlds through every algorithm and the checker"},
-    {"list", cli_list, "algorithms, workloads, metrics, options, reasons: one line each"},
-    {"help", cli_help, "the manual entry of a command, key, algorithm, workload or metric"},
+    {"check", cli_check, "judge a written schedule: serializability, recovery, anomalies"},
+    {"storm", cli_storm, "test the algorithms in small random simulations"},
+    {"list", cli_list, "list the algorithms, workloads, metrics, options and abort reasons"},
+    {"help", cli_help, "explain a command, option, algorithm, workload, metric or term"},
 };
 const size_t cli_command_count = sizeof cli_commands / sizeof cli_commands[0];
 

@@ -42,11 +42,11 @@ struct cascade_txn {
 
 enum cascade_how { CASCADE_READ, CASCADE_OVERWRITE };
 
-#define CASCADE_OPTION_RECOVERABLE(struct_type, member, when)                                                        \
-    {                                                                                                                \
-        .name = "recoverable", .type = OPTION_BOOL, .offset = offsetof(struct_type, member), .fallback = "yes",      \
-        .help = when "a commit waits for those whose uncommitted rows were read or overwritten; no: it may turn out" \
-                     " to have read what was rolled back"                                                            \
+#define CASCADE_OPTION_RECOVERABLE(struct_type, member, when)                                                         \
+    {                                                                                                                 \
+        .name = "recoverable", .type = OPTION_BOOL, .offset = offsetof(struct_type, member), .fallback = "yes",       \
+        .help = when "a commit waits for the writers of the uncommitted rows that the transaction read or overwrote." \
+                     " With no, a committed transaction may have read data that is rolled back later"                 \
     }
 
 void cascade_start(struct cascade *cascade, bool recoverable, size_t tail_offset);

@@ -214,8 +214,8 @@ static uint64_t cost_of(struct cc *cc, const struct deadlock_options *options, c
 
 /* Whether `a` is a better victim than `b`. The option spare_after decides first, then the cost. In a tie, the
  * younger transaction is the victim. */
-static bool goes_before(struct cc *cc, const struct deadlock_options *options, const struct txn *a, const struct txn *b,
-                        const struct txn *requester) {
+static bool is_better_victim(struct cc *cc, const struct deadlock_options *options, const struct txn *a,
+                             const struct txn *b, const struct txn *requester) {
     bool a_spared = a->search.victim_count >= options->spare_after;
     bool b_spared = b->search.victim_count >= options->spare_after;
     if (a_spared != b_spared) {
@@ -230,7 +230,7 @@ static struct txn *choose_victim(struct cc *cc, const struct deadlock_options *o
                                  const struct txn *requester) {
     struct txn *victim = cc->search.items[begin];
     for (size_t i = begin + 1; i < begin + length; i++) {
-        if (goes_before(cc, options, cc->search.items[i], victim, requester)) {
+        if (is_better_victim(cc, options, cc->search.items[i], victim, requester)) {
             victim = cc->search.items[i];
         }
     }
@@ -250,7 +250,7 @@ static const struct txn *waiter_of(const struct cc *cc, size_t begin, size_t len
 
 /* The earliest statement that `holder` must undo to unblock `waiter`: the statement that took the conflicting lock.
  * If `holder` is only ahead in the queue, this is its current statement. */
-static uint32_t first_in_the_way(const struct txn *holder, const struct txn *waiter) {
+static uint32_t first_blocking_statement(const struct txn *holder, const struct txn *waiter) {
     const struct lock *request = waiter->locks.queued;
     uint32_t mark = holder->statement;
     if (request == NULL) {
@@ -273,11 +273,11 @@ static uint32_t mark_of(const struct cc *cc, const struct deadlock_options *opti
     if (options->rollback == ROLLBACK_WHOLE || victim->backs >= BACKS_MAX) {
         return 0;
     }
-    uint32_t mark = first_in_the_way(victim, waiter_of(cc, begin, length, victim));
+    uint32_t mark = first_blocking_statement(victim, waiter_of(cc, begin, length, victim));
     return mark > 1 ? mark : 0;
 }
 
-static void sacrifice(struct cc *cc, struct txn *victim) {
+static void roll_back_victim(struct cc *cc, struct txn *victim) {
     uint32_t mark = victim->back_to;
     if (mark > 0) {
         txn_back(cc, victim, mark);
@@ -310,14 +310,14 @@ static bool break_cycles(struct cc *cc, const struct deadlock_options *options, 
         struct txn *victim = cc->condemned.items[i];
         victim->search.condemned = false;
         if (!refused) {
-            sacrifice(cc, victim);
+            roll_back_victim(cc, victim);
         } else if (victim != txn) {
             victim->search.victim_count--;
             victim->back_to = 0;
         }
     }
     if (refused && txn->back_to > 0) {
-        sacrifice(cc, txn);
+        roll_back_victim(cc, txn);
         return false;
     }
     return refused;
@@ -342,7 +342,7 @@ static void break_all_cycles(struct cc *cc, const struct deadlock_options *optio
         const struct txn *closer = options->victim == VICTIM_REQUESTER ? closer_of(cc, begin, length) : NULL;
         struct txn *victim = choose_victim(cc, options, begin, length, closer);
         victim->back_to = mark_of(cc, options, begin, length, victim);
-        sacrifice(cc, victim);
+        roll_back_victim(cc, victim);
     }
 }
 

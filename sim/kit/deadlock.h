@@ -42,34 +42,37 @@ extern const char *const deadlock_detect_choices[], *const deadlock_victim_choic
                                                         *const deadlock_rollback_choices[];
 
 /* Rows for an option table. `member` is the struct deadlock_options in `struct_type`. */
-#define DEADLOCK_OPTIONS(struct_type, member, default_victim)                                                        \
-    {.name = "detect",                                                                                               \
-     .type = OPTION_CALL,                                                                                            \
-     .offset = offsetof(struct_type, member.detect),                                                                 \
-     .fallback = "wait",                                                                                             \
-     .min = 1e-6,                                                                                                    \
-     .choices = deadlock_detect_choices,                                                                             \
-     .help = "when to search for deadlocks: on every wait, periodically, or when a wait has lasted so long"},        \
-        {.name = "victim",                                                                                           \
-         .type = OPTION_CHOICE,                                                                                      \
-         .offset = offsetof(struct_type, member.victim),                                                             \
-         .fallback = default_victim,                                                                                 \
-         .choices = deadlock_victim_choices,                                                                         \
-         .help = "which transaction of the cycle is aborted; youngest: the latest first begin, kept over restarts"}, \
-    {                                                                                                                \
-        .name = "spare_after", .type = OPTION_COUNT, .offset = offsetof(struct_type, member.spare_after),            \
-        .fallback = "never", .min = 1, .max = 1e6, .flags = OPTION_MAY_BE_NEVER,                                     \
-        .help = "spare a transaction that was a victim so many times, if another of the cycle was not"               \
+#define DEADLOCK_OPTIONS(struct_type, member, default_victim)                                                     \
+    {.name = "detect",                                                                                            \
+     .type = OPTION_CALL,                                                                                         \
+     .offset = offsetof(struct_type, member.detect),                                                              \
+     .fallback = "wait",                                                                                          \
+     .min = 1e-6,                                                                                                 \
+     .choices = deadlock_detect_choices,                                                                          \
+     .help = "when to search for deadlocks. wait: at every wait. period: periodically. after: when a "            \
+             "transaction has waited for this duration"},                                                         \
+        {.name = "victim",                                                                                        \
+         .type = OPTION_CHOICE,                                                                                   \
+         .offset = offsetof(struct_type, member.victim),                                                          \
+         .fallback = default_victim,                                                                              \
+         .choices = deadlock_victim_choices,                                                                      \
+         .help = "which transaction of a deadlock cycle becomes the victim. A transaction's age counts from its " \
+                 "first attempt"},                                                                                \
+    {                                                                                                             \
+        .name = "spare_after", .type = OPTION_COUNT, .offset = offsetof(struct_type, member.spare_after),         \
+        .fallback = "never", .min = 1, .max = 1e6, .flags = OPTION_MAY_BE_NEVER,                                  \
+        .help = "a transaction that was a deadlock victim this many times is spared if another transaction of "   \
+                "the cycle was not"                                                                               \
     }
 
 /* An additional option for algorithms that implement cc_ops.back. With `partial`, start() must set
  * cc->keeps_programs. */
-#define DEADLOCK_OPTION_ROLLBACK(struct_type, member)                                                              \
-    {                                                                                                              \
-        .name = "rollback", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member.rollback),               \
-        .fallback = "whole", .choices = deadlock_rollback_choices,                                                 \
-        .help = "how far a victim is rolled back: to its begin, or to the statement that took the lock which the " \
-                "next one of the cycle waits for, to go on from there"                                             \
+#define DEADLOCK_OPTION_ROLLBACK(struct_type, member)                                                     \
+    {                                                                                                     \
+        .name = "rollback", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member.rollback),      \
+        .fallback = "whole", .choices = deadlock_rollback_choices,                                        \
+        .help = "how far a deadlock victim is rolled back. whole: it aborts. partial: it resumes at the " \
+                "statement that took the lock for which the next transaction of the cycle waits"          \
     }
 
 /* Call when `txn` is about to wait, or must keep waiting after a wake-up. Searches for deadlocks at once or sets a

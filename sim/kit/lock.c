@@ -73,7 +73,8 @@ static void unhold(struct txn *txn, struct lock *lock) {
 static inline bool is_empty(const struct lock_queue *more) {
     static const struct lock_queue nothing;
     size_t begin = offsetof(struct lock_queue, first);
-    return memcmp((const char *)more + begin, (const char *)&nothing + begin, sizeof nothing - begin) == 0;
+    size_t end = offsetof(struct lock_queue, sleepers_last) + sizeof(void *); /* padding may follow */
+    return memcmp((const char *)more + begin, (const char *)&nothing + begin, end - begin) == 0;
 }
 
 /* Only a never used object needs clearing, because queues return to the pool empty. */
@@ -175,7 +176,7 @@ static void unlink_granted(struct lock_head *head, struct lock *lock) {
     }
 }
 
-static void take_away(struct lock_head *head, struct lock *lock) {
+static void remove_granted(struct lock_head *head, struct lock *lock) {
     struct lock_queue *more = lock_more(head);
     if (more != NULL && more->oldest == lock) {
         more->oldest = NULL;
@@ -187,7 +188,7 @@ static void take_away(struct lock_head *head, struct lock *lock) {
 }
 
 static void strengthen(struct cc *cc, struct lock *lock, enum lock_mode mode) {
-    take_away(lock->head, lock);
+    remove_granted(lock->head, lock);
     lock->mode = (uint8_t)mode;
     note_since(lock, mode, lock->owner->statement);
     place(cc, lock->head, lock);
@@ -322,7 +323,7 @@ void lock_cancel(struct cc *cc, struct txn *txn) {
     }
     struct lock_head *head = request->head;
     struct lock_queue *more = lock_more(head);
-    bool stood_in_the_way = request->gap || request->previous == NULL;
+    bool may_unblock = request->gap || request->previous == NULL;
     if (request->gap) {
         list_remove(&more->inserts_first, &more->inserts_last, request);
     } else {
@@ -330,7 +331,7 @@ void lock_cancel(struct cc *cc, struct txn *txn) {
     }
     txn->locks.queued = NULL;
     pool_put(&cc->locks, request);
-    if (stood_in_the_way) { /* otherwise the first request is still blocked */
+    if (may_unblock) { /* otherwise the first request is still blocked */
         grant_waiters(cc, head);
     }
 }
@@ -389,7 +390,7 @@ void lock_gap_enqueue(struct cc *cc, struct txn *txn, struct row *bound) {
 
 /* ---- Releasing ---- */
 
-static void give_back_gap(struct cc *cc, struct lock *lock) {
+static void release_gap(struct cc *cc, struct lock *lock) {
     struct lock_head *head = lock->head;
     list_remove(&lock_more(head)->gaps, NULL, lock);
     lock_row(lock)->gap = NULL;
@@ -399,13 +400,13 @@ static void give_back_gap(struct cc *cc, struct lock *lock) {
 }
 
 /* Releases a lock that the caller has already removed from its owner's list. */
-static void give_back(struct cc *cc, struct lock *lock) {
+static void release(struct cc *cc, struct lock *lock) {
     if (lock->gap) {
-        give_back_gap(cc, lock);
+        release_gap(cc, lock);
         return;
     }
     struct lock_head *head = lock->head;
-    take_away(head, lock);
+    remove_granted(head, lock);
     lock_row(lock)->lock = NULL;
     pool_put(&cc->locks, lock);
     if (lock_more(head) != NULL) {
@@ -416,12 +417,12 @@ static void give_back(struct cc *cc, struct lock *lock) {
 void lock_weaken(struct cc *cc, struct lock *lock, enum lock_mode mode) {
     if (mode == MODE_NONE) {
         unhold(lock->owner, lock);
-        give_back(cc, lock);
+        release(cc, lock);
         return;
     }
     struct lock_head *head = lock->head;
     CHECK(!lock->gap && mode != (enum lock_mode)lock->mode && lock_covers((enum lock_mode)lock->mode, mode));
-    take_away(head, lock);
+    remove_granted(head, lock);
     for (int above = (int)lock_direct(mode) + 1; above < LOCK_DIRECT; above++) {
         lock->since[above] = 0;
     }
@@ -456,7 +457,7 @@ static struct lock *release_unwanted(struct cc *cc, struct txn *txn) {
                 *wanted_end = lock;
                 wanted_end = &lock->held_next;
             } else {
-                give_back(cc, lock);
+                release(cc, lock);
             }
         }
     }
@@ -501,7 +502,7 @@ static __attribute__((noinline)) void release_objects(struct cc *cc, struct txn 
     for (struct lock *next; wanted != NULL; wanted = next) {
         next = wanted->held_next;
         if (!hand_over(cc, wanted)) {
-            give_back(cc, wanted);
+            release(cc, wanted);
         }
     }
 }

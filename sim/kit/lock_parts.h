@@ -7,16 +7,17 @@
 /* The waiting requests and gap locks of one record. Freed when it has no requests, no gap locks and no cached
  * `oldest`. */
 struct lock_queue {
-    struct lock *granted;       /* must be the first member, for lock_granted */
-    struct lock *first, *last;  /* requests for the record */
-    size_t strong;              /* number of requests in modes other than S and IS */
-    struct lock *upgrades_last; /* the last upgrade; upgrades queue first */
-    struct lock *aside_last;    /* the last request moved by lock_step_aside; these follow the upgrades */
-    struct lock *gaps;          /* granted gap locks */
-    struct lock *oldest;        /* the granted lock of the oldest owner; NULL: not known */
+    _Alignas(LOCK_HEAD_ALIGNMENT) struct lock *granted; /* must be the first member, for lock_granted */
+    struct lock *first, *last;                          /* requests for the record */
+    size_t strong;                                      /* number of requests in modes other than S and IS */
+    struct lock *upgrades_last;                         /* the last upgrade; upgrades queue first */
+    struct lock *aside_last; /* the last request moved by lock_step_aside; these follow the upgrades */
+    struct lock *gaps;       /* granted gap locks */
+    struct lock *oldest;     /* the granted lock of the oldest owner; NULL: not known */
     struct lock *inserts_first, *inserts_last;   /* inserts that wait for the gap locks */
     struct lock *sleepers_first, *sleepers_last; /* granted locks whose owner waits: lock_sleepers.c */
 };
+_Static_assert(_Alignof(struct lock_queue) > LOCK_THIN_MASK, "the address of a queue must not look like a thin lock");
 
 /* Whether the mode is S or IS. Such locks never conflict with each other. */
 static inline bool lock_only_reads(int mode) { return mode == MODE_S || mode == MODE_IS; }

@@ -27,7 +27,7 @@ void locking_stop(struct cc *cc) {
 enum cc_status locking_begin(struct cc *cc, struct txn *txn) {
     const struct locking *how = locking_of(cc);
     txn->locks.on_every_read = txn->level != LEVEL_RU && how->phantoms != PHANTOMS_PREDICATE;
-    txn->locks.start_thin = txn->locks.on_every_read && txn->level == LEVEL_SER && !how->shrinks;
+    txn->locks.start_thin = LOCK_THIN_ENABLED && txn->locks.on_every_read && txn->level == LEVEL_SER && !how->shrinks;
     return CC_OK;
 }
 
@@ -38,7 +38,7 @@ static void cancel(struct cc *cc, struct txn *txn) {
 }
 
 /* Lets the algorithm decide whether the queued request waits. Withdraws the request if it does not. */
-ALWAYS_INLINE enum cc_status stay(struct cc *cc, struct txn *txn) {
+ALWAYS_INLINE enum cc_status decide_wait(struct cc *cc, struct txn *txn) {
     enum cc_status status = locking_of(cc)->conflict(cc, txn);
     if (status != CC_WAIT) {
         cancel(cc, txn);
@@ -48,9 +48,9 @@ ALWAYS_INLINE enum cc_status stay(struct cc *cc, struct txn *txn) {
 
 /* Decides whether a request in a table's predicate queue waits. Both `patience` and the algorithm must allow the
  * wait. */
-static enum cc_status stay_in_line(struct cc *cc, struct txn *txn, enum patience patience) {
+static enum cc_status decide_predicate_wait(struct cc *cc, struct txn *txn, enum patience patience) {
     if (patience == BLOCK && locking_of(cc)->waits) {
-        return stay(cc, txn);
+        return decide_wait(cc, txn);
     }
     cancel(cc, txn);
     if (patience == SKIP_LOCKED) {
@@ -60,11 +60,11 @@ static enum cc_status stay_in_line(struct cc *cc, struct txn *txn, enum patience
 }
 
 /* Acquires a lock that the transaction does not hold in this mode yet. */
-static __attribute__((noinline)) enum cc_status take_anew(struct cc *cc, struct txn *txn, struct row *row,
-                                                          enum lock_mode mode, enum patience patience) {
+static __attribute__((noinline)) enum cc_status take_new(struct cc *cc, struct txn *txn, struct row *row,
+                                                         enum lock_mode mode, enum patience patience) {
     if (txn->locks.queued != NULL) {
         CHECK(txn->locks.queued->head == lock_head_of(row->record)); /* a waiter must repeat the same request */
-        return stay(cc, txn);
+        return decide_wait(cc, txn);
     }
     txn->work.locks++;
     if (lock_acquire(cc, txn, row, mode)) {
@@ -80,20 +80,20 @@ static __attribute__((noinline)) enum cc_status take_anew(struct cc *cc, struct 
         return txn_refuse(txn, locking_of(cc)->reason);
     }
     lock_enqueue(cc, txn, row, mode);
-    return stay(cc, txn);
+    return decide_wait(cc, txn);
 }
 
 enum cc_status locking_take(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode,
                             enum patience patience) {
     enum lock_mode held = lock_held(txn, row);
-    return held != MODE_NONE && lock_covers(held, mode) ? CC_OK : take_anew(cc, txn, row, mode, patience);
+    return held != MODE_NONE && lock_covers(held, mode) ? CC_OK : take_new(cc, txn, row, mode, patience);
 }
 
 /* SKIP LOCKED applies only to rows, so such a scan still waits for its predicate lock. */
 static enum cc_status take_predicate(struct cc *cc, struct txn *txn, const struct range *range,
                                      enum patience patience) {
     bool taken = predicate_lock_scan(cc, &locking_of(cc)->predicates, txn, range);
-    return taken ? CC_OK : stay_in_line(cc, txn, patience == SKIP_LOCKED ? BLOCK : patience);
+    return taken ? CC_OK : decide_predicate_wait(cc, txn, patience == SKIP_LOCKED ? BLOCK : patience);
 }
 
 enum cc_status locking_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
@@ -152,9 +152,9 @@ static inline enum cc_status read_free(struct cc *cc, struct txn *txn, struct ro
 }
 
 /* Reads at READ UNCOMMITTED or with predicate locks, where some rows need no lock. */
-static __attribute__((noinline)) enum cc_status read_otherwise(struct cc *cc, struct txn *txn, struct row *row,
-                                                               enum intent intent, enum patience patience,
-                                                               struct version **seen) {
+static __attribute__((noinline)) enum cc_status read_maybe_unlocked(struct cc *cc, struct txn *txn, struct row *row,
+                                                                    enum intent intent, enum patience patience,
+                                                                    struct version **seen) {
     bool by_predicate = locking_of(cc)->phantoms == PHANTOMS_PREDICATE;
     if (txn->level == LEVEL_RU && intent == SEE) {
         *seen = row->own != NULL ? row->own : store_newest(cc->store, row->table, row->key, row->record);
@@ -171,11 +171,11 @@ static __attribute__((noinline)) enum cc_status read_otherwise(struct cc *cc, st
 }
 
 /* Reads for a transaction that does not use thin locks. */
-static __attribute__((noinline)) enum cc_status read_for_now(struct cc *cc, struct txn *txn, struct row *row,
-                                                             enum intent intent, enum patience patience,
-                                                             struct version **seen) {
+static __attribute__((noinline)) enum cc_status read_without_thin(struct cc *cc, struct txn *txn, struct row *row,
+                                                                  enum intent intent, enum patience patience,
+                                                                  struct version **seen) {
     if (!txn->locks.on_every_read) {
-        return read_otherwise(cc, txn, row, intent, patience, seen);
+        return read_maybe_unlocked(cc, txn, row, intent, patience, seen);
     }
     bool is_free = lock_acquire_free(cc, txn, row, locking_mode_to_see[intent]);
     return is_free ? read_free(cc, txn, row, intent, CLAIMED, seen) : read_busy(cc, txn, row, intent, patience, seen);
@@ -185,7 +185,7 @@ static __attribute__((noinline)) enum cc_status read_for_now(struct cc *cc, stru
 enum cc_status locking_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience,
                             struct version **seen) {
     if (!txn->locks.start_thin) {
-        return read_for_now(cc, txn, row, intent, patience, seen);
+        return read_without_thin(cc, txn, row, intent, patience, seen);
     }
     bool is_free = lock_acquire_thin(txn, row, locking_mode_to_see[intent]);
     enum claimed claimed = intent == SEE_WRITE ? CLAIMED_ALONE : CLAIMED;
@@ -226,7 +226,7 @@ enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row
     if (txn->locks.queued == NULL) {
         lock_gap_enqueue(cc, txn, bound);
     }
-    return stay(cc, txn);
+    return decide_wait(cc, txn);
 }
 
 /* Checks a write against the predicate locks of other transactions. An insert ignores NOWAIT and SKIP LOCKED here,
@@ -235,7 +235,7 @@ static enum cc_status pass_predicates(struct cc *cc, struct txn *txn, const stru
                                       enum patience patience, const struct version *base) {
     struct image after = txn_change_result(cc, txn, row, base);
     bool passes = predicate_lock_change(cc, &locking_of(cc)->predicates, txn, row, after);
-    return passes ? CC_OK : stay_in_line(cc, txn, change == PUT_INSERT ? BLOCK : patience);
+    return passes ? CC_OK : decide_predicate_wait(cc, txn, change == PUT_INSERT ? BLOCK : patience);
 }
 
 enum cc_status locking_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -282,7 +282,7 @@ static void release_short(struct cc *cc, struct txn *txn) {
     }
 }
 
-static __attribute__((noinline)) void give_back_short(struct cc *cc, struct txn *txn, bool failed) {
+static __attribute__((noinline)) void release_after_statement(struct cc *cc, struct txn *txn, bool failed) {
     if (failed) {
         lock_forget_statement(cc, txn, txn->statement);
         predicate_lock_release(cc, &locking_of(cc)->predicates, txn, txn->statement);
@@ -294,7 +294,7 @@ static __attribute__((noinline)) void give_back_short(struct cc *cc, struct txn 
 
 void locking_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     if (failed || txn->level != LEVEL_SER) {
-        give_back_short(cc, txn, failed);
+        release_after_statement(cc, txn, failed);
     }
 }
 

@@ -56,14 +56,16 @@ struct locking {
 #define LOCKING_OPTION_PHANTOMS_OF(struct_type, member, names, what)                                                \
     {                                                                                                               \
         .name = "phantoms", .type = OPTION_CHOICE, .offset = offsetof(struct_type, member), .fallback = "next_key", \
-        .choices = names, .help = "how scans are protected: by locks on records and the gaps before them, " what    \
+        .choices = names,                                                                                           \
+        .help = "how scans are protected against phantoms. next_key: locks on the records and the gaps before "     \
+                "them. " what                                                                                       \
     }
 #define LOCKING_OPTION_PHANTOMS(struct_type, member)                          \
     LOCKING_OPTION_PHANTOMS_OF(struct_type, member, locking_phantoms_choices, \
-                               "not at all, or by locks on what they ask for")
+                               "none: no protection. predicate: locks on the range and the condition of the scan")
 /* The option `phantoms` for algorithms without predicate locks. */
 #define LOCKING_OPTION_PHANTOMS_BY_KEY(struct_type, member) \
-    LOCKING_OPTION_PHANTOMS_OF(struct_type, member, locking_phantoms_by_key_choices, "or not at all")
+    LOCKING_OPTION_PHANTOMS_OF(struct_type, member, locking_phantoms_by_key_choices, "none: no protection")
 
 void locking_start(struct cc *cc, struct locking how);
 void locking_stop(struct cc *cc);

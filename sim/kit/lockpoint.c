@@ -92,8 +92,8 @@ static bool may_ask_again(struct cc *cc, const struct txn *txn) {
 void lockpoint_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     struct lockpoint_txn *tail = tail_of(txn);
     locking_statement_end(cc, txn, failed);
-    tail->told = tail->told || (txn->last_lock && !failed);
-    tail->reached = tail->reached || (tail->told && !may_ask_again(cc, txn));
+    tail->declared = tail->declared || (txn->last_lock && !failed);
+    tail->reached = tail->reached || (tail->declared && !may_ask_again(cc, txn));
     if (tail->reached) {
         shrink(cc, txn);
     }

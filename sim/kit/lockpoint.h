@@ -23,7 +23,7 @@ struct lockpoint {
     bool keeps_writes; /* X locks on written rows are held to the end */
 };
 struct lockpoint_txn {
-    bool told; /* the program has declared that it needs no more locks */
+    bool declared; /* the program has declared that it needs no more locks */
     bool reached;
 };
 /* The algorithm's options must begin with this struct. */

@@ -493,7 +493,7 @@ static bool has_out_before(const struct serial *serial, uint64_t moment) {
 
 /* When `serial` ends, decides whether the snapshots of the read-only transactions that watch it have become safe or
  * unsafe. */
-static void tell_watchers(struct siread_table *table, struct serial *serial) {
+static void update_watchers(struct siread_table *table, struct serial *serial) {
     while (serial->watchers.count > 0) {
         struct serial *watcher = serial->watchers.items[0];
         list_drop(&serial->watchers, watcher);
@@ -535,7 +535,7 @@ void siread_commit(struct siread_table *table, struct serial *serial) {
     serial->committed = ++table->clock;
     serial->read_only = serial->read_only || (table->rule == SIREAD_READ_ONLY && !serial->wrote);
     stop_watching(serial);
-    tell_watchers(table, serial);
+    update_watchers(table, serial);
     serial->txn = NULL;
     if (table->committed_last != NULL) {
         table->committed_last->committed_next = serial;
@@ -563,7 +563,7 @@ static void erase(struct siread_table *table, struct serial *serial) {
 
 void siread_abort(struct siread_table *table, struct serial *serial) {
     stop_watching(serial);
-    tell_watchers(table, serial);
+    update_watchers(table, serial);
     erase(table, serial);
 }
 
