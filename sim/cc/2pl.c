@@ -1,14 +1,14 @@
 /* 2pl - rigorous two-phase locking with deadlock detection.
  *
- * S, U and X locks, FIFO queues that nobody overtakes but upgrades, all locks held to the end. Waiting is unlimited, so
- * cycles can form: they are searched for on every wait, periodically, or when a wait has lasted long (`detect`), and
- * the `victim` rule says who of a cycle is aborted.
+ * A transaction holds its S, U and X locks until it ends. Queues are FIFO, except that upgrades go first. Waits have
+ * no time limit, so deadlocks can form. The option `detect` chooses when to search for them: at every wait,
+ * periodically, or after a long wait. The option `victim` chooses which transaction of a cycle aborts.
  *
- * Invariants: those of kit/lock.h; with detect = wait no cycle of live waiters outlasts the instant that closed it.
- * Paper: Eswaran, Gray, Lorie, Traiger, "The notions of consistency and predicate locks in a database system" (1976);
- * the U mode and upgrades after Gray and Reuter (1993).
- * Differs from the paper: ranges are protected by next-key locks unless phantoms = predicate; then a predicate meets the
- * images of one row instead of other predicates (kit/predicate_lock.h). */
+ * Invariants: see kit/lock.h. With detect = wait, each cycle is broken in the instant in which it forms.
+ * Paper: Eswaran, Gray, Lorie, Traiger, "The notions of consistency and predicate locks in a database system"
+ * (1976). The U mode and upgrades follow Gray and Reuter (1993).
+ * Differs from the paper: next-key locks protect ranges by default. With phantoms = predicate, a predicate is tested
+ * against the values of a changed row, not against other predicates (kit/predicate_lock.h). */
 #include "sim/cc/cc.h"
 #include "sim/kit/deadlock.h"
 #include "sim/kit/locking.h"

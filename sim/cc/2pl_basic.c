@@ -1,30 +1,31 @@
-/* 2pl-basic - two-phase locking as the textbooks begin with it: serializable, and no more.
+/* 2pl-basic - textbook two-phase locking: serializable, but not strict.
  *
- * As `2pl`, but from the lock point on every lock goes as soon as its row has been used for the last time, X too, long
- * before the commit. So others read and overwrite what may be undone; if it is, they go with it, and those that saw
- * something of theirs. With recoverable = yes a commit waits for those whose rows were read or overwritten; with no, it
- * does not, and what it has read may turn out never to have been (G1a).
+ * Works like `2pl` up to the lock point. From then on, a transaction releases each lock, even X, after its last use
+ * of the row. So other transactions can read and overwrite uncommitted data. If the writer rolls back, they abort
+ * too, and so do the transactions that depend on them (a cascade).
+ * With recoverable = yes, a commit waits for the writers of all data that the transaction read or overwrote. With
+ * recoverable = no, a transaction may commit after reading data that is rolled back later (G1a).
  *
- * Invariants: those of kit/lockpoint.h and kit/cascade.h. Nobody has anything of its own in a row that it does not hold
- * X on and may still use: so nobody rewrites what others have seen.
- * Paper: Eswaran, Gray, Lorie, Traiger (1976); recoverability and cascades: Bernstein, Hadzilacos, Goodman, "Concurrency
- * control and recovery in database systems" (1987), sections 1.2 and 3.2.
- * Differs from the paper: ranges are protected by next-key locks; who overwrote what is undone goes too; a program may say
- * where its lock point is, else it is at prepare. */
+ * Invariants: see kit/lockpoint.h and kit/cascade.h. A transaction keeps X on a written row as long as it may use
+ * the row again, so it never rewrites a value that another transaction has seen.
+ * Paper: Eswaran, Gray, Lorie, Traiger (1976). For recoverability and cascades: Bernstein, Hadzilacos, Goodman,
+ * "Concurrency control and recovery in database systems" (1987), sections 1.2 and 3.2.
+ * Differs from the paper: next-key locks protect ranges. A cascade also aborts transactions that only overwrote the
+ * data. The lock point is at prepare, unless the program declares an earlier one. */
 #include "sim/cc/cc.h"
 #include "sim/kit/cascade.h"
 #include "sim/kit/lockpoint.h"
 
 struct two_phase_basic_options {
-    struct lockpoint_options lockpoint; /* first */
+    struct lockpoint_options lockpoint; /* must be the first member */
     bool recoverable;
 };
 struct two_phase_basic {
-    struct lockpoint lockpoint; /* first */
+    struct lockpoint lockpoint; /* must be the first member */
     struct cascade cascade;
 };
 struct two_phase_basic_txn {
-    struct lockpoint_txn lockpoint; /* first */
+    struct lockpoint_txn lockpoint; /* must be the first member */
     struct cascade_txn cascade;
 };
 
@@ -54,12 +55,12 @@ static bool is_unrecoverable(const void *chosen) {
 static enum cc_status basic_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                  enum patience patience, struct version **seen) {
     enum cc_status status = lockpoint_read(cc, txn, row, intent, patience, seen);
-    row->claimed = CLAIMED_NOT; /* claim looks at whose version it replaces */
+    row->claimed = CLAIMED_NOT; /* basic_claim must run: it records the dependency on the writer */
     return status == CC_OK ? cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience) : status;
 }
 
-/* It depends on who wrote what it replaces as soon as it has the lock: what others have asked for, which it may have to wait
- * for then, is compared with that. */
+/* Records the dependency on the writer of the replaced version as soon as the row is locked. It cannot come later:
+ * lockpoint_claim already tests that version against other transactions' predicate locks, and may wait for them. */
 static enum cc_status basic_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base) {
     enum cc_status status = lockpoint_take(cc, txn, row, change, patience);
@@ -107,7 +108,7 @@ static void basic_blockers(struct cc *cc, const struct txn *waiting, struct txn_
 
 const struct cc_ops cc_2pl_basic = {
     .name = "2pl-basic",
-    .summary = "two-phase locking, everything unlocked from the lock point on: dirty reads, cascades",
+    .summary = "two-phase locking: releases all locks from the lock point on, so aborts can cascade",
     .paper = "Eswaran, Gray, Lorie, Traiger 1976",
     .flags = CC_SHOWS_DIRTY,
     .unrecoverable = is_unrecoverable,

@@ -1,24 +1,23 @@
-/* 2pl-conservative - two-phase locking that takes all locks before the first step: no deadlock, and no abort.
+/* 2pl-conservative - two-phase locking that takes all locks at the begin, so that it needs no aborts.
  *
- * At its begin a transaction asks for its footprint and walks it in order of table and key, taking each lock in the
- * strongest mode that it will need there; where one conflicts it waits, holding those before. Then it runs, and gives
- * everything back at its end. Ranges are walked row by row. What the program does not want in the end stays locked.
+ * The program declares its accesses in advance (its plan). At the begin, the transaction walks the plan in order of
+ * table and key, and ranges row by row. It takes each lock in the strongest mode that it will need. At a conflict it
+ * waits and keeps its earlier locks. It releases all locks at its end, even those that it did not use.
  *
- * Gaps, with phantoms = next_key: a range takes, besides each row it meets, the gap before it; where it ends, and at each
- * key of its own that it will name, it cuts the gap, so that no gap lock reaches beyond the place where its owner
- * stands. Who cuts a gap leaves both parts locked by all who had the whole. An insert cuts the gap at its key and waits
- * until nobody else holds what is behind the cut; later scans meet its key and wait there.
+ * With phantoms = next_key, a range also locks the gap before each of its rows. The walk splits a gap at the end of
+ * the range and at each key that the plan names, so no gap lock reaches beyond the position of the walk. All holders
+ * of a split gap hold both parts. An insert splits the gap at its key and waits until no other transaction holds the
+ * upper part. Later scans find its key and wait there.
  *
  * Invariants
- *  1. A transaction that waits at a key holds nothing at or behind that key, but for the gaps up to it: whom it waits
- *     for waits further on, or runs. So there is no cycle, and nobody searches.
- *  2. After its begin a transaction meets nothing that it has not locked: a row that became visible in a range of its own
- *     since then is absent for everybody, because its gap is locked.
+ *  1. A transaction that waits at a key holds no lock on a higher key. Its blockers run, or wait further on in the
+ *     same order. So no cycle can form, and no deadlock search is needed.
+ *  2. After its begin, a transaction has a lock on every existing row that it meets. A record that appeared in one
+ *     of its ranges since then is absent for all transactions, because the gap is locked.
  * Paper: Bernstein, Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems" (1987), section 3.5.
- * Differs from the paper: there a scheduler grants all of a transaction's locks at once or none; here they are taken one
- * by one, in one order for all. With phantoms = none a scan may meet rows that came after the begin; they are locked when
- * they are met, and so is everything by a program that cannot tell its footprint (configs refuse those): such waits
- * may close cycles, which are searched for as in 2pl. */
+ * Differs from the paper: locks are taken one by one in a global order, not all at once. Two cases take locks after
+ * the begin and detect deadlocks as 2pl does: scans that meet new rows with phantoms = none, and programs without a
+ * plan (which configs reject). */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/deadlock.h"
@@ -28,26 +27,27 @@ struct conservative_options {
     int phantoms;
 };
 
-/* Where the walk stops: a key, and what is wanted there. */
+/* A key at which the walk takes locks, and the locks that it needs there. */
 struct stop {
     struct table *table;
     int64_t key;
     bool gap, insert;
-    enum lock_mode mode; /* of the record; MODE_NONE: only the gap before it */
+    enum lock_mode mode; /* lock on the record; MODE_NONE: only the gap before it is locked */
 };
 
-/* How far the walk has come: the items before `first` lie behind it, and so do the keys before `position` of the table of
- * that item. A stop at which it waits stands: what others do meanwhile may put a nearer one behind it. */
+/* Progress of the walk through the plan. The items before `first` are done, and so are the keys below `position` in
+ * that item's table. `stop` is kept during a wait: a new search could find an earlier key that appeared meanwhile. */
 struct conservative_txn {
     size_t first;
     int64_t position;
     struct stop stop;
     bool under_way, stopped;
-    bool planned; /* the program told its footprint */
+    bool planned; /* the program declared its accesses */
 };
 
 static const struct option options[] = {
-    LOCKING_OPTION_PHANTOMS_BY_KEY(struct conservative_options, phantoms), /* what will be written is not known */
+    /* predicate locks would need the new values */
+    LOCKING_OPTION_PHANTOMS_BY_KEY(struct conservative_options, phantoms),
 };
 static const struct option_table table = OPTION_TABLE(options, struct conservative_options);
 
@@ -56,25 +56,25 @@ static bool locks_gaps(const struct cc *cc) {
     return ((const struct locking *)cc->state)->phantoms == PHANTOMS_NEXT_KEY;
 }
 
-/* May waits close cycles? */
-static bool is_searched(const struct cc *cc, const struct txn *txn) {
+/* Whether the transaction's waits can form a cycle, so that a deadlock search is needed. */
+static bool may_deadlock(const struct cc *cc, const struct txn *txn) {
     return !locks_gaps(cc) || !tail_of(txn)->planned;
 }
 
 static enum cc_status conflict(struct cc *cc, struct txn *txn) {
     static const struct deadlock_options found_at_once = {
         .detect = {.choice = DETECT_WAIT}, .victim = VICTIM_YOUNGEST, .spare_after = OPTION_UNLIMITED};
-    return is_searched(cc, txn) ? deadlock_on_wait(cc, &found_at_once, txn) : CC_WAIT;
+    return may_deadlock(cc, txn) ? deadlock_on_wait(cc, &found_at_once, txn) : CC_WAIT;
 }
 
-/* ---- Where the walk goes ---- */
+/* ---- Finding the next key to lock ---- */
 
-/* The last key at which the item has anything to lock: of a range's gaps, the one behind its last key. */
+/* The last key at which the item needs a lock. For a scan with gap locks, this is the key after its range. */
 static int64_t end_of(const struct cc *cc, const struct planned *item) {
     return item->scan ? item->last + locks_gaps(cc) : item->key;
 }
 
-/* The first stop of the item at or behind `from`; false if it has none. */
+/* Finds the first key >= `from` at which the item needs a lock. Returns false if there is none. */
 static bool stop_of(const struct cc *cc, const struct planned *item, int64_t from, int64_t *stop) {
     int64_t begin = from > item->key ? from : item->key;
     if (begin > end_of(cc, item)) {
@@ -89,7 +89,7 @@ static bool stop_of(const struct cc *cc, const struct planned *item, int64_t fro
     return !beyond || locks_gaps(cc);
 }
 
-/* What is wanted at the stop, of all the items that reach it. */
+/* Combines in `stop` the locks that all items of the plan need at its key. */
 static void gather(const struct cc *cc, const struct footprint *plan, size_t first, struct stop *stop) {
     static const enum lock_mode modes[] = {
         [PLANNED_READ] = MODE_S, [PLANNED_LOCK] = MODE_U, [PLANNED_WRITE] = MODE_X, [PLANNED_INSERT] = MODE_X};
@@ -107,7 +107,7 @@ static void gather(const struct cc *cc, const struct footprint *plan, size_t fir
     }
 }
 
-/* The next stop of the walk; false if it is over. */
+/* Sets walk->stop to the next key to lock. Returns false at the end of the plan. */
 static bool find_stop(const struct cc *cc, const struct footprint *plan, struct conservative_txn *walk) {
     struct stop *stop = &walk->stop;
     while (walk->first < plan->count) {
@@ -129,13 +129,13 @@ static bool find_stop(const struct cc *cc, const struct footprint *plan, struct 
             gather(cc, plan, walk->first, stop);
             return true;
         }
-        walk->first = i; /* the next table's */
+        walk->first = i; /* first item of the next table */
         walk->position = INT64_MIN;
     }
     return false;
 }
 
-/* ---- What it does there ---- */
+/* ---- Taking the locks ---- */
 
 static void add_holder(void *context, const struct lock *lock) {
     if (lock->gap && !lock->waits) {
@@ -143,7 +143,7 @@ static void add_holder(void *context, const struct lock *lock) {
     }
 }
 
-/* Takes the gap before the row. If that cuts a gap in two, who holds it holds both parts. */
+/* Locks the gap before the row. If this splits a gap, each holder of that gap gets a lock on both parts. */
 static void take_gap(struct cc *cc, struct txn *txn, const struct stop *stop, struct row *row) {
     uint32_t number = txn_row_number(txn, row);
     int64_t key;
@@ -164,7 +164,7 @@ static void take_gap(struct cc *cc, struct txn *txn, const struct stop *stop, st
     lock_gap(cc, txn, &txn->rows.items[number]);
 }
 
-/* An insert, which has cut its gap: waits until the part behind it is nobody else's. */
+/* For an insert that has split its gap: waits until no other transaction holds the upper part. */
 static enum cc_status await_gap(struct cc *cc, struct txn *txn, const struct stop *stop) {
     int64_t key;
     store_next(cc->store, stop->table, stop->key + 1, lock_bounds_gap, &key);
@@ -211,7 +211,7 @@ static enum cc_status take_stop(struct cc *cc, struct txn *txn, const struct sto
     return status;
 }
 
-/* Behind the stop. */
+/* Advances the walk past its current stop. */
 static void walk_on(const struct footprint *plan, struct conservative_txn *walk) {
     walk->stopped = false;
     if (walk->stop.key < INT64_MAX) {
@@ -224,7 +224,7 @@ static void walk_on(const struct footprint *plan, struct conservative_txn *walk)
     walk->position = INT64_MIN;
 }
 
-/* Repeated after each wake: goes on where it stood. */
+/* Takes all locks of the plan. After a wait, the repeated call continues at the same key. */
 static enum cc_status begin(struct cc *cc, struct txn *txn) {
     struct conservative_txn *walk = tail_of(txn);
     const struct footprint *plan = txn_plan(cc, txn);
@@ -241,12 +241,11 @@ static enum cc_status begin(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* ---- The rest is that of the other schemes, but that one that planned gives nothing back early: its locks belong to no
- * statement ---- */
+/* ---- Statements: planned locks belong to no statement, so a rollback or a failed statement keeps them ---- */
 
 static enum cc_status read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience,
                            struct version **seen) {
-    if (is_searched(cc, txn) || row->lock != NULL) {
+    if (may_deadlock(cc, txn) || row->lock != NULL) {
         return locking_read(cc, txn, row, intent, patience, seen);
     }
     *seen = store_newest(cc->store, row->table, row->key, row->record);
@@ -273,7 +272,7 @@ static void start(struct cc *cc) {
 
 const struct cc_ops cc_2pl_conservative = {
     .name = "2pl-conservative",
-    .summary = "two-phase locking, all locks before the first step, in key order",
+    .summary = "two-phase locking: takes all locks in key order before the first statement",
     .paper = "Bernstein, Hadzilacos, Goodman 1987",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

@@ -1,14 +1,14 @@
-/* 2pl-strict - strict two-phase locking: what was read is free again at the lock point, what was written at the end.
+/* 2pl-strict - strict two-phase locking: releases read locks from the lock point on, write locks at the end.
  *
- * As `2pl`, but S and U locks, and those on gaps, go when the transaction has its last lock and has used the row for the
- * last time; X locks stay until the deferred writes are done. So nobody sees or overwrites what may be undone: no
- * cascades. An X under which nothing was written is only a read lock and goes as such.
+ * Works like `2pl` up to the lock point. From then on, a transaction releases each S, U and gap lock after its last
+ * use. X locks stay until the deferred writes are done. So no transaction sees uncommitted data, and aborts do not
+ * cascade. An X lock on a row that was not written counts as a read lock.
  *
- * Invariants: those of kit/lockpoint.h and kit/lock.h. Serialized in the order of lock points: of two that conflict by a
- * read the reader may be the one that commits later.
+ * Invariants: see kit/lockpoint.h and kit/lock.h. The serial order is the order of the lock points. It can differ
+ * from the commit order: a reader may commit after the transaction that overwrote the row.
  * Paper: Bernstein, Hadzilacos, Goodman, "Concurrency control and recovery in database systems" (1987), section 3.2.
- * Differs from the paper: ranges are protected by next-key locks; a program may say where its lock point is, else it is at
- * prepare. */
+ * Differs from the paper: next-key locks protect ranges. The lock point is at prepare, unless the program declares
+ * an earlier one. */
 #include "sim/cc/cc.h"
 #include "sim/kit/lockpoint.h"
 
@@ -19,7 +19,7 @@ static void start(struct cc *cc) { lockpoint_start(cc, true); }
 
 const struct cc_ops cc_2pl_strict = {
     .name = "2pl-strict",
-    .summary = "two-phase locking, reads unlocked at the lock point",
+    .summary = "two-phase locking: releases read locks from the lock point on, write locks at the end",
     .paper = "Bernstein, Hadzilacos, Goodman 1987",
     .options = &table,
     .state_size = sizeof(struct lockpoint),

@@ -1,10 +1,10 @@
-/* 2pl-timeout - rigorous two-phase locking that takes a long wait for a deadlock: who has waited for lock_timeout
- * aborts.
+/* 2pl-timeout - rigorous two-phase locking in which a transaction aborts after waiting for lock_timeout.
  *
- * No graph, no search; deadlocks last as long as the timeout, and long waits that are no deadlock are cut off too.
+ * There is no deadlock search. A deadlock lasts until the first timeout, and long waits without a deadlock abort
+ * too.
  *
- * Invariant: nobody waits longer than lock_timeout.
- * Paper: none; the way of many products. Gray and Reuter (1993), chapter 7, discuss it.
+ * Invariant: no wait lasts longer than lock_timeout.
+ * Paper: none. Many products work this way; see Gray and Reuter (1993), chapter 7.
  * Differs from the paper: nothing. */
 #include "sim/cc/cc.h"
 #include "sim/kit/locking.h"
@@ -19,12 +19,12 @@ static const struct option options[] = {
      .type = OPTION_DURATION,
      .offset = offsetof(struct timeout_options, lock_timeout_ns),
      .fallback = "50ms",
-     .help = "a wait that lasts so long aborts the transaction"},
+     .help = "a transaction aborts when it has waited this long for a lock"},
     LOCKING_OPTION_PHANTOMS(struct timeout_options, phantoms),
 };
 static const struct option_table table = OPTION_TABLE(options, struct timeout_options);
 
-/* The timer belongs to the wait: hints do not start it anew. */
+/* Sets the timer when the wait begins. A wakeup without a grant does not restart it. */
 static enum cc_status conflict(struct cc *cc, struct txn *txn) {
     const struct timeout_options *chosen = cc->options;
     if (txn->state != TXN_WAITING) {
@@ -45,7 +45,7 @@ static void start(struct cc *cc) {
 
 const struct cc_ops cc_2pl_timeout = {
     .name = "2pl-timeout",
-    .summary = "rigorous two-phase locking, long waits abort",
+    .summary = "rigorous two-phase locking: a transaction aborts if it waits too long",
     .paper = "none",
     .levels = LOCKING_LEVELS,
     .level = LEVEL_SER,

@@ -1,13 +1,14 @@
-/* lock-rc - READ COMMITTED by locks: read locks to the end of the statement, write locks to the end.
+/* lock-rc - READ COMMITTED by locks: read locks last for the statement, write locks for the transaction.
  *
- * A read waits for the writer of its row, so it sees what is committed; but once its statement is over others may change
- * the row: reads are not repeatable, and who reads, then writes from what it read, can lose another's update between
- * the two. FOR UPDATE, whose locks are long, is the remedy. Deadlocks are detected.
+ * A read waits for the writer of its row, so it sees only committed data. After the statement, other transactions
+ * may change the row. So reads are not repeatable, and a read followed by a write can lose an update. FOR UPDATE
+ * prevents that, because its locks last for the transaction. Deadlocks are detected.
  *
- * Invariants: those of kit/lock.h and kit/locking.h.
- * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995), table 2.
- * Differs from the paper: predicates are locked as next-key ranges; short is to the end of the statement, so that one
- * statement sees one state of what it has read so far. */
+ * Invariants: see kit/lock.h and kit/locking.h.
+ * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995), table
+ * 2.
+ * Differs from the paper: next-key locks replace predicate locks. Short locks last for the whole statement, so the
+ * rows that a statement has read do not change while it runs. */
 #include "sim/cc/cc.h"
 #include "sim/kit/duration.h"
 
@@ -17,7 +18,7 @@ static const struct option_table table = OPTION_TABLE(options, struct duration_o
 
 const struct cc_ops cc_lock_rc = {
     .name = "lock-rc",
-    .summary = "read locks to the end of the statement",
+    .summary = "read committed by locks: read locks last until the end of the statement",
     .paper = "Berenson et al. 1995",
     .levels = 1u << LEVEL_RC,
     .level = LEVEL_RC,

@@ -1,13 +1,14 @@
-/* lock-rr - REPEATABLE READ by locks: rows read stay locked to the end, ranges only to the end of the statement.
+/* lock-rr - REPEATABLE READ by locks: row locks last for the transaction, a read's gap locks for the statement.
  *
- * S on every row a read looks at, X on what is written, both to the end; the gaps of a scan are given back when its
- * statement ends, so that a row inserted afterwards is a phantom for the next scan. Rows read cannot change: no lost
- * update, no write skew on rows. Deadlocks are detected.
+ * A read takes S on every row that it examines, and a write takes X. Rows that were read cannot change, so there are
+ * no lost updates and no write skew on rows. A scan releases its gap locks when its statement ends, so a second scan
+ * can find newly inserted rows (phantoms). Deadlocks are detected.
  *
- * Invariants: those of kit/lock.h and kit/locking.h.
- * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995), table 2.
- * Differs from the paper: predicates are locked as next-key ranges, a scan's unmatched rows as rows; short is to the end
- * of the statement; FOR UPDATE takes U. */
+ * Invariants: see kit/lock.h and kit/locking.h.
+ * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995), table
+ * 2.
+ * Differs from the paper: next-key locks replace predicate locks, so a scan also locks rows that do not match. Short
+ * locks last for the whole statement. FOR UPDATE takes U. */
 #include "sim/cc/cc.h"
 #include "sim/kit/duration.h"
 
@@ -17,7 +18,7 @@ static const struct option_table table = OPTION_TABLE(options, struct duration_o
 
 const struct cc_ops cc_lock_rr = {
     .name = "lock-rr",
-    .summary = "long locks on rows, short ones on ranges",
+    .summary = "repeatable read by locks: rows stay locked until the commit, but phantoms are possible",
     .paper = "Berenson et al. 1995",
     .levels = 1u << LEVEL_RR,
     .level = LEVEL_RR,

@@ -1,13 +1,14 @@
-/* lock-ru - READ UNCOMMITTED by locks: plain reads take no locks at all, write locks are held to the end.
+/* lock-ru - READ UNCOMMITTED by locks: plain reads take no locks, write locks last for the transaction.
  *
- * A read sees the newest version, committed or not, and never waits: dirty reads. Writers lock, so that nobody overwrites
- * what is not committed (no G0), and a rollback restores what was there. A statement that writes sees the rows it writes
- * under X: an increment in one statement loses nothing, a value read before does. Deadlocks are detected.
+ * A read never waits and sees the newest version, even an uncommitted one (a dirty read). Write locks prevent dirty
+ * writes (G0), so a rollback can restore the old value. A writing statement reads its rows under X. So an increment
+ * in one statement is safe, but a write computed from an earlier read can lose an update. Deadlocks are detected.
  *
- * Invariants: those of kit/lock.h and kit/locking.h.
- * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995), table 2.
- * Differs from the paper: predicates of writes are locked as next-key ranges; the transactions may write, which the
- * standard leaves to the other levels. */
+ * Invariants: see kit/lock.h and kit/locking.h.
+ * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995), table
+ * 2.
+ * Differs from the paper: next-key locks replace the predicate locks of writes. Transactions may write, which the
+ * SQL standard forbids at this level. */
 #include "sim/cc/cc.h"
 #include "sim/kit/duration.h"
 
@@ -17,7 +18,7 @@ static const struct option_table table = OPTION_TABLE(options, struct duration_o
 
 const struct cc_ops cc_lock_ru = {
     .name = "lock-ru",
-    .summary = "reads without locks, write locks to the end",
+    .summary = "read uncommitted by locks: reads take no locks, write locks last until the commit",
     .paper = "Berenson et al. 1995",
     .levels = 1u << LEVEL_RU,
     .level = LEVEL_RU,

@@ -1,20 +1,22 @@
-/* mgl - multi-granularity locking: rigorous two-phase locking that may lock rows, pages, a table or the whole database.
+/* mgl - multi-granularity locking: rigorous two-phase locking of rows, pages, tables or the whole database.
  *
- * Fine locks let more transactions run side by side, coarse ones cost less: one request instead of thousands. Here each
- * transaction locks at its `granularity` and announces that on all that is coarser, from the database down, so that
- * transactions of different granularity see each other (kit/granule.h). Conversions go before new requests, cycles of
- * waiters across all levels are searched for as in 2pl.
+ * Fine locks allow more concurrency, and coarse locks need fewer requests. A transaction locks at its `granularity`
+ * and takes intention locks on all coarser levels, from the database down. These reveal conflicts between locks of
+ * different granularity (kit/granule.h). Upgrades queue before new requests. Deadlocks are detected as in 2pl,
+ * across all levels.
  *
- * Escalation: a transaction that has come to hold `escalation` locks of rows (or pages) in one table asks for a lock on
- * the table instead, strong enough for all of them. It never waits for it: if others stand in the way it goes on with
- * fine locks and asks again every `escalation_retry` locks, as SQL Server does with 5,000 and 1,250.
+ * Escalation: a transaction that holds `escalation` row or page locks in one table requests one table lock that
+ * covers them all. It never waits for that lock. At a conflict it continues with fine locks and tries again after
+ * each `escalation_retry` further locks. The defaults, 5,000 and 1,250, are those of SQL Server.
  *
- * Ranges: the gap before each row of a scan, as in 2pl, unless the lock on a page or table covers it. SKIP LOCKED passes
- * over rows that are locked by themselves or with what contains them, but a scan waits until it may be in the table.
+ * A scan locks the gap before each row, unless a page or table lock covers the gap. SKIP LOCKED skips rows that are
+ * locked directly or through a coarser lock, but a scan always waits for its own lock on the table.
  *
- * Invariants: those of kit/lock.h and kit/granule.h; whoever holds X on a table meets no gap lock of others in it.
- * Paper: Gray, Lorie, Putzolu, Traiger, "Granularity of locks and degrees of consistency in a shared data base" (1976).
- * Differs from the paper: gaps; U locks; escalation; `auto` chooses by what the program says it will access. */
+ * Invariants: see kit/lock.h and kit/granule.h. While a transaction holds X on a table, no other transaction has a
+ * gap lock in it.
+ * Paper: Gray, Lorie, Putzolu, Traiger, "Granularity of locks and degrees of consistency in a shared data base"
+ * (1976).
+ * Differs from the paper: adds gap locks, U locks, escalation and granularity = auto. */
 #include "sim/cc/cc.h"
 #include "sim/kit/deadlock.h"
 #include "sim/kit/granule.h"
@@ -37,20 +39,22 @@ static const struct option options[] = {
      .offset = offsetof(struct mgl_options, granularity),
      .fallback = "row",
      .choices = granularity_choices,
-     .help = "what transactions lock; auto: a table if they say they will access `escalation` rows, else rows"},
+     .help = "the unit that transactions lock. auto: tables if the program declares at least `escalation` "
+             "accesses, otherwise rows"},
     {.name = "escalation",
      .type = OPTION_COUNT,
      .offset = offsetof(struct mgl_options, escalation),
      .fallback = "5000",
      .max = 1e9,
-     .help = "row or page locks of one table at which a lock on the table is tried, without waiting; 0: never"},
+     .help = "number of row or page locks in one table at which a transaction tries to lock the whole table "
+             "instead, without waiting. 0: never"},
     {.name = "escalation_retry",
      .type = OPTION_COUNT,
      .offset = offsetof(struct mgl_options, escalation_retry),
      .fallback = "1250",
      .min = 1,
      .max = 1e9,
-     .help = "further locks after which it is tried again"},
+     .help = "number of further locks after which a transaction retries a failed lock escalation"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct mgl_options);
 
@@ -60,10 +64,10 @@ struct mgl {
 };
 struct mgl_txn {
     enum granule goal;
-    uint32_t pending;                    /* 1 + number of what it waits to lock for the first time */
+    uint32_t pending;                    /* while waiting for a new lock: 1 + its index in txn->rows; else 0 */
     uint32_t count[STORE_TABLES_MAX];    /* row or page locks held, by table */
-    uint32_t next_try[STORE_TABLES_MAX]; /* how many at the next attempt to escalate; 0: `escalation` */
-    /* How far the scan of `statement` has come: `upto` - 1 is the latest key it met. */
+    uint32_t next_try[STORE_TABLES_MAX]; /* count at which to try escalation again; 0: at `escalation` */
+    /* Progress of the scan in `statement`: the last key that it met is `upto` - 1. */
     uint32_t statement;
     int64_t upto;
 };
@@ -91,7 +95,7 @@ static void stop(struct cc *cc) {
     locking_stop(cc);
 }
 
-/* A program that cannot tell what it will access locks rows, and escalates. */
+/* Chooses the granularity for `auto`. A program that does not declare its size starts with row locks. */
 static enum granule choose(struct cc *cc, const struct txn *txn) {
     uint64_t footprint = cc->harness->remaining(cc->harness->world, txn);
     int64_t many = options_of(cc)->escalation;
@@ -106,10 +110,10 @@ static enum cc_status begin(struct cc *cc, struct txn *txn) {
 
 /* ---- Escalation ---- */
 
-/* Does it lock tables, or all of them, to begin with? */
+/* Whether the transaction's granularity is the table or the database. */
 static bool is_whole(const struct mgl_txn *tail) { return tail->goal >= GRANULE_TABLE; }
 
-/* One more lock of a row or page is held. */
+/* Counts a new row or page lock, and tries to escalate if the count has reached the threshold. */
 static void count_lock(struct cc *cc, struct txn *txn, const struct table *of) {
     const struct mgl_options *chosen = options_of(cc);
     uint32_t *count = &tail_of(txn)->count[of->index], *next = &tail_of(txn)->next_try[of->index];
@@ -125,7 +129,7 @@ static void count_lock(struct cc *cc, struct txn *txn, const struct table *of) {
     }
 }
 
-/* What a rollback has left. */
+/* Recounts the transaction's row or page locks after a rollback. */
 static void count_again(const struct cc *cc, struct txn *txn) {
     struct mgl_txn *tail = tail_of(txn);
     for (int i = 0; i < STORE_TABLES_MAX; i++) {
@@ -142,7 +146,7 @@ static void count_again(const struct cc *cc, struct txn *txn) {
 
 /* ---- Locking ---- */
 
-/* Locks the row, or what contains it. */
+/* Locks txn->rows[number] at the transaction's granularity: the row itself, or its page, table or database. */
 static enum cc_status lock_for(struct cc *cc, struct txn *txn, uint32_t number, enum lock_mode mode,
                                enum patience patience) {
     struct mgl_txn *tail = tail_of(txn);
@@ -195,7 +199,7 @@ static void note_range(struct row *granule, uint32_t statement) {
     granule->read_statement = granule->read_statement != 0 ? granule->read_statement : statement;
 }
 
-/* Is what the scan must see of the gap on one page, and that page locked? */
+/* Whether the scanned part of the gap lies within one page that the transaction has locked. */
 static bool page_covers(struct cc *cc, struct txn *txn, const struct range *range, uint32_t number) {
     struct mgl_txn *tail = tail_of(txn);
     const struct row *row = &txn->rows.items[number];
@@ -205,7 +209,7 @@ static bool page_covers(struct cc *cc, struct txn *txn, const struct range *rang
         return false;
     }
     if (low > high) {
-        return true; /* there is no key between */
+        return true; /* the gap contains no key of the range */
     }
     struct table *pages = &granules_of(cc)->pages[range->table->index];
     struct row *page = pages->end != NULL ? txn_find_row(txn, pages, granule_page(cc, high)) : NULL;
@@ -251,7 +255,7 @@ static enum cc_status mgl_range(struct cc *cc, struct txn *txn, const struct ran
     return status;
 }
 
-/* ---- Giving back ---- */
+/* ---- Rollbacks ---- */
 
 static void mgl_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     if (failed) {
@@ -271,7 +275,7 @@ static const struct record *mgl_granule(struct cc *cc, const struct table *of, i
 
 const struct cc_ops cc_mgl = {
     .name = "mgl",
-    .summary = "locks on rows, pages, tables or all, announced above; escalation",
+    .summary = "multi-granularity locking: locks rows, pages, tables or the database, with lock escalation",
     .paper = "Gray, Lorie, Putzolu, Traiger 1976",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

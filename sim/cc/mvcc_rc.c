@@ -1,22 +1,20 @@
-/* mvcc-rc - read committed over versions: a snapshot for each statement.
+/* mvcc-rc - multiversion READ COMMITTED: each statement has its own snapshot.
  *
- * Rules. A statement reads as of the moment it began, and never waits to read. A write locks its row until the end of
- * the transaction; so does a locking read. Writes and locking reads look for their rows in the statement's snapshot and
- * lock only what matches there; then they take the row's newest version, which one that committed meanwhile may have
- * left, and test their condition again on it. A row that is gone or no longer matches is passed over and not kept
- * locked; a row that only now matches is not found. A deadlock is found on waiting.
+ * A plain read uses the statement's snapshot and never waits. A write or a locking read finds its rows in the
+ * snapshot and locks the matching ones until the transaction ends. It then tests its condition again on the row's
+ * newest version, which may have been committed meanwhile. If the row is deleted or no longer matches, it is skipped
+ * and unlocked. A row that matches only in a newer version is not found. Deadlocks are detected.
  *
- * Waiters on a row are first come, first served, as long as its version stays. When a change of it commits, the first in
- * line gets the row; the others then wait side by side for that one's end, outside of the line: newcomers come after
- * them, and of those who left the line together the last goes first. So it was measured on a real engine, where all of
- * them run for the new version at once.
+ * The queue of a row is FIFO until a change of the row commits. Then the first waiter gets the lock, and the other
+ * waiters leave the FIFO order: they are served before new requests, the last of them first. This order was measured
+ * on a real engine, in which all waiters race for the new version.
  *
- * Invariants: an uncommitted version belongs to the holder of the row's X lock, and is the newest of its row; a
- * snapshot is open during a statement only.
- * Paper: Berenson et al., "A critique of ANSI SQL isolation levels" (1995), "Oracle read consistency"; the second test
- * of the condition as in PostgreSQL.
- * Differs from the paper: rows are locked one by one as the statement comes to them, and a statement whose row was
- * changed goes on with the new version of that row instead of being started again. */
+ * Invariants: an uncommitted version is the newest of its row and belongs to the holder of the X lock. A snapshot is
+ * open only during a statement.
+ * Paper: Berenson et al., "A critique of ANSI SQL isolation levels" (1995), "Oracle read consistency". The second
+ * test of the condition follows PostgreSQL.
+ * Differs from the paper: a statement locks its rows one by one. If a row has changed, the statement continues with
+ * the new version instead of restarting. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/rowlock.h"
@@ -95,7 +93,7 @@ static void mvcc_rc_commit(struct cc *cc, struct txn *txn) {
     snapshot_close(cc, txn);
 }
 
-/* Who waited for a row that has changed goes after its new version, and the line dissolves. */
+/* Releases all locks. The remaining waiters of each changed row leave the FIFO order. */
 static void mvcc_rc_release(struct cc *cc, struct txn *txn) {
     if (!lock_is_waited_for(txn)) {
         lock_release_all(cc, txn);
@@ -123,7 +121,7 @@ static void mvcc_rc_timer(struct cc *cc, struct txn *txn, int tag) {
 
 const struct cc_ops cc_mvcc_rc = {
     .name = "mvcc-rc",
-    .summary = "read committed: a snapshot for each statement, writes on the newest version",
+    .summary = "read committed: each statement reads its own snapshot, and writes use the newest version",
     .paper = "Berenson et al. 1995",
     .levels = 1u << LEVEL_RC,
     .level = LEVEL_RC,

@@ -1,20 +1,21 @@
-/* mvto - multiversion timestamp ordering: reads are never refused.
+/* mvto - multiversion timestamp ordering: a read never causes an abort.
  *
- * A transaction's timestamp is that of its attempt, a new one at each restart. It reads the newest version that is not
- * younger than itself, and waits for its writer's end if that version is not committed. It writes just above that
- * version, also beneath younger ones; the write is refused (ts_late) if a younger transaction read that version. Scans
- * leave a read stamp on the version of every row they meet and on the gap before it; an insert into a gap that a younger
- * one scanned is refused.
+ * Each attempt has a new timestamp, txn->id. A transaction reads the newest version whose writer is not younger than
+ * itself. If that version is uncommitted, it waits for the writer to end. A write goes directly above that version,
+ * possibly below younger versions. The writer aborts (ts_late) if a younger transaction has read the replaced
+ * version. A scan leaves a read timestamp on each version and each gap that it passes. An insert aborts if a younger
+ * transaction has scanned the gap.
  *
  * Invariants
- *  1. Every chain of versions is in order of timestamps; the serial order is that of timestamps.
- *  2. Only the younger wait for the older: no deadlock.
- *  3. A version is kept until everybody alive began after the next one was committed: nobody else can have to see it.
- *  4. A write by key that found its row there relies on that: no delete is put beneath it. One that found none has read
- *     that there is none.
+ *  1. The versions of a row are in timestamp order, which is also the serial order.
+ *  2. A transaction waits only for older transactions, so there is no deadlock.
+ *  3. A version is kept until all live transactions began after the commit of the next version.
+ *  4. A write by key relies on the existence of its row, so no delete may be placed below it. If it finds no row,
+ *     that counts as a read of the absent row.
  * Paper: Reed, "Naming and synchronization in a decentralized computer system" (1978); Bernstein, Goodman,
  * "Multiversion concurrency control - theory and algorithms" (1983).
- * Differs from the paper: uncommitted versions are waited for, so that no cascade can come; gaps have read stamps. */
+ * Differs from the paper: readers wait for uncommitted versions, so aborts do not cascade. Gaps have read
+ * timestamps. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/timestamp.h"
@@ -27,9 +28,9 @@ struct mvto_options {
 static const struct option options[] = {VERSION_OPTIONS(struct mvto_options, versions)};
 static const struct option_table table = OPTION_TABLE(options, struct mvto_options);
 
-/* Behind each version. */
+/* Stored in the tail of each version. */
 struct version_mark {
-    uint64_t read; /* the youngest that read it */
+    uint64_t read; /* timestamp of the version's youngest reader */
 };
 
 static void mvto_start(struct cc *cc) { versions_start(cc, &((const struct mvto_options *)cc->options)->versions); }
@@ -40,7 +41,8 @@ static bool mvto_bounds_gap(const struct record *record) {
 
 static struct version_mark *version_mark_of(struct version *version) { return version_tail(version); }
 
-/* The record remembers the youngest reader of all versions, so that it stays when a version with a stamp would go. */
+/* Records the read on the version and on the record. The record's timestamp keeps the store from freeing the record
+ * while the read still matters. */
 static void stamp_read(struct txn *txn, struct row *row, struct version *version) {
     struct timestamp_mark *mark = timestamp_mark_of(row->record);
     mark->read = timestamp_max(mark->read, txn->id);
@@ -71,13 +73,13 @@ static enum cc_status mvto_read(struct cc *cc, struct txn *txn, struct row *row,
         return timestamp_wait(cc, txn, version, patience);
     }
     stamp_read(txn, row, version);
-    /* no younger one read it, and none wrote: it may be written, too */
+    /* If no younger transaction has read or written the row, a write needs no further check. */
     row->claimed = version_mark_of(version)->read == txn->id && version == row->record->newest;
     *seen = version;
     return CC_OK;
 }
 
-/* A row not written yet is to be changed: above `base`. */
+/* Checks the transaction's first write of a row. The new version will go directly above `base`. */
 static enum cc_status take(struct cc *cc, struct txn *txn, struct row *row, enum change change, enum patience patience,
                            struct version *base) {
     if (base->stamp == 0) {
@@ -99,7 +101,7 @@ static enum cc_status mvto_claim(struct cc *cc, struct txn *txn, struct row *row
                                  enum patience patience, struct version **base) {
     *base = row->own != NULL ? row->own : visible(cc, txn, row);
     if (change == LOCK_SHARE || change == LOCK_UPDATE) {
-        return CC_OK; /* has been read just now */
+        return CC_OK; /* mvto_read has just checked the row */
     }
     if (row->own == NULL) {
         enum cc_status status = take(cc, txn, row, change, patience, *base);
@@ -118,7 +120,7 @@ static void mvto_commit(struct cc *cc, struct txn *txn) {
     timestamp_end(cc, txn);
 }
 
-/* Its versions may stand beneath committed ones: they go before the old versions that its end sets free. */
+/* Removes the transaction's versions first: they may lie among the old versions that timestamp_end purges. */
 static void mvto_abort(struct cc *cc, struct txn *txn) {
     txn_undo(txn, cc->store, 0, false);
     timestamp_end(cc, txn);

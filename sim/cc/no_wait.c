@@ -1,7 +1,8 @@
-/* no-wait - rigorous two-phase locking that never waits: a request that conflicts aborts its transaction.
+/* no-wait - rigorous two-phase locking in which a conflicting request aborts its transaction.
  *
- * No wait, hence no deadlock; the price is restarts, which need a delay to be of use (restart.delay, adaptive unless
- * set): called immediate-restart by Agrawal, Carey and Livny.
+ * Without waits there are no deadlocks, but there are many restarts. A restart without a delay meets the same
+ * conflict again, so restart.delay is adaptive by default. Agrawal, Carey and Livny call this scheme
+ * immediate-restart.
  *
  * Invariant: no request is ever queued.
  * Paper: Tay, Goodman, Suri, "Locking performance in centralized databases" (1985).
@@ -25,7 +26,7 @@ static void start(struct cc *cc) {
 
 const struct cc_ops cc_no_wait = {
     .name = "no-wait",
-    .summary = "rigorous two-phase locking, a conflict aborts at once",
+    .summary = "rigorous two-phase locking: a transaction aborts instead of waiting",
     .paper = "Tay, Goodman, Suri 1985",
     .levels = LOCKING_LEVELS,
     .level = LEVEL_SER,

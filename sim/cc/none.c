@@ -1,7 +1,8 @@
-/* none - grants everything, and promises serializability all the same: the canary that audits and checkers must catch.
+/* none - no concurrency control. It falsely promises serializability, to test that the audits and the checker
+ * notice.
  *
- * Reads see the newest version, committed or not; writes go on top of it; nothing waits, nothing is refused.
- * Differs from the paper: there is none; Adya (1999) calls what is left below even PL-1. */
+ * A read sees the newest version, committed or not, and a write replaces it. No transaction waits or aborts.
+ * Paper: none. The histories do not even reach level PL-1 of Adya (1999). */
 #include "sim/cc/cc.h"
 
 static enum cc_status grant(struct cc *cc, struct txn *txn) {
@@ -55,7 +56,7 @@ static void none_blockers(struct cc *cc, const struct txn *waiting, struct txn_l
 
 const struct cc_ops cc_none = {
     .name = "none",
-    .summary = "grants everything: the canary that must be caught",
+    .summary = "no concurrency control: allows every access, so anomalies occur",
     .paper = "none",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

@@ -1,13 +1,11 @@
 /* occ - optimistic concurrency control with serial validation.
  *
- * Transactions read the newest committed versions without locks and write privately. At the end each enters the
- * critical section, in FIFO order, and is validated: it passes if nothing it read was overwritten by one that committed
- * since its start (check = start, the paper's rule) or since the read itself (check = version). Validation, log force
- * and the installing of its writes are one critical section: the next one validates when they are done.
+ * Transactions read the newest committed versions without locks and write privately. At its end, a transaction
+ * enters a critical section in FIFO order and is validated (kit/validation.h). It aborts if a row that it read was
+ * overwritten since its start (check = start, the paper's rule) or since the read (check = version). The critical
+ * section covers the validation, the log force and the installation of the writes.
  *
- * How the read set is held against what was committed since: kit/validation.h.
- *
- * Invariants: at most one transaction is between its validation and its commit; stamps are given in validation order.
+ * Invariants: at most one transaction is between validation and commit. Commit stamps are in validation order.
  * Paper: Kung, Robinson, "On optimistic methods for concurrency control" (1981), serial validation.
  * Differs from the paper: a transaction starts with its first statement. Locking reads are plain reads. */
 #include "sim/cc/cc.h"
@@ -26,11 +24,12 @@ static const struct option options[] = {
      .offset = offsetof(struct occ_options, check),
      .fallback = "start",
      .choices = check_choices,
-     .help = "what must not be overwritten: anything read, since the transaction's start or since it was read"},
+     .help = "when validation fails. start: a row that the transaction read was overwritten since the "
+             "transaction's start. version: the row was overwritten since it was read"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct occ_options);
 
-/* The critical section: who is in it, and who queues for it. */
+/* The transaction inside the critical section, and the queue for it. */
 struct occ_state {
     struct txn *inside;
     struct txn *first, *last;
@@ -60,7 +59,7 @@ static enum cc_status occ_read(struct cc *cc, struct txn *txn, struct row *row, 
     (void)intent;
     (void)patience;
     *seen = validation_read(cc, row);
-    row->claimed = CLAIMED; /* a claim would add nothing to what the read is validated for */
+    row->claimed = CLAIMED; /* validating the read also covers a write, so claim can be skipped */
     return CC_OK;
 }
 
@@ -170,7 +169,7 @@ static void occ_blockers(struct cc *cc, const struct txn *waiting, struct txn_li
 
 const struct cc_ops cc_occ = {
     .name = "occ",
-    .summary = "optimistic, serial validation against what committed since",
+    .summary = "optimistic: validates one transaction at a time against the commits since its start",
     .paper = "Kung, Robinson 1981",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

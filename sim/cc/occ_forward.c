@@ -1,22 +1,22 @@
-/* occ_forward - optimistic concurrency control validated forward, against those that still run.
+/* occ-forward - optimistic concurrency control that validates against the transactions that are still running.
  *
- * Transactions read the newest committed versions without locks and write privately. One that ends is validated against
- * the read sets of all that are active: who has read a row it wrote, or scanned a range it wrote into, would have to
- * come before it, and does not know yet whether it will. `resolve` says who gives way:
- *   kill   the readers are aborted: who comes to its end first wins;
- *   die    the one that is validated is aborted, and the readers go on.
- * From its validation until its writes are installed (the log force lies between), readers of its write set wait, or they
- * would read what is about to be replaced after the moment at which readers were looked for; so does a validation that
- * wrote the same rows. A transaction that has not written commits without any test.
+ * Transactions read the newest committed versions without locks and write privately. A transaction is active until
+ * it is validated or doomed. Validation looks for active transactions that have read or scanned a row that the
+ * committer wrote. The option `resolve` decides such a conflict:
+ *   kill   the readers abort
+ *   die    the committer aborts
+ * The log force lies between the validation and the installation of the writes. During that time, transactions that
+ * access the written rows wait, because the validation would have missed them. A committer that wrote the same rows
+ * waits too. A transaction without writes commits without validation.
  *
- * Each record counts the active that may rely on it, and the scanners are counted too: so a validation that meets none
- * of them knows at once what a look at every active transaction would tell it.
+ * For speed, each record counts the active transactions that have accessed it, and the active scanners are counted
+ * as well. If these counts are zero, a validation need not visit the active transactions.
  *
- * Invariants: the serial order is that of the validations; what a sealed transaction will install nobody active has read;
- * only sealed ones are waited for, and they never wait: no deadlock.
+ * Invariants: the serial order is the validation order. No active transaction has read a row that a sealed
+ * transaction will replace. All waits are for sealed transactions, which never wait, so there is no deadlock.
  * Paper: Haerder, "Observations on optimistic concurrency control schemes" (1984), forward-oriented validation.
- * Differs from the paper: several may be between validation and write phase at once; a write that needs nothing of its
- * row depends on its being there only. */
+ * Differs from the paper: several transactions may be between validation and write phase at once. A blind write
+ * depends only on the existence of its row. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 
@@ -32,26 +32,29 @@ static const struct option options[] = {
      .offset = offsetof(struct forward_options, resolve),
      .fallback = "kill",
      .choices = resolve_choices,
-     .help = "who gives way if an active transaction has read what is to be committed: the reader, or the committer"},
+     .help = "which transaction aborts if a committing transaction wrote a row that a running transaction has "
+             "read. kill: the reader. die: the committing transaction"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct forward_options);
 
-/* row->note, a set: a write without a read depends on whether the row is there; the record counts this attempt. */
+/* Bits of row->note. DEPENDS_ON_PRESENCE: a write depends on whether the row exists. IS_COUNTED: the record's
+ * `dependents` includes this attempt. */
 enum { DEPENDS_ON_PRESENCE = 1, IS_COUNTED = 2 };
 
-/* Those between begin and end, in order of beginning; how many of them are active, scan among the active, are sealed. */
+/* All live transactions in order of begin, and the numbers of active transactions, active scanners and sealed
+ * transactions among them. */
 struct forward_state {
     struct txn *first, *last;
     uint32_t active, scanners, sealed;
 };
 struct forward_txn {
     struct txn *next, *previous;
-    struct txn *awaited; /* the sealed transaction it waits for, or NULL */
-    bool scans;          /* is it counted as a scanner? */
-    bool withdrawn;      /* it is active no more */
+    struct txn *awaited; /* the sealed transaction that this one waits for, or NULL */
+    bool scans;          /* counted in forward_state.scanners */
+    bool withdrawn;      /* no longer counted as active */
 };
-/* In the tail of a record: the sealed transaction that is about to install a version of it; how many of the active have
- * met it (who relies on it is one of them). */
+/* Stored in the tail of each record: the sealed transaction that will install a version, and the number of active
+ * transactions that have accessed the record. */
 struct forward_head {
     struct txn *installer;
     uint32_t dependents;
@@ -73,7 +76,7 @@ static enum cc_status forward_begin(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* ---- Who may rely on what ---- */
+/* ---- Counting the active readers ---- */
 
 static void count_dependent(struct row *row) {
     if ((row->note & IS_COUNTED) == 0) {
@@ -82,7 +85,8 @@ static void count_dependent(struct row *row) {
     }
 }
 
-/* In the instant in which exec has noted a scan it asks for its range or for the row of its source. */
+/* Counts the transaction as a scanner after its first scan. The walker calls range or read in the instant in which
+ * it records a scan, so no validation misses one. */
 static void count_scanner(struct forward_state *state, struct txn *txn) {
     if (txn->scans.count > 0 && !tail_of(txn)->scans) {
         tail_of(txn)->scans = true;
@@ -90,7 +94,7 @@ static void count_scanner(struct forward_state *state, struct txn *txn) {
     }
 }
 
-/* Validated, doomed or at its end: what it relies on is in nobody's way any more. */
+/* Stops counting a validated, doomed or aborted transaction as active. Later validations ignore its reads. */
 static void withdraw(struct forward_state *state, struct txn *txn) {
     if (tail_of(txn)->withdrawn) {
         return;
@@ -157,7 +161,7 @@ static bool writes_into(const struct txn *txn, const struct table *written, int6
     return false;
 }
 
-/* A row that is about to be inserted cannot be met yet: the whole range waits. */
+/* A scan cannot see a row that is about to be inserted, so it waits for every sealed writer in its range. */
 static enum cc_status forward_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                     enum patience patience) {
     (void)intent;
@@ -214,7 +218,7 @@ static bool scanned(const struct txn *txn, const struct row *written) {
     return false;
 }
 
-/* Would installing `written` change what `reader` relies on? */
+/* Whether installing `written` would invalidate a read, a scan or a blind write of `reader`. */
 static bool relies_on(struct cc *cc, struct txn *reader, const struct row *written) {
     const struct row *row = txn_find_row(reader, written->table, written->key);
     if (row != NULL && row->read_statement != 0) {
@@ -233,7 +237,7 @@ static bool has_dependents(const struct txn *txn, size_t write) {
     return head_of(txn->rows.items[txn->writes.items[write].row].record)->dependents > 0;
 }
 
-/* Where the rows that it wrote and others have met show in the filters of those. */
+/* The txn->row_filter bits of the rows that `txn` wrote and that active transactions have accessed. */
 static uint64_t filter_of_contested(const struct txn *txn) {
     uint64_t bits = 0;
     for (size_t i = 0; i < txn->writes.count; i++) {
@@ -243,8 +247,9 @@ static uint64_t filter_of_contested(const struct txn *txn) {
     return bits;
 }
 
-/* Its price is that of holding one written row after another against the reader. */
-static bool is_in_the_way(struct cc *cc, struct txn *txn, uint64_t contested, struct txn *reader) {
+/* Whether `reader` relies on a row that `txn` wrote. Counts the work of comparing the rows one by one, even if the
+ * filter gives the answer at once. */
+static bool conflicts_with(struct cc *cc, struct txn *txn, uint64_t contested, struct txn *reader) {
     size_t compared = (reader->row_filter & contested) != 0 || reader->scans.count > 0 ? 0 : txn->writes.count;
     bool relies = false;
     CHECK(reader->scans.count == 0 || tail_of(reader)->scans);
@@ -256,7 +261,7 @@ static bool is_in_the_way(struct cc *cc, struct txn *txn, uint64_t contested, st
     return relies;
 }
 
-/* False: it gives way itself. */
+/* Dooms the conflicting readers. With resolve = die, returns false instead: `txn` must abort. */
 static bool validate(struct cc *cc, struct txn *txn) {
     const struct forward_options *chosen = cc->options;
     struct forward_state *state = cc->state;
@@ -266,7 +271,7 @@ static bool validate(struct cc *cc, struct txn *txn) {
         return true;
     }
     for (struct txn *reader = state->first; reader != NULL; reader = tail_of(reader)->next) {
-        if (tail_of(reader)->withdrawn || !is_in_the_way(cc, txn, contested, reader)) {
+        if (tail_of(reader)->withdrawn || !conflicts_with(cc, txn, contested, reader)) {
             continue;
         }
         if (chosen->resolve == RESOLVE_DIE) {
@@ -334,7 +339,7 @@ static void forward_blockers(struct cc *cc, const struct txn *waiting, struct tx
 
 const struct cc_ops cc_occ_forward = {
     .name = "occ-forward",
-    .summary = "optimistic, validated against the read sets of the active",
+    .summary = "optimistic: validates the writes against the reads of running transactions",
     .paper = "Haerder 1984",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

@@ -1,30 +1,29 @@
-/* occ_parallel - optimistic concurrency control with parallel validation.
+/* occ-parallel - optimistic concurrency control with parallel validation.
  *
- * As in occ, transactions read the newest committed versions and write privately; but validation does not wait for the
- * write phases of others. One that ends takes down who is between validation and the end of its write phase, the active
- * set, and passes if
- *   nothing it read was overwritten by one that committed since its start, and
- *   nobody in the active set writes what it read or writes itself.
- * Then it joins the active set until its writes are installed. Log forces overlap: commits are not capped at one at a
- * time. The price is that it fails for what an active one has not even installed yet.
+ * As in occ, transactions read the newest committed versions and write privately. But a validation does not wait for
+ * the write phases of other transactions. The transactions between validation and the end of their write phase form
+ * the active set. A transaction passes and joins that set if
+ *  - no row that it read was overwritten by a commit since its start, and
+ *  - no member of the active set writes a row that it read or wrote.
+ * So log forces can overlap. In return, a transaction can fail because of a write that is not installed yet.
  *
- * Invariants: the serial order is that of the validations; the write sets of the active set are disjoint, so installing
- * them in any order leaves the same; nobody waits.
+ * Invariants: the serial order is the validation order. The write sets in the active set are disjoint, so they can
+ * be installed in any order. No transaction waits.
  * Paper: Kung, Robinson, "On optimistic methods for concurrency control" (1981), section 5.
- * Differs from the paper: a validation is one instant, so that the active set holds none that may still fail. A
- * transaction starts with its first statement. Locking reads are plain reads. */
+ * Differs from the paper: validation is atomic, so no member of the active set can still fail. A transaction starts
+ * with its first statement. Locking reads are plain reads. */
 #include "sim/cc/cc.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/validation.h"
 
-/* The active set: validated, not yet installed. */
+/* The active set: validated transactions whose writes are not installed yet. */
 struct parallel_state {
     struct txn *first, *last;
 };
 struct parallel_txn {
     struct txn *next, *previous;
 };
-/* In the tail of a record: who of the active set writes it. */
+/* Stored in the tail of each record: the member of the active set that writes it, or NULL. */
 struct parallel_head {
     struct txn *writer;
 };
@@ -50,7 +49,7 @@ static enum cc_status parallel_read(struct cc *cc, struct txn *txn, struct row *
     (void)intent;
     (void)patience;
     *seen = validation_read(cc, row);
-    row->claimed = CLAIMED; /* a claim would add nothing to what the read is validated for */
+    row->claimed = CLAIMED; /* validating the read also covers a write, so claim can be skipped */
     return CC_OK;
 }
 
@@ -114,8 +113,8 @@ static bool writes_into(const struct txn *txn, const struct scan *scan) {
     return false;
 }
 
-/* Does one of the active set write what `txn` has read or written? */
-static bool meets_the_active(const struct parallel_state *state, struct txn *txn) {
+/* Whether a member of the active set writes a row that `txn` has read, scanned or written. */
+static bool conflicts_with_active_set(const struct parallel_state *state, struct txn *txn) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
         bool counts = row->read_statement != 0 || row->note != 0 || row->own != NULL;
@@ -135,7 +134,7 @@ static bool meets_the_active(const struct parallel_state *state, struct txn *txn
 }
 
 static enum cc_status parallel_prepare(struct cc *cc, struct txn *txn) {
-    if (!validation_passes(cc, txn, false, NULL) || meets_the_active(cc->state, txn)) {
+    if (!validation_passes(cc, txn, false, NULL) || conflicts_with_active_set(cc->state, txn)) {
         return txn_refuse(txn, REASON_VALIDATION);
     }
     join(cc->state, txn);
@@ -159,7 +158,7 @@ static void parallel_blockers(struct cc *cc, const struct txn *waiting, struct t
 
 const struct cc_ops cc_occ_parallel = {
     .name = "occ-parallel",
-    .summary = "optimistic, parallel validation with the active set",
+    .summary = "optimistic: validates while other transactions are still committing",
     .paper = "Kung, Robinson 1981",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

@@ -1,4 +1,4 @@
-/* registry.c - the list of all algorithms: a new one is a file beside this one, a declaration and a line here. */
+/* registry.c - the list of all algorithms. To add one, declare its cc_ops here and add it to cc_registry. */
 #include <string.h>
 
 #include "sim/cc/cc.h"

@@ -1,16 +1,17 @@
 /* si - snapshot isolation, first updater wins.
  *
- * Every read sees the versions committed when the transaction took its snapshot, at its first statement. A write, a
- * locking read or an insert locks the row; if the row changed since the snapshot the transaction aborts at once, if
- * another is changing it, it waits in FIFO order for that one's end: commit means abort, abort means the row is free.
- * Reads never wait. A cycle of waiting writers is a deadlock, by default at the cost of the one that closes it.
+ * A transaction takes its snapshot at its first statement. Reads see the versions committed before that, and never
+ * wait. A write, an insert or a locking read locks the row. If the row has changed since the snapshot, the
+ * transaction aborts at once. If another transaction is changing the row, it waits in FIFO order: it aborts if that
+ * writer commits, and continues if that writer aborts. Deadlocks are detected. By default, the victim is the
+ * transaction that closes the cycle.
  *
- * Invariants: a row has at most one uncommitted version, its lock holder's; every version an open snapshot sees is
+ * Invariants: a row's uncommitted versions belong to its lock holder. Every version that an open snapshot sees is
  * kept.
- * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995); first
+ * Paper: Berenson, Bernstein, Gray, Melton, O'Neil, O'Neil, "A critique of ANSI SQL isolation levels" (1995). First
  * updater wins as in PostgreSQL.
- * Differs from the paper: conflicts are found at the write, not at commit; the snapshot is taken by the first
- * statement. */
+ * Differs from the paper: conflicts are found at the write, not at the commit. The first statement takes the
+ * snapshot. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/rowlock.h"

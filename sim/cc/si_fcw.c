@@ -1,17 +1,16 @@
 /* si-fcw - snapshot isolation, first committer wins.
  *
- * Rules. Reads come from the snapshot, taken by the first statement, and never wait. Writes are private until the
- * commit, so that two transactions may both write a row; the first of them to prepare wins. At prepare a transaction is
- * refused if a row it wrote or read FOR UPDATE or FOR SHARE was changed by one that committed since the snapshot, or is
- * being changed by one that is prepared already: a sealed transaction counts as committed. Nobody ever waits.
+ * Reads use the transaction's snapshot. Writes are private until the commit, so two transactions may write the same
+ * row, and the first to prepare wins. Prepare checks each row that the transaction wrote or read FOR UPDATE or FOR
+ * SHARE. The transaction aborts if the row was changed since the snapshot, or if a sealed transaction will change
+ * it. No transaction ever waits.
  *
- * A record's tail counts the sealed transactions that will change it and those that read it with a lock. A writer is
- * refused beside either, so that what a locking read relied on holds up to the commit.
+ * Each record counts its sealed writers and its sealed locking readers. A writer aborts if either count is above
+ * zero, so a locking read stays valid until its commit.
  *
- * Invariants: at most one sealed transaction will change a record; the counts are zero while nobody is sealed.
+ * Invariants: a record has at most one sealed writer. The counts are zero while no transaction is sealed.
  * Paper: Berenson et al., "A critique of ANSI SQL isolation levels" (1995).
- * Differs from the paper: the snapshot is taken by the first statement, not at begin; NOWAIT and SKIP LOCKED find
- * nothing locked. */
+ * Differs from the paper: the first statement takes the snapshot. NOWAIT and SKIP LOCKED never find a locked row. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/snapshot.h"
@@ -24,10 +23,10 @@ struct fcw_options {
 static const struct option options[] = {VERSION_OPTIONS(struct fcw_options, versions)};
 static const struct option_table table = OPTION_TABLE(options, struct fcw_options);
 
-/* In the tail of a record: how many sealed transactions ... */
+/* Stored in the tail of each record. */
 struct fcw_record {
-    uint32_t writers; /* ... change it */
-    uint32_t lockers; /* ... only read it with a lock */
+    uint32_t writers; /* sealed transactions that change the row */
+    uint32_t lockers; /* sealed transactions that only read the row with a lock */
 };
 
 static struct fcw_record *tail_of(const struct row *row) { return record_tail(row->record); }
@@ -50,12 +49,12 @@ static enum cc_status fcw_read(struct cc *cc, struct txn *txn, struct row *row, 
                                enum patience patience, struct version **seen) {
     (void)patience;
     *seen = snapshot_version(cc, txn, row);
-    /* a claim would add nothing, but for the steps to an older version, or to note that the row was locked */
+    /* The claim is needed only to record a locking read, or to count the work of reaching an older version. */
     row->claimed = intent == SEE_WRITE && (row->own != NULL || *seen == row->record->newest);
     return CC_OK;
 }
 
-/* row->mark: the statement that first read the row with a lock, 0 if none did. */
+/* Sets row->mark to the first statement that read the row with a lock. The mark is 0 if there is none. */
 static enum cc_status fcw_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                 enum patience patience, struct version **base) {
     (void)patience;

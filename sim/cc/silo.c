@@ -1,25 +1,23 @@
-/* silo - optimistic control with a version word a record and write locks for the length of a validation.
+/* silo - optimistic concurrency control that locks the written rows during validation.
  *
  * Rules
- *  1. A read takes the newest committed version and remembers its version word, the stamp of the commit that made it;
- *     while the record is locked it waits (NOWAIT: fails, SKIP LOCKED: leaves the row out). Writes are private.
- *  2. prepare locks the records of the write set in the order of keys, waiting for those that are taken, and with all of
- *     them in hand it validates: each record read must still have the version word it was read with and be locked by
- *     nobody else. A sealed transaction so counts as committed: what it locks it will overwrite.
- *  3. Scanned ranges are walked again, tombstones included: nothing may have come, gone or changed that the scan did not
- *     read as it is now, and nothing in them be locked, rows about to be inserted included.
- *  4. When validation has been paid for (cpu_validate: the locks are held all the while) the writes are installed with
- *     the next stamp and the locks are given up: before the log is forced. The transaction answers when its own force
- *     and those of all it read from are done (exec/durable.c), as Silo's epochs make it.
+ *  1. A read takes the newest committed version and remembers its commit stamp. It waits while the record is locked
+ *     (NOWAIT fails, SKIP LOCKED skips the row). Writes are private.
+ *  2. Prepare locks the written records in key order and waits if necessary. Then it validates: each record that was
+ *     read must have the same stamp as before and must not be locked by another transaction.
+ *  3. Prepare also repeats each scan, including deleted rows. It fails if a row was inserted, deleted or changed
+ *     after the scan passed it, or if another transaction has locked a key in the range.
+ *  4. The locks are held for the time of the validation (cost.cpu_validate). Then the writes are installed and the
+ *     locks released, before the log force. The client gets its answer after that force and the forces of all
+ *     transactions that this one read from (exec/durable.c).
  *
- * Invariants: the serial order is that of the validations, those of a write set being in one order with all that conflict;
- * a lock is waited for in the order of keys by those who prepare, and by readers that hold none: no deadlock (kit/writelock.h).
+ * Invariants: the serial order is the validation order. Committers lock in key order and waiting readers hold no
+ * locks, so there is no deadlock (kit/writelock.h).
  * Paper: Tu, Zheng, Kohler, Liskov, Madden, "Speedy transactions in multicore in-memory databases" (2013).
- * Differs from the paper: all that is compared is compared in the instant in which the last lock is had; its price, the
- * time for which the locks are held, comes after. Who meets a lock waits and is woken instead of spinning. Epochs
- * are replaced by what they are for: each waits for the forces it depends on, not for everyone's. Ranges are
- * re-validated by rows, not by the nodes of an index. Locking reads are plain reads; a write that needs nothing of its row
- * depends on its being there only. */
+ * Differs from the paper: validation happens in the instant of the last lock, and its time is charged afterwards.
+ * Waiters sleep instead of spinning. There are no epochs: a transaction waits only for the log forces that it
+ * depends on. Ranges are validated by rows, not by index nodes. Locking reads are plain reads. A blind write depends
+ * only on the existence of its row. */
 #include "sim/cc/cc.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/validation.h"
@@ -31,7 +29,7 @@ static enum cc_status silo_begin(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* The snapshot is never read: it keeps the tombstones that the validation of ranges has to meet. */
+/* The snapshot is never read. It makes the store keep deleted rows, which the validation of scans must see. */
 static enum cc_status silo_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
@@ -84,7 +82,7 @@ static void silo_abort(struct cc *cc, struct txn *txn) {
 
 const struct cc_ops cc_silo = {
     .name = "silo",
-    .summary = "optimistic, write locks during validation, published before the log force",
+    .summary = "optimistic: locks the written rows during validation and publishes them before the log force",
     .paper = "Tu, Zheng, Kohler, Liskov, Madden 2013",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

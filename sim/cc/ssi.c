@@ -1,31 +1,39 @@
-/* ssi - serializable snapshot isolation: si, and the transactions that could make its history unserializable are
- * refused.
+/* ssi - serializable snapshot isolation: si that also aborts transactions whose read-write conflicts may form a
+ * cycle.
  *
- * Rules. Reads, writes and their conflicts are those of si. Reads leave marks: on the row, or for a scan on its range
- * (scan_marks = table: on the whole table, as a sequential scan does); beyond max_marks rows of a page on the page,
- * beyond half as many pages on the table. Reads of one's own writes leave none; locking reads, the scans of updates and
- * writes that name their row do. Marks outlive the commit, until every transaction that overlapped is gone.
- * With scan_marks = table, a scan conflicts with every overlapping writer of the table, whichever comes first.
- * A read finds the overlapping writer of the next newer version, a write the overlapping readers of the version it
- * supersedes: edges reader -rw-> writer. Tin -> pivot -> Tout is dangerous if Tout is the first of them to commit; if
- * Tin is declared read-only, or committed without writing, only if Tout had committed before Tin's snapshot.
- *   victim  the pivot, if it is acting; a reader that meets a pivot which can no longer be stopped; else the pivot is
- *           doomed, and dies at its next read of an existing row, its next write, or its commit.
- *   prepare dooms every active P -> me that has an edge from a live transaction, myself included; if P is sealed, I am
- *           refused: of a write skew the second to commit fails.
- * A read-only transaction is safe, and leaves no marks, if none that overlaps and may write commits with an edge to one
- * that had committed before its snapshot; a deferrable one waits for such a snapshot before its first statement.
- * A transaction may ask for less, SI or RC: it runs as under si or mvcc-rc, leaves no marks and is found by nobody's. So
- * the serializable ones are serializable among themselves only: of a cycle through another nothing is known.
- * Two variants know less. variant = commit_order: read-only transactions count like others, and no snapshot is known to
- * be safe, so none is waited for. variant = basic, the algorithm of 2008: two flags, an edge in and an edge out; who has
- * both when it prepares is refused, and who meets a prepared transaction that would have both.
+ * Marks. A read leaves a mark on its row, and a scan on its range. So do locking reads and writes, but not reads of
+ * the transaction's own writes. More than max_marks marks in a page become one page mark, and more than max_marks /
+ * 2 page marks become a table mark. With scan_marks = table, a scan marks the whole table and conflicts with every
+ * overlapping writer of it. Marks stay after the commit until all overlapping transactions have ended.
  *
- * Invariants: sim/kit/siread.h.
- * Paper: Cahill, Roehm, Fekete, "Serializable isolation for snapshot databases" (2008), with the refinements of Ports,
- * Grittner, "Serializable snapshot isolation in PostgreSQL" (2012).
- * Differs from the paper: ranges are marked as such, not the pages of an index; the memory for marks is not limited, so
- * committed transactions are never summarized. */
+ * Edges. An edge reader -> writer means that the writer replaced a version that the overlapping reader saw. The read
+ * or the write finds it, whichever comes second. Two edges Tin -> pivot -> Tout are dangerous if Tout commits first
+ * of the three. If Tin is declared read-only or committed without writes, Tout must also have committed before Tin's
+ * snapshot.
+ *
+ * Victims
+ *  - If a statement of the pivot completes the structure, the pivot aborts at once.
+ *  - If a reader completes it and the pivot is already sealed, the reader aborts.
+ *  - Otherwise the pivot is marked. It aborts at its next read of an existing row, its next write or its commit.
+ *  - When T prepares, it marks each active pivot P -> T that has an edge from a live transaction, T included. If P
+ *    is sealed, T aborts. So in a write skew, the second committer fails.
+ *
+ * Safe snapshots. The snapshot of a read-only transaction is safe if no overlapping writer commits with an edge to a
+ * transaction that committed before that snapshot. A transaction with a safe snapshot needs no marks. A deferrable
+ * transaction waits for a safe snapshot before its first statement.
+ *
+ * Lower levels. A transaction at SI or RC runs as under si or mvcc-rc and has neither marks nor edges. So cycles
+ * through such a transaction are not prevented.
+ *
+ * Variants. commit_order has no rules for read-only transactions and no safe snapshots. basic, the algorithm of
+ * 2008, also ignores the commit order: a transaction aborts at prepare if it has an incoming and an outgoing edge,
+ * or earlier if it would give a sealed transaction both.
+ *
+ * Invariants: see kit/siread.h.
+ * Paper: Cahill, Roehm, Fekete, "Serializable isolation for snapshot databases" (2008), with the refinements of
+ * Ports, Grittner, "Serializable snapshot isolation in PostgreSQL" (2012).
+ * Differs from the paper: scans mark key ranges, not index pages. The memory for marks is unlimited, so committed
+ * transactions are never summarized. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/rowlock.h"
@@ -55,22 +63,23 @@ static const struct option options[] = {
      .min = 1,
      .max = 1e9,
      .flags = OPTION_MAY_BE_UNLIMITED,
-     .help = "rows of a page of 128 that are marked one by one; beyond it the page is, beyond half as many pages the "
-             "table"},
+     .help = "number of rows in a page (128 keys) that a transaction marks as read one by one. With more rows it "
+             "marks the page, and with more than max_marks / 2 pages the table. Coarser marks cause more aborts"},
     {.name = "scan_marks",
      .type = OPTION_CHOICE,
      .offset = offsetof(struct ssi_options, scan_marks),
      .fallback = "range",
      .choices = scan_marks_choices,
-     .help = "what a scan marks as read: its range of keys, or the table, as a sequential scan does"},
+     .help = "what a scan marks as read. range: its range of keys. table: the whole table, as a sequential scan "
+             "does"},
     {.name = "variant",
      .type = OPTION_CHOICE,
      .offset = offsetof(struct ssi_options, variant),
      .fallback = "read_only",
      .choices = variant_choices,
-     .help = "who is refused: whoever has a read-write conflict in and one out (basic), only if the last of the three "
-             "commits first (commit_order), and a reader at the beginning counts only if that was before its snapshot "
-             "(read_only)"},
+     .help = "when two consecutive read-write conflicts T1 -> T2 -> T3 cause an abort. basic: always. "
+             "commit_order: only if T3 commits first. read_only: like commit_order, but if T1 is read-only, only "
+             "if T3 committed before T1's snapshot"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct ssi_options);
 
@@ -108,7 +117,7 @@ static void take_snapshot(struct cc *cc, struct txn *txn) {
     }
 }
 
-/* After the snapshot of `txn` has been closed. */
+/* Drops the marks of committed transactions that overlap no live one. Call it after closing a snapshot. */
 static void forget(struct cc *cc) {
     struct siread_table *marks = cc->state;
     const struct txn *oldest = cc->snapshot_first;
@@ -172,14 +181,14 @@ static enum cc_status ssi_read(struct cc *cc, struct txn *txn, struct row *row, 
     return !is_serializable(txn) || siread_read(cc->state, tail_of(txn)->serial, row, *seen) ? CC_OK : pivot(txn);
 }
 
-/* Has one that committed since the snapshot changed the row? At RC that does not matter. */
+/* Whether a change of the row was committed since the snapshot. Always false at RC, which allows that. */
 static bool changed_since(struct cc *cc, const struct txn *txn, struct row *row) {
     return txn->level != LEVEL_RC && rowlock_changed_since(cc, txn, row);
 }
 
-/* The row is about to be claimed for the first time: a write that named it reads it by that. */
-static enum cc_status approach(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode,
-                               enum patience patience) {
+/* Checks and locks a row for a claim. A write by key also counts as a read of the row. */
+static enum cc_status check_and_lock(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode,
+                                     enum patience patience) {
     if (is_serializable(txn) && !siread_read(cc->state, tail_of(txn)->serial, row, snapshot_version(cc, txn, row))) {
         return pivot(txn);
     }
@@ -196,11 +205,11 @@ static enum cc_status ssi_claim(struct cc *cc, struct txn *txn, struct row *row,
         return rowlock_take(cc, &options_of(cc)->deadlock, txn, row, mode, patience);
     }
     if (row->lock == NULL || row->lock->mode < mode) {
-        enum cc_status status = approach(cc, txn, row, mode, patience);
+        enum cc_status status = check_and_lock(cc, txn, row, mode, patience);
         if (status != CC_OK) {
             return status;
         }
-    } else if (row->own == NULL && changed_since(cc, txn, row)) { /* granted after a wait, too late */
+    } else if (row->own == NULL && changed_since(cc, txn, row)) { /* the row changed during the wait */
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
     *base = store_newest(cc->store, row->table, row->key, row->record);
@@ -229,10 +238,10 @@ static void ssi_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     }
 }
 
-/* Marks and edges stay: what was undone still counts. */
+/* Keeps the marks and edges, because reads that were rolled back still count (cc.h, law 7). */
 static void ssi_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
 
-/* ---- Ends ---- */
+/* ---- Commit and abort ---- */
 
 static enum cc_status ssi_prepare(struct cc *cc, struct txn *txn) {
     struct serial *serial = tail_of(txn)->serial;
@@ -261,7 +270,7 @@ static void ssi_timer(struct cc *cc, struct txn *txn, int tag) {
     deadlock_on_timer(cc, &options_of(cc)->deadlock, txn);
 }
 
-/* Those whose end a deferrable transaction waits for. */
+/* Adds the writers that a deferrable transaction waits for. Returns false if it is not waiting for a safe snapshot. */
 static bool add_watched(const struct txn *waiting, struct txn_list *out, size_t most) {
     const struct serial *serial = tail_of(waiting)->serial;
     if (serial == NULL || !serial->waits) {
@@ -273,7 +282,7 @@ static bool add_watched(const struct txn *waiting, struct txn_list *out, size_t 
     return true;
 }
 
-/* What is shown: the writer for the first in line, those ahead in line for the rest. */
+/* Blockers for display: the first waiter shows the lock holder, and later waiters show the waiters ahead of them. */
 static void ssi_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
     if (!add_watched(waiting, out, most)) {
@@ -281,7 +290,7 @@ static void ssi_blockers(struct cc *cc, const struct txn *waiting, struct txn_li
     }
 }
 
-/* What is searched: whoever is behind another in line waits for the writer as well. */
+/* Blockers for the deadlock search: every waiter also waits for the lock holder. */
 static void all_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
     if (!add_watched(waiting, out, most)) {
@@ -303,7 +312,7 @@ static void ssi_stop(struct cc *cc) {
 
 const struct cc_ops cc_ssi = {
     .name = "ssi",
-    .summary = "serializable snapshot isolation: pivots of dangerous structures are refused",
+    .summary = "serializable snapshot isolation: aborts transactions whose read-write conflicts may form a cycle",
     .paper = "Cahill, Roehm, Fekete 2008",
     .levels = 1u << LEVEL_RC | 1u << LEVEL_SI | 1u << LEVEL_SER,
     .level = LEVEL_SER,

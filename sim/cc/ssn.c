@@ -1,30 +1,31 @@
-/* ssn - the serial safety net over snapshot isolation: a transaction whose successors end before its predecessors is
- * refused.
+/* ssn - snapshot isolation with the serial safety net: aborts transactions that may have no place in the serial
+ * order.
  *
- * Commit stamps are given at prepare. Of a transaction T, low(T) is the least of its own stamp and of low(U) of every U,
- * sealed before it, that replaced what T read: T must come before U, and so before all that U comes before. high(T) is the
- * greatest stamp of those that T must come after: who wrote what it read or replaces, and who read what it replaces. If
- * low(T) <= high(T), somebody whom T precedes may precede T: it is refused (exclusion). Else no cycle can close, and
- * none is ever searched.
+ * A transaction T gets its commit stamp at prepare. Two bounds describe its place in the serial order:
+ *  - low(T) stands for T's successors. It is the minimum of T's stamp and of low(U) for each U that was sealed
+ *    before T and replaced a version that T read.
+ *  - high(T) is the largest stamp of T's predecessors: the writers of the versions that T reads or replaces, and the
+ *    readers of the versions that T replaces.
+ * If low(T) <= high(T), a successor of T may also be its predecessor, so T aborts (exclusion). Otherwise T cannot
+ * close a cycle. No graph is searched.
  *
  * Rules
- *  1. Snapshots, row locks and the first updater's victory are those of si.
- *  2. Each version carries the stamp of its writer, of its latest reader, and low of the one that replaced it. All three are
- *     written when a transaction is sealed, so that it counts as committed from then on.
- *  3. A read adds the writer of its version and, if it was replaced, low of the one who did; a write adds the latest reader.
- *     The test is made at each, on what the reads so far tell, and at prepare on everything.
- *  4. At prepare the scanned ranges are walked again: what came, went or changed since the snapshot was replaced by one
- *     whom the scan precedes. For those to come a mark is left on the range, as on every row found absent; an insert adds
- *     the stamps of the marks that cover its key.
- *  5. When everybody alive began after a mark was left, it is folded into a stamp of its table that counts for all keys; so
- *     are deletes, whose tombstones the store forgets then. That refuses more, never less; it matters only to those
- *     whose low lies before all who live, by way of one that has ended since.
+ *  1. Snapshots, row locks, deadlock detection and "first updater wins" are as in si.
+ *  2. A version stores the stamp of its writer, the stamp of its latest reader, and low of the transaction that
+ *     replaced it. A transaction sets them when it is sealed, and counts as committed from then on.
+ *  3. Each read and write tests the bounds known so far. Prepare computes them again from all accesses.
+ *  4. Prepare repeats each scan: a transaction that changed the range since the snapshot is a successor. Prepare
+ *     also leaves a mark on each scanned range and on each row that was found absent. A later insert counts the
+ *     owners of the marks on its key as predecessors.
+ *  5. A mark that is older than all live transactions is folded into one stamp for its whole table. So is a delete,
+ *     because the store then forgets the deleted row. Folding can only add aborts, and only for a transaction whose
+ *     low is older than all live transactions.
  *
- * Invariants: marks are in the order of their stamps; a deadlock is found and broken as in si; what a rolled-back savepoint
- * read counts.
- * Paper: Wang, Johnson, Fekete, Pandis, "Efficiently making (almost) any concurrency control mechanism serializable" (2017).
- * Differs from the paper: rows read under a failed statement do not count; ranges are watched by rows and marks, not by the
- * nodes of an index; no special treatment of read-mostly transactions. */
+ * Invariant: the marks are sorted by stamp.
+ * Paper: Wang, Johnson, Fekete, Pandis, "Efficiently making (almost) any concurrency control mechanism serializable"
+ * (2017).
+ * Differs from the paper: reads of a failed statement do not count (cc.h, law 7). Ranges are tracked by rows and
+ * marks, not by index nodes. Read-mostly transactions get no special treatment. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
 #include "sim/kit/rowlock.h"
@@ -41,14 +42,15 @@ static const struct option options[] = {DEADLOCK_OPTIONS(struct ssn_options, dea
                                         VERSION_OPTIONS(struct ssn_options, versions)};
 static const struct option_table table = OPTION_TABLE(options, struct ssn_options);
 
-/* Behind each version. */
+/* Stored in the tail of each version. */
 struct ssn_version {
-    uint64_t writer;   /* its stamp */
-    uint64_t reader;   /* the latest one's stamp; 0: nobody that counts */
-    uint64_t replaced; /* low of who replaced it; 0: nobody sealed */
+    uint64_t writer;   /* stamp of the version's writer */
+    uint64_t reader;   /* stamp of the latest sealed reader; 0: none */
+    uint64_t replaced; /* low of the sealed transaction that replaced the version; 0: none */
 };
 
-/* At `stamp` somebody relied on none of these keys being there but those it met - or deleted one. */
+/* The transaction with `stamp` relied on the keys first .. last holding no rows but those that it saw. With
+ * `deletes`, it deleted the row with this key. */
 struct mark {
     const struct table *table;
     int64_t first, last;
@@ -56,7 +58,7 @@ struct mark {
     bool deletes;
 };
 
-/* What the folded marks of a table left. */
+/* The largest stamps among the folded marks of a table (rule 5). */
 struct folded {
     uint64_t relied_on, deleted;
 };
@@ -64,16 +66,16 @@ struct folded {
 struct ssn_state {
     uint64_t clock; /* the latest stamp */
     VECTOR(struct mark) marks;
-    size_t first; /* of `marks`: those before it are folded */
+    size_t first; /* index of the first mark that is not folded yet */
     struct folded folded[STORE_TABLES_MAX];
 };
 
-/* low and high, as far as the reads tell. */
+/* low(T) and high(T), as defined at the top of this file. */
 struct bounds {
     uint64_t low, high;
 };
 struct ssn_txn {
-    uint64_t began; /* the latest stamp when its snapshot was taken */
+    uint64_t began; /* the clock when the transaction took its snapshot */
     struct bounds bounds;
 };
 
@@ -113,7 +115,7 @@ static void add_marks(const struct cc *cc, struct bounds *bounds, const struct r
         const struct mark *mark = &state->marks.items[i - 1];
         if (!mark->deletes && mark->table == row->table && row->key >= mark->first && row->key <= mark->last) {
             follow(bounds, mark->stamp);
-            return; /* those before it are older */
+            return; /* all earlier marks have smaller stamps */
         }
     }
 }
@@ -126,7 +128,7 @@ static void add_write(const struct cc *cc, struct bounds *bounds, const struct r
     }
 }
 
-/* The version that the snapshot shows; the own ones, and others' uncommitted ones, stand above it. */
+/* The version in the transaction's snapshot. Skips all uncommitted versions, even its own. */
 static struct version *visible(const struct txn *txn, const struct record *record) {
     struct version *version = record->newest;
     while (version->stamp == 0 || version->stamp > txn->snapshot.stamp) {
@@ -136,7 +138,7 @@ static struct version *visible(const struct txn *txn, const struct record *recor
     return version;
 }
 
-/* A write by key that reads nothing finds its row there, or not: that is a read. row->mark: the first statement that
+/* A blind write counts as a read, because it learns whether the row exists. row->mark is the first statement that
  * claimed the row and did not fail. */
 static bool is_read(const struct row *row) { return row->read_statement != 0 || row->mark != 0; }
 
@@ -236,7 +238,7 @@ static void add_scan(struct cc *cc, struct txn *txn, struct bounds *bounds, cons
 
 static struct version *replaced_by(const struct row *row) {
     struct version *version = row->own->older;
-    while (version->stamp == 0) { /* the attempt's own older ones */
+    while (version->stamp == 0) { /* skip the attempt's own earlier versions */
         version = version->older;
     }
     return version;
@@ -262,7 +264,7 @@ static void leave_mark(struct ssn_state *state, const struct table *of, int64_t 
     vector_push(&state->marks, mark);
 }
 
-/* What others have to know of it, from now on. */
+/* Records the sealed transaction's reads and writes in versions and marks (rules 2 and 4). */
 static void leave_stamps(struct ssn_state *state, const struct txn *txn, uint64_t low) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
@@ -300,9 +302,9 @@ static enum cc_status ssn_prepare(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* ---- The end ---- */
+/* ---- Commit and abort ---- */
 
-/* Rule 5; the room of what is folded is used again. */
+/* Folds old marks into the stamps of their tables (rule 5), and reuses their memory. */
 static void fold(struct cc *cc) {
     struct ssn_state *state = cc->state;
     uint64_t oldest = cc->snapshot_first != NULL ? tail_of(cc->snapshot_first)->began : state->clock;
@@ -353,7 +355,8 @@ static void ssn_stop(struct cc *cc) {
 
 const struct cc_ops cc_ssn = {
     .name = "ssn",
-    .summary = "serializable by the serial safety net over snapshot isolation",
+    .summary = "snapshot isolation with the serial safety net: aborts transactions that may have no place in the "
+               "serial order",
     .paper = "Wang, Johnson, Fekete, Pandis 2017",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

@@ -1,32 +1,31 @@
-/* tictoc - optimistic control whose commit timestamps are computed from the data.
+/* tictoc - optimistic concurrency control that computes commit timestamps from the data.
  *
- * Every version carries an interval of logical time: it was written at `written` and is known to be valid up to `valid`.
- * A transaction commits at any moment at which all it read was valid at once and behind everything that is known of the
- * rows it writes. So it may pass although what it read has been overwritten: then it comes before the one that did.
+ * Each version has an interval of logical time: it was written at `written` and is known to be valid up to `valid`.
+ * A transaction commits at a timestamp at which all versions that it read were valid. So it can commit even if one
+ * of them has been overwritten: it is then serialized before the overwriter.
  *
  * Rules
- *  1. A read takes the newest committed version and remembers its interval; while the record is locked it waits (NOWAIT:
- *     fails, SKIP LOCKED: leaves the row out). Who reads a row again and finds another version is refused at once: no
- *     moment suits both. Writes are private.
- *  2. prepare locks the records of the write set in the order of keys (kit/writelock.h). With all of them in hand it
- *     computes the commit timestamp: the least that is not before `written` of anything read and is behind `valid` of
- *     everything it replaces.
- *  3. A row read passes if its interval, as it was read, reaches that far; else its version must still be the newest, and be
- *     known to be valid that far or locked by nobody else: then `valid` is extended up to the commit timestamp.
- *  4. Absence has no version to carry stamps when the store has forgotten the row. So each table has two: the latest
- *     delete, behind which lies whatever relies on a row not being there, and the latest reliance on that, behind which
- *     every insert lies. Scanned ranges are walked again, tombstones included: nothing may have come or gone that the scan
- *     did not see, and no row be locked that it did not meet.
- *  5. locking = wait: a validation that meets a lock keeps those it has; retry: it gives them up and begins anew when
- *     it is woken. Before it waits it looks whether it can still pass at all (the paper's preemptive abort).
+ *  1. A read takes the newest committed version and remembers its interval. It waits while the record is locked
+ *     (NOWAIT fails, SKIP LOCKED skips the row). If a second read of a row finds another version, the transaction
+ *     aborts at once. Writes are private.
+ *  2. Prepare locks the written records in key order (kit/writelock.h). The commit timestamp is the smallest one
+ *     that is >= `written` of each version read and > `valid` of each version replaced.
+ *  3. A read passes if its remembered interval contains the commit timestamp. Otherwise its version must still be
+ *     the newest, and either be valid that long or not be locked by another transaction. `valid` is then extended to
+ *     the commit timestamp.
+ *  4. The store forgets absent rows, so they cannot keep an interval. Each table has two timestamps instead. A
+ *     transaction that relies on an absent row is ordered after the latest delete. An insert is ordered after the
+ *     latest such transaction. Prepare also repeats each scan, including deleted rows. It fails if a row that the
+ *     scan did not see has been changed or locked.
+ *  5. If prepare must wait for a lock, it keeps its other locks (locking = wait) or releases them and starts again
+ *     (locking = retry). It aborts instead if it can no longer pass (the paper's preemptive abort).
  *
- * Invariants: the serial order is that of commit timestamps, of equal ones that of validations; along each chain every
- * version is written after its older one's `valid`. A lock is waited for in the order of keys by those who prepare, and
- * by readers that hold none: no deadlock.
+ * Invariants: the serial order is the order of commit timestamps, with ties in validation order. A version's
+ * `written` is greater than the previous version's `valid`. Committers lock in key order and waiting readers hold no
+ * locks, so there is no deadlock.
  * Paper: Yu, Pavlo, Sanchez, Devadas, "TicToc: time traveling optimistic concurrency control" (2016).
- * Differs from the paper: validation is one instant and its price comes after; locks last until the log is forced. Ranges are
- * validated by rows, absence by a pair of stamps a table. Locking reads are plain reads; a write that needs nothing of its
- * row depends on its being there only. */
+ * Differs from the paper: validation is atomic, and its time is charged afterwards. Locks last until the log is
+ * forced. Rule 4 is added. Locking reads are plain reads. A blind write depends only on the existence of its row. */
 #include "sim/cc/tictoc.h"
 
 #include "sim/base/check.h"
@@ -47,11 +46,12 @@ static const struct option options[] = {
      .offset = offsetof(struct tictoc_options, locking),
      .fallback = "wait",
      .choices = locking_choices,
-     .help = "a validation that meets a lock keeps those it has while it waits, or gives them up and begins anew"},
+     .help = "what a committing transaction does if a row that it wrote is locked. wait: it keeps its other locks "
+             "while it waits. retry: it releases them, waits, and starts locking again"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct tictoc_options);
 
-/* What is known of the rows of a table that are not there. */
+/* Timestamps that stand for all absent rows of a table (rule 4). */
 struct absence {
     uint64_t deleted;   /* the latest delete */
     uint64_t relied_on; /* the latest commit that relied on a row not being there, scans included */
@@ -60,10 +60,10 @@ struct tictoc_state {
     struct absence absence[STORE_TABLES_MAX];
 };
 struct tictoc_txn {
-    struct writelock_txn lock; /* first */
+    struct writelock_txn lock; /* must be the first member */
     uint64_t commit_time;
 };
-/* Behind each version. */
+/* Stored in the tail of each version. */
 struct interval {
     uint64_t written, valid;
 };
@@ -79,8 +79,8 @@ uint64_t tictoc_commit_time(const struct txn *txn) { return tail_of(txn)->commit
 
 /* ---- row->mark: the version that was read ---- */
 
-/* Its `written`, how much longer it was known to be valid (cut off at the largest number there is room for, as if less
- * were known), and whether it said that the row is not there. */
+/* row->mark packs three fields, from high to low: `written`, valid - written, and whether the row was absent. The
+ * difference is capped at LENGTH_MAX, which is safe: it only shortens the known interval. */
 enum { LENGTH_BITS = 20, WRITTEN_SHIFT = LENGTH_BITS + 1 };
 #define LENGTH_MAX ((UINT64_C(1) << LENGTH_BITS) - 1)
 
@@ -103,7 +103,7 @@ static enum cc_status tictoc_begin(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* The snapshot is never read: it keeps the tombstones that the validation of ranges has to meet. */
+/* The snapshot is never read. It makes the store keep deleted rows, which the validation of scans must see. */
 static enum cc_status tictoc_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
@@ -163,7 +163,7 @@ static uint64_t earliest_for(struct cc *cc, const struct row *row) {
     return absent ? later(at, absence->deleted) : at;
 }
 
-/* Rule 2. */
+/* The earliest commit timestamp that the transaction's accesses allow (rules 2 and 4). */
 static uint64_t commit_time(struct cc *cc, const struct txn *txn) {
     uint64_t at = 0;
     for (size_t i = 0; i < txn->rows.count; i++) {
@@ -175,20 +175,21 @@ static uint64_t commit_time(struct cc *cc, const struct txn *txn) {
     return at;
 }
 
-/* Was it read as what it is still, or long enough ago? What fails this never passes it again: time only grows. */
+/* Whether the version that was read is still the newest or is known to be valid at `at`. A failure is final, because
+ * the commit timestamp can only grow. */
 static bool may_hold(const struct row *row, uint64_t at) {
     bool lasts = row->own == NULL && !saw_absence(row) && valid_of(row) >= at;
     return row->read_statement == 0 || lasts || is_newest(row);
 }
 
-/* Does the newest version hold at the commit timestamp, come what may? */
+/* Whether the row's newest version is certain to be valid at timestamp `at`. */
 static bool newest_holds(const struct txn *txn, const struct row *row, uint64_t at) {
     struct version *newest = row->record->newest;
     bool known = !newest->absent && interval_of(newest)->valid >= at;
     return known || !writelock_is_others(txn, row->record);
 }
 
-/* Rule 3. */
+/* Validates one row for a commit at timestamp `at` (rule 3). */
 static bool row_holds(const struct txn *txn, const struct row *row, uint64_t at) {
     if (!may_hold(row, at)) {
         return false;
@@ -205,7 +206,8 @@ static bool row_holds(const struct txn *txn, const struct row *row, uint64_t at)
 
 static bool has_versions(const struct record *record) { return record->newest != NULL; }
 
-/* Rule 4, for one row of the range: is what the scan met there decided by row_holds, or unchanged? */
+/* Validates one record of a scanned range (rule 4). It passes if it is unchanged and unlocked, or if it was read, so
+ * that row_holds validates it. */
 static bool scan_covers(struct txn *txn, const struct scan *scan, struct record *record, int64_t key) {
     bool taken = writelock_is_others(txn, record);
     bool changed = record->newest != NULL && record->newest->stamp > scan->stamp;
@@ -260,7 +262,7 @@ static bool is_hopeless(struct cc *cc, const struct txn *txn) {
     return false;
 }
 
-/* What it relied on stays as it was up to its commit timestamp. */
+/* Extends the validity of everything that the transaction read to its commit timestamp. */
 static void extend(struct cc *cc, const struct txn *txn, uint64_t at) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
@@ -301,7 +303,7 @@ static enum cc_status tictoc_prepare(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-/* ---- The end ---- */
+/* ---- Commit and abort ---- */
 
 static void tictoc_commit(struct cc *cc, struct txn *txn) {
     uint64_t at = tail_of(txn)->commit_time;
@@ -324,7 +326,7 @@ static void tictoc_abort(struct cc *cc, struct txn *txn) {
 
 const struct cc_ops cc_tictoc = {
     .name = "tictoc",
-    .summary = "optimistic, commit timestamps computed from the data",
+    .summary = "optimistic: computes each commit timestamp from the rows that were accessed",
     .paper = "Yu, Pavlo, Sanchez, Devadas 2016",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,

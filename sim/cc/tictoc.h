@@ -1,4 +1,4 @@
-/* tictoc.h - what the tests' oracle has to know of `tictoc`: its serial order. */
+/* tictoc.h - exposes the serial order of `tictoc` to the tests. */
 #ifndef CCSIM_CC_TICTOC_H
 #define CCSIM_CC_TICTOC_H
 
@@ -6,7 +6,8 @@
 
 struct txn;
 
-/* The commit timestamp of a sealed transaction. Those that share one are in the order of their validations. */
+/* The commit timestamp of a sealed transaction. Transactions with equal timestamps are serialized in validation
+ * order. */
 uint64_t tictoc_commit_time(const struct txn *txn);
 
 #endif

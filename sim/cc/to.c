@@ -1,23 +1,24 @@
-/* to - timestamp ordering: every conflict in the order of begin.
+/* to - timestamp ordering: conflicting accesses must happen in the order in which their transactions began.
  *
- * A transaction's timestamp is that of its attempt, a new one at each restart. A read is refused (ts_late) if the row was
- * written by a younger transaction, a write if it was written or read by a younger one. Scans leave a read stamp on every
- * row they meet and on the gap before it, and an insert into a gap that a younger one scanned is refused.
- *   strict = yes   a read or a write of a row whose uncommitted writer is older waits for that one's end; so nobody sees
- *                  what may be undone
- *   strict = no    the raw form: it does not wait, and depends on that writer; if it rolls back, so does everybody who
- *                  depends on it. With recoverable = yes a commit waits for those it depends on; with no, it does not, and
- *                  what it has read may turn out never to have been (G1a)
+ * Each attempt has a new timestamp, txn->id. A reader aborts (ts_late) if a younger transaction has written the row.
+ * A writer aborts if a younger transaction has read or written the row. A scan leaves a read timestamp on each row
+ * and each gap that it passes. An insert aborts if a younger transaction has scanned the gap.
+ *
+ * The option `strict` decides what happens at an uncommitted version of an older transaction:
+ *  - yes: the access waits until the writer ends.
+ *  - no (the raw form): the access continues, and its transaction aborts if the writer rolls back. With recoverable
+ *    = yes, its commit waits for the writer. Otherwise it may commit a read of data that is rolled back later (G1a).
  *
  * Invariants
- *  1. Only the younger wait for the older: no deadlock.
- *  2. The serial order is that of timestamps. A write by key that found no row has read that there is none.
- *  3. Raw: a row's versions are in order of timestamps. Who has written a row may not write it again once a younger one
- *     has read or overwritten it: so nobody rewrites what others have seen.
- *  4. Who deleted a row stays known, and its record stays where scans meet it, until everybody alive is younger.
- * Paper: Bernstein, Goodman, "Timestamp-based algorithms for concurrency control in distributed database systems" (1980).
- * Differs from the paper: strict by waiting in place of buffered prewrites; a younger uncommitted writer refuses a read
- * at once; gaps have read stamps; in the raw form who overwrote what is undone goes too. */
+ *  1. A transaction waits only for older transactions, so there is no deadlock.
+ *  2. The serial order is the timestamp order. A write by key that finds no row counts as a read of the absent row.
+ *  3. In the raw form, a row's versions are in timestamp order. A transaction cannot write a row again after a
+ *     younger transaction has read or overwritten it.
+ *  4. A deleted row keeps its record and the deleter's timestamp until all live transactions are younger.
+ * Paper: Bernstein, Goodman, "Timestamp-based algorithms for concurrency control in distributed database systems"
+ * (1980).
+ * Differs from the paper: waiting replaces buffered prewrites. A younger uncommitted write aborts a reader at once.
+ * Gaps have read timestamps. In the raw form, a cascade also aborts transactions that only overwrote the data. */
 #include "sim/cc/to.h"
 
 #include "sim/kit/cascade.h"
@@ -26,12 +27,12 @@ struct to_options {
     bool strict, recoverable;
 };
 struct to_state {
-    struct timestamp_state timestamp; /* first */
+    struct timestamp_state timestamp; /* must be the first member */
     struct cascade cascade;
 };
 struct to_txn {
-    struct timestamp_txn timestamp; /* first */
-    struct cascade_txn cascade;     /* of the raw form */
+    struct timestamp_txn timestamp; /* must be the first member */
+    struct cascade_txn cascade;     /* used only with strict = no */
 };
 
 static const struct option options[] = {
@@ -39,7 +40,8 @@ static const struct option options[] = {
      .type = OPTION_BOOL,
      .offset = offsetof(struct to_options, strict),
      .fallback = "yes",
-     .help = "rows of older transactions that have not committed are waited for; no: they are read and overwritten"},
+     .help = "yes: a transaction waits for an older transaction's uncommitted write. no: it reads or overwrites "
+             "the uncommitted row, and aborts if the writer rolls back"},
     CASCADE_OPTION_RECOVERABLE(struct to_options, recoverable, "with strict = no: "),
 };
 static const struct option_table table = OPTION_TABLE(options, struct to_options);
@@ -69,16 +71,18 @@ enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum int
         return timestamp_wait(cc, txn, newest, patience);
     }
     stamp_read(txn, row);
-    row->claimed = timestamp_mark_of(row->record)->read == txn->id; /* no younger one read it: it may be written, too */
+    /* If no younger transaction has read the row, a write needs no further check. */
+    row->claimed = timestamp_mark_of(row->record)->read == txn->id;
     *seen = newest;
     return CC_OK;
 }
 
-bool to_is_settled(const struct row *row, enum change change) {
+bool to_is_checked(const struct row *row, enum change change) {
     return row->own != NULL || change == LOCK_SHARE || change == LOCK_UPDATE;
 }
 
-/* Nothing stands against a version above `base` but, if the key is new, those who have scanned the gap it falls into. */
+/* Last step of a claim. An insert checks its gap for younger scans. Any other write of an absent row counts as a
+ * read. */
 static enum cc_status enter(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                             const struct version *base) {
     if (change == PUT_INSERT) {
@@ -98,7 +102,7 @@ enum cc_status to_take(struct cc *cc, struct txn *txn, struct row *row, enum cha
 static enum cc_status strict_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                    enum patience patience, struct version **base) {
     *base = row->own != NULL ? row->own : store_newest(cc->store, row->table, row->key, row->record);
-    if (to_is_settled(row, change)) {
+    if (to_is_checked(row, change)) {
         return CC_OK;
     }
     if (timestamp_mark_of(row->record)->read > txn->id || (*base)->writer > txn->id) {
@@ -118,7 +122,7 @@ void to_commit(struct cc *cc, struct txn *txn) {
     timestamp_end(cc, txn);
 }
 
-/* ---- The raw form ---- */
+/* ---- The raw form (strict = no) ---- */
 
 static struct cascade *cascade_of(const struct cc *cc) { return &((struct to_state *)cc->state)->cascade; }
 static bool is_strict(const struct cc *cc) { return ((const struct to_options *)cc->options)->strict; }
@@ -132,7 +136,7 @@ static enum cc_status raw_read(struct cc *cc, struct txn *txn, struct row *row, 
                                struct version **seen) {
     *seen = store_newest(cc->store, row->table, row->key, row->record);
     if ((*seen)->writer > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE); /* even if what it wrote itself stands beneath */
+        return txn_refuse(txn, REASON_TS_LATE); /* even if the transaction has its own version below */
     }
     enum cc_status status = cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience);
     if (status == CC_OK && row->own == NULL) {
@@ -145,7 +149,7 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
                                 enum patience patience, struct version **base) {
     *base = store_newest(cc->store, row->table, row->key, row->record);
     if (change == LOCK_SHARE || change == LOCK_UPDATE) {
-        return CC_OK; /* it has passed read already */
+        return CC_OK; /* raw_read has just checked the row */
     }
     if (timestamp_mark_of(row->record)->read > txn->id || (*base)->writer > txn->id) {
         return txn_refuse(txn, REASON_TS_LATE);
@@ -158,7 +162,7 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
     return status == CC_OK ? enter(cc, txn, row, change, *base) : status;
 }
 
-/* ---- Both ---- */
+/* ---- The cc_ops of both forms ---- */
 
 static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {
@@ -213,7 +217,7 @@ static void blockers(struct cc *cc, const struct txn *waiting, struct txn_list *
 
 const struct cc_ops cc_to = {
     .name = "to",
-    .summary = "timestamp ordering, strict or raw",
+    .summary = "timestamp ordering: a transaction aborts if a younger one has made a conflicting access",
     .paper = "Bernstein, Goodman 1980",
     .flags = CC_LOOKS_AGAIN | CC_SHOWS_DIRTY,
     .unrecoverable = is_unrecoverable,

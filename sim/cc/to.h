@@ -1,4 +1,4 @@
-/* to.h - what `to` and `to-thomas` share: all but what becomes of a late write. */
+/* to.h - the code that `to` and `to-thomas` share. They differ in how they treat a late write. */
 #ifndef CCSIM_CC_TO_H
 #define CCSIM_CC_TO_H
 
@@ -10,13 +10,15 @@ enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum int
                        struct version **seen);
 void to_commit(struct cc *cc, struct txn *txn);
 
-/* A row of its own, or one that is only to be locked, has passed read already. */
-bool to_is_settled(const struct row *row, enum change change);
-/* The right to stand above `base`, the newest version that is not younger. */
+/* Whether a claim needs no timestamp check: the transaction has written the row before, or only locks a row that it
+ * has just read. */
+bool to_is_checked(const struct row *row, enum change change);
+/* Grants a write directly above `base`, the newest version whose writer is not younger. Waits if `base` is
+ * uncommitted. */
 enum cc_status to_take(struct cc *cc, struct txn *txn, struct row *row, enum change change, enum patience patience,
                        const struct version *base);
 
-/* All fields of a cc_ops that both fill the same way. */
+/* The fields of cc_ops that are the same for `to` and `to-thomas`. */
 #define TO_OPS                                                                                   \
     .levels = 1u << LEVEL_SER, .level = LEVEL_SER, .record_size = sizeof(struct timestamp_mark), \
     .begin = timestamp_begin, .statement = timestamp_statement, .range = timestamp_range, .bounds_gap = to_bounds_gap

@@ -1,22 +1,22 @@
 /* to-thomas - timestamp ordering with Thomas's write rule.
  *
- * As `to`, but a write by key that needs nothing of its row may come late for writes, though not for reads. It is left
- * out if the younger write is committed, and then changes no row; it is put beneath the younger one if that is not, and
- * stands if that one aborts. If the younger one commits first, it is left out at the commit.
+ * Works like `to`, but a blind write does not abort if a younger transaction has only written the row. If the
+ * younger write is committed, the late write is skipped. Otherwise it is placed below the younger write, and takes
+ * effect if that one aborts. If the younger write commits first, the late write is dropped at its own commit.
  *
- * Invariants, beside those of `to`
- *  1. The versions of a row are in order of timestamps; uncommitted ones may be of several transactions.
- *  2. A write by key that found its row there relies on that: no delete is put beneath it.
+ * Invariants, in addition to those of `to`
+ *  1. The versions of a row are in timestamp order. Several transactions may have uncommitted versions of one row.
+ *  2. A write by key relies on the existence of its row, so no delete may be placed below it.
  * Paper: Thomas, "A majority consensus approach to concurrency control for multiple copy databases" (1979).
- * Differs from the paper: strict, so an obsolete write may still be needed, as long as the younger one can abort. A program is
- * told that a write which was left out changed no row, where in the serial order it would have changed one: what is promised
- * is what is read and what remains, not that number. */
+ * Differs from the paper: an obsolete write is kept as long as the younger writer can abort. A skipped write reports
+ * 0 changed rows to the program, although it would change one in the serial order. The promise of serializability
+ * covers the values read and the final state, not this count. */
 #include "sim/cc/to.h"
 
 static enum cc_status thomas_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                    enum patience patience, struct version **base) {
     *base = row->own != NULL ? row->own : store_newest(cc->store, row->table, row->key, row->record);
-    if (!to_is_settled(row, change)) {
+    if (!to_is_checked(row, change)) {
         if (timestamp_mark_of(row->record)->read > txn->id) {
             return txn_refuse(txn, REASON_TS_LATE);
         }
@@ -36,7 +36,7 @@ static enum cc_status thomas_claim(struct cc *cc, struct txn *txn, struct row *r
     return CC_OK;
 }
 
-/* Leaves out what a younger one has overwritten and committed meanwhile. */
+/* Drops the writes that a younger transaction has overwritten and committed meanwhile. */
 static void drop_obsolete(struct cc *cc, struct txn *txn) {
     uint32_t kept = 0;
     for (size_t i = 0; i < txn->writes.count; i++) {

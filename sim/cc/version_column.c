@@ -1,19 +1,19 @@
-/* version-column - optimistic locking as applications do it, over READ COMMITTED.
+/* version-column - optimistic locking as applications implement it, on top of lock-rc.
  *
- * The application reads a row with its token (a version number, the time of the last change, or the values themselves)
- * and writes it with UPDATE ... WHERE token = what it read. If somebody changed the row in between, 0 rows match: it
- * starts again. The database below is lock-rc: read locks to the end of the statement, write locks to the end.
- *   version      counted up by every change: nothing passes unnoticed, no update is lost;
- *   timestamp    the time of the change in whole grains: two edits within one grain look alike, and one may be lost;
- *   value        the old value: an edit that was taken back (ABA) passes.
- * The token is that of the first read of the row in the attempt; what it wrote itself it may write again. A write of a
- * row that was not read before, an increment in one statement say, is conditional on nothing and needs not be.
+ * The application reads a row with a token and writes it with UPDATE ... WHERE token = the token read. If the token
+ * has changed, no row matches, and the transaction restarts. There are three kinds of token:
+ *   version      a counter that every change increments. No update is lost.
+ *   timestamp    the time of the last change, rounded down. Of two edits in one interval, one may be lost.
+ *   value        the old value. A change that was reverted in the meantime (ABA) goes unnoticed.
+ * The token comes from the attempt's first read of the row, and only the first write checks it. A write without an
+ * earlier read, such as an increment in one statement, needs no check.
  *
- * Invariants: those of kit/locking.h; with token = version, the version replaced is the one read first.
- * Paper: none; the habit of applications and object-relational mappers. Kung and Robinson (1981) is its ancestor: this
- * validates each row written, at the time of the write, and no row that was only read.
- * Differs from the paper: there is none. Of an absent row nothing but its absence can be compared. Times are those of
- * commits; where time stands still, in a schedule that is played, all edits fall within one grain. */
+ * For an absent row, only its absence is compared. Timestamps are commit times. No time passes in `ccsim play`, so
+ * all edits there have the same timestamp.
+ *
+ * Invariants: see kit/locking.h. With token = version, a write replaces the version that was read first.
+ * Paper: none. Object-relational mappers work this way. Unlike Kung and Robinson (1981), it validates only written
+ * rows, at the time of the write. */
 #include "sim/cc/cc.h"
 #include "sim/kit/duration.h"
 
@@ -30,18 +30,18 @@ static const struct option options[] = {
      .offset = offsetof(struct version_options, token),
      .fallback = "version",
      .choices = token_choices,
-     .help =
-         "what a write compares with what was read: a counter, the time of the last change in grains, or the value"},
+     .help = "what a write compares to detect a change since the read. version: a counter. timestamp: the time of "
+             "the last change, rounded down to this resolution. value: the value of the row"},
     DEADLOCK_OPTIONS(struct version_options, duration.deadlock, "youngest"),
 };
 static const struct option_table table = OPTION_TABLE(options, struct version_options);
 
-/* row->note: what the token, row->mark, was read of. */
+/* Values of row->note: whether the row existed when its token was read into row->mark. */
 enum noted { NOTED_ABSENT = 1, NOTED_PRESENT = 2 };
 
 struct version_head {
     struct lock_head lock;
-    int64_t changed_ns; /* by the latest commit; 0 of an absent row */
+    int64_t changed_ns; /* time of the last committed change; 0 for an absent row */
 };
 
 static struct version_head *head_of(struct record *record) { return record_tail(record); }
@@ -64,7 +64,7 @@ static enum noted noted_of(const struct version *version) { return version->abse
 static enum cc_status version_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                    enum patience patience, struct version **seen) {
     enum cc_status status = locking_read(cc, txn, row, intent, patience, seen);
-    row->claimed = CLAIMED_NOT; /* claim has the last word */
+    row->claimed = CLAIMED_NOT; /* version_claim must run: it compares the token */
     if (status == CC_OK && row->own == NULL && row->note == 0) {
         row->note = (uint8_t)noted_of(*seen);
         row->mark = token_of(cc, row->record, *seen);
@@ -72,7 +72,7 @@ static enum cc_status version_read(struct cc *cc, struct txn *txn, struct row *r
     return status;
 }
 
-/* Under X the newest version is the committed one. */
+/* Whether the row's token is unchanged since the read. `base` is committed, because the transaction holds X. */
 static bool is_as_read(struct cc *cc, const struct row *row, const struct version *base) {
     return row->note == 0 || (row->note == noted_of(base) && row->mark == token_of(cc, row->record, base));
 }
@@ -99,7 +99,7 @@ static void version_commit(struct cc *cc, struct txn *txn) {
 
 const struct cc_ops cc_version_column = {
     .name = "version-column",
-    .summary = "optimistic locking as applications do it, over read committed",
+    .summary = "optimistic locking in the application: a write checks that the row is unchanged since it was read",
     .paper = "none",
     .levels = 1u << LEVEL_RC,
     .level = LEVEL_RC,

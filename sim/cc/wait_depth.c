@@ -1,18 +1,17 @@
-/* wait-depth - rigorous two-phase locking in which nobody waits for one who waits: wait-depth limit 1.
+/* wait-depth - rigorous two-phase locking in which no transaction waits for a lock holder that waits itself.
  *
- * A request that conflicts waits only while every chain of waiters stays one deep. It would grow to two in two ways, and
- * the one in the middle of the chain decides how it is cut:
- *   a requester whose own locks are waited for: it is refused, unless it is at least as long as all who wait for it and
- *     all it would wait for, those ahead in the queue included: then the latter are aborted in its favour;
- *   a requester that meets a holder who waits: the holder is aborted, unless it is at least as long as the requester and
- *     all it waits for: then the requester is refused.
- * Length is the number of locks held, the work that an abort would waste; one that is committing counts as longest and
- * is never aborted. With priority = running the one in the middle is always aborted: who runs goes before who waits.
+ * The length of a transaction is its number of locks, a measure of the work that an abort would waste. A sealed
+ * transaction counts as longest and is never aborted. A request can create a chain of two waits in two ways:
+ *  - Other transactions wait for the requester. The requester aborts, unless it is at least as long as all its
+ *    waiters and blockers, including the requests ahead of it. In that case its blockers abort.
+ *  - A holder of the requested lock waits. The holder aborts, unless it is at least as long as the requester and all
+ *    holders that it waits for. In that case the requester aborts.
+ * With priority = running, lengths are ignored, and the transaction in the middle of the chain always aborts.
  *
- * Invariants: no transaction waits for a lock held by a live one that waits; so there is no deadlock, and no search.
- * Who is waited for by nobody may stand in a queue: those ahead of it wait for holders who run.
+ * Invariant: no transaction waits for a holder that waits and is not doomed, so there is no deadlock. A transaction
+ * without waiters may queue behind other requests, because these wait for running holders.
  * Paper: Franaszek, Robinson, Thomasian, "Concurrency control for high contention environments" (1992), WDL(1).
- * Differs from the paper: length is counted in locks; insertions into gaps wait for the holders of the gap. */
+ * Differs from the paper: length is counted in locks. An insert waits for the holders of its gap. */
 #include "sim/cc/cc.h"
 #include "sim/kit/locking.h"
 
@@ -29,8 +28,8 @@ static const struct option options[] = {
      .offset = offsetof(struct depth_options, priority),
      .fallback = "length",
      .choices = priority_choices,
-     .help =
-         "who goes on when a chain of waiters gets too deep: the transaction with more locks, or the one that runs"},
+     .help = "which transaction aborts when a chain of two waits would form. length: the one in the middle, unless "
+             "it holds the most locks. running: always the one in the middle"},
     LOCKING_OPTION_PHANTOMS(struct depth_options, phantoms),
 };
 static const struct option_table table = OPTION_TABLE(options, struct depth_options);
@@ -43,7 +42,7 @@ static bool is_live(struct cc *cc, const struct txn *txn, struct txn *other) {
     return !other->doomed;
 }
 
-/* Does the other one keep `txn` from being at least as long as everyone? */
+/* Whether `other` is longer than `txn` and not doomed. */
 static bool is_longer(struct cc *cc, const struct txn *txn, struct txn *other) {
     (void)cc;
     return !other->doomed && length_of(other) > length_of(txn);
@@ -57,12 +56,12 @@ static bool doom_live(struct cc *cc, const struct txn *txn, struct txn *other) {
     return false;
 }
 
-static bool who_runs_goes_first(const struct cc *cc) {
+static bool ignores_length(const struct cc *cc) {
     return ((const struct depth_options *)cc->options)->priority == PRIORITY_RUNNING;
 }
 
-/* A waiter that stands in the line of a table: does it wait for `txn`? */
-static bool waits_in_line_for(struct cc *cc, const struct txn *waiter, const struct txn *txn) {
+/* Whether `waiter`, which is in a queue of predicate locks, waits for a lock that `txn` holds. */
+static bool waits_for_predicate_of(struct cc *cc, const struct txn *waiter, const struct txn *txn) {
     struct txn_list *list = &cc->search;
     size_t begin = list->count;
     locking_holders(waiter, list);
@@ -74,23 +73,23 @@ static bool waits_in_line_for(struct cc *cc, const struct txn *waiter, const str
     return waits;
 }
 
-/* Is one who waits for a lock that `txn` holds as asked for? */
-static bool any_waiter(struct cc *cc, const struct txn *txn, lock_visit *is_it) {
-    bool found = lock_visit_waiters(cc, txn, is_it);
+/* Whether `matches` is true for any transaction that waits for a lock of `txn`. */
+static bool any_waiter(struct cc *cc, const struct txn *txn, lock_visit *matches) {
+    bool found = lock_visit_waiters(cc, txn, matches);
     struct txn *waiter = predicate_lock_may_block(txn) ? cc->waiting_first : NULL;
     for (; waiter != NULL && !found; waiter = waiter->wait_next) {
-        found = waiter->predicates.queued != NULL && waiter != txn && is_it(cc, txn, waiter) &&
-                waits_in_line_for(cc, waiter, txn);
+        found = waiter->predicates.queued != NULL && waiter != txn && matches(cc, txn, waiter) &&
+                waits_for_predicate_of(cc, waiter, txn);
     }
     return found;
 }
 
-/* Calls `visit` for those whom it waits for, or the holders among them, until it answers true. */
+/* Calls `visit` for each blocker of `waiting`, or only for the lock holders, until it returns true. */
 static bool visit_blockers(struct cc *cc, struct txn *waiting, lock_visit *visit, bool holders_only) {
     if (waiting->predicates.queued == NULL) {
         return holders_only ? lock_visit_holders(cc, waiting, visit) : lock_visit_blockers(cc, waiting, visit);
     }
-    struct txn_list *list = &cc->search; /* a table's line is short */
+    struct txn_list *list = &cc->search; /* queues of predicate locks are short */
     size_t begin = list->count;
     if (holders_only) {
         locking_holders(waiting, list);
@@ -105,26 +104,27 @@ static bool visit_blockers(struct cc *cc, struct txn *waiting, lock_visit *visit
     return found;
 }
 
-/* Somebody waits for the requester. In a crowd one who is longer is soon met, and then nobody else is looked at; if there
- * is none, the crowd is doomed. */
+/* Cuts the chain when other transactions wait for the requester: aborts the requester or all its blockers. The
+ * search ends at the first longer transaction, so it is cheap even with long queues. */
 static enum cc_status decide_between_waiters_and_blockers(struct cc *cc, struct txn *txn) {
-    if (who_runs_goes_first(cc) || any_waiter(cc, txn, is_longer) || visit_blockers(cc, txn, is_longer, false)) {
+    if (ignores_length(cc) || any_waiter(cc, txn, is_longer) || visit_blockers(cc, txn, is_longer, false)) {
         return txn_refuse(txn, REASON_DEPTH);
     }
     visit_blockers(cc, txn, doom_live, false);
     return CC_WAIT;
 }
 
-/* The holder waits. */
+/* Cuts the chain when `holder` waits itself: aborts the holder or the requester. */
 static enum cc_status decide_about_holder(struct cc *cc, struct txn *txn, struct txn *holder) {
-    if (!who_runs_goes_first(cc) && !is_longer(cc, holder, txn) && !visit_blockers(cc, holder, is_longer, true)) {
+    if (!ignores_length(cc) && !is_longer(cc, holder, txn) && !visit_blockers(cc, holder, is_longer, true)) {
         return txn_refuse(txn, REASON_DEPTH);
     }
     txn_doom(cc, holder, REASON_DEPTH);
     return CC_WAIT;
 }
 
-/* The holders that matter are those who wait: in a crowd of readers hardly anyone. */
+/* Fills cc->search with the holders that block `txn`. For row locks it lists only holders that wait, which are few
+ * even if many readers share the row. */
 static void find_waiting_holders(struct cc *cc, const struct txn *txn) {
     struct txn_list *list = &cc->search;
     list->count = 0;
@@ -162,7 +162,7 @@ static void start(struct cc *cc) {
 
 const struct cc_ops cc_wait_depth = {
     .name = "wait-depth",
-    .summary = "rigorous two-phase locking, nobody waits for one who waits",
+    .summary = "rigorous two-phase locking: no transaction waits for a transaction that waits itself",
     .paper = "Franaszek, Robinson, Thomasian 1992",
     .levels = LOCKING_LEVELS,
     .level = LEVEL_SER,
