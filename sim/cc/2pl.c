@@ -53,5 +53,6 @@ const struct cc_ops cc_2pl = {
     .state_size = sizeof(struct locking),
     .start = start,
     .timer = timer,
+    .ignores_versions = true,
     LOCKING_OPS,
 };

@@ -276,6 +276,7 @@ const struct cc_ops cc_2pl_conservative = {
     .paper = "Bernstein, Hadzilacos, Goodman 1987",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,
+    .ignores_versions = true,
     .flags = CC_NEEDS_PLAN,
     .options = &table,
     .state_size = sizeof(struct locking),

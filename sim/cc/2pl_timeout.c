@@ -54,5 +54,6 @@ const struct cc_ops cc_2pl_timeout = {
     .options = &table,
     .state_size = sizeof(struct locking),
     .start = start,
+    .ignores_versions = true,
     LOCKING_OPS,
 };

@@ -23,5 +23,6 @@ const struct cc_ops cc_lock_rc = {
     .levels = 1u << LEVEL_RC,
     .level = LEVEL_RC,
     .options = &table,
+    .ignores_versions = true,
     DURATION_OPS,
 };

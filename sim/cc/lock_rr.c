@@ -23,5 +23,6 @@ const struct cc_ops cc_lock_rr = {
     .levels = 1u << LEVEL_RR,
     .level = LEVEL_RR,
     .options = &table,
+    .ignores_versions = true,
     DURATION_OPS,
 };

@@ -23,5 +23,6 @@ const struct cc_ops cc_lock_ru = {
     .levels = 1u << LEVEL_RU,
     .level = LEVEL_RU,
     .options = &table,
+    .ignores_versions = true,
     DURATION_OPS,
 };

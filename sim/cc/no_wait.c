@@ -35,5 +35,6 @@ const struct cc_ops cc_no_wait = {
     .options = &table,
     .state_size = sizeof(struct locking),
     .start = start,
+    .ignores_versions = true,
     LOCKING_OPS,
 };

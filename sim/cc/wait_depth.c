@@ -171,5 +171,6 @@ const struct cc_ops cc_wait_depth = {
     .options = &table,
     .state_size = sizeof(struct locking),
     .start = start,
+    .ignores_versions = true,
     LOCKING_OPS,
 };

@@ -39,5 +39,6 @@ const struct cc_ops cc_wound_wait = {
     .options = &table,
     .state_size = sizeof(struct locking),
     .start = start,
+    .ignores_versions = true,
     LOCKING_OPS,
 };
