@@ -46,9 +46,9 @@ refused() {
 }
 
 @test "what makes no sense is refused" {
-    refused 'a trace is of one run, and here are 2 points: pick one, for example --only' --set algorithm='2pl occ'
+    refused 'the config has 2 points, but a trace shows one run. Pick one, for example --only' --set algorithm='2pl occ'
     refused '--at is not between' --at 1ms
-    refused '--for: 0 is no time' --for 0
+    refused '--for: the length is 0' --for 0
     refused 'soon' --from soon
     run "$ccsim" trace
     [ "$status" -eq 2 ]
