@@ -1,17 +1,17 @@
-/* acl87.c - the workload of a classic study: transactions that read a few pages and then write some of them.
+/* acl87.c - the workload of a classic study: a transaction reads a few pages and then writes some of them.
  *
- * A transaction reads `reads_min` .. `reads_max` different pages, uniform over the database; each page read is written
- * with `write_probability`. All reads come first, then the writes, so a lock taken for reading must be upgraded. With
- * configs/acl87_*.ini (closed terminals, an admission limit, disk and CPU per page, writes to disk after the commit
- * point) this is the model of Agrawal, Carey and Livny, "Concurrency control performance modeling: alternatives and
- * implications", ACM TODS 12(4), 1987.
+ * A transaction reads `reads_min` .. `reads_max` distinct pages, drawn uniformly. It writes each of them with
+ * `write_probability`. All reads come before the writes, so read locks must be upgraded. configs/acl87_*.ini add the
+ * rest of the paper's model: terminals, an admission limit, disk and CPU costs, and deferred writes.
  *
- *   register `at`                     the next step
- *   below the number of reads         read that page
- *   from there on, at = reads + i     write page i if it is to be written, else look at the next; then commit
+ *   register `at`   next step
+ *   at < reads      read page `at`
+ *   at = reads + i  write page i, or skip it if it is only read. Commit after the last write
  *
- * Differs from the paper: it says nothing of values. Here a write stores what was read plus 1, so that a lost update is
- * seen: pages start at 0, and their sum must be the number of committed writes. */
+ * Paper: Agrawal, Carey, Livny, "Concurrency control performance modeling: alternatives and implications", ACM TODS
+ * 12(4), 1987.
+ * Differs from the paper: pages have values, so that the audit can detect lost updates. Pages start at 0, and a
+ * write stores the value read plus 1. Their sum must equal the number of committed writes. */
 #include "workloads/program.h"
 
 enum { READS_LIMIT = 64 };
@@ -30,7 +30,7 @@ struct acl87_state {
 /* An access is key << 1 | write. */
 struct acl87_arguments {
     uint8_t reads, writes;
-    uint8_t writes_end; /* 1 + the index of the last page to be written; 0: none is */
+    uint8_t writes_end; /* 1 + the index of the last page to write; 0: no writes */
     bool rollback;
     uint32_t accesses[READS_LIMIT];
 };
@@ -42,14 +42,15 @@ struct acl87_registers {
 
 #define FIELD(field) offsetof(struct acl87_options, field)
 static const struct option options[] = {
-    {"rows", OPTION_COUNT, FIELD(rows), "1000", 1, PROGRAM_ROWS_MAX, NULL, 0, "pages of the database"},
-    {"reads_min", OPTION_COUNT, FIELD(reads_min), "4", 1, READS_LIMIT, NULL, 0, "pages a transaction reads, at least"},
+    {"rows", OPTION_COUNT, FIELD(rows), "1000", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of pages in the database"},
+    {"reads_min", OPTION_COUNT, FIELD(reads_min), "4", 1, READS_LIMIT, NULL, 0,
+     "smallest number of pages that a transaction reads"},
     {"reads_max", OPTION_COUNT, FIELD(reads_max), "12", 1, READS_LIMIT, NULL, 0,
-     "and at most; uniform between the two"},
+     "largest number of pages that a transaction reads. The number is uniform from reads_min to reads_max"},
     {"write_probability", OPTION_SHARE, FIELD(write_probability), "25%", 0, 0, NULL, 0,
-     "with which a page that was read is written, after all reads"},
+     "probability that a transaction writes a page that it has read. The writes follow all reads"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct acl87_options);
 
@@ -132,7 +133,7 @@ static void acl87_next(void *memory, const void *values, void *registers, const 
     }
 }
 
-/* Pages not read yet, and those read that are still to be written. */
+/* Counts the pages that the transaction still has to read or write. */
 static uint64_t acl87_remaining(const void *memory, const void *values, const void *registers) {
     (void)memory;
     const struct acl87_arguments *a = values;
@@ -169,7 +170,7 @@ static void acl87_audit(const void *memory, const struct store *store, struct wo
 
 const struct workload_ops workload_acl87 = {
     .name = "acl87",
-    .summary = "reads of a few pages, then writes of some of them: the model of Agrawal, Carey and Livny, 1987",
+    .summary = "transactions that read a few pages and then write some of them (Agrawal, Carey and Livny, 1987)",
     .options = &option_table,
     .state_size = sizeof(struct acl87_state),
     .arguments_size = sizeof(struct acl87_arguments),

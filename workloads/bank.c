@@ -1,22 +1,22 @@
-/* bank.c - transfers between accounts: the textbook's example of what must be all or nothing.
+/* bank.c - transfers between accounts: the textbook example of atomicity.
  *
- * A transfer moves 1 .. 100 from one account to another, different one; a share of the transactions are audits instead,
- * which read all accounts with one statement in key order. Account 1 is the most wanted where theta skews them.
+ * A transfer moves 1 .. 100 between two different accounts. It accesses the payer first, or the lower id first
+ * (option `order`). An audit transaction reads all accounts in key order, in one statement. With theta > 0, account
+ * 1 is the most popular.
  *
- *   stage        the reply that came   the next step
- *   BEGIN        none                  audit: read all; increment: change the first account; else read the first
- *   READ         the first balance     read the second
- *   DECIDE       the second balance    roll back if the source holds too little and overdrafts are refused; else
- *                                      application time if there is any, else write the first from what was read
- *   WRITE        of application time   write the first from what was read
- *   WRITE_NEXT   of the first write    write the second (roll back if the write was refused: increment only)
- *   AUDIT        all balances          commit (rollback, where that was drawn)
- *   END          of the second write   the same (roll back if the write was refused: increment only)
+ *   stage       follows        next step
+ *   BEGIN       -              audit: read all accounts. Transfer: read the first account (increment: update it)
+ *   READ        first read     read the second account
+ *   DECIDE      second read    roll back a refused overdraft. Otherwise spend app_time, if any, and go to WRITE
+ *   WRITE       app_time       write the first account
+ *   WRITE_NEXT  first write    write the second account, or roll back a refused overdraft (increment only)
+ *   AUDIT       audit's scan   commit, unless a rollback was drawn
+ *   END         second write   commit, unless a rollback was drawn or an overdraft refused (increment only)
  *
- * `first` and `second` are source and target in the order they were drawn, or by id.
- * Invariants: the total of all accounts never changes; every audit that commits saw that total. One-statement
- * increments conserve the total where nothing uncommitted is overwritten (RC), writes of what was read before need that
- * nobody wrote in between, and an audit needs to see one state of all accounts (both SI). */
+ * Invariants
+ *  1. The total of all accounts never changes. One-statement increments need only RC, which prevents dirty writes. A
+ *     read followed by a write needs SI, which prevents a write in between.
+ *  2. Every committed audit saw that total. This needs a consistent view of all accounts (SI). */
 #include "workloads/program.h"
 
 enum { INITIAL_BALANCE = 1000, AMOUNT_MAX = 100, UNLUCKY_DRAWS_MAX = 1000 };
@@ -35,23 +35,23 @@ struct bank_options {
 struct bank_state {
     struct bank_options options;
     struct table *accounts;
-    struct zipf zipf; /* ranks of accounts; set if theta is not 0 */
+    struct zipf zipf; /* popularity of the accounts; set if theta is not 0 */
     int64_t total;
-    uint64_t audits, wrong_audits; /* that committed, and of them those that saw another total */
-    int64_t wrong_total;           /* what the first of those saw */
+    uint64_t audits, wrong_audits; /* committed audits: all, and those that saw a wrong total */
+    int64_t wrong_total;           /* the total that the first wrong audit saw */
 };
 
 struct bank_arguments {
     bool is_audit, rollback;
     int8_t amount;
-    uint8_t source;      /* which of the two accounts, 0 or 1, pays */
+    uint8_t source;      /* index of the payer in `account` */
     uint32_t account[2]; /* in the order of access */
 };
 
 enum stage { STAGE_BEGIN, STAGE_READ, STAGE_DECIDE, STAGE_WRITE, STAGE_WRITE_NEXT, STAGE_AUDIT, STAGE_END };
 
 struct bank_registers {
-    int64_t seen[2]; /* the balances; of an audit, the total and nothing */
+    int64_t seen[2]; /* the balances read; an audit keeps its total in seen[0] */
     int64_t stage;
 };
 
@@ -62,28 +62,31 @@ static const char *const overdraft_names[] = {"allowed", "refused", NULL};
 #define FIELD(field) offsetof(struct bank_options, field)
 static const struct option options[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "1000", 2, PROGRAM_ROWS_MAX, NULL, 0,
-     "accounts, each of which begins with 1000"},
+     "number of accounts. Each starts with a balance of 1000"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
-     "in which a transfer accesses its two accounts: the payer's first, or the one with the lower id first"},
+     "order in which a transfer accesses its two accounts. random: the payer first. by_id: the lower id first"},
     {"access", OPTION_CHOICE, FIELD(access), "for_update", 0, 0, access_names, 0,
-     "how: both read locked, then both written from what was read; the same read without locking (locks are upgraded); "
-     "or both changed, each in one statement"},
+     "how a transfer changes its accounts. for_update: read both FOR UPDATE, then write. read_write: plain reads, "
+     "then writes, which upgrade the locks. increment: one UPDATE for each account"},
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
-     "the application's own time between reading and writing: no CPU of the server, but locks are held"},
+     "application time between the reads and the writes of a transfer. It uses no server CPU, and locks stay held"},
     {"overdraft", OPTION_CHOICE, FIELD(overdraft), "allowed", 0, 0, overdraft_names, 0,
-     "may a balance fall below zero; refused: such a transfer rolls back by its own wish"},
+     "whether a balance may fall below zero. refused: a transfer rolls back if the payer has too little"},
     {"audit_fraction", OPTION_SHARE, FIELD(audit_fraction), "0", 0, 0, NULL, 0,
-     "share of the transactions that add up all accounts instead"},
-    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0, "Zipf skew of the accounts; 0: uniform"},
+     "share of the transactions that are audits, which add up all accounts. The others are transfers"},
+    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
+     "Zipf skew of the accounts. 0: uniform. Higher values favour the first ones more"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back at their end by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct bank_options);
 
 static bool bank_check(const void *values, struct text *error) {
     const struct bank_options *o = values;
     if (!distribution_is_zero(&o->app_time) && o->access == ACCESS_INCREMENT) {
-        text_add(error, "app_time has no place with access = increment, which reads and writes in one statement");
+        text_add(
+            error,
+            "app_time has no effect with access = increment, which is one statement. Remove app_time or change access");
         return false;
     }
     return true;
@@ -101,8 +104,8 @@ static void bank_load(void *memory, const void *values, struct store *store, str
     }
 }
 
-/* Two different accounts. Under skew, drawing again until the second differs is drawing by the weights of the others;
- * if these have next to none, it is the most wanted of them. */
+/* Draws two different accounts. With skew, the second draw is repeated until it differs from the first. After too
+ * many tries, it falls back to the most popular other account. */
 static void draw_pair(const struct bank_state *state, struct stream *stream, uint64_t pair[2]) {
     if (state->options.theta <= 0) {
         stream_distinct(stream, (uint64_t)state->options.rows, pair, 2);
@@ -133,7 +136,7 @@ static void bank_draw(void *memory, const struct draw *draw, void *values) {
     }
 }
 
-/* What the transfer adds to account number `which` of the two. */
+/* Returns the amount that the transfer adds to a->account[which]. */
 static int64_t account_gain(const struct bank_arguments *a, int which) {
     return which == a->source ? -a->amount : a->amount;
 }
@@ -176,7 +179,7 @@ static void begin(const struct bank_state *state, const struct bank_arguments *a
     }
 }
 
-/* Both balances are known. */
+/* Chooses the next step after both balances have been read. */
 static void decide(const struct bank_state *state, const struct bank_arguments *a, struct bank_registers *r,
                    struct step *step) {
     const struct bank_options *o = &state->options;
@@ -191,7 +194,7 @@ static void decide(const struct bank_state *state, const struct bank_arguments *
     }
 }
 
-/* Did the update that just ended leave the source alone because it holds too little? Only a condition does that. */
+/* Whether the last update skipped the payer's account because its balance was too low. */
 static bool was_refused(const struct bank_state *state, const struct bank_arguments *a, int which,
                         const struct reply *reply) {
     return state->options.access == ACCESS_INCREMENT && state->options.overdraft == OVERDRAFT_REFUSED &&
@@ -326,7 +329,7 @@ static void bank_audit(const void *memory, const struct store *store, struct wor
 
 const struct workload_ops workload_bank = {
     .name = "bank",
-    .summary = "transfers between accounts, and audits that add all of them up",
+    .summary = "transfers between accounts, and audits that add up all accounts",
     .options = &option_table,
     .state_size = sizeof(struct bank_state),
     .arguments_size = sizeof(struct bank_arguments),

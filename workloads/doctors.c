@@ -1,20 +1,19 @@
-/* doctors.c - doctors on call: each may leave as long as somebody else of the shift stays. The textbook's write skew.
+/* doctors.c - the textbook example of write skew: a doctor may leave if another doctor of the shift stays on call.
  *
- * A row a doctor, those of a shift side by side: 1 on call, 0 not. All are on call at the start. Who wants to leave reads
- * the roster of the shift and leaves if on it with somebody else; who returns is put on it if not there. What cannot be
- * done is a rollback by the program's own wish: a leave that is refused, a return of one who is there; so every commit
- * changes the roster.
+ * Each doctor has a row: 1 means on call, 0 means off call. The rows of a shift are adjacent, and all start at 1. A
+ * leave transaction reads the shift and then takes its doctor off call. A return transaction puts its doctor on
+ * call. A refused leave and a needless return roll back, so every commit changes the roster.
  *
- *   stage     the reply that came    the next step
- *   BEGIN     none                   leave: read the shift; return: put the doctor on call if not there
- *   DECIDE    the shift's doctors    roll back if not on call, or alone; else application time if there is any, else write
- *   WRITE     of application time    take the doctor off call
- *   END       of the write           commit (rollback, where that was drawn, or if there was nothing to change)
+ *   stage   follows    next step
+ *   BEGIN   -          leave: read the shift. Return: put the doctor on call, if off call
+ *   DECIDE  the read   roll back if the doctor is off call or alone. Otherwise app_time, if any, then WRITE
+ *   WRITE   app_time   take the doctor off call
+ *   END     the write  commit, unless no row changed or a rollback was drawn
  *
- * Invariant: at every commit each shift has somebody on call. Each program keeps it for itself, so it holds in a serial
- * order (SER); two at once that see each other on call and write different rows break it, unless they lock what
- * their decision rests on (access = for_update: RC). It is looked at when a transaction commits, as what it wrote becomes
- * visible; two who leave the same shift read each other's row, so in any serial order the first to leave commits first. */
+ * Invariant: after every commit, each shift has a doctor on call. It needs SER: two concurrent leaves can see each
+ * other on call and write different rows. With access = for_update they lock the shift, and RC is enough.
+ * The invariant is checked in commit order. That is valid because two leaves of one shift read each other's row, so
+ * their serial order is their commit order. */
 #include "workloads/program.h"
 
 #include "sim/base/memory.h"
@@ -34,16 +33,16 @@ struct doctors_options {
 struct doctors_state {
     struct doctors_options options;
     struct table *doctors;
-    struct zipf zipf;   /* ranks of shifts */
-    bool *off_call;     /* each doctor, as committed */
-    int64_t *absent;    /* doctors of each shift that are not on call */
-    uint64_t abandoned; /* times a shift was left with nobody */
-    int64_t first;      /* the shift where that happened first */
+    struct zipf zipf;   /* popularity of the shifts */
+    bool *off_call;     /* the committed state of each doctor */
+    int64_t *absent;    /* for each shift: number of doctors off call */
+    uint64_t abandoned; /* number of commits that left a shift with no doctor on call */
+    int64_t first;      /* the first abandoned shift */
 };
 
 struct doctors_arguments {
     bool leaves, rollback;
-    uint32_t shift, doctor; /* from 0, the doctor within the shift */
+    uint32_t shift, doctor; /* both count from 0; `doctor` counts within the shift */
 };
 
 enum stage { STAGE_BEGIN, STAGE_DECIDE, STAGE_WRITE, STAGE_END };
@@ -56,17 +55,18 @@ static const char *const access_names[] = {"read", "for_update", NULL};
 
 #define FIELD(field) offsetof(struct doctors_options, field)
 static const struct option options[] = {
-    {"shifts", OPTION_COUNT, FIELD(shifts), "10", 1, SHIFTS_MAX, NULL, 0, "shifts, each with doctors of its own"},
-    {"doctors", OPTION_COUNT, FIELD(doctors), "2", 1, DOCTORS_MAX, NULL, 0, "doctors of a shift"},
+    {"shifts", OPTION_COUNT, FIELD(shifts), "10", 1, SHIFTS_MAX, NULL, 0, "number of shifts. Each has its own doctors"},
+    {"doctors", OPTION_COUNT, FIELD(doctors), "2", 1, DOCTORS_MAX, NULL, 0, "number of doctors per shift"},
     {"leave_fraction", OPTION_SHARE, FIELD(leave_fraction), "50%", 0, 0, NULL, 0,
-     "share of the transactions in which a doctor wants to leave; in the others one returns"},
+     "share of the transactions in which a doctor tries to go off call. In the others, a doctor returns"},
     {"access", OPTION_CHOICE, FIELD(access), "read", 0, 0, access_names, 0,
-     "how who wants to leave reads the shift: without locking, or locked for update"},
+     "how a leaving doctor reads the shift's roster. read: plain SELECT. for_update: SELECT FOR UPDATE"},
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
-     "the doctor's time between reading the roster and leaving: no CPU of the server, but locks are held"},
-    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0, "Zipf skew of the shifts; 0: uniform"},
+     "time between reading the roster and going off call. It uses no server CPU, and locks stay held"},
+    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
+     "Zipf skew of the shifts. 0: uniform. Higher values favour the first ones more"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back at their end by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct doctors_options);
 
@@ -124,7 +124,7 @@ static void begin(const struct doctors_state *state, const struct doctors_argume
     r->stage = STAGE_DECIDE;
 }
 
-/* Is the doctor on call, and not alone? */
+/* Whether this doctor and at least one other doctor are on call. */
 static bool may_leave(const struct doctors_state *state, const struct doctors_arguments *a, const struct reply *reply) {
     int64_t key = first_of_shift(state, a) + a->doctor;
     bool on_call = false;
@@ -230,14 +230,14 @@ static void doctors_audit(const void *memory, const struct store *store, struct 
     audit->level = state->options.access == ACCESS_FOR_UPDATE ? LEVEL_RC : LEVEL_SER;
     audit->verdict = state->abandoned == 0 ? AUDIT_OK : AUDIT_BROKEN;
     if (state->abandoned > 0) {
-        text_add(&audit->message, "%" PRIu64 " times a shift was left with nobody on call, shift %" PRId64 " first",
+        text_add(&audit->message, "%" PRIu64 " times a shift was left with no doctor on call, shift %" PRId64 " first",
                  state->abandoned, state->first + 1);
     }
 }
 
 const struct workload_ops workload_doctors = {
     .name = "doctors",
-    .summary = "doctors who leave if somebody else of their shift stays on call, and return",
+    .summary = "write skew: a doctor goes off call if another doctor of the shift stays on call",
     .options = &option_table,
     .state_size = sizeof(struct doctors_state),
     .arguments_size = sizeof(struct doctors_arguments),

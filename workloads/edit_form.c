@@ -1,35 +1,31 @@
-/* edit_form.c - people who edit documents: read one, change it for minutes, save it. What becomes of the edit that somebody
- * else saved meanwhile?
+/* edit_form.c - users read a document, edit it for minutes, and save it. Another user may have saved it meanwhile.
  *
- * A database protects what happens within a transaction, but nobody wants one to stay open while a user thinks. So a web
- * application reads in one transaction and saves in another (transaction = each), and no isolation level sees that they belong
- * together. Four ways to live with that:
+ * A web application keeps no transaction open while a user edits. It reads in one transaction and saves in another
+ * (transaction = each), so no isolation level protects the edit. With transaction = whole, one transaction covers
+ * all of it. The option `protection` selects the application's own defence:
  *
- *   none      save, whatever is there now: the last one wins
- *   version   save if the version is the one that was read; else the user is told, reads again and edits again
- *   compare   the same with the content instead of a version: a change that was taken back passes unnoticed (ABA)
- *   lock      read FOR UPDATE and keep the transaction open until the end: the others wait for minutes
+ *   none      always save: the last save wins
+ *   version   save if the version is unchanged. Otherwise the user reads and edits again
+ *   compare   like version, but compares the content. It misses a change that was reverted (ABA)
+ *   lock      read FOR UPDATE and keep the transaction open. Other users wait for minutes
  *
- * transaction = whole has one transaction for all of it, the user's time included, as lock has anyway.
+ * A document's value is version x `contents` + content. A save writes a different content and the version read plus
+ * 1. So the version is the number of edits that the document contains.
  *
- * A document's value is its version x `contents` + its content. An edit changes the content to a different one and the version
- * that was read to the next one; so a document's version is the number of edits that it shows.
+ *   kind   steps                             used with
+ *   edit   read, editing time, save          transaction = whole, protection = lock, open systems
+ *   read   read. The editing time follows    transaction = each
+ *   save   save                              transaction = each, after the terminal's read
  *
- *   kind   what it does                        when
- *   edit   read, the user's time, save         transaction = whole, protection = lock, open systems
- *   read   read; then the user's time          transaction = each
- *   save   save                                the terminal's next transaction
+ *   stage   follows       next step
+ *   BEGIN   -             read the document (kind save: save it)
+ *   READ    the read      editing time (kind read: commit)
+ *   EDITED  editing time  save
+ *   SAVED   the save      commit, unless the save found a conflict or a rollback was drawn
  *
- *   stage    the reply that came    the next step
- *   BEGIN    none                   edit, read: read; save: save
- *   READ     the document           read: commit; edit: the user's time
- *   EDITED   of the user's time     save
- *   SAVED    of the save            commit; roll back if the condition found no document (the terminal begins again with
- *                                   the same one), or where that was drawn
- *
- * Invariant: no edit is silently lost: each that was committed was seen by the next one, so the versions add up to their
- * number. Within one transaction RR suffices, and RC with a lock or a version. From one transaction to another the
- * version suffices at RC; nothing and the content do not suffice at any level. */
+ * Invariant: no committed edit is overwritten unseen, so the versions add up to the number of edits. With protection
+ * = version or lock, RC is enough. With none or compare, one transaction needs RR, and no level protects two
+ * transactions. */
 #include "sim/base/memory.h"
 #include "workloads/program.h"
 
@@ -51,21 +47,21 @@ enum next { NEXT_ANOTHER, NEXT_SAVE, NEXT_AGAIN };
 struct user {
     int64_t seen;
     uint32_t row;
-    uint8_t next; /* what to do with it */
+    uint8_t next; /* enum next: the user's next action */
 };
 
 struct edit_form_state {
     struct edit_form_options options;
     struct table *documents;
-    struct zipf zipf;          /* ranks of documents */
+    struct zipf zipf;          /* popularity of the documents */
     VECTOR(struct user) users; /* by terminal */
-    uint64_t edits;            /* that were saved and committed */
+    uint64_t edits;            /* number of committed saves */
 };
 
 struct edit_form_arguments {
-    int64_t seen; /* of a save: what was read before */
+    int64_t seen; /* KIND_SAVE: the value that the previous transaction read */
     uint32_t row, terminal;
-    uint32_t shift; /* from the content that was read to the new one, less 1 */
+    uint32_t shift; /* new content = (old content + 1 + shift) % contents */
     uint8_t kind;
     bool rollback;
 };
@@ -83,20 +79,23 @@ static const char *const transaction_names[] = {"each", "whole", NULL};
 
 #define FIELD(field) offsetof(struct edit_form_options, field)
 static const struct option options[] = {
-    {"rows", OPTION_COUNT, FIELD(rows), "100", 1, PROGRAM_ROWS_MAX, NULL, 0, "documents"},
+    {"rows", OPTION_COUNT, FIELD(rows), "100", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of documents"},
     {"protection", OPTION_CHOICE, FIELD(protection), "none", 0, 0, protection_names, 0,
-     "what becomes of an edit that another saved meanwhile: overwritten; found by the version, or by the content that "
-     "was read, and then the user edits again; or there is none, because the document stays locked"},
+     "how a save avoids overwriting another user's edit. none: it overwrites. version: the user edits again if the "
+     "version has changed. compare: the user edits again if the content has changed. lock: the document stays "
+     "locked during the edit"},
     {"transaction", OPTION_CHOICE, FIELD(transaction), "each", 0, 0, transaction_names, 0,
-     "reading and saving are a transaction each (in a closed system), or one transaction is open all the while, as it is "
-     "with protection = lock"},
+     "how an edit is divided into transactions. each: one reads and another saves. whole: one stays open for the "
+     "whole edit. Open systems and protection = lock always use whole"},
     {"editing", OPTION_DISTRIBUTION, FIELD(editing), "exp(2min)", 0, 0, NULL, 0,
-     "how long the user takes from reading to saving"},
+     "time that a user takes between reading a document and saving it"},
     {"contents", OPTION_COUNT, FIELD(contents), "1000", 2, 1e6, NULL, 0,
-     "how many different contents a document may have: the fewer, the likelier a change is taken back"},
-    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0, "Zipf skew of the documents; 0: uniform"},
+     "number of different contents that a document can have. With fewer, an edit is more likely to restore an "
+     "earlier content, which protection = compare does not notice"},
+    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
+     "Zipf skew of the documents. 0: uniform. Higher values favour the first ones more"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the edits that the user cancels at their end by rolling back instead of committing"},
+     "share of the edits that the user cancels: the save rolls back instead of committing"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct edit_form_options);
 
@@ -240,7 +239,7 @@ static size_t edit_form_type_of(const void *memory, const void *values) {
     return ((const struct edit_form_arguments *)values)->kind;
 }
 
-/* ---- The books ---- */
+/* ---- Bookkeeping and audit ---- */
 
 static void edit_form_committed(void *memory, const void *values, const void *registers) {
     (void)registers;
@@ -249,7 +248,8 @@ static void edit_form_committed(void *memory, const void *values, const void *re
     state->edits += a->kind != KIND_READ;
 }
 
-/* Who was told of a conflict begins again with the same document; who could not save, for another reason, tries again. */
+/* Sets the user's next action. After a conflict, the user reads the same document again. A save that failed for
+ * another reason is repeated. */
 static const struct distribution *edit_form_ended(void *memory, const void *values, const void *registers,
                                                   bool committed) {
     struct edit_form_state *state = memory;
@@ -302,9 +302,8 @@ static void edit_form_audit(const void *memory, const struct store *store, struc
     if (missing > 0) {
         audit->level = (int)level_that_protects(&state->options);
         audit->lost_updates = (uint64_t)missing;
-        text_add(&audit->message,
-                 "%" PRId64 " of %" PRIu64 " saved edits were lost: others saved without having seen them", missing,
-                 state->edits);
+        text_add(&audit->message, "%" PRId64 " of %" PRIu64 " saved edits were lost: other users overwrote them unseen",
+                 missing, state->edits);
     } else if (missing < 0) {
         text_add(&audit->message, "the documents show %" PRId64 " edits more than the %" PRIu64 " that were saved",
                  -missing, state->edits);
@@ -313,7 +312,7 @@ static void edit_form_audit(const void *memory, const struct store *store, struc
 
 const struct workload_ops workload_edit_form = {
     .name = "edit_form",
-    .summary = "documents that are read, edited for minutes, and saved",
+    .summary = "users read a document, edit it for minutes, and save it",
     .options = &option_table,
     .state_size = sizeof(struct edit_form_state),
     .arguments_size = sizeof(struct edit_form_arguments),

@@ -1,19 +1,16 @@
-/* hot_row.c - every transaction wants the same row: a counter of visits, a stock level, a sequence in a table.
+/* hot_row.c - all transactions update the same row, such as a visit counter, a stock level or a sequence.
  *
- * A transaction makes `accesses` accesses to distinct rows. If there are hot rows, one access is to a hot row (uniform
- * among them), which the transaction increments; the others are to cold rows, which it reads or increments in one
- * statement. Hot rows have the lowest keys, cold ones follow, the most wanted first where theta skews them.
+ * A transaction accesses `accesses` distinct rows. If there are hot rows, it increments one of them, drawn
+ * uniformly. It reads or increments each of its cold rows in one statement. Hot rows have the lowest keys. With
+ * theta > 0, cold rows with lower keys are more popular.
  *
- *   register `stage`   the reply that came         the next step
- *   ACCESS             none yet, or of an access   the next access, or commit (rollback, where that was drawn)
- *                      that is over
- *   HOT_READ           the hot row as read         application time if there is any, else write what was read, plus 1
- *   HOT_THOUGHT        of the application's time   write what was read, plus 1
+ *   stage        follows              next step
+ *   ACCESS       a finished access    the next access. After the last one: commit, unless a rollback was drawn
+ *   HOT_READ     read of the hot row  spend app_time, if any, and go to HOT_THOUGHT
+ *   HOT_THOUGHT  app_time             write the value read plus 1
  *
- * The hot row is written as soon as it was read and thought about, wherever in the transaction that is.
- * Invariant: rows start at 0, so their sum is the number of committed increments. A one-statement increment is safe
- * where nothing uncommitted is overwritten (RC); one that writes what was read before needs that nobody wrote in
- * between (SI). */
+ * Invariant: rows start at 0, so their sum is the number of committed increments. One-statement increments need only
+ * RC, which prevents dirty writes. A read followed by a write needs SI, which prevents a write in between. */
 #include <string.h>
 
 #include "sim/base/few.h"
@@ -38,24 +35,23 @@ struct hot_row_options {
 
 struct hot_row_state {
     struct table *counters;
-    int32_t last_in_two; /* accesses up to this one take two statements: those to hot rows, but for increments */
-    uint16_t writes;     /* increments of a transaction, where they are not drawn */
-    bool all_write;      /* the cold accesses */
-    bool draws_more;     /* after the rows */
-    bool draws_few;      /* of uniform rows: draw_uniform_few */
-    bool sorts_few;      /* by key: sort_few_accesses */
-    bool draws_in_order; /* and all that is drawn is the rows: draw_in_order */
-    bool rows_are_far;   /* hints for them pay */
-    size_t cold_count;   /* accesses of a transaction to cold rows */
+    int32_t two_statement_max; /* packed accesses up to this value take two statements: a read and a write */
+    uint16_t writes;           /* increments per transaction, unless they are drawn at random */
+    bool all_write;            /* all cold accesses are increments */
+    bool draws_more;           /* more random draws follow those of the rows */
+    bool draws_few;            /* use draw_uniform_few: the cold accesses are few and uniform */
+    bool sorts_few;            /* use sort_few_accesses to sort by key */
+    bool draws_in_order;       /* use draw_in_order: draws_few and sorts_few, but not draws_more */
+    bool rows_are_far;         /* the table is large enough for prefetching to help */
+    size_t cold_count;         /* accesses of a transaction to cold rows */
     uint64_t cold_rows;
-    uint64_t cold_scale; /* ordered_scale() of them */
+    uint64_t cold_scale; /* ordered_scale(cold_rows) */
     uint64_t increments;
     struct hot_row_options options;
-    struct zipf cold; /* ranks of the cold rows; set if theta is not 0 */
+    struct zipf cold; /* popularity of the cold rows; set if theta is not 0 */
 };
 
-/* An access is key << 1 | write: packed accesses sort by key, and those of hot rows come first. Behind a transaction's
- * last one stands 0, the key of no row. */
+/* An access is packed as key << 1 | write. So accesses sort by key, hot rows first. NO_ACCESS ends the list. */
 enum { NO_ACCESS = 0, ACCESS_WRITES = 1, ACCESS_KEY_SHIFT = 1 };
 
 _Static_assert(PROGRAM_ROWS_MAX < INT32_MAX >> ACCESS_KEY_SHIFT, "a key and a flag fit 31 bits");
@@ -70,7 +66,7 @@ enum stage { STAGE_ACCESS, STAGE_HOT_READ, STAGE_HOT_THOUGHT };
 
 struct hot_row_registers {
     int64_t seen;    /* the hot row's value */
-    uint32_t access; /* the number of the access at hand */
+    uint32_t access; /* index of the current access */
     uint32_t stage;
 };
 
@@ -81,26 +77,26 @@ static const char *const order_names[] = {"random", "by_key", NULL};
 #define FIELD(field) offsetof(struct hot_row_options, field)
 static const struct option options[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "100000", 1, PROGRAM_ROWS_MAX, NULL, 0,
-     "rows in all; those of one transaction are distinct"},
+     "number of rows, hot rows included. A transaction accesses distinct rows"},
     {"accesses", OPTION_COUNT, FIELD(accesses), "8", 1, ACCESSES_MAX, NULL, 0,
-     "accesses of a transaction, the hot one included"},
+     "number of rows that a transaction accesses, the hot row included"},
     {"hot_rows", OPTION_COUNT, FIELD(hot_rows), "1", 0, PROGRAM_ROWS_MAX, NULL, 0,
-     "hot rows, of which each transaction increments one; 0: every access is to any of all rows"},
+     "number of hot rows. Each transaction increments one of them. 0: all rows are cold"},
     {"hot_position", OPTION_CHOICE, FIELD(hot_position), "first", 0, 0, position_names, 0,
-     "which of the accesses is the hot one; with order = by_key it is the first whatever this says"},
+     "position of the hot row among a transaction's accesses. With order = by_key it is always first"},
     {"hot_access", OPTION_CHOICE, FIELD(hot_access), "for_update", 0, 0, access_names, 0,
-     "how the hot row is incremented: read locked and then written, read and then written (locks are upgraded), or in "
-     "one statement"},
+     "how the hot row is incremented. for_update: read FOR UPDATE, then write. read_write: plain read, then a "
+     "write, which upgrades the lock. increment: one UPDATE"},
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
-     "the application's own time between reading the hot row and writing it: no CPU of the server, but locks are held"},
+     "application time between reading the hot row and writing it. It uses no server CPU, and locks stay held"},
     {"write_fraction", OPTION_SHARE, FIELD(write_fraction), "0", 0, 0, NULL, 0,
-     "share of the cold accesses that increment their row in one statement; the others read"},
+     "share of the accesses to cold (not hot) rows that increment the row in one statement. The others read it"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the cold accesses; 0: uniform"},
+     "Zipf skew of the cold rows. 0: uniform. Higher values favour the first ones more"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
-     "order of a transaction's accesses: random, or by key, hot rows having the lowest keys"},
+     "order of a transaction's accesses. random: as drawn. by_key: ascending keys, so the hot row is first"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct hot_row_options);
 
@@ -119,11 +115,11 @@ static bool hot_row_check(const void *values, struct text *error) {
         return false;
     }
     if (!distribution_is_zero(&o->app_time) && o->hot_access == ACCESS_INCREMENT) {
-        text_add(error, "app_time has no place with hot_access = increment, which reads and writes in one statement");
+        text_add(error, "app_time has no effect with hot_access = increment. Remove app_time or change hot_access");
         return false;
     }
     if (!distribution_is_zero(&o->app_time) && o->hot_rows == 0) {
-        text_add(error, "app_time has no place with hot_rows = 0: it passes between reading a hot row and writing it");
+        text_add(error, "app_time has no effect with hot_rows = 0. Remove app_time or raise hot_rows");
         return false;
     }
     return true;
@@ -135,7 +131,7 @@ static int32_t access_pack(uint64_t row, bool writes) {
 
 static int64_t access_key(int32_t access) { return (uint32_t)access >> ACCESS_KEY_SHIFT; }
 
-/* What every draw would ask the options. */
+/* Precomputes from the options the values that every draw needs. */
 static void plan_draws(struct hot_row_state *state) {
     const struct hot_row_options *o = &state->options;
     bool some_write = o->write_fraction > 0 && o->write_fraction < 1;
@@ -161,7 +157,7 @@ static void hot_row_load(void *memory, const void *values, struct store *store, 
     state->options = *(const struct hot_row_options *)values;
     state->counters = store_add_table(store, "counters", PROGRAM_FIRST_KEY, state->options.rows, 0, false);
     bool in_two = state->options.hot_rows > 0 && state->options.hot_access != ACCESS_INCREMENT;
-    state->last_in_two = in_two ? access_pack((uint64_t)state->options.hot_rows - 1, true) : NO_ACCESS;
+    state->two_statement_max = in_two ? access_pack((uint64_t)state->options.hot_rows - 1, true) : NO_ACCESS;
     state->rows_are_far = store_is_far(store);
     plan_draws(state);
     if (state->options.theta > 0 && state->cold_rows > 0) {
@@ -169,7 +165,7 @@ static void hot_row_load(void *memory, const void *values, struct store *store, 
     }
 }
 
-/* Puts the hot access, which is the first, where it belongs among the cold ones, which keep their order. */
+/* Moves the hot access from index 0 to hot_position. The cold accesses keep their order. */
 static __attribute__((noinline)) void place_hot_access(const struct hot_row_options *o, struct stream *stream,
                                                        int32_t *accesses) {
     size_t count = (size_t)o->accesses, position = 0;
@@ -216,13 +212,13 @@ static bool has_access(const int32_t *accesses, size_t count, int32_t access) {
     return i < count;
 }
 
-/* Accesses to the cold rows that stream_distinct would draw, all in one go. */
+/* Fast path: draws the same cold rows as stream_distinct, and packs them in the same loop. */
 static void draw_uniform_few(const struct hot_row_state *state, struct stream *stream, int32_t *accesses) {
     const struct table *counters = state->counters;
     uint64_t hot_rows = (uint64_t)state->options.hot_rows, cold_rows = state->cold_rows;
     size_t count = state->cold_count;
     int32_t first = access_pack(hot_rows, state->all_write);
-    struct stream local = *stream; /* stays in registers */
+    struct stream local = *stream; /* a local copy can stay in CPU registers */
     struct few few = {0};
     while (few.count < count) {
         uint64_t rank = stream_below(&local, cold_rows);
@@ -235,7 +231,7 @@ static void draw_uniform_few(const struct hot_row_state *state, struct stream *s
     *stream = local;
 }
 
-/* Accesses to any number of cold rows, uniform or not. */
+/* General path: draws any number of cold accesses, uniform or skewed. */
 static __attribute__((noinline)) void draw_any_cold(const struct hot_row_state *state, struct stream *stream,
                                                     int32_t *accesses) {
     uint64_t ranks[ACCESSES_MAX], hot_rows = (uint64_t)state->options.hot_rows;
@@ -250,10 +246,10 @@ static __attribute__((noinline)) void draw_any_cold(const struct hot_row_state *
     }
 }
 
-/* Makes some of the accesses write, if they do not all do, and returns how many. */
+/* Turns each access into a write with probability `fraction`. Returns the number of writes. */
 static int32_t draw_writes(struct stream *stream, double fraction, int32_t *accesses, size_t count) {
     uint64_t limit = chance_limit(fraction);
-    struct stream local = *stream; /* stays in registers */
+    struct stream local = *stream; /* a local copy can stay in CPU registers */
     int32_t writes = 0;
     for (size_t i = 0; i < count; i++) {
         bool write = stream_whole(&local) < limit;
@@ -264,7 +260,7 @@ static int32_t draw_writes(struct stream *stream, double fraction, int32_t *acce
     return writes;
 }
 
-/* Accesses to rows of those ranks behind the hot ones, by key; compiled with hints and without. */
+/* Packs the cold rows in `ranks` as accesses, in key order. Inlined twice: with and without prefetching. */
 ALWAYS_INLINE void list_in_order(const struct hot_row_state *state, struct ordered *ranks, int32_t *accesses,
                                  bool are_far) {
     uint64_t hot_rows = (uint64_t)state->options.hot_rows;
@@ -278,10 +274,11 @@ ALWAYS_INLINE void list_in_order(const struct hot_row_state *state, struct order
     }
 }
 
-/* The accesses of draw_uniform_few by key: each rank is drawn into its place. Nothing is drawn after them. */
+/* Fast path: draws the same rows as draw_uniform_few, sorted by key. Does not advance `stream`, so no draw may
+ * follow. */
 ALWAYS_INLINE void draw_in_order(const struct hot_row_state *state, const struct stream *stream, int32_t *accesses) {
     uint64_t cold_rows = state->cold_rows, scale = state->cold_scale;
-    struct stream local = *stream; /* stays in registers */
+    struct stream local = *stream; /* a local copy can stay in CPU registers */
     struct ordered ranks;
     ranks.taken = 0;
     for (size_t left = state->cold_count; left > 0; left--) {
@@ -297,7 +294,7 @@ ALWAYS_INLINE void draw_in_order(const struct hot_row_state *state, const struct
     }
 }
 
-/* What is drawn or not, or more or less often, comes after the rows: they are the same whatever the shares. */
+/* Draws the rows first, so that they do not depend on the options rollback and write_fraction. */
 static __attribute__((noinline)) void draw_cold(const struct hot_row_state *state, struct stream *stream,
                                                 struct hot_row_arguments *a, int32_t *accesses) {
     const struct hot_row_options *o = &state->options;
@@ -317,7 +314,7 @@ static __attribute__((noinline)) void draw_cold(const struct hot_row_state *stat
     }
 }
 
-/* The hot row is drawn first, and by key it is the first. */
+/* Draws the hot row first. With order = by_key it stays first, because it has the lowest key. */
 static void hot_row_draw(void *memory, const struct draw *draw, void *values) {
     const struct hot_row_state *state = memory;
     const struct hot_row_options *o = &state->options;
@@ -349,23 +346,23 @@ static void hot_row_expect(const void *memory, const void *values) {
     }
 }
 
-static int64_t key_at_hand(const struct hot_row_arguments *a, const struct hot_row_registers *r) {
+static int64_t current_key(const struct hot_row_arguments *a, const struct hot_row_registers *r) {
     return access_key(a->accesses[r->access]);
 }
 
-/* The access is over with this statement; the last one takes the last lock. */
+/* Advances to the next access. The statement that finishes the last access takes the last lock. */
 static inline void finish_access(const struct hot_row_arguments *a, struct hot_row_registers *r, struct step *step) {
     int32_t next = a->accesses[++r->access];
     step->last_lock = next == NO_ACCESS;
     step->next_key = (uint32_t)access_key(next);
 }
 
-/* An access of two statements to a hot row: it is read, perhaps thought about, and written. */
-static void next_in_two(const struct hot_row_state *state, const struct hot_row_arguments *a,
-                        struct hot_row_registers *r, const struct reply *reply, struct step *step) {
+/* Fills the next step of a two-statement increment of the hot row: read, optional app_time, write. */
+static void next_hot_step(const struct hot_row_state *state, const struct hot_row_arguments *a,
+                          struct hot_row_registers *r, const struct reply *reply, struct step *step) {
     if (r->stage == STAGE_ACCESS) {
         bool locked = state->options.hot_access == ACCESS_FOR_UPDATE;
-        step_select(step, state->counters, key_at_hand(a, r), locked ? LOCKING_UPDATE : LOCKING_NONE);
+        step_select(step, state->counters, current_key(a, r), locked ? LOCKING_UPDATE : LOCKING_NONE);
         r->stage = STAGE_HOT_READ;
         return;
     }
@@ -377,12 +374,11 @@ static void next_in_two(const struct hot_row_state *state, const struct hot_row_
             return;
         }
     }
-    step_update(step, state->counters, key_at_hand(a, r), VALUE_SET, r->seen + 1);
+    step_update(step, state->counters, current_key(a, r), VALUE_SET, r->seen + 1);
     r->stage = STAGE_ACCESS;
     finish_access(a, r, step);
 }
 
-/* Most accesses take one statement. */
 static void hot_row_next(void *memory, const void *values, void *registers, const struct reply *reply,
                          struct step *step) {
     const struct hot_row_state *state = memory;
@@ -392,13 +388,13 @@ static void hot_row_next(void *memory, const void *values, void *registers, cons
     int32_t access = a->accesses[r->access];
     if (__builtin_expect(reply->status == REPLY_ERROR, 0)) {
         step_end(step, true);
-    } else if (__builtin_expect(access > state->last_in_two, 1)) {
+    } else if (__builtin_expect(access > state->two_statement_max, 1)) {
         step_read_or_increment(step, counters, access_key(access), (access & ACCESS_WRITES) != 0);
         finish_access(a, r, step);
     } else if (access == NO_ACCESS) {
         step_end(step, a->rollback);
     } else {
-        next_in_two(state, a, r, reply, step);
+        next_hot_step(state, a, r, reply, step);
     }
 }
 
@@ -407,11 +403,11 @@ static void hot_row_lists(const void *memory, struct plain_list *list) {
     *list = (struct plain_list){.table = state->counters,
                                 .accesses_at = offsetof(struct hot_row_arguments, accesses),
                                 .position_at = offsetof(struct hot_row_registers, access),
-                                .asked = (uint32_t)state->last_in_two,
+                                .asked = (uint32_t)state->two_statement_max,
                                 .key_shift = ACCESS_KEY_SHIFT};
 }
 
-/* The hot row counts until it is written. */
+/* The hot row counts as remaining until it is written. */
 static uint64_t hot_row_remaining(const void *memory, const void *values, const void *registers) {
     (void)values;
     const struct hot_row_state *state = memory;
@@ -445,7 +441,7 @@ static void hot_row_audit(const void *memory, const struct store *store, struct 
 
 const struct workload_ops workload_hot_row = {
     .name = "hot_row",
-    .summary = "transactions of several accesses, one of them to a row that all want",
+    .summary = "transactions that access several rows, one of them a hot row that all transactions update",
     .options = &option_table,
     .state_size = sizeof(struct hot_row_state),
     .arguments_size = sizeof(struct hot_row_arguments),

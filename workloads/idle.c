@@ -1,7 +1,7 @@
-/* idle.c - transactions that touch no data: the null workload, for testing everything that is not concurrency control.
+/* idle.c - transactions that access no data. This null workload tests everything except concurrency control.
  *
- * A transaction thinks `statements` times, then commits. With `statements = 0` it begins and commits, nothing else:
- * give the terminals a think time then, or no simulated time ever passes. There is nothing to audit. */
+ * A transaction pauses `statements` times and commits. With statements = 0, the terminals need a think time, or no
+ * simulated time passes. There is no invariant. */
 #include "workloads/program.h"
 
 struct idle_options {
@@ -25,10 +25,10 @@ struct idle_registers {
 #define FIELD(field) offsetof(struct idle_options, field)
 static const struct option options[] = {
     {"statements", OPTION_COUNT, FIELD(statements), "0", 0, 1e9, NULL, 0,
-     "steps of a transaction, each of which only thinks"},
-    {"think", OPTION_DISTRIBUTION, FIELD(think), "0", 0, 0, NULL, 0, "duration of each of them"},
+     "number of steps per transaction. Each step is only a pause"},
+    {"think", OPTION_DISTRIBUTION, FIELD(think), "0", 0, 0, NULL, 0, "duration of each step of a transaction"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct idle_options);
 

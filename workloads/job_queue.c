@@ -1,40 +1,38 @@
-/* job_queue.c - a queue of jobs in a table: producers insert, workers take the first job that waits and remove it when
- * it is done.
+/* job_queue.c - a job queue in a table. Producers insert jobs. Workers claim the oldest job, work, and delete it.
  *
- * The id of a job is the next number of a sequence, so the first by id is the oldest. Its value is 0 while it waits and
- * the token of who claimed it afterwards, a number that no other claim ever has. There are five ways to claim:
+ * Job ids come from a sequence, so the lowest id is the oldest. A waiting job has the value 0. A marked job holds
+ * the unique token of its claim. The option `claim` selects how a worker takes the first waiting job:
  *
- *   for_update        SELECT the first that waits FOR UPDATE; all others queue for the same row
- *   skip_locked       the same with SKIP LOCKED: the first that nobody else holds
- *   nowait            the same with NOWAIT: fails if somebody holds it; the worker rolls back and tries again later
- *   update_returning  UPDATE the first that waits, in one statement that says which it was
- *   optimistic        read the first that waits, then UPDATE it if it still does; else roll back and try again later
+ *   for_update        SELECT FOR UPDATE. All other workers queue for the same row
+ *   skip_locked       SELECT FOR UPDATE SKIP LOCKED: takes the first unlocked job
+ *   nowait            SELECT FOR UPDATE NOWAIT. If the job is locked, the worker rolls back and retries later
+ *   update_returning  one UPDATE that marks the job and returns its id
+ *   optimistic        read the job, then UPDATE it if it still waits. Otherwise roll back and retry later
  *
- * and two places for the work. Inside the claiming transaction: it holds the row all the while, and who crashes is rolled
- * back by the database, so the job waits again. Outside: the claim commits at once, with the token in the row, and a
- * second transaction removes the job if it still carries the token. Here a crash leaves a job that looks claimed for
- * ever. So claims are leases: one terminal goes round and gives back what is claimed as it was at its last round. It cannot
- * tell the dead from the slow: who takes longer than the lease finds his job taken away, and the work is done twice.
+ * With work = inside, the claiming transaction holds the row during the work. A crash rolls it back and frees the
+ * job. With work = outside, the claim commits at once, and a second transaction deletes the job if it still has the
+ * token. A crash then leaves the job claimed. So claims are leases: one terminal periodically frees the claims that
+ * it already saw in its previous round. A slow worker also loses its job, and the work is done twice.
  *
- *   work        claim, work, remove: commit; roll back if there was none, if it was lost to another, or in a crash
- *   claim       claim, mark with the token: commit; then the work, or the crash
- *   finish      remove if the token is there: commit
- *   post        insert: commit
- *   give_back   0 for all that are marked as seen; mark as seen all that are claimed: commit
+ *   kind       steps
+ *   work       claim, work, delete. Rolls back if it gets no job or crashes
+ *   claim      claim, and mark the job with the token. The work or the crash follows the commit
+ *   finish     delete the job if it still has the token
+ *   post       insert a job
+ *   give_back  free the claims that are flagged as seen, then flag all other claims as seen
  *
- *   stage       the reply that came        the next step
- *   BEGIN       none                       the claim; finish: remove; post: insert; give_back: the first of two updates
- *   FOUND       what an optimistic read    update it if it still waits
- *   TAKEN       of the claim               work: its time; claim: mark it, or commit if it is marked
- *   MARKED      of the mark                commit
- *   WORKED      of the work                remove, or roll back in a crash
- *   REMOVED     of the removal             post another job, where there are no producers; else commit
- *   SEEN        of what was given back     mark as seen
- *   END         of the last statement      commit
+ *   stage    follows          next step
+ *   BEGIN    -                the first step of the kind
+ *   FOUND    optimistic read  mark the job if it still waits
+ *   TAKEN    the claim        kind work: spend work_time. Kind claim: mark the job, or commit if it is marked
+ *   MARKED   the mark         commit
+ *   WORKED   work_time        delete the job, or roll back for a crash
+ *   REMOVED  the delete       insert a new job if there are no producers, otherwise commit
+ *   SEEN     freeing claims   flag the other claims as seen
+ *   END      last statement   commit
  *
- * Invariant: every job is done exactly once: those that left the queue were done, and nobody worked on one that another
- * had done. Claims that are locked, or tested as they are written, give that from RC on; nothing protects the job of a
- * worker whose lease ended. */
+ * Invariant: every job that left the queue was done exactly once. RC is enough, because a claim locks the row or
+ * tests it in the update. No level protects a job whose lease expired. */
 #include "sim/base/memory.h"
 #include "workloads/program.h"
 
@@ -48,9 +46,9 @@ struct job_queue_options {
     double crash, post_fraction;
 };
 
-/* What a worker's process knows between two transactions. */
+/* The state that a worker keeps between two transactions. */
 struct worker {
-    int64_t job; /* claimed, and worked on since; 0: none */
+    int64_t job; /* id of the claimed job; 0: none */
     int64_t token;
 };
 
@@ -58,37 +56,37 @@ struct job_queue_state {
     struct job_queue_options options;
     struct store *store;
     struct table *jobs;
-    int64_t first_left;            /* of the jobs there were at the start: those before it are gone */
+    int64_t first_left;            /* all initial jobs with a lower id have left the table */
     VECTOR(struct worker) workers; /* by terminal */
     int64_t next_id;
     uint64_t posted, done;
-    uint64_t repeated;   /* jobs that were worked on and found to be done, or given back, by another */
-    uint64_t taken_away; /* given back while their worker was alive */
+    uint64_t repeated;   /* jobs that a worker finished after they had been deleted or freed */
+    uint64_t taken_away; /* jobs whose lease expired although their worker had not crashed */
 };
 
 /* In the order of type_names. */
 enum kind { KIND_WORK, KIND_POST, KIND_CLAIM, KIND_FINISH, KIND_GIVE_BACK, KIND_COUNT };
 
 struct job_queue_arguments {
-    int64_t token; /* of a claim, or the one that a finish must find */
-    int64_t job;   /* of a finish */
+    int64_t token; /* the token that a claim writes, or that a finish expects */
+    int64_t job;   /* KIND_FINISH: the job to delete */
     uint32_t terminal;
     uint8_t kind;
     bool crash;
-    bool refill; /* who removes a job posts another */
+    bool refill; /* insert a new job after deleting one */
 };
 
 enum stage { STAGE_BEGIN, STAGE_FOUND, STAGE_TAKEN, STAGE_MARKED, STAGE_WORKED, STAGE_REMOVED, STAGE_SEEN, STAGE_END };
 
 struct job_queue_registers {
     int64_t job;
-    int64_t count; /* of jobs that the transaction removed, or gave back while their worker was alive */
+    int64_t count; /* number of jobs deleted; KIND_GIVE_BACK: jobs taken from live workers */
     int32_t stage;
-    bool empty; /* it found no job */
+    bool empty; /* the claim found no waiting job */
 };
 
-/* Tokens are odd if their worker is going to crash: for the books alone, which so know what was given back without need.
- * A claim that was seen by give_back is less by SEEN. */
+/* give_back flags a claim as seen by subtracting SEEN from its token. A token is odd if its worker will crash. Only
+ * the audit uses that bit, to count the jobs that were taken from live workers. */
 #define SEEN (INT64_C(1) << 62)
 enum { TERMINAL_BITS = 20 };
 
@@ -100,31 +98,32 @@ static const char *const work_names[] = {"inside", "outside", NULL};
 #define PAUSE_MAX_S  1e6
 #define FIELD(field) offsetof(struct job_queue_options, field)
 static const struct option options[] = {
-    {"jobs", OPTION_COUNT, FIELD(jobs), "1000", 0, 1e6, NULL, 0, "jobs that wait at the start"},
+    {"jobs", OPTION_COUNT, FIELD(jobs), "1000", 0, 1e6, NULL, 0, "number of jobs in the queue at the start"},
     {"claim", OPTION_CHOICE, FIELD(claim), "for_update", 0, 0, claim_names, 0,
-     "how the first job that waits is taken: locked, waiting for it; the first that is not locked; locked, failing if another "
-     "has it; updated in one statement; or read, then updated if it still waits"},
+     "how a worker claims the first waiting job. for_update: waits for its lock. skip_locked: skips locked jobs. "
+     "nowait: fails if it is locked. update_returning: marks it in one UPDATE. optimistic: reads it, then marks it "
+     "if it still waits"},
     {"work", OPTION_CHOICE, FIELD(work), "inside", 0, 0, work_names, 0,
-     "where the work is done: in the transaction that claimed the job, or (in a closed system) after it, with no "
-     "transaction open"},
+     "when a worker does its job. inside: in the claiming transaction. outside: after the claim has committed, "
+     "with no transaction open (closed system only)"},
     {"work_time", OPTION_DISTRIBUTION, FIELD(work_time), "10ms", 0, 0, NULL, 0,
-     "the work on a job: no CPU of the server"},
+     "time that a worker spends on a job. It uses no server CPU"},
     {"crash", OPTION_SHARE, FIELD(crash), "0", 0, 0, NULL, 0,
      "share of the claims whose worker crashes at the end of its work"},
     {"lease", OPTION_DISTRIBUTION, FIELD(lease), "0", 0, 0, NULL, 0,
-     "with work = outside: one terminal goes round this often and gives back what was claimed a round ago and is "
-     "not done; 0: nobody does"},
+     "interval at which one terminal frees the jobs that have stayed claimed since its previous check. Needs work "
+     "= outside. 0: claims never expire"},
     {"producers", OPTION_COUNT, FIELD(producers), "0", 0, 1e6, NULL, 0,
-     "in a closed system: so many terminals, the first ones, post jobs; 0: who removes a job posts another with it, "
-     "so that the queue never runs dry"},
+     "number of terminals that insert jobs (closed system; the first terminals). 0: a worker inserts a new job for "
+     "each job that it deletes, so the queue keeps its length"},
     {"post_every", OPTION_DISTRIBUTION, FIELD(post_every), "10ms", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
-     "how long a producer takes from one job to the next"},
+     "time that a producer waits between inserting two jobs"},
     {"post_fraction", OPTION_SHARE, FIELD(post_fraction), "50%", 0, 0, NULL, 0,
-     "in an open system: share of the transactions that post a job; the others work, inside"},
+     "share of the arrivals that insert a job (open system). The others claim and do a job in one transaction"},
     {"poll", OPTION_DISTRIBUTION, FIELD(poll), "exp(10ms)", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
-     "how long a worker that found no job takes to look again"},
+     "time that a worker waits after it found no job"},
     {"retry_delay", OPTION_DISTRIBUTION, FIELD(retry_delay), "exp(1ms)", PAUSE_MIN_S, PAUSE_MAX_S, NULL, 0,
-     "how long a worker whose claim failed, or was lost to another, takes to try again"},
+     "time that a worker waits after its claim failed or another worker took the job"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct job_queue_options);
 
@@ -132,11 +131,11 @@ static bool job_queue_check(const void *values, struct text *error) {
     const struct job_queue_options *o = values;
     bool leases = !distribution_is_zero(&o->lease);
     if (o->work == WORK_INSIDE && leases) {
-        text_add(error, "lease has no place with work = inside: who crashes there is rolled back");
+        text_add(error, "lease has no effect with work = inside. Remove lease or set work = outside");
         return false;
     }
     if (o->work == WORK_OUTSIDE && o->crash > 0 && !leases) {
-        text_add(error, "crash with work = outside needs a lease: else nobody gives back what was claimed");
+        text_add(error, "crash with work = outside needs a lease, or crashed jobs stay claimed forever. Set lease");
         return false;
     }
     return true;
@@ -157,7 +156,7 @@ static void job_queue_unload(void *memory) {
     vector_free(&state->workers);
 }
 
-/* ---- Who does what ---- */
+/* ---- The roles of the terminals ---- */
 
 static struct worker *worker_of(struct job_queue_state *state, uint64_t terminal) {
     while (state->workers.count <= terminal) {
@@ -200,15 +199,16 @@ static void job_queue_draw(void *memory, const struct draw *draw, void *values) 
                                    : (int64_t)((draw->number << TERMINAL_BITS | draw->terminal) << 1 | a->crash);
 }
 
-/* ---- Their statements ---- */
+/* ---- Statements ---- */
 
 static const struct condition waits = {.operator= CONDITION_EQ, .constant = 0};
 
-/* The first id that is in the table, for whomever: there a scan in the order of ids begins, as the index does. */
+/* Returns the lowest id in the table, committed or not. Scans start there, as they would in an index. */
 static int64_t find_head(struct job_queue_state *state) {
     int64_t head, behind = PROGRAM_FIRST_KEY + state->options.jobs;
     store_next(state->store, state->jobs, state->first_left, NULL, &head);
-    state->first_left = head < behind ? head : behind; /* a job that is yet to come may stand before others */
+    /* Stay within the initial jobs: later jobs may be inserted out of id order. */
+    state->first_left = head < behind ? head : behind;
     return head != INT64_MAX ? head : state->first_left;
 }
 
@@ -222,7 +222,7 @@ static void step_all(struct step *step, struct job_queue_state *state, enum step
                           .condition = condition};
 }
 
-/* The first job that waits. */
+/* Fills the statement that claims the first waiting job. */
 static void claim_first(struct job_queue_state *state, const struct job_queue_arguments *a,
                         struct job_queue_registers *r, struct step *step) {
     static const enum step_patience patiences[] = {[CLAIM_FOR_UPDATE] = PATIENCE_BLOCK,
@@ -254,7 +254,7 @@ static void remove_job(const struct job_queue_state *state, const struct job_que
     r->stage = STAGE_REMOVED;
     *step = (struct step){
         .kind = STEP_DELETE, .table = state->jobs, .first = r->job, .last = r->job, .last_lock = !a->refill};
-    if (a->kind == KIND_FINISH) { /* seen or not */
+    if (a->kind == KIND_FINISH) { /* the modulus ignores the SEEN flag */
         step->condition = (struct condition){.operator= CONDITION_EQ, .modulus = SEEN, .constant = a->token};
     }
 }
@@ -296,7 +296,7 @@ static void begin(struct job_queue_state *state, const struct job_queue_argument
     }
 }
 
-/* The job is this worker's. */
+/* Chooses the next step after a successful claim. */
 static void taken(const struct job_queue_state *state, const struct job_queue_arguments *a,
                   struct job_queue_registers *r, struct step *step) {
     bool is_marked = state->options.claim == CLAIM_UPDATE_RETURNING || state->options.claim == CLAIM_OPTIMISTIC;
@@ -311,7 +311,7 @@ static void taken(const struct job_queue_state *state, const struct job_queue_ar
     }
 }
 
-/* Of those it gave back, the jobs whose worker was alive. */
+/* Counts the freed jobs whose worker had not crashed. */
 static int64_t count_alive(const struct reply *reply) {
     int64_t alive = 0;
     for (int64_t i = 0; i < reply->count; i++) {
@@ -343,7 +343,7 @@ static void job_queue_next(void *memory, const void *values, void *registers, co
         step->condition = waits;
         break;
     case STAGE_TAKEN:
-        if (reply->count == 0) { /* the optimistic claim came too late, the others found nothing */
+        if (reply->count == 0) { /* no job waits, or another worker won the optimistic claim */
             r->empty = r->job == 0;
             step_end(step, true);
             break;
@@ -375,7 +375,7 @@ static void job_queue_next(void *memory, const void *values, void *registers, co
     }
 }
 
-/* A job counts until it is removed, or marked for good; the rounds of give_back count all that are there. */
+/* A job counts as remaining until it is deleted or marked. Each statement of give_back counts the whole table. */
 static uint64_t job_queue_remaining(const void *memory, const void *values, const void *registers) {
     const struct job_queue_state *state = memory;
     const struct job_queue_arguments *a = values;
@@ -413,7 +413,7 @@ static size_t job_queue_type_of(const void *memory, const void *values) {
     return ((const struct job_queue_arguments *)values)->kind;
 }
 
-/* ---- The books ---- */
+/* ---- Bookkeeping and audit ---- */
 
 static void job_queue_committed(void *memory, const void *values, const void *registers) {
     struct job_queue_state *state = memory;
@@ -428,7 +428,7 @@ static void job_queue_committed(void *memory, const void *values, const void *re
     state->taken_away += a->kind == KIND_GIVE_BACK ? (uint64_t)r->count : 0;
 }
 
-/* A worker that crashes leaves no memory of what it claimed; the next one begins anew. */
+/* Remembers the claimed job for the finish transaction. A worker that crashes forgets the job. */
 static const struct distribution *end_claim(struct job_queue_state *state, const struct job_queue_arguments *a,
                                             const struct job_queue_registers *r) {
     *worker_of(state, a->terminal) = (struct worker){.job = a->crash ? 0 : r->job, .token = a->token};
@@ -452,7 +452,7 @@ static const struct distribution *job_queue_ended(void *memory, const void *valu
     if (a->kind == KIND_FINISH && committed) {
         worker_of(state, a->terminal)->job = 0;
     }
-    if (committed || r->stage == STAGE_WORKED) { /* done, or crashed */
+    if (committed || r->stage == STAGE_WORKED) { /* the worker finished or crashed: no pause */
         return NULL;
     }
     return r->empty ? &state->options.poll : &state->options.retry_delay;
@@ -471,7 +471,7 @@ static void job_queue_audit(const void *memory, const struct store *store, struc
     if (state->repeated > 0) {
         bool by_lease = audit->verdict == AUDIT_OK && state->repeated <= state->taken_away;
         audit->verdict = AUDIT_BROKEN;
-        audit->level = by_lease ? LEVEL_COUNT : LEVEL_RC; /* no level keeps a lease from ending */
+        audit->level = by_lease ? LEVEL_COUNT : LEVEL_RC; /* no level prevents an expired lease */
         text_add(&audit->message, "%s%" PRIu64 " jobs were worked on twice%s", audit->message.length > 0 ? "; " : "",
                  state->repeated, by_lease ? ": their lease ended before their work did" : "");
     }
@@ -479,7 +479,7 @@ static void job_queue_audit(const void *memory, const struct store *store, struc
 
 const struct workload_ops workload_job_queue = {
     .name = "job_queue",
-    .summary = "a queue of jobs in a table: some insert, some take the first, work and remove it",
+    .summary = "a job queue in a table: producers insert jobs, and workers claim, do and delete them",
     .options = &option_table,
     .state_size = sizeof(struct job_queue_state),
     .arguments_size = sizeof(struct job_queue_arguments),

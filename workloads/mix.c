@@ -1,30 +1,30 @@
-/* mix.c - the user's own transactions: written in the config (docs/MIX.md), read by mix_read.c, run here.
+/* mix.c - runs the transactions that the user writes in the config (docs/MIX.md). mix_read.c parses them.
  *
- * draw    draws the variables of all kinds of transaction, in the order of the file, and each kind's own rollback behind
- *         its variables; last it is decided by weight which kind it is. So neither a weight nor a share changes any
- *         other draw, and two points of a sweep differ in that alone.
- * next    runs instructions up to the next step. A statement whose row is not there to be named (`as` found none, or an
- *         id below 1) is left out, and counts as one that found nothing. One that fails (NOWAIT, a lock timeout, a
- *         duplicate) takes its `else`; with none, the program rolls back.
- * Sequences are those of a database: every attempt takes its numbers when it begins, and none is given back.
+ * mix_draw draws the variables and the rollback of every transaction type, in file order, and then picks a type by
+ * weight. So changing a weight or a share changes no other draw.
  *
- * Without a config (in storms and tests) a small mix of everything is run. */
+ * mix_next runs instructions until one yields a step. A statement without a valid row id (`as` found no row, or the
+ * id is below 1) is skipped and counts as finding nothing. A failed statement (NOWAIT, lock timeout, duplicate key)
+ * takes its `else` branch. Without one, the program rolls back.
+ *
+ * Each attempt takes its sequence numbers when it begins. As in a database, they are never reused.
+ * Without a config (in storms and tests), a small built-in example runs. */
 #include "workloads/mix.h"
 #include "sim/base/wrap.h"
 
 #include <string.h>
 
 struct mix_options {
-    struct mix *mix; /* NULL: the example */
+    struct mix *mix; /* NULL: use the built-in example */
 };
 
 struct mix_state {
     const struct mix *mix;
     struct table *tables[STORE_TABLES_MAX];
-    int64_t sequences[STORE_TABLES_MAX]; /* the last number taken */
+    int64_t sequences[STORE_TABLES_MAX]; /* for each table: the last sequence number taken */
     int64_t *scratch;                    /* the values of all types, while they are drawn */
-    uint64_t unexpected, expecting;      /* commits whose expectation did not hold; that had one */
-    int64_t surprise[2];                 /* left and right side of the first */
+    uint64_t unexpected, expecting;      /* commits with a failed expect(), and commits with any expect() */
+    int64_t surprise[2];                 /* left and right side of the first failed expect() */
     uint64_t commits[MIX_TYPES_MAX];
 };
 
@@ -32,22 +32,22 @@ struct mix_arguments {
     uint16_t type;
     bool rollback;
     uint64_t number;
-    int64_t values[MIX_VALUES_MAX]; /* last: see mix_arguments_used */
+    int64_t values[MIX_VALUES_MAX]; /* must be the last member: see mix_arguments_used */
 };
 
 struct mix_registers {
     uint16_t at;    /* the next instruction */
-    uint16_t round; /* of the loop, from 0 */
+    uint16_t round; /* iteration of the current loop, from 0 */
     bool begun, ended;
-    bool awaits; /* the reply is of the instruction before `at` */
+    bool awaits; /* the next reply belongs to instruction at - 1 */
     bool expects, surprised;
-    uint16_t named; /* held slots that have a value, by bits */
+    uint16_t named; /* bit i is set if held[i] has a value */
     int64_t count, sum;
     int64_t surprise[2];
     int64_t held[MIX_HELD_MAX];
     int64_t keys[MIX_KEYS_MAX];
-    struct step_extra extra;    /* of the statement under way */
-    int64_t seen[MIX_SEEN_MAX]; /* last: see mix_registers_used */
+    struct step_extra extra;    /* storage for step->extra of the current statement */
+    int64_t seen[MIX_SEEN_MAX]; /* must be the last member: see mix_registers_used */
 };
 
 static const struct option_table option_table = {NULL, 0, sizeof(struct mix_options)};
@@ -91,7 +91,7 @@ static void example_fault(void *context, size_t entry, size_t at, const char *se
     CHECK_MSG(false, "the example, entry %zu, byte %zu: %s", entry, at, sentence);
 }
 
-/* Read once, and kept as long as the process lives. */
+/* Returns the user's mix, or else the example. The example is parsed once and never freed. */
 static const struct mix *mix_of(const struct mix_options *options) {
     static const struct mix *read;
     if (options->mix != NULL) {
@@ -195,7 +195,7 @@ static int64_t term_value(const struct running *running, const struct mix_term *
     return term->constant;
 }
 
-/* Wraps around, as machines do, where a user's numbers are absurd. */
+/* Evaluates a sum. It wraps around on overflow. */
 static int64_t value_of(const struct running *running, struct mix_sum sum) {
     uint64_t total = 0;
     for (uint32_t i = 0; i < sum.count; i++) {
@@ -206,7 +206,7 @@ static int64_t value_of(const struct running *running, struct mix_sum sum) {
     return (int64_t)total;
 }
 
-/* Does every row in the sum have a name? One that no step found has none. */
+/* Returns false if the sum uses an `as` variable whose statement found no row. */
 static bool has_value(const struct running *running, struct mix_sum sum) {
     for (uint32_t i = 0; i < sum.count; i++) {
         const struct mix_term *term = &running->type->terms.items[sum.first + i];
@@ -217,7 +217,7 @@ static bool has_value(const struct running *running, struct mix_sum sum) {
     return true;
 }
 
-/* Also tells the sides of the test that decided. */
+/* Whether all tests hold. `sides` receives the two values of the last test evaluated. */
 static bool tests_hold(const struct running *running, const struct mix_tests *tests, int64_t sides[2]) {
     for (size_t i = 0; i < tests->count; i++) {
         const struct mix_test *test = &tests->items[i];
@@ -247,7 +247,7 @@ static void set_range(const struct running *running, const struct mix_instructio
     step->first = step->first < PROGRAM_FIRST_KEY ? PROGRAM_FIRST_KEY : step->first;
 }
 
-/* The rows that have an id; false: there is none. */
+/* Sets the statement's keys, leaving out invalid ids. Returns false if no key remains. */
 static bool set_keys(const struct running *running, const struct mix_instruction *i, struct step *step) {
     struct mix_registers *r = running->r;
     int64_t count = 0;
@@ -278,7 +278,7 @@ static bool is_last(const struct running *running, const struct mix_instruction 
            (i->last == MIX_LAST_IN_LAST_ROUND && running->r->round + UINT32_C(1) == i->loop_count);
 }
 
-/* False: it is left out, and found nothing. */
+/* Fills `step`. Returns false if the statement must be skipped because it names no valid row. */
 static bool set_statement(const struct running *running, const struct mix_instruction *i, struct step *step) {
     *step = i->form;
     step->table = running->state->tables[i->table];
@@ -318,7 +318,7 @@ static int64_t value_in_reply(const struct reply *reply, int64_t key) {
     return 0;
 }
 
-/* What the statement found goes where the program looks for it; an absent row has the value 0. */
+/* Stores the reply in the registers for `count`, `sum`, `$` and `as`. An absent row has the value 0. */
 static void take_reply(const struct running *running, const struct mix_instruction *i, const struct reply *reply) {
     struct mix_registers *r = running->r;
     r->count = reply->count;
@@ -342,7 +342,7 @@ static void take_reply(const struct running *running, const struct mix_instructi
     }
 }
 
-/* Nothing was found: there was nothing to look for, or the statement failed. */
+/* Records an empty result for a statement that was skipped or failed. */
 static void take_nothing(struct mix_registers *r, const struct mix_instruction *i) {
     r->count = r->sum = 0;
     if (i->found >= 0) {
@@ -365,7 +365,7 @@ static void begin(struct mix_state *state, const struct running *running) {
     }
 }
 
-/* Does the program go on after the reply to the statement before `at`? */
+/* Processes the reply to the last statement. Returns false if the statement failed and has no `else`. */
 static bool resume(const struct running *running, const struct reply *reply) {
     struct mix_registers *r = running->r;
     r->awaits = false;
@@ -388,7 +388,7 @@ static void expect(const struct running *running, const struct mix_instruction *
     }
 }
 
-/* Where an instruction that is no step leads. */
+/* Executes a jump, loop or test instruction, and sets `at` to the next instruction. */
 static void follow(const struct running *running, const struct mix_instruction *i) {
     struct mix_registers *r = running->r;
     int64_t sides[2];
@@ -413,7 +413,7 @@ static void end(struct mix_registers *r, bool rollback, struct step *step) {
     step_end(step, rollback);
 }
 
-/* True if the instruction is a step, which is filled in. */
+/* Executes one instruction. Returns true if `step` is ready to run. */
 static bool perform(const struct running *running, const struct mix_instruction *i, struct step *step) {
     struct mix_registers *r = running->r;
     switch (i->code) {
@@ -467,7 +467,7 @@ static uint64_t mix_remaining(const void *memory, const void *arguments, const v
     return r->ended ? 0 : i->left_beside + i->left_round + rounds_behind * i->left_per_round;
 }
 
-/* ---- What exec asks ---- */
+/* ---- The other functions of workload_ops ---- */
 
 static size_t mix_footprint(const void *memory, const void *arguments, struct planned *out, size_t most) {
     const struct mix_state *state = memory;
@@ -479,7 +479,7 @@ static bool mix_plans(const void *values) {
     const struct mix *mix = mix_of(values);
     bool all = true;
     for (size_t i = 0; i < mix->types.count; i++) {
-        all = all && mix->types.items[i].tells;
+        all = all && mix->types.items[i].plannable;
     }
     return all;
 }

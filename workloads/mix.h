@@ -1,13 +1,16 @@
-/* mix.h - transactions that are written in the config, as they are once they have been read: what mix_read.c,
- * mix_variable.c and mix_steps.c make of the text, and mix.c runs. docs/MIX.md is the language.
+/* mix.h - the compiled form of the transactions that the user writes in the config. docs/MIX.md describes the
+ * language. mix_read.c builds this form, and mix.c runs it.
  *
- * A kind of transaction is a list of instructions with forward jumps; only MIX_AGAIN goes back, to the start of its
- * `each`. Values live in three places: what was drawn (arguments, kept over restarts), what an attempt took or found
- * (`held`), and what it last read of a row (`seen`). An expression is a sum of signed terms, each of which names one
- * such place.
+ * A transaction type is a list of instructions. All jumps go forward, except MIX_AGAIN, which repeats an `each`
+ * loop. An expression is a sum of signed terms. Variables are stored in the slots of three arrays:
+ *   values   drawn values. They are arguments, so a restart keeps them
+ *   held     the attempt's sequence numbers, and the ids of the rows that it found with `as`
+ *   seen     the value that the attempt last read from each row, for `$`
  *
- * Invariants: a program ends with MIX_COMMIT or MIX_ROLLBACK; every term refers to a place that the program has; a
- * savepoint is set before it is rolled back to. They are checked when the text is read, and hold for ever after. */
+ * Invariants, ensured by the parser
+ *  1. A program ends with MIX_COMMIT or MIX_ROLLBACK.
+ *  2. Every term refers to an existing slot.
+ *  3. A savepoint is set before any rollback to it. */
 #ifndef CCSIM_WORKLOADS_MIX_H
 #define CCSIM_WORKLOADS_MIX_H
 
@@ -16,7 +19,7 @@
 
 enum {
     MIX_TYPES_MAX = 256,
-    MIX_VALUES_MAX = 4096, /* drawn values of a transaction; a set counts its rows */
+    MIX_VALUES_MAX = 4096, /* drawn values per transaction; each element of a set counts */
     MIX_HELD_MAX = 16,
     MIX_SEEN_MAX = 4096, /* rows whose values a transaction remembers */
     MIX_STEPS_MAX = 4096,
@@ -29,25 +32,25 @@ enum {
 struct mix_table {
     char *name;
     int64_t rows, value;
-    bool grows; /* some step inserts: rows may stand behind the last one */
+    bool grows; /* some step inserts into the table, so ids may exceed `rows` */
 };
 
-/* Where a scan without bounds ends. */
+/* Returns the last id of a scan that has no upper bound. */
 static inline int64_t mix_last_id(const struct mix_table *table) { return table->grows ? INT64_MAX : table->rows; }
 
 /* ---- Values ---- */
 
 enum mix_term_kind {
     MIX_TERM_CONSTANT,
-    MIX_TERM_DRAWN,        /* slot of the arguments */
-    MIX_TERM_DRAWN_OF_SET, /* the one whose turn it is in `each` */
+    MIX_TERM_DRAWN,        /* values[slot] */
+    MIX_TERM_DRAWN_OF_SET, /* the current element of a set in an `each` loop */
     MIX_TERM_HELD,
     MIX_TERM_SEEN,
     MIX_TERM_SEEN_OF_SET,
-    MIX_TERM_COUNT, /* rows of the latest statement */
-    MIX_TERM_SUM,   /* of their values */
-    MIX_TERM_ROUND, /* of the loop it stands in, from 1 */
-    MIX_TERM_NUMBER /* the transaction's own */
+    MIX_TERM_COUNT, /* number of rows of the latest statement */
+    MIX_TERM_SUM,   /* sum of the values of the latest statement's rows */
+    MIX_TERM_ROUND, /* iteration of the enclosing loop, from 1 */
+    MIX_TERM_NUMBER /* the transaction's number */
 };
 struct mix_term {
     enum mix_term_kind kind;
@@ -55,32 +58,32 @@ struct mix_term {
     int sign;
     int64_t constant;
 };
-struct mix_sum { /* terms of the type, `count` of them from `first`; none: there is no such value */
+struct mix_sum { /* a slice of mix_type.terms; count 0: the expression was omitted */
     uint32_t first, count;
 };
 
 enum mix_source {
     MIX_ROW,      /* uniform over the ids low .. high of a table */
-    MIX_ZIPF,     /* skewed, the same */
-    MIX_HOT,      /* `share` of the draws to the first ids, up to `middle` */
+    MIX_ZIPF,     /* Zipf-distributed over the ids low .. high of a table */
+    MIX_HOT,      /* an id in low .. middle with probability `share`, otherwise a higher id */
     MIX_BETWEEN,  /* a number low .. high */
-    MIX_CHANCE,   /* 1 with the chance of `share`, else 0 */
-    MIX_CONSTANT, /* low */
+    MIX_CHANCE,   /* 1 with probability `share`, otherwise 0 */
+    MIX_CONSTANT, /* the number `low` */
     MIX_SEQUENCE, /* held: the next number of a table's sequence, taken by every attempt */
-    MIX_LAST,     /* held: the last number taken of it */
+    MIX_LAST,     /* held: the number last taken from a table's sequence */
     MIX_FOUND     /* held: the row that a step found (`as`) */
 };
 struct mix_variable {
     char *name;
     enum mix_source source;
-    int table;     /* of a row; -1: a number */
-    size_t count;  /* of a set; 0: no set */
-    uint16_t slot; /* of the arguments, or held */
+    int table;     /* index of the row's table; -1: the variable is a plain number */
+    size_t count;  /* size of the set; 0: a single value */
+    uint16_t slot; /* index in `values` or in `held`, depending on `source` */
     int64_t low, high, middle;
     double share;
     struct zipf zipf;
     bool sorted;
-    uint16_t excluded[MIX_EXCLUDED_MAX]; /* slots whose rows it must not be */
+    uint16_t excluded[MIX_EXCLUDED_MAX]; /* slots of the variables listed after `not` */
     size_t excluded_count;
 };
 
@@ -105,9 +108,9 @@ enum mix_code {
     MIX_IF,     /* go to `target` unless all tests hold */
     MIX_ELSE,   /* go to `target` if the latest statement found a row */
     MIX_JUMP,   /* go to `target` */
-    MIX_EACH,   /* the first round of a loop, which ends at `target` */
-    MIX_AGAIN,  /* the next round, from `target` on, if there is one */
-    MIX_EXPECT, /* notes if a test does not hold */
+    MIX_EACH,   /* start a loop that ends at `target` */
+    MIX_AGAIN,  /* go back to `target` if the loop has another round */
+    MIX_EXPECT, /* record a failed test for the audit */
     MIX_COMMIT,
     MIX_ROLLBACK
 };
@@ -116,21 +119,21 @@ enum mix_last { MIX_NOT_LAST, MIX_IS_LAST, MIX_LAST_IN_LAST_ROUND };
 struct mix_instruction {
     enum mix_code code;
     uint32_t target;
-    uint32_t loop_count;    /* rounds of the loop that it belongs to; 0: none */
-    struct mix_tests tests; /* IF, EXPECT; of a statement, those on the row's value */
+    uint32_t loop_count;    /* number of rounds of the enclosing loop; 0: not in a loop */
+    struct mix_tests tests; /* the tests of MIX_IF or MIX_EXPECT, or a statement's tests on its rows */
     struct distribution think;
     int savepoint;
-    /* a statement */
-    struct step form; /* all that does not change */
+    /* The fields from `form` to `last` are for MIX_STATEMENT only. */
+    struct step form; /* template with the constant fields of the step */
     int table;
     struct mix_sum rows[MIX_KEYS_MAX];
-    int seen[MIX_KEYS_MAX]; /* where the value goes; -1: nowhere */
+    int seen[MIX_KEYS_MAX]; /* for each row: the `seen` slot that receives its value; -1: none */
     bool seen_of_set[MIX_KEYS_MAX];
-    size_t row_count; /* 0: a predicate */
+    size_t row_count; /* 0: a predicate selects the rows */
     struct mix_sum low, high, operand, source;
-    int found; /* held slot of the first row it finds; -1: none */
+    int found; /* the `held` slot that receives the id of the first row found; -1: none */
     enum mix_last last;
-    /* rows still to be accessed from here on: of the current round, and beside it */
+    /* Rows left to access from this instruction on: in this round of the loop, in each later round, and all others. */
     uint32_t left_round, left_per_round;
     uint64_t left_beside;
 };
@@ -148,9 +151,9 @@ struct mix_type {
     VECTOR(struct mix_term) terms;
     VECTOR(struct mix_instruction) program;
     size_t value_count, held_count, seen_count;
-    bool tells;  /* its footprint is known when it begins */
-    bool sums;   /* some expression uses `sum` */
-    bool writes; /* or locks */
+    bool plannable; /* all accesses are known when the transaction begins */
+    bool sums;      /* some expression uses `sum` */
+    bool writes;    /* some step writes or locks a row */
 };
 
 /* ---- Invariants ---- */
@@ -158,40 +161,41 @@ struct mix_type {
 enum mix_measure { MIX_SUM, MIX_COUNT, MIX_MIN, MIX_MAX, MIX_COMMITS };
 struct mix_invariant_term {
     enum mix_measure measure;
-    int of; /* table; of COMMITS: type */
+    int of; /* index of the table; MIX_COMMITS: index of the transaction type */
     int sign;
 };
 struct mix_invariant {
-    char *name, *text; /* text: what was written left of the relation */
+    char *name, *text; /* `text` is the left side as the user wrote it */
     struct mix_invariant_term terms[MIX_TESTS_MAX];
     size_t term_count;
     enum condition_operator operator;
-    int64_t constant; /* of `constant`: as the tables begin */
+    int64_t constant; /* the right side; for the keyword `constant`, the initial value of the left side */
 };
 
 struct mix {
     VECTOR(struct mix_table) tables;
     VECTOR(struct mix_type) types;
     VECTOR(struct mix_invariant) invariants;
-    int level; /* that the invariants need */
+    int level; /* the isolation level that the invariants need */
     double weight;
-    size_t value_count;            /* of all types together */
+    size_t value_count;            /* sum of the value_count of all types */
     size_t most_values, most_seen; /* the largest value_count and seen_count of a type */
 };
 
-/* ---- Reading ---- */
+/* ---- Parsing ---- */
 
-/* The text of one entry, from left to right. The first mistake ends it. */
+/* A cursor in the value of one config entry. While `failed` is set, further errors are not reported. */
 struct mix_reader {
     const struct workload_faults *faults;
     struct mix *mix;
     size_t entry;
     const char *text, *at;
     bool failed;
-    bool complained; /* of any entry so far */
+    bool complained; /* an error was reported in this entry or an earlier one */
 };
 
-/* mix_scan.c. Those that return false have told why, but for those that take or see. */
+/* mix_scan.c. mix_sees* and mix_is_at_end only look ahead, and mix_take* consume a token if it is there. The other
+ * functions report an error when they return false. */
 bool mix_fail(struct mix_reader *reader, const char *at, const char *format, ...) __attribute__((format(printf, 3, 4)));
 void mix_blanks(struct mix_reader *reader);
 bool mix_sees(struct mix_reader *reader, const char *sign);
@@ -204,31 +208,31 @@ bool mix_at_end(struct mix_reader *reader);
 size_t mix_name_length(const char *at);
 bool mix_name(struct mix_reader *reader, const char *what, char name[MIX_NAME_MAX + 1]);
 bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value);
-/* Parses `text`, which stands at `at`, as a value of the option. */
+/* Parses `text` as a value of the option. Errors are reported at position `at`. */
 bool mix_value(struct mix_reader *reader, const char *at, const struct option *option, const char *text, void *value);
 bool mix_operator(struct mix_reader *reader, enum condition_operator *operator);
-/* What stands up to the bracket that closes here, for a parser of values. */
+/* Copies the text before the matching closing bracket into `buffer`, and stops at that bracket. */
 bool mix_until_bracket(struct mix_reader *reader, char *buffer, size_t size);
 bool mix_table_name(struct mix_reader *reader, int *table);
 int mix_find_table(const struct mix *mix, const char *name);
 
 /* mix_variable.c */
-/* `key`: what follows `let `. */
+/* Parses a `let` entry. `key` is the text after `let `. */
 void mix_read_variable(struct mix_reader *reader, struct mix_type *type, const char *key);
 int mix_find_variable(const struct mix_type *type, const char *name);
-/* Adds a variable with this name, if it is a good one and not taken. */
+/* Adds a variable. Reports an error and returns NULL if the name is reserved or already in use. */
 struct mix_variable *mix_add_variable(struct mix_reader *reader, struct mix_type *type, const char *at,
                                       const char *name);
 
-/* What a step may refer to, where it stands. */
+/* The loop, savepoints and row values that the step being parsed may refer to. */
 struct mix_scope {
     struct mix_reader *reader;
     struct mix_type *type;
-    size_t round; /* of the loop it is in; 0: in none */
-    bool skipped; /* a faulty step was passed over: what it would have read is not known */
+    size_t round; /* number of rounds of the enclosing loop; 0: not in a loop */
+    bool skipped; /* a step with an error was skipped, so its reads are unknown */
     struct {
         char name[MIX_NAME_MAX + 1];
-    } savepoints[STEP_SAVEPOINTS_MAX]; /* set on every way that leads here */
+    } savepoints[STEP_SAVEPOINTS_MAX]; /* the savepoints that are set on every path to this step */
     size_t savepoint_count, savepoint_number;
     struct mix_memory { /* rows whose values are remembered */
         int table;
@@ -240,35 +244,36 @@ struct mix_scope {
 
 /* mix_expression.c */
 bool mix_read_sum(struct mix_scope *scope, struct mix_sum *sum);
-/* A value that is written: may begin with `@row`, which is read in the statement. */
+/* Parses the value of a write. A leading `@row` is stored in `source`: the statement itself reads that row. */
 bool mix_read_value(struct mix_scope *scope, struct mix_sum *sum, struct mix_sum *source);
-/* `$a>=1 & count=0` */
+/* Parses tests such as `$a>=1 & count=0`. */
 bool mix_read_tests(struct mix_scope *scope, struct mix_tests *tests);
-/* `*`, `v%3=0 & id<=b` */
+/* Parses a predicate such as `*` or `v%3=0 & id<=b`. */
 bool mix_read_predicate(struct mix_scope *scope, struct mix_instruction *statement);
 bool mix_sees_predicate(struct mix_reader *reader);
-/* Where the value of the row that the sum names is kept from now on; -1 if it is no variable. */
+/* Assigns the `seen` slot for the value of `row`. Sets *slot to -1 if `row` is not a single variable or no slot is
+ * free. */
 bool mix_remember(struct mix_scope *scope, int table, const struct mix_sum *row, int *slot, bool *of_set);
 
 /* mix_steps.c */
 void mix_read_steps(struct mix_reader *reader, struct mix_type *type);
 
-/* mix_flow.c: what follows from the instructions alone: which statement is the last, how much is left. */
+/* mix_flow.c: marks the last statements, and counts the rows left at each instruction. */
 void mix_complete(const struct mix *mix, struct mix_type *type);
 
 /* mix_read.c */
 extern const struct workload_section mix_sections[];
 const struct option *mix_section_option(const char *section, const char *key);
-/* NULL if there were mistakes, all of which are told. */
+/* Parses a mix. If it has errors, reports all of them and returns NULL. */
 struct mix *mix_read(const struct workload_entry *entries, size_t count, const struct workload_faults *faults);
 void mix_free(struct mix *mix);
 
-/* mix_draw.c: the values of a kind, and which kind it is. */
+/* mix_draw.c: draws the variables of a type, and picks a type by weight. */
 void mix_draw_values(const struct mix_type *type, struct stream *stream, int64_t *values);
 size_t mix_draw_type(const struct mix *mix, struct stream *stream);
 
-/* mix_plan.c: can the kind tell what it will access, and what that is, as workload_ops.plan. `tables` are the run's. */
-bool mix_tells(const struct mix_type *type);
+/* mix_plan.c: whether a type's accesses are known in advance, and their list (see workload_ops.plan). */
+bool mix_is_plannable(const struct mix_type *type);
 size_t mix_plan(const struct mix *mix, const struct mix_type *type, struct table *const *tables, const int64_t *values,
                 struct planned *out, size_t most);
 
@@ -276,7 +281,7 @@ size_t mix_plan(const struct mix *mix, const struct mix_type *type, struct table
 bool mix_may_find_no_row(const void *options);
 
 /* mix_audit.c */
-/* `commits` by type. */
+/* Checks the invariants. `commits` holds the number of commits of each type. */
 void mix_audit(const struct mix *mix, const struct store *store, const uint64_t *commits, struct workload_audit *audit);
 
 #endif

@@ -1,5 +1,4 @@
-/* mix_audit.c - the invariants of a mix: sums, counts and extremes of its tables at the end of a run, as committed,
- * and how many transactions of a kind were committed. */
+/* mix_audit.c - checks the invariants of a mix at the end of a run, using the committed rows and the commit counts. */
 #include "sim/base/wrap.h"
 #include "workloads/mix.h"
 
@@ -31,7 +30,7 @@ static struct extremes find_extremes(const struct table *table) {
     return extremes;
 }
 
-/* False: an extreme of nothing. */
+/* Returns false for the minimum or maximum of an empty table. */
 static bool measure(const struct table *table, enum mix_measure what, int64_t *value) {
     switch (what) {
     case MIX_SUM: *value = table->committed_sum; return true;

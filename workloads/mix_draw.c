@@ -1,5 +1,5 @@
-/* mix_draw.c - the draws of a mix: rows, sets of different rows, numbers, and which kind of transaction it is. Rows are
- * drawn as the built-in workloads draw theirs, so that the same transactions come of the same stream. */
+/* mix_draw.c - draws the rows, sets, numbers and transaction type of a mix. Rows are drawn as in the built-in
+ * workloads, so the same random stream gives the same transactions. */
 #include "workloads/mix.h"
 
 #include <stdlib.h>
@@ -73,7 +73,7 @@ static int by_value(const void *a, const void *b) {
     return (*x > *y) - (*x < *y);
 }
 
-/* A set without further wishes is drawn as the other workloads draw theirs. */
+/* A uniform set without `not` uses stream_distinct, as the built-in workloads do. */
 static void draw_set(const struct mix_variable *variable, struct stream *stream, int64_t *values) {
     uint64_t ranks[MIX_VALUES_MAX];
     uint64_t rows = (uint64_t)(variable->high - variable->low) + 1;
@@ -120,5 +120,5 @@ size_t mix_draw_type(const struct mix *mix, struct stream *stream) {
             return i;
         }
     }
-    return last; /* the sum was rounded */
+    return last; /* reached only through rounding errors */
 }

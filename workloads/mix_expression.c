@@ -1,5 +1,4 @@
-/* mix_expression.c - what stands in the brackets of a step: sums of variables, of what was read and of counts; tests on
- * them; predicates over the rows of a table. */
+/* mix_expression.c - parses the expressions inside a step's brackets: sums, tests and predicates. */
 #include "workloads/mix.h"
 
 #include <ctype.h>
@@ -23,7 +22,8 @@ static bool unknown_variable(struct mix_scope *scope, const char *at, const char
     return false;
 }
 
-/* `a`, `c[3]`, or, inside an `each`, `c`: its element. Where the term finds it among values of the set's size. */
+/* Parses `a` or `c[3]`. *element counts from 0. Inside `each`, a bare set name means the current element and sets
+ * *of_set. */
 static bool read_variable(struct mix_scope *scope, int *variable, int64_t *element, bool *of_set) {
     struct mix_reader *reader = scope->reader;
     char name[MIX_NAME_MAX + 1];
@@ -42,12 +42,12 @@ static bool read_variable(struct mix_scope *scope, int *variable, int64_t *eleme
     if (*reader->at == '[') {
         reader->at++;
         const char *number = reader->at;
-        if (!mix_integer(reader, "a number of the set", element) || !mix_expect(reader, "]")) {
+        if (!mix_integer(reader, "an index into the set", element) || !mix_expect(reader, "]")) {
             return false;
         }
         (*element)--;
         return (*element >= 0 && *element < (int64_t)count) ||
-               mix_fail(reader, number, "`%s` has the numbers 1 .. %zu", name, count);
+               mix_fail(reader, number, "`%s` has the indexes 1 .. %zu", name, count);
     }
     *of_set = count > 0;
     return count == 0 || count == scope->round ||
@@ -68,7 +68,7 @@ static const struct mix_memory *find_memory(struct mix_scope *scope, int table, 
     return memory;
 }
 
-/* `$a`, or `$account.a` where it was read in several tables. */
+/* Parses `$a`, or `$account.a` if row `a` was read in several tables. */
 static bool read_seen(struct mix_scope *scope, struct mix_term *term) {
     struct mix_reader *reader = scope->reader;
     const char *at = reader->at;
@@ -88,7 +88,7 @@ static bool read_seen(struct mix_scope *scope, struct mix_term *term) {
     const struct mix_memory *memory = find_memory(scope, table, variable, &found);
     const char *name = scope->type->variables.items[variable].name;
     if (found == 0 && scope->skipped) {
-        reader->failed = true; /* because of a mistake that has been told */
+        reader->failed = true; /* no message: this follows from an error that was already reported */
         return false;
     }
     if (found == 0) {
@@ -127,7 +127,7 @@ bool mix_remember(struct mix_scope *scope, int table, const struct mix_sum *row,
     if (memory == NULL) {
         size = size > 0 ? size : 1;
         if (scope->type->seen_count + size > MIX_SEEN_MAX) {
-            return true; /* too many to be remembered: a `$` of it is refused */
+            return true; /* no slot is free, so `$` of this variable will be an error */
         }
         memory = &scope->memories[scope->memory_count];
         scope->memories[scope->memory_count++] =
@@ -165,7 +165,7 @@ static bool read_term(struct mix_scope *scope, struct mix_term *term) {
     }
     if (mix_sees_word(reader, "round")) {
         if (scope->round == 0) {
-            return mix_fail(reader, reader->at, "`round` is a number inside an `each` only");
+            return mix_fail(reader, reader->at, "`round` is allowed only inside `each`");
         }
         mix_take_word(reader, "round");
         term->kind = MIX_TERM_ROUND;
@@ -188,7 +188,7 @@ static bool read_term(struct mix_scope *scope, struct mix_term *term) {
     return true;
 }
 
-/* The terms behind what there is of the sum, each with its sign. */
+/* Parses terms and appends them to `sum`. `sign` is the sign of the first term. */
 static bool read_terms(struct mix_scope *scope, struct mix_sum *sum, int sign) {
     struct mix_reader *reader = scope->reader;
     for (;;) {
@@ -265,7 +265,7 @@ bool mix_sees_predicate(struct mix_reader *reader) {
     return *reader->at == '*' || is_column;
 }
 
-/* A test on the id bounds the scan, if it can. */
+/* Turns a test on the id into a bound of the scan. */
 static bool bound(struct mix_scope *scope, struct mix_instruction *statement, const struct mix_test *test,
                   const char *at) {
     struct mix_reader *reader = scope->reader;
@@ -297,7 +297,7 @@ static bool read_row_test(struct mix_scope *scope, struct mix_instruction *state
             return false;
         }
         if (test.modulus < 1) {
-            return mix_fail(reader, number, "a divisor is 1 or more");
+            return mix_fail(reader, number, "a divisor must be 1 or more");
         }
     }
     if (!mix_operator(reader, &test.operator) || !mix_read_sum(scope, &test.right)) {

@@ -1,10 +1,10 @@
-/* mix_flow.c - what follows from a program as it stands: which statement takes the last new lock, and how many rows are
- * still to be accessed after each step.
+/* mix_flow.c - static analysis of a program: finds the statements that take the last new lock, and counts the rows
+ * left to access at each instruction.
  *
- * A statement is the last if no other can be reached from it; one inside an `each` is, in the last round, if none can be
- * reached but by going round. What is left counts every row once, however often it is accessed, and takes the longer
- * way at each branch: both branches count. A row that is the same in every round of a loop counts until the round's last
- * access to it. */
+ * A statement is last if no other statement is reachable from it. Inside `each`, this applies to the last round
+ * only.
+ * The count includes each row once, however often it is accessed, and it includes both sides of a branch. A row that
+ * is the same in every round of a loop counts until the round's last access to it. */
 #include "workloads/mix.h"
 
 #include <stdlib.h>
@@ -40,9 +40,9 @@ static void find_last(struct mix_type *type) {
     mem_free(reach);
 }
 
-/* ---- What is left ---- */
+/* ---- Remaining rows ---- */
 
-static bool turns(const struct mix_type *type, struct mix_sum row) {
+static bool varies_by_round(const struct mix_type *type, struct mix_sum row) {
     bool any = false;
     for (uint32_t i = 0; i < row.count; i++) {
         enum mix_term_kind kind = type->terms.items[row.first + i].kind;
@@ -123,7 +123,7 @@ static void find_left(const struct mix *mix, struct mix_type *type) {
         loop_end = i->code == MIX_AGAIN ? at : loop_end;
         beside += i->code == MIX_STATEMENT && i->form.scan ? (uint64_t)mix->tables.items[i->table].rows : 0;
         for (size_t k = 0; i->code == MIX_STATEMENT && k < i->row_count; k++) {
-            if (i->loop_count > 0 && turns(type, i->rows[k])) {
+            if (i->loop_count > 0 && varies_by_round(type, i->rows[k])) {
                 round += uses[at].of_row[k] >= loop_end;
             } else {
                 beside += uses[at].of_row[k] == SIZE_MAX;

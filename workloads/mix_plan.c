@@ -1,9 +1,9 @@
-/* mix_plan.c - what a transaction of a mix will access, if that is known before it begins: all rows and ranges are named
- * by what was drawn. One named by what a step finds or reads, or by a number of a sequence, makes it unknown. Both
- * branches of a condition count. */
+/* mix_plan.c - lists the accesses of a mix transaction before it begins. This is possible only if all rows and
+ * ranges follow from drawn values, and none from a statement's result or a sequence. Both sides of a branch are
+ * listed. */
 #include "workloads/mix.h"
 
-/* Does the sum depend on nothing but what was drawn? */
+/* Whether the sum depends only on constants, drawn values and the loop's round. */
 static bool is_drawn(const struct mix_type *type, struct mix_sum sum) {
     for (uint32_t i = 0; i < sum.count; i++) {
         enum mix_term_kind kind = type->terms.items[sum.first + i].kind;
@@ -15,16 +15,16 @@ static bool is_drawn(const struct mix_type *type, struct mix_sum sum) {
     return true;
 }
 
-bool mix_tells(const struct mix_type *type) {
-    bool tells = true;
+bool mix_is_plannable(const struct mix_type *type) {
+    bool plannable = true;
     for (size_t at = 0; at < type->program.count; at++) {
         const struct mix_instruction *i = &type->program.items[at];
         for (size_t k = 0; k < i->row_count; k++) {
-            tells = tells && is_drawn(type, i->rows[k]);
+            plannable = plannable && is_drawn(type, i->rows[k]);
         }
-        tells = tells && is_drawn(type, i->source) && is_drawn(type, i->low) && is_drawn(type, i->high);
+        plannable = plannable && is_drawn(type, i->source) && is_drawn(type, i->low) && is_drawn(type, i->high);
     }
-    return tells;
+    return plannable;
 }
 
 struct planning {
@@ -58,7 +58,7 @@ static enum planned_use use_of(const struct step *form) {
     return form->kind == STEP_INSERT ? PLANNED_INSERT : PLANNED_WRITE;
 }
 
-/* A row whose id is below 1 is left out when its turn comes. */
+/* Ignores ids below 1, because the running transaction skips them too. */
 static void add_row(struct planning *planning, const struct mix_instruction *i, struct mix_sum row,
                     enum planned_use use) {
     int64_t key = value_of(planning, row);
@@ -67,7 +67,7 @@ static void add_row(struct planning *planning, const struct mix_instruction *i, 
     }
 }
 
-/* The whole range where the condition is more than one test on what was drawn. */
+/* Keeps the scan's condition only if it is a single test with a known value. Otherwise the whole range is listed. */
 static void add_range(struct planning *planning, const struct mix_instruction *i) {
     struct planned range = {.table = planning->tables[i->table], .use = use_of(&i->form), .scan = true};
     const struct mix_table *table = &planning->mix->tables.items[i->table];
@@ -102,7 +102,7 @@ size_t mix_plan(const struct mix *mix, const struct mix_type *type, struct table
                 struct planned *out, size_t most) {
     struct planning planning = {.mix = mix, .type = type, .tables = tables, .values = values};
     planning.plan = (struct footprint){.items = out, .capacity = most};
-    if (!type->tells) {
+    if (!type->plannable) {
         return PLAN_UNKNOWN;
     }
     for (size_t at = 0; at < type->program.count; at++) {

@@ -1,5 +1,5 @@
-/* mix_read.c - from the sections of a config to a mix: tables first, then the transactions with their variables before
- * their steps, then the invariants; whatever the order in the file. All mistakes are told. */
+/* mix_read.c - builds a mix from the sections of a config, and reports all errors. It parses tables, then
+ * transactions (variables before steps), then invariants, regardless of their order in the file. */
 #include "sim/base/wrap.h"
 #include "workloads/mix.h"
 
@@ -27,9 +27,9 @@ struct invariant_settings {
 #define VALUE_MAX 1e15
 static const struct option table_rows[] = {
     {"rows", OPTION_COUNT, offsetof(struct table_settings, rows), "1000", 0, PROGRAM_ROWS_MAX, NULL, OPTION_REQUIRED,
-     "rows at the start, with the ids 1, 2, 3, ..."},
+     "number of rows in the table at the start. They have the ids 1, 2, 3, ..."},
     {"value", OPTION_NUMBER, offsetof(struct table_settings, value), "0", -VALUE_MAX, VALUE_MAX, NULL, 0,
-     "what each of them begins with; a whole number"},
+     "initial value of each row of the table, a whole number"},
 };
 
 static const char *const isolation_names[] = {"own", "ru", "rc", "rr", "si", "ser", NULL};
@@ -39,30 +39,31 @@ static const char *const level_choices[] = {"ru", "rc", "rr", "si", "ser", NULL}
 
 static const struct option type_rows[] = {
     {"weight", OPTION_NUMBER, offsetof(struct type_settings, weight), "1", 0, 1e9, NULL, 0,
-     "its share of the transactions, relative to the weights of the others"},
+     "frequency of this transaction type, relative to the weights of the other types"},
     {"rollback", OPTION_SHARE, offsetof(struct type_settings, rollback), "0", 0, 0, NULL, 0,
-     "share of them that roll back at their end by their own wish instead of committing"},
+     "share of this type's transactions that end with a rollback instead of a commit"},
     {"isolation", OPTION_CHOICE, offsetof(struct type_settings, isolation), "own", 0, 0, isolation_names, 0,
-     "the level they ask for; own: whatever the algorithm gives"},
+     "isolation level that this transaction type requests. own: the algorithm's own level"},
     {"declares", OPTION_CHOICE, offsetof(struct type_settings, declares), "nothing", 0, 0, declares_names, 0,
-     "what they say of themselves at their begin; a deferrable one only reads and would rather wait than be refused"},
+     "what this transaction type declares when it begins. read_only: it will not write. deferrable: it is "
+     "read-only and waits for a safe snapshot instead of risking an abort"},
     {"max_attempts", OPTION_COUNT, offsetof(struct type_settings, max_attempts), "3", 1, 1e9, NULL,
      OPTION_OPTIONAL | OPTION_MAY_BE_UNLIMITED,
-     "after so many attempts they give up; else as restart.max_attempts says"},
+     "number of attempts after which a transaction of this type gives up. Overrides restart.max_attempts"},
     {"delay", OPTION_CALL, offsetof(struct type_settings, delay), "10ms", 0, 0, delay_choices, OPTION_OPTIONAL,
-     "how long their restarts wait; else as restart.delay says"},
+     "time before an aborted transaction of this type restarts. Overrides restart.delay"},
     {"let NAME", OPTION_TEXT, 0, "uniform(account)", 0, 0, NULL, OPTION_OPTIONAL,
      "a variable: uniform(T), zipf(T, 0.9), hot(T, 90%, 1%), uniform(1, 10), chance(50%), sequence(T), last(T) or a number; "
      "`let NAME[3]` is a set of different rows; `not a` excludes the row of a, `sorted` sorts a set"},
     {"steps", OPTION_TEXT, 0, "r(account a) w(account a, $a+1)", 0, 0, NULL, OPTION_REQUIRED,
-     "what they do, one step after another: see docs/MIX.md"},
+     "the steps that a transaction of this type runs, in order. See docs/MIX.md"},
 };
 static const struct option invariant_rows[] = {
     {"level", OPTION_CHOICE, offsetof(struct invariant_settings, level), "ser", 0, 0, level_choices, 0,
-     "the weakest level that protects the invariants, and what the transactions expect"},
+     "weakest isolation level that guarantees the invariants and the expect() steps"},
     {"NAME", OPTION_TEXT, 0, "sum(account) constant", 0, 0, NULL, OPTION_OPTIONAL,
-     "what must hold at the end: sums and differences of sum(T), count(T), min(T), max(T) and commits(TRANSACTION), "
-     "`constant` or compared with a number"},
+     "a condition that must hold at the end of a run. Add or subtract sum(T), count(T), min(T), max(T) and "
+     "commits(TRANSACTION), then write `constant` or a comparison with a number"},
 };
 static const struct option_table table_table = OPTION_TABLE(table_rows, struct table_settings);
 static const struct option_table type_table = OPTION_TABLE(type_rows, struct type_settings);
@@ -95,7 +96,7 @@ struct reading {
     size_t count;
 };
 
-/* Ready to read the value of the entry. */
+/* Points the reader at the start of the entry's value. */
 static struct mix_reader *open_entry(struct reading *reading, size_t entry) {
     reading->reader.entry = entry;
     reading->reader.text = reading->reader.at = reading->entries[entry].value;
@@ -103,7 +104,7 @@ static struct mix_reader *open_entry(struct reading *reading, size_t entry) {
     return &reading->reader;
 }
 
-/* NAME of `table NAME`; NULL: it is no such section. */
+/* Returns NAME if `section` has the form `word NAME`, otherwise NULL. */
 static const char *section_name(const char *section, const char *word) {
     size_t length = strlen(word);
     if (strncmp(section, word, length) != 0 || section[length] != ' ') {
@@ -133,7 +134,7 @@ static void unknown_key(struct reading *reading, size_t entry, const struct opti
              suggestion);
 }
 
-/* The options of a section into `values`; what is text is left to others. */
+/* Parses a section's options into `values`. The caller parses the options of type OPTION_TEXT. */
 static void read_options(struct reading *reading, size_t header, const char *word, const struct option_table *table,
                          void *values) {
     options_default(table, values);
@@ -150,7 +151,7 @@ static void read_options(struct reading *reading, size_t header, const char *wor
     }
 }
 
-/* The entry with that key; 0: there is none. */
+/* Returns the index of the section's entry with this key, or 0 if there is none. */
 static size_t find_key(const struct reading *reading, size_t header, const char *key) {
     for (size_t i = header + 1; i < section_end(reading, header); i++) {
         if (strcmp(reading->entries[i].key, key) == 0) {
@@ -174,7 +175,7 @@ static bool name_is_good(struct reading *reading, size_t header, const char *nam
 
 static void read_table(struct reading *reading, size_t header, const char *name) {
     struct mix *mix = reading->reader.mix;
-    struct table_settings settings = {.rows = 1000}; /* where they are missing: the rest is read all the same */
+    struct table_settings settings = {.rows = 1000}; /* lets parsing continue if `rows` is missing */
     read_options(reading, header, "table", &table_table, &settings);
     if (!name_is_good(reading, header, name)) {
         return;
@@ -357,7 +358,7 @@ static void read_invariants(struct reading *reading, size_t header) {
     }
 }
 
-/* ---- All of it ---- */
+/* ---- The whole mix ---- */
 
 static void each_section(struct reading *reading, const char *word,
                          void (*read)(struct reading *reading, size_t header, const char *name)) {
@@ -394,7 +395,7 @@ struct mix *mix_read(const struct workload_entry *entries, size_t count, const s
         struct mix_type *type = &mix->types.items[i];
         type->retry.delay = type->has_delay ? &type->delay : NULL;
         mix_complete(mix, type);
-        type->tells = mix_tells(type);
+        type->plannable = mix_is_plannable(type);
     }
     if (reading.reader.complained) {
         mix_free(mix);

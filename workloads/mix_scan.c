@@ -1,5 +1,5 @@
-/* mix_scan.c - the smallest parts of the text of a mix: signs, names, numbers, tables. A mistake is told once for each
- * entry, at the byte where it shows. */
+/* mix_scan.c - reads the tokens of a mix: symbols, names, numbers and table names. It reports the first error of an
+ * entry, with its byte offset. */
 #include "workloads/mix.h"
 
 #include <ctype.h>
@@ -116,7 +116,7 @@ bool mix_integer(struct mix_reader *reader, const char *what, int64_t *value) {
     mem_free(standard);
     text_free(&typed);
     if (!is_integer || *value > INT64_C(1000000000000000) || *value < -INT64_C(1000000000000000)) {
-        return mix_fail(reader, reader->at, "numbers are within -10^15 .. 10^15");
+        return mix_fail(reader, reader->at, "numbers must be within -10^15 .. 10^15");
     }
     reader->at = end;
     return true;

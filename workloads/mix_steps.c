@@ -1,4 +1,4 @@
-/* mix_steps.c - `steps = ...`: from the notation to instructions.
+/* mix_steps.c - compiles `steps = ...` into instructions.
  *
  *   steps      step step ...
  *   step       statement [as NAME] [else action]   if(tests) action [else action]   each NAME action
@@ -7,7 +7,7 @@
  *              with :nowait, :skip, :1
  *   action     (steps)   rollback   commit
  *
- * After a mistake in a step the next one of the outermost level is read all the same, so that all mistakes are told. */
+ * After an error, parsing resumes at the next top-level step, so that all errors are reported. */
 #include "workloads/mix.h"
 
 #include <ctype.h>
@@ -18,7 +18,7 @@
 
 enum { DEPTH_MAX = 16, SUGGESTION_BYTES = 160 };
 
-/* What the brackets of a statement may hold. */
+/* Flags for the arguments and modifiers that a statement accepts. */
 enum { ROW = 1, ROWS = 2, PREDICATE = 4, VALUE = 8, CHANGE = 16, PATIENCE = 32, LIMIT = 64 };
 
 static const struct {
@@ -50,8 +50,8 @@ static size_t emit_code(struct mix_scope *scope, enum mix_code code) {
     return emit(scope, &(struct mix_instruction){.code = code, .found = -1});
 }
 
-/* The jump at `from` leads to what comes next. */
-static void land(struct mix_scope *scope, size_t from) {
+/* Points the jump at index `from` to the next instruction that will be emitted. */
+static void patch_jump(struct mix_scope *scope, size_t from) {
     scope->type->program.items[from].target = (uint32_t)scope->type->program.count;
 }
 
@@ -70,7 +70,7 @@ static bool read_rows(struct mix_scope *scope, struct mix_instruction *statement
     return true;
 }
 
-/* `5`, `+=n`, `-=n`, `$b+1`, `@b+1`; nothing: the transaction's number. */
+/* Parses the value to write: `5`, `+=n`, `-=n`, `$b+1` or `@b+1`. The default is the transaction's number. */
 static bool read_value(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
     if (!mix_take(reader, ",")) {
@@ -99,7 +99,7 @@ static bool read_value(struct mix_scope *scope, struct mix_instruction *statemen
     return mix_read_value(scope, &statement->operand, &statement->source);
 }
 
-/* `, if>=3` */
+/* Parses an optional condition such as `, if>=3`. */
 static bool read_condition(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
     if (!mix_take(reader, ",")) {
@@ -134,7 +134,7 @@ static bool read_target(struct mix_scope *scope, struct mix_instruction *stateme
     return scans ? mix_read_predicate(scope, statement) : read_rows(scope, statement, (takes & ROWS) != 0);
 }
 
-/* `:nowait`, `:skip`, `:1` */
+/* Parses `:nowait`, `:skip` and a row limit such as `:1`. */
 static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
     while (*reader->at == ':') {
@@ -143,7 +143,7 @@ static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *stat
         if (nowait || skip) {
             statement->form.patience = nowait ? PATIENCE_NOWAIT : PATIENCE_SKIP_LOCKED;
             if ((takes & PATIENCE) == 0) {
-                return mix_fail(reader, at, "only u and s can be told not to wait");
+                return mix_fail(reader, at, ":nowait and :skip are allowed only after u and s");
             }
             continue;
         }
@@ -155,7 +155,7 @@ static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *stat
             return false;
         }
         if ((takes & LIMIT) == 0 || !statement->form.scan || limit < 1 || limit > INT32_MAX) {
-            return mix_fail(reader, at, "a limit is 1 or more, and of a predicate that q, u or s read");
+            return mix_fail(reader, at, "a limit must be 1 or more, and needs q, u or s with a predicate");
         }
         statement->form.limit = (int32_t)limit;
     }
@@ -173,7 +173,7 @@ static bool remember_rows(struct mix_scope *scope, struct mix_instruction *state
     return true;
 }
 
-/* ` as NAME`: the row found, and its value under `$NAME`. */
+/* Parses an optional `as NAME`. NAME becomes the id of the first row found, and $NAME its value. */
 static bool read_binding(struct mix_scope *scope, struct mix_instruction *statement) {
     struct mix_reader *reader = scope->reader;
     char name[MIX_NAME_MAX + 1];
@@ -186,7 +186,7 @@ static bool read_binding(struct mix_scope *scope, struct mix_instruction *statem
         return false;
     }
     if (statement->form.kind != STEP_SELECT || !statement->form.scan) {
-        return mix_fail(reader, at, "only a row that q, u or s find by a predicate gets a name");
+        return mix_fail(reader, at, "`as` is allowed only after q, u or s with a predicate");
     }
     struct mix_variable *variable = mix_add_variable(reader, scope->type, at, name);
     if (variable == NULL) {
@@ -260,7 +260,7 @@ static bool read_savepoint(struct mix_scope *scope, enum mix_code code) {
         number++;
     }
     if (code == MIX_ROLLBACK_TO && number == scope->savepoint_count) {
-        return mix_fail(reader, at, "no savepoint `%s` is set on every way that leads here", name);
+        return mix_fail(reader, at, "no savepoint `%s` is set on every path to this step", name);
     }
     if (number == STEP_SAVEPOINTS_MAX) {
         return mix_fail(reader, at, "a transaction has at most %d savepoints", STEP_SAVEPOINTS_MAX);
@@ -281,7 +281,7 @@ static bool read_tests_of(struct mix_scope *scope, enum mix_code code) {
     return true;
 }
 
-/* A savepoint that is set inside is none outside. */
+/* Parses `rollback`, `commit` or steps in brackets. A savepoint set inside the brackets is not visible outside. */
 static bool read_action(struct mix_scope *scope, int depth) {
     struct mix_reader *reader = scope->reader;
     size_t savepoints = scope->savepoint_count;
@@ -304,14 +304,14 @@ static bool read_action(struct mix_scope *scope, int depth) {
     return good;
 }
 
-/* What happens if the statement just read found nothing. */
+/* Parses the optional `else` branch, which runs if the statement fails or finds no row. */
 static bool read_else(struct mix_scope *scope, int depth) {
     if (!mix_take_word(scope->reader, "else")) {
         return true;
     }
     size_t branch = emit_code(scope, MIX_ELSE);
     bool good = read_action(scope, depth);
-    land(scope, branch);
+    patch_jump(scope, branch);
     return good;
 }
 
@@ -322,13 +322,13 @@ static bool read_if(struct mix_scope *scope, int depth) {
     size_t branch = scope->type->program.count - 1;
     bool good = read_action(scope, depth);
     if (!good || !mix_take_word(scope->reader, "else")) {
-        land(scope, branch);
+        patch_jump(scope, branch);
         return good;
     }
     size_t past = emit_code(scope, MIX_JUMP);
-    land(scope, branch);
+    patch_jump(scope, branch);
     good = read_action(scope, depth);
-    land(scope, past);
+    patch_jump(scope, past);
     return good;
 }
 
@@ -343,10 +343,10 @@ static bool read_each(struct mix_scope *scope, int depth) {
     int variable = mix_find_variable(scope->type, name);
     size_t count = variable >= 0 ? scope->type->variables.items[variable].count : 0;
     if (count == 0) {
-        return mix_fail(reader, at, "`%s` is no set: `let %s[3] = ..` would make it one", name, name);
+        return mix_fail(reader, at, "`%s` is not a set: `let %s[3] = ..` would make it one", name, name);
     }
     if (scope->round > 0) {
-        return mix_fail(reader, at, "there is no `each` within an `each`");
+        return mix_fail(reader, at, "`each` loops cannot be nested");
     }
     scope->round = count;
     size_t loop = emit_code(scope, MIX_EACH);
@@ -354,11 +354,11 @@ static bool read_each(struct mix_scope *scope, int depth) {
     size_t again = emit_code(scope, MIX_AGAIN);
     scope->type->program.items[again].target = (uint32_t)loop + 1;
     scope->round = 0;
-    land(scope, loop);
+    patch_jump(scope, loop);
     return good;
 }
 
-/* ---- One step after another ---- */
+/* ---- Lists of steps ---- */
 
 static bool unknown_step(struct mix_scope *scope, const char *at, const char *word) {
     static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect"};
@@ -368,7 +368,7 @@ static bool unknown_step(struct mix_scope *scope, const char *at, const char *wo
                     meant[0] != '\0' ? meant : "; steps are r w u s q i d p f think if each expect rollback commit");
 }
 
-/* `*ends`: nothing can come behind it. */
+/* Sets *ends if the step ends the transaction. */
 static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     struct mix_reader *reader = scope->reader;
     char word[MIX_NAME_MAX + 1];
@@ -411,7 +411,7 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     return unknown_step(scope, at, word);
 }
 
-/* Does a step begin here, by the look of it? */
+/* Guesses whether a step starts at `at`. Used to recover from an error. */
 static bool looks_like_step(const char *at) {
     static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect"};
     size_t length = mix_name_length(at);
@@ -422,7 +422,7 @@ static bool looks_like_step(const char *at) {
     return is_step;
 }
 
-/* Goes on with the next step of the outermost level. */
+/* Recovers from an error by skipping to the next top-level step. */
 static void skip_step(struct mix_reader *reader, const char *from) {
     int depth = 0;
     const char *previous = from;

@@ -1,4 +1,4 @@
-/* mix_variable.c - `let NAME = ...`: what a transaction draws, or takes, before its first step. */
+/* mix_variable.c - parses `let NAME = ...`: the variables that get their values before a transaction's first step. */
 #include "workloads/mix.h"
 
 #include <stdio.h>
@@ -24,12 +24,12 @@ struct mix_variable *mix_add_variable(struct mix_reader *reader, struct mix_type
                                            "if", "else", "as",    "not", "each"};
     for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
         if (strcmp(name, reserved[i]) == 0) {
-            mix_fail(reader, at, "`%s` is a word of the language; choose another name", name);
+            mix_fail(reader, at, "`%s` is a reserved word; choose another name", name);
             return NULL;
         }
     }
     if (mix_find_variable(type, name) >= 0) {
-        mix_fail(reader, at, "`%s` is there already", name);
+        mix_fail(reader, at, "`%s` is already defined", name);
         return NULL;
     }
     vector_push(&type->variables, ((struct mix_variable){.name = mem_string(name), .table = -1}));
@@ -62,7 +62,7 @@ static bool read_bound(struct mix_reader *reader, struct mix_variable *variable)
     return true;
 }
 
-/* `T` or `T id>5 & id<=10`. */
+/* Parses a table with optional bounds: `T` or `T id>5 & id<=10`. */
 static bool read_rows(struct mix_reader *reader, struct mix_variable *variable) {
     mix_blanks(reader);
     const char *at = reader->at;
@@ -88,7 +88,7 @@ static bool read_rows(struct mix_reader *reader, struct mix_variable *variable) 
 
 static int64_t rows_of(const struct mix_variable *variable) { return variable->high - variable->low + 1; }
 
-/* ---- The kinds of draws, from behind their bracket ---- */
+/* ---- One parser for each kind of draw. Each starts after the opening bracket ---- */
 
 static bool read_uniform(struct mix_reader *reader, struct mix_variable *variable) {
     mix_blanks(reader);
@@ -124,7 +124,7 @@ static bool read_zipf(struct mix_reader *reader, struct mix_variable *variable) 
     return true;
 }
 
-/* A share up to the next of the characters `ends`. */
+/* Parses a share that ends before any of the characters in `ends`. */
 static bool read_share(struct mix_reader *reader, const char *ends, double *share) {
     char text[64];
     mix_blanks(reader);
@@ -152,7 +152,8 @@ static bool read_hot(struct mix_reader *reader, struct mix_variable *variable) {
     int64_t hot = (int64_t)(rows * (double)rows_of(variable) + 0.5);
     variable->middle = variable->low + hot - 1;
     return (hot >= 1 && hot < rows_of(variable)) ||
-           mix_fail(reader, at, "of %" PRId64 " rows that is %" PRId64 ": there must be hot rows and others",
+           mix_fail(reader, at,
+                    "of %" PRId64 " rows this share selects %" PRId64 ": at least one row must be hot and one cold",
                     rows_of(variable), hot);
 }
 
@@ -210,13 +211,13 @@ static bool read_excluded(struct mix_reader *reader, const struct mix_type *type
     char name[MIX_NAME_MAX + 1];
     mix_blanks(reader);
     const char *at = reader->at;
-    if (!mix_name(reader, "the variable whose row it must not be", name)) {
+    if (!mix_name(reader, "a variable to exclude", name)) {
         return false;
     }
     int other = mix_find_variable(type, name);
     const struct mix_variable *excluded = other >= 0 ? &type->variables.items[other] : variable;
     if (excluded == variable || !is_row_draw(excluded) || excluded->table != variable->table || excluded->count > 0) {
-        return mix_fail(reader, at, "`%s` is no row of the same table that was drawn before", name);
+        return mix_fail(reader, at, "`%s` must be a single row of the same table, drawn by an earlier `let`", name);
     }
     if (variable->excluded_count == MIX_EXCLUDED_MAX) {
         return mix_fail(reader, at, "at most %d variables can be excluded", MIX_EXCLUDED_MAX);
@@ -230,7 +231,7 @@ static bool read_rest(struct mix_reader *reader, const struct mix_type *type, st
     while (mix_take_word(reader, "not")) {
         do {
             if (!is_row_draw(variable)) {
-                return mix_fail(reader, at, "only a row can be told not to be another");
+                return mix_fail(reader, at, "`not` is allowed only after a draw of rows");
             }
             if (!read_excluded(reader, type, variable)) {
                 return false;
@@ -247,7 +248,8 @@ static bool read_rest(struct mix_reader *reader, const struct mix_type *type, st
     if (is_row_draw(variable)) {
         int64_t wanted = (int64_t)(variable->count > 0 ? variable->count : 1) + (int64_t)variable->excluded_count;
         if (wanted > rows_of(variable)) {
-            return mix_fail(reader, reader->text, "%" PRId64 " different rows are wanted of %" PRId64, wanted,
+            return mix_fail(reader, reader->text,
+                            "%" PRId64 " different rows are needed, but the range has only %" PRId64, wanted,
                             rows_of(variable));
         }
     }
@@ -269,7 +271,7 @@ static bool place(struct mix_reader *reader, struct mix_type *type, struct mix_v
            mix_fail(reader, reader->text, "a transaction draws at most %d values", MIX_VALUES_MAX);
 }
 
-/* `name` is what follows `let `: `a`, or `c[7]`. Its own mistakes are told of the entry as a whole. */
+/* Splits a key such as `a` or `c[7]` into the name and the set's size. Errors are reported without a column. */
 static bool split_name(struct mix_reader *reader, const char *key, char name[MIX_NAME_MAX + 1], size_t *count) {
     int64_t size = 0;
     struct mix_reader inner = {
@@ -307,5 +309,5 @@ void mix_read_variable(struct mix_reader *reader, struct mix_type *type, const c
     if (read_source(reader, variable) && read_rest(reader, type, variable)) {
         mix_at_end(reader);
     }
-    place(reader, type, variable); /* a faulty one, too: else the steps would take it for another */
+    place(reader, type, variable); /* even after an error, or it would share another variable's slot */
 }

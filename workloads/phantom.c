@@ -1,17 +1,18 @@
-/* phantom.c - a range that is added up twice in a transaction, while others insert into it and delete from it.
+/* phantom.c - a transaction adds up a key range several times, while other transactions insert and delete in it.
  *
- * The keys of a table make groups side by side. Every key has a row at the start; deletes and inserts name a key at
- * random, so in the long run as many are there as the shares of both allow. A delete of a row that is not there, and an
- * insert of one that is, are rollbacks by the program's own wish.
+ * The table is divided into groups of adjacent keys. Every key starts with a row. Inserts and deletes pick a random
+ * key, so in the long run the share of keys with a row is insert_fraction. A delete of an absent row and an insert
+ * of an existing row roll back.
  *
- *   stage     the reply that came    the next step
- *   BEGIN     none                   sum: add up a group; insert, delete: do it
- *   AGAIN     a group's rows         commit after the last time; else pause if there are pauses; else add up again
- *   PAUSE     of the pause           add up again
- *   END       of the change          commit (all: rollback, where that was drawn); roll back if there was no row to delete
+ *   stage  follows           next step
+ *   BEGIN  -                 add up a group, insert, or delete, depending on the type
+ *   AGAIN  a sum             commit after the last sum. Otherwise pause, if set, and go to PAUSE
+ *   PAUSE  the pause         add up the group again
+ *   END    insert or delete  commit, or roll back if there was no row to delete
+ * The option `rollback` turns a share of the commits into rollbacks.
  *
- * Invariant: all sums that a committed transaction made of its group are equal. Locks on the rows that were read do not
- * suffice for it: what was not there yet must be kept out, by a snapshot (SI) or by locking the range (SER). */
+ * Invariant: all sums of a committed transaction are equal. Row locks are not enough, because they do not keep new
+ * rows out. It needs a snapshot (SI) or a range lock (SER). */
 #include "workloads/program.h"
 
 enum { REPEATS_MAX = 100, VALUE_MAX = 100, GROUP_MAX = 10000, GROUPS_MAX = 100000 };
@@ -26,12 +27,12 @@ struct phantom_options {
 struct phantom_state {
     struct phantom_options options;
     struct table *items;
-    struct zipf zipf;            /* ranks of groups */
-    uint64_t sums, changed_sums; /* that committed, and of them those whose sums differed */
+    struct zipf zipf;            /* popularity of the groups */
+    uint64_t sums, changed_sums; /* committed sum transactions: all, and those whose sums differed */
 };
 
 struct phantom_arguments {
-    uint8_t type, value; /* of the row to insert */
+    uint8_t type, value; /* `value` is the value of the row to insert */
     bool rollback;
     uint32_t group, item; /* from 0 */
 };
@@ -39,8 +40,8 @@ struct phantom_arguments {
 enum stage { STAGE_BEGIN, STAGE_AGAIN, STAGE_PAUSE, STAGE_END };
 
 struct phantom_registers {
-    int64_t sum, rows; /* of the first time */
-    int32_t times;     /* that the group was added up, the statement at hand included */
+    int64_t sum, rows; /* result of the first scan */
+    int32_t times;     /* number of scans so far, including the current one */
     bool changed;
     uint8_t stage;
 };
@@ -48,26 +49,29 @@ struct phantom_registers {
 #define FIELD(field) offsetof(struct phantom_options, field)
 static const struct option options[] = {
     {"groups", OPTION_COUNT, FIELD(groups), "10", 1, GROUPS_MAX, NULL, 0,
-     "groups of neighbouring keys: what a sum adds up"},
-    {"keys", OPTION_COUNT, FIELD(keys), "20", 1, GROUP_MAX, NULL, 0, "keys of a group, all with a row at the start"},
+     "number of groups of adjacent keys. A sum transaction adds up one group"},
+    {"keys", OPTION_COUNT, FIELD(keys), "20", 1, GROUP_MAX, NULL, 0,
+     "number of keys per group. Each key has a row at the start"},
     {"repeats", OPTION_COUNT, FIELD(repeats), "2", 1, REPEATS_MAX, NULL, 0,
-     "times that a sum's transaction adds up its group"},
+     "number of times that a sum transaction adds up its group"},
     {"pause", OPTION_DISTRIBUTION, FIELD(pause), "0", 0, 0, NULL, 0,
-     "the application's own time between two of these times: no CPU of the server, but locks and snapshots are held"},
+     "application time between two sums of one transaction. It uses no server CPU, and locks and snapshots stay "
+     "held"},
     {"sum_fraction", OPTION_SHARE, FIELD(sum_fraction), "50%", 0, 0, NULL, 0,
      "share of the transactions that add up a group; the others insert or delete a row"},
     {"insert_fraction", OPTION_SHARE, FIELD(insert_fraction), "50%", 0, 0, NULL, 0,
-     "share of inserts among these; the others delete"},
-    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0, "Zipf skew of the groups; 0: uniform"},
+     "share of the writing transactions that insert a row. The others delete a row"},
+    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
+     "Zipf skew of the groups. 0: uniform. Higher values favour the first ones more"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back at their end by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct phantom_options);
 
 static bool phantom_check(const void *values, struct text *error) {
     const struct phantom_options *o = values;
     if (!distribution_is_zero(&o->pause) && o->repeats == 1) {
-        text_add(error, "pause has no place with repeats = 1: it passes between two sums");
+        text_add(error, "pause has no effect with repeats = 1. Remove pause or raise repeats");
         return false;
     }
     return true;
@@ -99,7 +103,8 @@ static int64_t first_of_group(const struct phantom_state *state, const struct ph
     return PROGRAM_FIRST_KEY + a->group * state->options.keys;
 }
 
-/* The last one takes the last lock: a row that came or went behind the group may have moved the gap to be locked. */
+/* Only the last scan sets last_lock. A repeated scan may need a new gap lock if a row after the group was inserted
+ * or deleted. */
 static void add_up(const struct phantom_state *state, const struct phantom_arguments *a, struct phantom_registers *r,
                    struct step *step) {
     step_select(step, state->items, first_of_group(state, a), LOCKING_NONE);
@@ -228,7 +233,7 @@ static void phantom_audit(const void *memory, const struct store *store, struct 
 
 const struct workload_ops workload_phantom = {
     .name = "phantom",
-    .summary = "sums of a range that are repeated, beside inserts into it and deletes from it",
+    .summary = "transactions that add up a key range repeatedly, while other transactions insert and delete in it",
     .options = &option_table,
     .state_size = sizeof(struct phantom_state),
     .arguments_size = sizeof(struct phantom_arguments),

@@ -1,9 +1,8 @@
-/* program.h - what the programs of several workloads share: the common steps, drawn chances and rows, packed accesses, and the
- * audit of counters.
+/* program.h - helpers for workloads: common steps, random draws, and the audit of counters.
  *
- * Every step is written whole, so nothing of the step before shows through. All the statements wait for their rows as
- * long as it takes (PATIENCE_BLOCK). A statement that fails all the same (a lock timeout, a busy database) makes these
- * programs roll back by their own wish: they are the plain application that has no handler for it. */
+ * Each step_* function overwrites the whole step, so no field of the previous step survives. The statements wait for
+ * locked rows (PATIENCE_BLOCK). They can still fail, through a lock timeout or a busy database. Most programs then
+ * roll back, like an application without an error handler. */
 #ifndef CCSIM_WORKLOADS_PROGRAM_H
 #define CCSIM_WORKLOADS_PROGRAM_H
 
@@ -19,8 +18,8 @@
 #include "sim/store/store.h"
 #include "workloads/workload.h"
 
-/* Tables of the built-in workloads count their keys from 1, and a key with two flags must fit 32 bits: arguments are
- * kept once for each live transaction, so they are packed. */
+/* Keys of the built-in workloads start at 1. Each live transaction stores its arguments, so they are packed: a key
+ * and two flags must fit in 32 bits. */
 #define PROGRAM_ROWS_MAX 1000000000
 enum { PROGRAM_FIRST_KEY = 1 };
 _Static_assert(PROGRAM_ROWS_MAX < UINT32_MAX >> 2, "a key and two flags fit 32 bits");
@@ -35,7 +34,7 @@ static inline void step_update(struct step *step, struct table *table, int64_t k
         .kind = STEP_UPDATE, .table = table, .first = key, .last = key, .value = value, .operand = operand};
 }
 
-/* A read without lock, or an update that adds 1: which one is no jump that a processor could guess wrong. */
+/* Fills a plain read, or an update that adds 1. Needs no branch, which the CPU would often mispredict. */
 static inline void step_read_or_increment(struct step *step, struct table *table, int64_t key, bool increment) {
     *step = (struct step){.kind = increment ? STEP_UPDATE : STEP_SELECT,
                           .table = table,
@@ -45,7 +44,7 @@ static inline void step_read_or_increment(struct step *step, struct table *table
                           .operand = increment};
 }
 
-/* `think` must outlive the program: let it stand in the workload's state. */
+/* `think` must outlive the transaction, so keep it in the workload's state. */
 static inline void step_think(struct step *step, const struct distribution *think) {
     *step = (struct step){.kind = STEP_THINK, .think = think};
 }
@@ -54,13 +53,12 @@ static inline void step_end(struct step *step, bool rollback) {
     *step = (struct step){.kind = rollback ? STEP_ROLLBACK : STEP_COMMIT};
 }
 
-/* The value of the one row that a statement by key read. */
+/* Returns the value of the reply's only row. */
 static inline int64_t reply_value(const struct reply *reply) {
     CHECK(reply->status == REPLY_OK && reply->count == 1);
     return reply->rows[0].value;
 }
 
-/* What the rows of a reply add up to. */
 static inline int64_t reply_sum(const struct reply *reply) {
     int64_t sum = 0;
     for (int64_t i = 0; i < reply->count; i++) {
@@ -69,7 +67,7 @@ static inline int64_t reply_sum(const struct reply *reply) {
     return sum;
 }
 
-/* `count` different ranks, in the order drawn; `zipf` may be uniform. At most ZIPF_DISTINCT_MAX. */
+/* Draws `count` distinct ranks, unsorted. `count` is at most ZIPF_DISTINCT_MAX. `zipf` may be uniform. */
 static inline void draw_distinct(const struct zipf *zipf, struct stream *stream, uint64_t *ranks, size_t count) {
     if (zipf->theta > 0) {
         zipf_distinct(zipf, stream, ranks, count);
@@ -78,14 +76,14 @@ static inline void draw_distinct(const struct zipf *zipf, struct stream *stream,
     }
 }
 
-/* True with the given probability. Draws in any case: changing a share changes no other draw, so that the transactions
- * of two points of a sweep differ in nothing else. */
+/* Returns true with the given probability. Always consumes one random number, even for 0 or 1, so that changing a
+ * share changes no other draw. */
 static inline bool stream_chance(struct stream *stream, double probability) {
     return stream_unit(stream) < probability;
 }
 
-/* For many draws with one probability p: stream_unit gives the multiple of 2^-53 that stream_whole counts, so
- * stream_chance(stream, p) is stream_whole(stream) < chance_limit(p). */
+/* An integer form of stream_chance, for many draws with the same probability p: stream_chance(stream, p) equals
+ * stream_whole(stream) < chance_limit(p). */
 static inline uint64_t stream_whole(struct stream *stream) { return stream_bits(stream) >> 11; }
 static inline uint64_t chance_limit(double probability) {
     double limit = probability * 0x1p53;
@@ -93,7 +91,7 @@ static inline uint64_t chance_limit(double probability) {
     return (uint64_t)(whole + ((double)whole < limit));
 }
 
-/* ---- What audits look at ---- */
+/* ---- Helpers for audits ---- */
 
 static inline const struct record *dense_record(const struct table *table, int64_t key) {
     return (const struct record *)(const void *)(table->dense + (size_t)(key - table->first_key) * table->stride);
@@ -115,8 +113,8 @@ static inline bool committed_value(const struct table *table, const struct recor
     return version != NULL ? version->absent == 0 : dense && !table->initially_absent;
 }
 
-/* An account of increments: every row starts at zero and only ever has 1 added by committed transactions, so the sum of
- * the rows must be their number. `level` is the one that protects it. */
+/* Audits a table of counters that start at 0: their sum must equal the number of committed increments. `level` is
+ * the isolation level that guarantees this. */
 static inline void audit_increments(struct workload_audit *audit, const struct table *table, uint64_t increments,
                                     enum level level) {
     int64_t missing = (int64_t)increments - table->committed_sum;

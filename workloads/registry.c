@@ -1,4 +1,4 @@
-/* registry.c - the list of all workloads: a new one is a file beside this one, a declaration and a line here. */
+/* registry.c - the list of all workloads. To add a workload, declare it here and add it to workload_registry. */
 #include "workloads/workload.h"
 
 #include <string.h>

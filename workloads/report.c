@@ -1,22 +1,22 @@
-/* report.c - short updates beside a long reader: what an old snapshot holds back, what locks of a reader hold up, and what
- * a report is worth that has neither.
+/* report.c - short updates run during a long report. It shows what a long reader costs: its snapshot keeps old
+ * versions alive, or its locks block updates. With neither, the report is wrong.
  *
- * An update moves 1 .. 100 from one account to another, different one: two statements, each of which adds to a row, the
- * lower key first, so that updates alone never deadlock. A report adds up all accounts in key order, so many in a
- * statement, with a pause behind each statement but the last: the application's own time, in which it prints, or waits
- * for a network. In a closed system the first `reporters` terminals make nothing but reports, the others updates; in an
- * open one a share of what arrives are reports.
+ * An update moves 1 .. 100 between two accounts with two increments. It takes the lower key first, so updates alone
+ * never deadlock. A report adds up all accounts in key order, `chunk` accounts per statement, with a pause between
+ * statements. In a closed system the first `reporters` terminals run only reports, and the others only updates. In
+ * an open system a share of the arrivals are reports.
  *
- *   stage        the reply that came     the next step
- *   BEGIN        none                    report: read the first accounts; update: change the first account
- *   READ         some accounts           commit after the last one; else pause if there are pauses; else read on
- *   PAUSE        of the pause            read on
- *   SECOND       of the first change     change the second account
- *   END          of the second change    commit (both: rollback, where that was drawn)
+ *   stage   follows        next step
+ *   BEGIN   -              report: read the first chunk. Update: change the first account
+ *   READ    a chunk        commit after the last chunk. Otherwise pause, if set, and go to PAUSE
+ *   PAUSE   the pause      read the next chunk
+ *   SECOND  first change   change the second account
+ *   END     second change  commit
+ * The option `rollback` turns a share of the commits into rollbacks.
  *
- * Invariants: the total of all accounts never changes: updates add in one statement, so it suffices that nothing
- * uncommitted is overwritten (RC). Every report that commits saw that total: for this it must see one state of all
- * accounts (SI). */
+ * Invariants
+ *  1. The total of all accounts never changes. RC is enough, because each increment is one statement.
+ *  2. Every committed report saw that total. This needs a consistent view of all accounts (SI). */
 #include "workloads/program.h"
 
 enum { INITIAL_BALANCE = 1000, AMOUNT_MAX = 100 };
@@ -34,50 +34,51 @@ struct report_options {
 struct report_state {
     struct report_options options;
     struct table *accounts;
-    struct zipf zipf; /* ranks of accounts */
+    struct zipf zipf; /* popularity of the accounts */
     int64_t total;
-    uint64_t reports, wrong_reports; /* that committed, and of them those that saw another total */
-    int64_t wrong_total;             /* what the first of those saw */
+    uint64_t reports, wrong_reports; /* committed reports: all, and those that saw a wrong total */
+    int64_t wrong_total;             /* the total that the first wrong report saw */
 };
 
 struct report_arguments {
     bool is_report, rollback;
-    int8_t gain; /* of the first account; the second one's loss */
+    int8_t gain; /* added to the first account and subtracted from the second */
     uint32_t account[2];
 };
 
 enum stage { STAGE_BEGIN, STAGE_READ, STAGE_PAUSE, STAGE_SECOND, STAGE_END };
 
 struct report_registers {
-    int64_t sum, read; /* accounts read so far, and what they add up to */
+    int64_t sum, read; /* total and number of the accounts read so far */
     int64_t stage;
 };
 
 #define FIELD(field) offsetof(struct report_options, field)
 static const struct option options[] = {
     {"rows", OPTION_COUNT, FIELD(rows), "10000", 2, PROGRAM_ROWS_MAX, NULL, 0,
-     "accounts, each of which begins with 1000"},
+     "number of accounts. Each starts with a balance of 1000"},
     {"chunk", OPTION_COUNT, FIELD(chunk), "1000", 1, PROGRAM_ROWS_MAX, NULL, OPTION_MAY_BE_UNLIMITED,
-     "accounts that a report reads in one statement; unlimited: all of them"},
+     "number of accounts that a report reads in one statement. unlimited: all accounts"},
     {"pause", OPTION_DISTRIBUTION, FIELD(pause), "0", 0, 0, NULL, 0,
-     "the application's own time between two statements of a report: it makes the report long"},
+     "application time between two statements of a report. Use it to make reports longer"},
     {"reporters", OPTION_COUNT, FIELD(reporters), "1", 0, 1e6, NULL, 0,
-     "in a closed system: so many terminals, the first ones, make reports, the others updates"},
+     "number of terminals that run reports (closed system; the first terminals). The others run updates"},
     {"report_fraction", OPTION_SHARE, FIELD(report_fraction), "1%", 0, 0, NULL, 0,
      "in an open system: share of the transactions that are reports"},
     {"deferrable", OPTION_BOOL, FIELD(deferrable), "no", 0, 0, NULL, 0,
-     "reports declare that they would rather wait for a snapshot that needs no watching"},
+     "reports declare themselves deferrable: they wait for a safe snapshot instead of risking an abort"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the accounts that are updated; 0: uniform"},
+     "Zipf skew of the accounts that are updated. 0: uniform. Higher values favour the first ones more"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back at their end by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct report_options);
 
 static bool report_check(const void *values, struct text *error) {
     const struct report_options *o = values;
     if (!distribution_is_zero(&o->pause) && o->chunk >= o->rows) {
-        text_add(error, "pause has no place with rows = %" PRId64 " and no smaller chunk: a report is one statement",
+        text_add(error,
+                 "pause has no effect with rows = %" PRId64 ", because a report is one statement. Set a smaller chunk",
                  o->rows);
         return false;
     }
@@ -98,7 +99,7 @@ static void report_draw(void *memory, const struct draw *draw, void *values) {
     const struct report_state *state = memory;
     const struct report_options *o = &state->options;
     struct report_arguments *a = values;
-    uint64_t pair[2]; /* who pays, who is paid */
+    uint64_t pair[2]; /* payer, payee */
     draw_distinct(&state->zipf, draw->stream, pair, 2);
     int amount = (int)(1 + stream_below(draw->stream, AMOUNT_MAX));
     bool payer_first = pair[0] < pair[1];
@@ -110,7 +111,7 @@ static void report_draw(void *memory, const struct draw *draw, void *values) {
     a->is_report = draw->terminal > 0 ? draw->terminal <= (uint64_t)o->reporters : arrives_as_report;
 }
 
-/* The last account of the statement that begins behind the first `read`. */
+/* Returns the last key of the next chunk, after `read` accounts have been read. */
 static int64_t last_of_chunk(const struct report_options *o, int64_t read) {
     return PROGRAM_FIRST_KEY - 1 + (o->rows - read <= o->chunk ? o->rows : read + o->chunk);
 }
@@ -257,7 +258,7 @@ static void report_audit(const void *memory, const struct store *store, struct w
 
 const struct workload_ops workload_report = {
     .name = "report",
-    .summary = "short updates beside a long report that adds up all rows",
+    .summary = "short updates that run while a long report adds up all rows",
     .options = &option_table,
     .state_size = sizeof(struct report_state),
     .arguments_size = sizeof(struct report_arguments),

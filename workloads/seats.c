@@ -1,24 +1,22 @@
 /* seats.c - the last seats of a train: customers read how many are left, decide, and book one.
  *
- * A row a train: how many seats are left. A customer who sees none left is refused at once; the others take their time
- * (app_time) and then write. Nothing is ever given back, so a run is a sale: once all is sold everybody is refused, and a
- * refusal is a rollback by the program's own wish (metrics `rollbacks` and `rollback_mean_ms` to `_p99_`).
+ * Each train has a row with its number of free seats. Bookings are never cancelled, so a sold-out train refuses all
+ * further customers. A refusal is a rollback (metrics `rollbacks`, `rollback_mean_ms` and its percentiles).
  *
- *   stage     the reply that came    the next step
- *   BEGIN     none                   read the train (for_update: locked)
- *   DECIDE    what is left           roll back if nothing is; else application time if there is any, else write
- *   WRITE     of application time    write: what was read less one; conditional: subtract one if one is left; version: what
- *                                    was read less one if it is still the version that was read
- *   END       of the write           commit (rollback, where that was drawn). If it found no row: conditional: roll back;
- *                                    version: read again
+ *   stage   follows    next step
+ *   BEGIN   -          read the train (for_update: and lock it)
+ *   DECIDE  the read   roll back if no seat is free. Otherwise spend app_time, if any, and go to WRITE
+ *   WRITE   app_time   take one seat, in the way that the option `booking` selects
+ *   END     the write  commit, unless a rollback was drawn. If the write's condition failed:
+ *                      roll back (conditional), or read again (version)
  *
- * Where the version decides, a row is packed: the seats left in the lower VERSION_BITS bits, above them the version, one
- * higher with each booking.
- * Types: customers are `in_time` if no more came to their train before them than it had seats, else `late`: first come,
- * first served would give a seat to all of the former and refuse all of the latter.
- * Invariant: no train is oversold, and the seats left and the bookings add up to those it had. Writing what was read
- * before needs that nobody wrote in between (RR); the other ways need only that nothing uncommitted is overwritten or
- * locked twice (RC). */
+ * With booking = version, the low VERSION_BITS bits of a row hold the free seats. The higher bits hold the version,
+ * which each booking increments.
+ * The first `seats` customers of a train have the type `in_time`, and the others `late`. First come, first served
+ * would seat exactly the `in_time` customers.
+ *
+ * Invariant: no train is oversold, and free seats plus bookings equal the initial seats. booking = read_write needs
+ * RR, which prevents a write between the read and the write. For the other methods RC is enough. */
 #include "workloads/program.h"
 
 #include "sim/base/memory.h"
@@ -37,9 +35,9 @@ struct seats_options {
 struct seats_state {
     struct seats_options options;
     struct table *trains;
-    struct zipf zipf; /* ranks of trains */
-    int64_t *asked;   /* customers who came to each train so far */
-    int64_t *sold;    /* bookings of each that were committed */
+    struct zipf zipf; /* popularity of the trains */
+    int64_t *asked;   /* for each train: number of customers so far */
+    int64_t *sold;    /* for each train: number of committed bookings */
     int64_t bookings;
 };
 
@@ -51,7 +49,7 @@ struct seats_arguments {
 enum stage { STAGE_BEGIN, STAGE_DECIDE, STAGE_WRITE, STAGE_END };
 
 struct seats_registers {
-    int64_t seen; /* the train's row */
+    int64_t seen; /* the value read from the train's row */
     int64_t stage;
 };
 
@@ -59,16 +57,20 @@ static const char *const booking_names[] = {"read_write", "conditional", "for_up
 
 #define FIELD(field) offsetof(struct seats_options, field)
 static const struct option options[] = {
-    {"trains", OPTION_COUNT, FIELD(trains), "1", 1, TRAINS_MAX, NULL, 0, "trains, each customer wants one of them"},
-    {"seats", OPTION_COUNT, FIELD(seats), "100", 1, SEATS_MAX, NULL, 0, "seats of a train, all free at the start"},
+    {"trains", OPTION_COUNT, FIELD(trains), "1", 1, TRAINS_MAX, NULL, 0,
+     "number of trains. Each customer tries to book a seat on one train"},
+    {"seats", OPTION_COUNT, FIELD(seats), "100", 1, SEATS_MAX, NULL, 0,
+     "number of seats per train. All are free at the start"},
     {"booking", OPTION_CHOICE, FIELD(booking), "read_write", 0, 0, booking_names, 0,
-     "how a seat is booked: write what was read, less one; subtract one if one is left, in one statement; read locked, "
-     "then write; or write if the row still has the version that was read, else read it again"},
+     "how a seat is booked. read_write: write the number read minus 1. conditional: subtract 1 if a seat is left, "
+     "in one UPDATE. for_update: read FOR UPDATE, then write. version: write if the row's version is unchanged, "
+     "otherwise read again"},
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
-     "the customer's time between seeing a free seat and booking it: no CPU of the server, but locks are held"},
-    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0, "Zipf skew of the trains; 0: uniform"},
+     "time between seeing a free seat and booking it. It uses no server CPU, and locks stay held"},
+    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
+     "Zipf skew of the trains. 0: uniform. Higher values favour the first ones more"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the customers who turn back at the end of their booking by their own wish instead of committing"},
+     "share of the bookings that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct seats_options);
 
@@ -109,7 +111,7 @@ static void read_train(const struct seats_state *state, const struct seats_argum
     r->stage = STAGE_DECIDE;
 }
 
-/* Where a version has changed the row is read again, so that its write may not be the last. */
+/* booking = version does not set last_lock, because a failed write is followed by another read. */
 static void write_train(const struct seats_state *state, const struct seats_arguments *a, struct seats_registers *r,
                         struct step *step) {
     int64_t key = a->train + PROGRAM_FIRST_KEY;
@@ -220,7 +222,8 @@ static void seats_audit(const void *memory, const struct store *store, struct wo
         oversold += state->sold[i] > o->seats ? state->sold[i] - o->seats : 0;
         trains += state->sold[i] > o->seats;
     }
-    int64_t off = (state->trains->committed_sum - o->trains * o->seats) / each; /* bookings that the rows know of */
+    /* The number of bookings according to the rows. */
+    int64_t off = (state->trains->committed_sum - o->trains * o->seats) / each;
     audit->verdict = oversold == 0 && off == state->bookings ? AUDIT_OK : AUDIT_BROKEN;
     audit->level = o->booking == BOOKING_READ_WRITE ? LEVEL_RR : LEVEL_RC;
     audit->lost_updates_known = true;
@@ -237,7 +240,7 @@ static void seats_audit(const void *memory, const struct store *store, struct wo
 
 const struct workload_ops workload_seats = {
     .name = "seats",
-    .summary = "the last seats of a train: read what is left, decide, book",
+    .summary = "customers read how many seats of a train are left, decide, and book one",
     .options = &option_table,
     .state_size = sizeof(struct seats_state),
     .arguments_size = sizeof(struct seats_arguments),

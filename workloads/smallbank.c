@@ -1,24 +1,24 @@
-/* smallbank.c - customers with a savings and a checking account: the benchmark of Alomari, Cahill, Fekete, Röhm, "The cost
- * of serializability on platforms that use snapshot isolation", ICDE 2008. Customers go by their number: the look-up of a
- * name, which nobody changes, is left out.
+/* smallbank.c - the SmallBank benchmark: each customer has a savings account and a checking account.
  *
- *   balance            reads both accounts of a customer
- *   deposit_checking   adds to a checking account
- *   transact_savings   reads a savings account, and adds to it or takes from it; refused (rolled back) if it would fall
- *                      below zero
- *   amalgamate         reads both accounts of a customer, empties them, and adds what was there to another's checking account
- *   write_check        reads both accounts of a customer and takes a cheque from the checking account, and 1 more as a
- *                      penalty if they do not cover it
+ *   balance           reads both accounts of a customer
+ *   deposit_checking  adds to a checking account
+ *   transact_savings  reads a savings account, then deposits or withdraws. An overdraft rolls back
+ *   amalgamate        reads and empties both accounts, and adds the money to another customer's checking account
+ *   write_check       reads both accounts and debits checking, with a penalty of 1 if their total is too low
  *
- * A program is a list of statements, five at most (`scripts`); register `at` counts those that were given. A row is packed:
- * the balance above, in the lower COUNT_BITS bits the number of its changes, as statements of account are numbered.
- * Every change adds 1 to that, so who reads a row knows which version it is.
+ * A program is a list of at most five statements (`scripts`). The low COUNT_BITS bits of a row count its changes, so
+ * the audit knows which version a transaction read. The higher bits hold the balance.
  *
- * Invariants: the accounts hold what the committed transactions put into them; amalgamate writes what was read before, so
- * nobody must write in between (RR). And everybody saw one order of things (SER; with write_check = promote: SI): a cheque
- * may be judged by savings that a transfer has changed meanwhile, since it can be thought to have come before that; but not
- * if somebody was told of a balance with that transfer and without the cheque. This read-only anomaly is what snapshots let
- * pass; books.h finds it. */
+ * Invariants
+ *  1. The accounts hold what the committed transactions put into them. This needs RR, because amalgamate writes
+ *     values computed from earlier reads.
+ *  2. All transactions saw the same order of changes. This needs SER, or SI with write_check = promote. A cheque
+ *     that missed a concurrent change of the savings is ordered before that change. A balance transaction must then
+ *     not see the change without the cheque. SI allows this read-only anomaly, and smallbank_books.h detects it.
+ *
+ * Paper: Alomari, Cahill, Fekete, Röhm, "The cost of serializability on platforms that use snapshot isolation", ICDE
+ * 2008.
+ * Differs from the paper: customers are identified by number. The read-only lookup by name is left out. */
 #include "workloads/program.h"
 #include "workloads/smallbank_books.h"
 
@@ -30,7 +30,7 @@ enum {
     STATEMENTS_MAX = 5,
     UNLUCKY_DRAWS_MAX = 1000
 };
-#define UNIT (INT64_C(1) << COUNT_BITS) /* of a balance in a row */
+#define UNIT (INT64_C(1) << COUNT_BITS) /* a balance of 1 in a packed row */
 enum type { TYPE_BALANCE, TYPE_DEPOSIT, TYPE_TRANSACT, TYPE_AMALGAMATE, TYPE_CHECK, TYPE_COUNT };
 enum write_check { WRITE_CHECK_PLAIN, WRITE_CHECK_PROMOTE };
 enum { SAVINGS, CHECKING, ACCOUNTS };
@@ -46,8 +46,8 @@ struct smallbank_options {
 struct smallbank_state {
     struct smallbank_options options;
     struct table *tables[ACCOUNTS];
-    uint64_t weight;            /* of all kinds */
-    int64_t expected[ACCOUNTS]; /* what the rows add up to, by what was committed */
+    uint64_t weight;            /* sum of the weights of all types */
+    int64_t expected[ACCOUNTS]; /* the sum that each table must have after the commits so far */
     struct books books;
 };
 
@@ -55,15 +55,15 @@ struct smallbank_arguments {
     uint8_t type;
     int16_t amount;
     bool rollback;
-    uint32_t customer[2]; /* from 0; the second one is of amalgamate */
+    uint32_t customer[2]; /* from 0; only amalgamate uses the second customer */
 };
 
 struct smallbank_registers {
-    int64_t seen[ACCOUNTS]; /* the first customer's rows */
-    int64_t at;             /* statements given so far */
+    int64_t seen[ACCOUNTS]; /* the values read from the first customer's rows */
+    int64_t at;             /* number of statements issued so far */
 };
 
-/* What a program does, statement by statement. */
+/* One statement of a program: it reads or changes an account of the first or second customer. */
 struct statement {
     bool changes;
     uint8_t account, customer;
@@ -92,27 +92,30 @@ static const char *const type_names[] = {"balance", "deposit_checking", "transac
 static const char *const write_check_names[] = {"plain", "promote", NULL};
 
 #define FIELD(field) offsetof(struct smallbank_options, field)
-#define WEIGHT(type, name, does) \
-    { name, OPTION_COUNT, FIELD(weights[type]), "1", 0, 1000000, NULL, 0, "weight of the transactions that " does }
+#define WEIGHT(type, name, does)                                            \
+    {                                                                       \
+        name, OPTION_COUNT, FIELD(weights[type]), "1", 0, 1000000, NULL, 0, \
+            "relative frequency of the transactions that " does             \
+    }
 static const struct option options[] = {
     {"customers", OPTION_COUNT, FIELD(customers), "18000", 2, CUSTOMERS_MAX, NULL, 0,
-     "customers, each with a savings and a checking account"},
+     "number of customers. Each has a savings account and a checking account"},
     {"balance", OPTION_COUNT, FIELD(balance), "1000", 0, BALANCE_MAX, NULL, 0,
-     "of each account at the start; amounts are 1 to 100"},
+     "initial balance of each account. Deposits, withdrawals and cheques are for 1 to 100"},
     {"hot_customers", OPTION_COUNT, FIELD(hot_customers), "1000", 0, CUSTOMERS_MAX, NULL, 0,
-     "customers that are wanted more than the others; 0: all alike"},
+     "number of popular customers. They get hot_fraction of the transactions. 0: all are equally popular"},
     {"hot_fraction", OPTION_SHARE, FIELD(hot_fraction), "90%", 0, 0, NULL, 0,
-     "share of the draws that draw one of these; the others draw one of the rest"},
+     "probability that a transaction picks one of the hot_customers instead of another customer"},
     WEIGHT(TYPE_BALANCE, "balances", "read both accounts of a customer"),
     WEIGHT(TYPE_DEPOSIT, "deposits", "add to a checking account"),
     WEIGHT(TYPE_TRANSACT, "transacts", "add to a savings account or take from it"),
     WEIGHT(TYPE_AMALGAMATE, "amalgamates", "move all of a customer's money to another's checking account"),
-    WEIGHT(TYPE_CHECK, "checks", "take a cheque from a checking account, with a penalty if not covered by both"),
+    WEIGHT(TYPE_CHECK, "checks", "take a cheque from a checking account, with a penalty if funds are too low"),
     {"write_check", OPTION_CHOICE, FIELD(write_check), "plain", 0, 0, write_check_names, 0,
-     "promote: a cheque also writes the savings account it was judged by, with the same balance, which makes snapshots "
-     "serializable here"},
+     "which rows a cheque writes. plain: the checking account. promote: also the savings account, with an "
+     "unchanged balance, which makes this workload serializable under snapshot isolation"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back at their end by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct smallbank_options);
 
@@ -123,7 +126,7 @@ static bool smallbank_check(const void *values, struct text *error) {
         weight += o->weights[type];
     }
     if (weight == 0) {
-        text_add(error, "balances, deposits, transacts, amalgamates and checks are all 0: there is nothing to do");
+        text_add(error, "balances, deposits, transacts, amalgamates and checks are all 0. Set at least one above 0");
         return false;
     }
     if (o->hot_customers > o->customers) {
@@ -164,7 +167,8 @@ static uint32_t draw_customer(const struct smallbank_options *o, struct stream *
                                 stream_below(stream, (uint64_t)(o->customers - o->hot_customers)));
 }
 
-/* Two different ones; where the draw of the second always meets the first, it is the one behind that. */
+/* Draws two different customers. If the second draw keeps hitting the first customer, takes the next customer by
+ * number. */
 static void draw_pair(const struct smallbank_options *o, struct stream *stream, uint32_t pair[2]) {
     pair[0] = pair[1] = draw_customer(o, stream);
     for (int i = 0; pair[1] == pair[0] && i < UNLUCKY_DRAWS_MAX; i++) {
@@ -205,7 +209,7 @@ static int64_t seen_total(const struct smallbank_registers *r) {
     return row_balance(r->seen[SAVINGS]) + row_balance(r->seen[CHECKING]);
 }
 
-/* What the statement adds to its account's row: the amount, and 1 to the number of changes. */
+/* Returns the change of the packed row: the amount, plus 1 for the change counter. */
 static int64_t row_gain(const struct smallbank_arguments *a, const struct smallbank_registers *r,
                         const struct statement *s) {
     int64_t gain = 0;
@@ -220,9 +224,9 @@ static int64_t row_gain(const struct smallbank_arguments *a, const struct smallb
     return gain * UNIT + 1;
 }
 
-/* Amalgamate empties an account, whatever is in it by now; all else adds to what it finds. */
-static void give(const struct smallbank_state *state, const struct smallbank_arguments *a,
-                 const struct smallbank_registers *r, const struct statement *s, struct step *step) {
+/* Amalgamate overwrites the accounts that it empties. All other changes are increments. */
+static void fill_step(const struct smallbank_state *state, const struct smallbank_arguments *a,
+                      const struct smallbank_registers *r, const struct statement *s, struct step *step) {
     struct table *table = state->tables[s->account];
     int64_t key = a->customer[s->customer] + PROGRAM_FIRST_KEY;
     if (!s->changes) {
@@ -253,12 +257,12 @@ static void smallbank_next(void *memory, const void *values, void *registers, co
         step_end(step, refused || a->rollback);
         return;
     }
-    give(state, a, r, &script->statements[r->at], step);
+    fill_step(state, a, r, &script->statements[r->at], step);
     r->at++;
     step->last_lock = r->at == script->count;
 }
 
-/* The rows of the statements to come, each once. */
+/* Counts the distinct rows of the remaining statements. */
 static uint64_t smallbank_remaining(const void *memory, const void *values, const void *registers) {
     const struct smallbank_state *state = memory;
     const struct smallbank_arguments *a = values;
@@ -303,13 +307,13 @@ static size_t smallbank_plan(const void *memory, const void *values, struct plan
     return plan.count;
 }
 
-/* ---- The books ---- */
+/* ---- Bookkeeping and audit ---- */
 
 static void keep_order(struct smallbank_state *state, const struct smallbank_arguments *a,
                        const struct smallbank_registers *r) {
     uint32_t savings = (uint32_t)row_count(r->seen[SAVINGS]), checking = (uint32_t)row_count(r->seen[CHECKING]);
     if (a->type == TYPE_BALANCE) {
-        books_tell(&state->books, a->customer[0], (struct told){savings, checking});
+        books_observe(&state->books, a->customer[0], (struct observed){savings, checking});
     } else if (a->type == TYPE_AMALGAMATE || a->type == TYPE_CHECK) {
         bool writes_savings = script_of(state, a) != &scripts[TYPE_CHECK];
         struct judged judged = {checking + 1, savings + writes_savings, savings + 1};
@@ -342,8 +346,7 @@ static void smallbank_audit(const void *memory, const struct store *store, struc
     if (state->books.contradictions > 0) {
         audit->verdict = AUDIT_BROKEN;
         text_add(&audit->message,
-                 "%" PRIu64
-                 " times a cheque and the balances that were told contradict each other: no order explains both",
+                 "%" PRIu64 " times a cheque and a balance query contradict each other: no serial order explains both",
                  state->books.contradictions);
     }
     if (off[SAVINGS] != 0 || off[CHECKING] != 0) {

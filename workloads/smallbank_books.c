@@ -1,4 +1,4 @@
-/* smallbank_books.c - see the header. */
+/* smallbank_books.c - detects the read-only anomaly in smallbank. smallbank_books.h explains the method. */
 #include "workloads/smallbank_books.h"
 
 #include <stdbool.h>
@@ -8,8 +8,8 @@
 enum { CHANGES_KEPT = 4 };
 
 struct book {
-    struct judged changes[CHANGES_KEPT]; /* a ring; number 0: none yet */
-    struct told newest;
+    struct judged changes[CHANGES_KEPT]; /* ring buffer of the latest changes; number 0: unused entry */
+    struct observed newest;
     uint32_t next;
 };
 
@@ -20,8 +20,8 @@ void books_open(struct books *books, size_t customers) {
 
 void books_close(struct books *books) { mem_free(books->items); }
 
-static bool contradicts(struct told told, struct judged judged) {
-    return told.checking >= judged.number ? told.savings < judged.from : told.savings >= judged.before;
+static bool contradicts(struct observed observed, struct judged judged) {
+    return observed.checking >= judged.number ? observed.savings < judged.from : observed.savings >= judged.before;
 }
 
 void books_judge(struct books *books, size_t customer, struct judged judged) {
@@ -30,14 +30,14 @@ void books_judge(struct books *books, size_t customer, struct judged judged) {
     book->changes[book->next++ % CHANGES_KEPT] = judged;
 }
 
-void books_tell(struct books *books, size_t customer, struct told told) {
+void books_observe(struct books *books, size_t customer, struct observed observed) {
     struct book *book = &books->items[customer];
     bool found = false;
     for (int i = 0; i < CHANGES_KEPT; i++) {
-        found |= book->changes[i].number > 0 && contradicts(told, book->changes[i]);
+        found |= book->changes[i].number > 0 && contradicts(observed, book->changes[i]);
     }
     books->contradictions += found;
-    if (told.savings > book->newest.savings) {
-        book->newest = told;
+    if (observed.savings > book->newest.savings) {
+        book->newest = observed;
     }
 }

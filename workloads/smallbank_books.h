@@ -1,12 +1,15 @@
-/* smallbank_books.h - did everybody see one order of the changes of a customer's two accounts?
+/* smallbank_books.h - checks that all transactions saw the changes of a customer's two accounts in the same order.
  *
- * The versions of each account are numbered. A *judged* change of the checking account (a cheque) comes behind one version
- * of the savings account and before another: it was judged by savings `from`, and `before` replaced them. Who was *told*
- * both balances at once saw savings i and checking j. If the change made checking version `number`, then
- *   j >= number and i <  from    is a contradiction: the change was seen, what it was judged by was not;
- *   j <  number and i >= before  is one too: the change was not seen, what must come behind it was.
- * Each found contradiction is one, for nothing that is serializable has any. Not all are found: of a customer, only the
- * latest changes are kept, and of all that was told the newest savings (a later change contradicts these soonest). */
+ * The versions of each account are numbered. `struct judged` is a change of the checking account that depends on the
+ * savings, such as a cheque. It creates checking version `number`. In a serial order it follows savings version
+ * `from` and precedes savings version `before`. `struct observed` holds the versions that a balance transaction
+ * read. The two contradict each other in these cases:
+ *   checking >= number and savings <  from     the reader saw the change, but not the savings that precede it
+ *   checking <  number and savings >= before   the reader missed the change, but saw savings that follow it
+ *
+ * A serializable history has no contradiction, so there are no false alarms. Some contradictions are missed: each
+ * customer keeps only the latest changes, and the observation with the newest savings, which a later change is most
+ * likely to contradict. */
 #ifndef CCSIM_WORKLOADS_SMALLBANK_BOOKS_H
 #define CCSIM_WORKLOADS_SMALLBANK_BOOKS_H
 
@@ -16,21 +19,21 @@
 struct judged {
     uint32_t number, from, before;
 };
-struct told {
+struct observed {
     uint32_t savings, checking;
 };
 
 struct book;
 struct books {
-    struct book *items; /* one a customer */
+    struct book *items; /* one per customer */
     uint64_t contradictions;
 };
 
 void books_open(struct books *books, size_t customers);
 void books_close(struct books *books);
 
-/* As committed, in the order of commits; versions are numbered from 0, changes from 1. */
+/* Call these two for committed transactions, in commit order. The initial version of an account has the number 0. */
 void books_judge(struct books *books, size_t customer, struct judged judged);
-void books_tell(struct books *books, size_t customer, struct told told);
+void books_observe(struct books *books, size_t customer, struct observed observed);
 
 #endif

@@ -1,21 +1,24 @@
-/* tpcc.c - a wholesale supplier: its warehouses with ten districts each, whose customers order, pay and ask. After the
- * Transaction Processing Performance Council's Benchmark C, Standard Specification, Revision 5.11 (2010); clauses are its.
+/* tpcc.c - TPC-C: a wholesale supplier with warehouses of ten districts each. Clause numbers refer to the
+ * Transaction Processing Performance Council's Benchmark C, Standard Specification, Revision 5.11 (2010).
  *
- * Five types of transaction: New-Order takes a number from its district, inserts an order of 5 to 15 lines, and takes
- * each line's item from stock; Payment adds to a warehouse, a district and a customer; Order-Status reads a customer's last
- * order; Delivery takes the oldest order of each district out of the queue and bills it; Stock-Level reads what is in
- * stock of the items that were sold lately. The warehouse's row and the ten districts' are hot: every Payment writes one of
- * each, every New-Order reads the former and writes one of the latter.
+ *   New-Order     takes a number from its district, inserts an order of 5 to 15 lines, and updates the stock
+ *   Payment       updates a warehouse, a district and a customer
+ *   Order-Status  reads a customer's last order
+ *   Delivery      takes the oldest order of each district from the queue and bills it
+ *   Stock-Level   reads the stock of recently sold items
+ * Warehouse and district rows are hot. Payment writes both. New-Order reads the warehouse and writes the district.
  *
- * tpcc.h: the tables, and what shares a row. tpcc_draw.c: the arguments. tpcc_order.c, tpcc_customer.c and
- * tpcc_stock_level.c: the programs, each with its table of stages. tpcc_audit.c: the invariants.
+ * tpcc.h describes the tables. tpcc_draw.c draws the arguments. tpcc_order.c, tpcc_customer.c and tpcc_stock_level.c
+ * contain the programs. tpcc_audit.c checks the invariants.
  *
- * Differs from the specification: columns that never change are not stored, and those that nobody reads are left out. At
- * the start each order has 10 lines, and last names, and which customer's an order is, are the same in each district.
- * history has a key, made of the terminal and the transaction's number. Delivery is not deferred: it is one transaction
- * of all ten districts. Amounts are whole dollars. A customer whose last order is from the start has no entry in
- * customer_orders: there is nothing to be found there. Keying and think times lie before a transaction, both those of its
- * type. Nothing is said of response times, the mix is drawn, not dealt. */
+ * Differs from the specification:
+ *  - Constant columns and columns that are never read are not stored. Amounts are whole dollars.
+ *  - Initial orders have 10 lines, and no entry in customer_orders.
+ *  - All districts start with the same last names and the same assignment of orders to customers.
+ *  - The table history has a key: the terminal and the transaction's number.
+ *  - Delivery is not deferred. It is one transaction for all ten districts.
+ *  - A type's keying time and think time both pass before the transaction.
+ *  - Response times have no limits. Types are drawn independently, not from a shuffled deck. */
 #include "workloads/tpcc.h"
 
 #include "sim/store/reason.h"
@@ -29,34 +32,38 @@ static const char *const type_names[TPCC_TYPES] = {"new_order", "payment", "orde
 #define FIELD(field) offsetof(struct tpcc_options, field)
 static const struct option options[] = {
     {"warehouses", OPTION_COUNT, FIELD(warehouses), "1", 1, TPCC_WAREHOUSES_MAX, NULL, 0,
-     "warehouses, with 10 districts each; terminals belong to one after the other"},
+     "number of warehouses, each with 10 districts. Terminals are assigned to them round-robin"},
     {"scale", OPTION_SHARE, FIELD(scale), "100%", 0, 0, NULL, 0,
-     "share of the specification's 100,000 items, and of the 3,000 customers and orders of a district, that there is (at "
-     "least 100 and 10)"},
+     "size of the tables, as a share of TPC-C's 100,000 items and 3,000 customers and orders per district. At "
+     "least 100 items and 10 customers remain"},
     {"payment", OPTION_SHARE, FIELD(payment), "43%", 0, 0, NULL, 0,
-     "share of Payment; what the four leave is New-Order"},
-    {"order_status", OPTION_SHARE, FIELD(order_status), "4%", 0, 0, NULL, 0, "share of Order-Status"},
-    {"delivery", OPTION_SHARE, FIELD(delivery), "4%", 0, 0, NULL, 0, "share of Delivery"},
-    {"stock_level", OPTION_SHARE, FIELD(stock_level), "4%", 0, 0, NULL, 0, "share of Stock-Level"},
+     "share of Payment transactions. New-Order gets the share that the other four types leave"},
+    {"order_status", OPTION_SHARE, FIELD(order_status), "4%", 0, 0, NULL, 0,
+     "share of Order-Status transactions, which read a customer's last order"},
+    {"delivery", OPTION_SHARE, FIELD(delivery), "4%", 0, 0, NULL, 0,
+     "share of Delivery transactions, which deliver the oldest order of each district"},
+    {"stock_level", OPTION_SHARE, FIELD(stock_level), "4%", 0, 0, NULL, 0,
+     "share of Stock-Level transactions, which read the stock of recently sold items"},
     {"access", OPTION_CHOICE, FIELD(access), "for_update", 0, 0, access_names, 0,
-     "how rows are read that will be written: locked; unlocked, as the specification's programs do (locks are upgraded); or "
-     "by the statement that writes them"},
+     "how a row is read before it is written. for_update: SELECT FOR UPDATE. read_write: plain SELECT, as in "
+     "TPC-C's sample programs, so locks are upgraded. returning: one statement reads and writes"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
-     "of a New-Order's lines: as drawn, or by the stock's key"},
+     "order in which a New-Order processes its lines. random: as drawn. by_key: by the key of the stock row"},
     {"by_name", OPTION_SHARE, FIELD(by_name), "60%", 0, 0, NULL, 0,
-     "share of Payment and Order-Status that give a customer's last name, so all of that name are read"},
+     "share of the Payment and Order-Status transactions that look up the customer by last name. They read all "
+     "customers with that name"},
     {"remote_lines", OPTION_SHARE, FIELD(remote_lines), "1%", 0, 0, NULL, 0,
      "share of order lines that another warehouse supplies, if there is one"},
     {"remote_payments", OPTION_SHARE, FIELD(remote_payments), "15%", 0, 0, NULL, 0,
      "share of payments by another warehouse's customer, if there is one"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "1%", 0, 0, NULL, 0,
-     "share of New-Order whose last item does not exist: they roll back"},
+     "share of the New-Order transactions that roll back because their last item does not exist"},
     {"keying_time", OPTION_DURATION, FIELD(keying_time_ns), "0", 0, 1e6, NULL, 0,
-     "a terminal's time before each New-Order; the other types take their share: specified are 18s, with 3s for Payment and "
-     "2s for the rest"},
+     "time that a user types before a New-Order. The other types are scaled in proportion. TPC-C specifies 18s, "
+     "which gives 3s for Payment and 2s for the rest"},
     {"think_time", OPTION_DURATION, FIELD(think_time_ns), "0", 0, 1e6, NULL, 0,
-     "mean of an exponential time besides, at most ten times as long; specified are 12s, with 12s for Payment, 10s for "
-     "Order-Status and 5s for the rest"},
+     "mean think time before a New-Order, added to keying_time. Exponential, capped at ten times the mean. TPC-C "
+     "specifies 12s, which gives 12s for Payment, 10s for Order-Status and 5s for the rest"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct tpcc_options);
 
@@ -119,7 +126,7 @@ static void tpcc_load(void *memory, const void *values, struct store *store, str
     add_tables(state, store);
 }
 
-/* Places are 1 more than they are, so that a value of zero is an order from the start. */
+/* An order stores its customer's place + 1, so that 0 marks an initial order. */
 int64_t tpcc_order_customer(const struct tpcc_state *state, int64_t order, int64_t value) {
     int64_t place = (value >> TPCC_REST) - 1;
     CHECK(place < state->customers && (place >= 0 || tpcc_is_loaded(state, order)));
@@ -131,7 +138,7 @@ int64_t tpcc_line_item(const struct tpcc_state *state, int64_t key, int64_t valu
     return item >= 0 ? item : tpcc_fixed(key, 3, state->items);
 }
 
-/* Of what was delivered before the start the amounts are nothing, of the other orders from then anything (4.3.3.1). */
+/* Lines of initial orders have the amount 0 if they start as delivered, otherwise a random amount (clause 4.3.3.1). */
 int64_t tpcc_line_amount(const struct tpcc_state *state, int64_t order, int64_t key, int64_t value) {
     if (!tpcc_is_loaded(state, order)) {
         return tpcc_price((value >> TPCC_REST) - 1) * (value >> TPCC_QUANTITY & TPCC_BYTE);
@@ -141,7 +148,8 @@ int64_t tpcc_line_amount(const struct tpcc_state *state, int64_t order, int64_t 
 
 /* ---- The programs ---- */
 
-/* Clause 5.2.5.7: a type's times, in the proportions of the specification's seconds. */
+/* Returns keying time plus think time. The options apply to New-Order. The other types are scaled as in clause
+ * 5.2.5.7. */
 static int64_t tpcc_pause(const void *memory, const void *values, struct stream *think) {
     static const int64_t keying[TPCC_TYPES] = {18, 3, 2, 2, 2}, thinking[TPCC_TYPES] = {12, 12, 10, 5, 5};
     const struct tpcc_options *o = &((const struct tpcc_state *)memory)->options;
@@ -155,7 +163,8 @@ static int64_t tpcc_pause(const void *memory, const void *values, struct stream 
     return pause_ns;
 }
 
-/* The number that a New-Order took may have been used meanwhile, if it was read unprotected: that is tried again. */
+/* Two New-Orders can take the same order number if they read it without a lock. The second gets a duplicate key and
+ * retries. */
 static bool is_worth_a_retry(const struct tpcc_arguments *a, const struct reply *reply) {
     return a->type == TPCC_NEW_ORDER && reply->reason == REASON_DUPLICATE;
 }
@@ -172,9 +181,9 @@ static void tpcc_next(void *memory, const void *values, void *registers, const s
     }
 }
 
-/* By stage; of a New-Order and a Delivery without the lines and districts to come. A row counts until it is written.
- * What a program does not know yet is taken to be as usual: one row to a name, ten lines to an order, other items in each
- * line. */
+/* Estimated rows left to access, by type and stage. tpcc_remaining adds the later lines of a New-Order and the later
+ * districts of a Delivery. A row counts until it is written. The estimate assumes one customer per name, ten lines
+ * per order, and a different item in each line. */
 static const uint16_t rows_left[TPCC_TYPES][TPCC_STAGES_MAX] = {
     [TPCC_NEW_ORDER] = {9, 8, 7, 7, 6, 5, 4, 3, 2, 2, 1},
     [TPCC_PAYMENT] = {4, 3, 2, 2, 1},

@@ -1,18 +1,18 @@
-/* tpcc_audit.c - the consistency conditions of clause 3.3.2, as far as they say something about what is simulated, over the
- * committed state; and the sums of the rows against the books of what was committed.
+/* tpcc_audit.c - checks the committed rows against the consistency conditions of clause 3.3.2 that apply to the
+ * simulated columns, and against the totals of the committed transactions.
  *
- *   condition                                                     clause   level that protects it
- *   W_YTD = sum of D_YTD, in each warehouse                       1        RC: both are added to in one statement
- *   D_NEXT_O_ID - 1 = the last order's number, in each district   2        RC: a number taken twice is a duplicate key
- *   order numbers are dense                                       2        RC
- *   numbers in new_orders are dense, up to the last order         3        RC: what is gone already is delivered by nobody
- *   as many lines as the orders say                               4, 6     RC
- *   sum of W_YTD = sum of H_AMOUNT                                8, 9     RC
- *   sum of C_BALANCE = amounts delivered - sum of H_AMOUNT        10       RC; access = read_write: SI
- *   sum of S_YTD, S_ORDER_CNT = what was ordered                           RC; access = read_write: SI
+ *   condition                                                number  level needed
+ *   W_YTD = sum of D_YTD, per warehouse                      1       RC: both are one-statement increments
+ *   D_NEXT_O_ID - 1 = highest order number, per district     2       RC: a number taken twice is a duplicate key
+ *   order numbers have no gaps                               2       RC
+ *   numbers in new_orders have no gaps up to the last order  3       RC: only one Delivery can delete an order
+ *   the number of lines matches the orders                   4, 6    RC
+ *   sum of W_YTD = sum of H_AMOUNT                           8, 9    RC
+ *   sum of C_BALANCE = amounts delivered - sum of H_AMOUNT   10      RC; access = read_write: SI
+ *   sums of S_YTD and S_ORDER_CNT match the orders                   RC; access = read_write: SI
  *
- * The last two are written from what was read before, as the specification's programs do: if it was read unlocked, they need
- * that nobody wrote in between. Lost updates are counted in the stock. */
+ * Balances and stock are read and then written, as in the specification's programs. If the read takes no lock, SI is
+ * needed to prevent a write in between. Lost updates are counted in the stock only. */
 #include "workloads/tpcc.h"
 
 static void broken(struct workload_audit *audit, enum level level) {
@@ -57,7 +57,7 @@ static void audit_warehouses(const struct tpcc_state *state, struct workload_aud
     }
 }
 
-/* The first row with a committed version from `key` on; INT64_MAX: there is none up to `last`. */
+/* Returns the first key in key .. last that has a committed row, or INT64_MAX if there is none. */
 static int64_t first_committed(const struct tpcc_state *state, struct table *table, int64_t key, int64_t last) {
     for (;;) {
         struct record *record = store_next(state->store, table, key, NULL, &key);
@@ -71,7 +71,7 @@ static int64_t first_committed(const struct tpcc_state *state, struct table *tab
     }
 }
 
-/* No order has the district's next number or a higher one, and one has the number before it. */
+/* Whether the district's highest order number is next - 1. */
 static bool ends_with_next(const struct tpcc_state *state, int64_t district, int64_t next) {
     bool has_last = tpcc_is_loaded(state, next - 1);
     int64_t base = TPCC_NEW + tpcc_queue_key(district, 0), end = TPCC_NEW + tpcc_queue_key(district + 1, 0) - 1;
@@ -80,7 +80,8 @@ static bool ends_with_next(const struct tpcc_state *state, int64_t district, int
     return has_last && first_committed(state, state->orders, last + 1, end) == INT64_MAX;
 }
 
-/* Numbers are unique: if none is too high and they are as many as the highest one says, none is missing. */
+/* Checks that the order numbers have no gaps. They are unique, so it is enough to compare their count with the
+ * highest number. */
 static void audit_numbers(const struct tpcc_state *state, struct workload_audit *audit) {
     int64_t wrong = 0, orders = 0, queued = 0;
     for (int64_t i = 0; i < state->options.warehouses * TPCC_DISTRICTS; i++) {
@@ -93,32 +94,31 @@ static void audit_numbers(const struct tpcc_state *state, struct workload_audit 
             broken(audit, LEVEL_RC);
             text_add(&audit->message,
                      "the next order of district %" PRId64 " of warehouse %" PRId64 " is %" PRId64
-                     ", which is not the one behind its last",
+                     ", which does not follow its last order",
                      i % TPCC_DISTRICTS + 1, i / TPCC_DISTRICTS + 1, next);
         }
     }
     if (state->orders->committed_rows != orders) {
         broken(audit, LEVEL_RC);
-        text_add(&audit->message, "orders are %" PRId64 " where the districts count %" PRId64,
+        text_add(&audit->message, "the number of orders is %" PRId64 " where the districts count %" PRId64,
                  state->orders->committed_rows, orders);
     }
     if (state->new_orders->committed_rows != queued) {
         broken(audit, LEVEL_RC);
-        text_add(&audit->message,
-                 "%" PRId64 " orders are to be delivered, from the first to the last they are %" PRId64,
+        text_add(&audit->message, "%" PRId64 " orders await delivery, but their numbers span %" PRId64,
                  state->new_orders->committed_rows, queued);
     }
 }
 
-/* ---- Sums against the books ---- */
+/* ---- Table sums, compared with the totals of the committed transactions ---- */
 
 static void audit_rows(const struct tpcc_state *state, struct workload_audit *audit) {
     const struct tpcc_books *books = &state->books;
     int64_t districts = state->options.warehouses * TPCC_DISTRICTS, loaded = districts * state->customers;
-    expect(audit, LEVEL_RC, "orders are", state->orders->committed_rows, loaded + (int64_t)books->orders);
-    expect(audit, LEVEL_RC, "order lines are", state->order_lines->committed_rows,
+    expect(audit, LEVEL_RC, "the number of orders is", state->orders->committed_rows, loaded + (int64_t)books->orders);
+    expect(audit, LEVEL_RC, "the number of order lines is", state->order_lines->committed_rows,
            loaded * TPCC_LOADED_LINES + (int64_t)books->lines);
-    expect(audit, LEVEL_RC, "orders to be delivered are", state->new_orders->committed_rows,
+    expect(audit, LEVEL_RC, "the number of undelivered orders is", state->new_orders->committed_rows,
            districts * state->undelivered + (int64_t)books->orders - (int64_t)books->deliveries);
     expect(audit, LEVEL_RC, "history adds up to", state->history->committed_sum, (int64_t)books->paid);
     expect(audit, LEVEL_RC, "the warehouses took in", state->warehouse->committed_sum,
@@ -133,7 +133,7 @@ static void audit_stock(const struct tpcc_state *state, enum level level, struct
     if (missing != 0) {
         broken(audit, level);
         text_add(&audit->message,
-                 "the stock has seen %" PRId64 " orders of %" PRId64 " pieces instead of %" PRId64 " of %" PRId64,
+                 "the stock records %" PRId64 " orders of %" PRId64 " pieces instead of %" PRId64 " of %" PRId64,
                  state->stock->committed_sum / TPCC_LINE_ONE, state->stock->committed_sum % TPCC_LINE_ONE,
                  expected / TPCC_LINE_ONE, expected % TPCC_LINE_ONE);
     }

@@ -1,8 +1,8 @@
-/* tpcc_customer.c - the two types that begin with a customer, who gives a number or only a last name: Payment and
- * Order-Status, clauses 2.5 and 2.6 of the specification, in the order of statements of its sample programs. */
+/* tpcc_customer.c - Payment and Order-Status (clauses 2.5 and 2.6). Both look up a customer by number or by last
+ * name. The statements have the same order as in the specification's sample programs. */
 #include "workloads/tpcc.h"
 
-/* By name all customers of that name are read, which stand together, and the middle one is meant. */
+/* A lookup by name scans all customers with that name, whose rows are adjacent. take_customer picks the middle one. */
 static void read_customer(const struct tpcc_run *run, enum step_locking locking) {
     const struct tpcc_state *state = run->state;
     const struct tpcc_arguments *a = run->a;
@@ -25,13 +25,13 @@ static void take_customer(const struct tpcc_run *run) {
 
 /* ---- Payment ----
  *
- *   stage       the reply that came       the next step
- *   BEGIN       none                      add to the warehouse
- *   WAREHOUSE   of that                   add to the district
- *   DISTRICT    of that                   read the customer (RETURNING, by number: subtract from the balance; then PAID)
- *   CUSTOMER    the balance               write it less the amount, from what was read (RETURNING: subtract)
- *   PAID        of that                   insert a row of history
- *   END         of that                   commit */
+ *   stage      next step
+ *   BEGIN      add the amount to the warehouse
+ *   WAREHOUSE  add the amount to the district
+ *   DISTRICT   read the customer. Skipped with access = returning if the lookup is by number
+ *   CUSTOMER   write the balance read minus the amount (returning: subtract in one statement)
+ *   PAID       insert a history row
+ *   END        commit */
 enum payment_stage { PAYMENT_BEGIN, PAYMENT_WAREHOUSE, PAYMENT_DISTRICT, PAYMENT_CUSTOMER, PAYMENT_PAID, PAYMENT_END };
 
 static void pay(const struct tpcc_run *run, int64_t place, bool from_seen) {
@@ -105,14 +105,12 @@ size_t tpcc_plan(const void *memory, const void *values, struct planned *out, si
 
 /* ---- Order-Status ----
  *
- *   stage      the reply that came       the next step
- *   BEGIN      none                      read the customer
- *   CUSTOMER   who it is                 read the first entry of that customer's orders: the last one
- *   LAST       its number; if none was   read the order
- *              made since the start,
- *              the one of the start
- *   ORDER      the order                 read its lines
- *   LINES      of that                   commit */
+ *   stage     next step
+ *   BEGIN     read the customer
+ *   CUSTOMER  look up the customer's latest order in customer_orders
+ *   LAST      read that order, or the customer's initial order if none was found
+ *   ORDER     read the order's lines
+ *   LINES     commit */
 enum status_stage { STATUS_BEGIN, STATUS_CUSTOMER, STATUS_LAST, STATUS_ORDER, STATUS_LINES };
 
 static void find_last_order(const struct tpcc_run *run) {

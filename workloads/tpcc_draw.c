@@ -1,8 +1,8 @@
-/* tpcc_draw.c - the arguments of the five types of transaction, and what the tables hold at the start that is drawn.
+/* tpcc_draw.c - draws the initial data and the arguments of the five transaction types.
  *
- * The type is drawn first, with one number; what follows depends on it, but not on any share: what a share decides is drawn
- * in any case. NURand is the specification's, clause 2.1.6: bits of a small range are ored into a large one, so that some
- * numbers are wanted more. Its constants are given by `scale`: as many parts of the range as in the specification. */
+ * The type is drawn first, from one random number. The later draws depend on the type, but no share changes their
+ * number. NURand (clause 2.1.6) ORs a small random number into a large one, which makes some results more popular.
+ * Its constant A shrinks in proportion to the option `scale`. */
 #include "workloads/tpcc.h"
 
 uint64_t nurand_draw(const struct nurand *nurand, struct stream *stream) {
@@ -12,7 +12,8 @@ uint64_t nurand_draw(const struct nurand *nurand, struct stream *stream) {
 
 /* ---- Once, at the start ---- */
 
-/* The largest constant that is one less than a power of two and no greater part of its range than at full scale. */
+/* Scales NURand's constant A to a range of n: returns the largest 2^k - 1 with A / n <= a_full / n_full, but at
+ * least 1. */
 static uint64_t scaled(uint64_t a_full, int64_t n, int64_t n_full) {
     uint64_t a = a_full;
     while (a > 1 && a * (uint64_t)n_full > a_full * (uint64_t)n) {
@@ -35,8 +36,8 @@ static void shuffle(uint16_t *numbers, int64_t count, struct stream *stream) {
     }
 }
 
-/* Clause 2.1.6.1: the constant of last names as they are drawn differs from that with which they were given by 65 to
- * 119, but not by 96 or 112. */
+/* Clause 2.1.6.1: NURand's constant C for last names must differ between load and run by 65 to 119, but not by 96 or
+ * 112. */
 static bool is_far(uint64_t one, uint64_t other) {
     uint64_t delta = one > other ? one - other : other - one;
     return delta >= 65 && delta <= 119 && delta != 96 && delta != 112;
@@ -48,8 +49,8 @@ static void draw_constants(struct tpcc_state *state, struct stream *stream) {
     state->draw_name = nurand_of(255, 0, state->names, TPCC_NAMES, stream);
 }
 
-/* The first customers have a name each, the others names as they come (clause 4.3.3.1); places are in the order of names,
- * and within a name by chance. */
+/* The first customers get one last name each, and the rest get random names (clause 4.3.3.1). Places are sorted by
+ * name, in random order within a name. */
 static void give_names(struct tpcc_state *state, struct stream *stream) {
     uint16_t name_of_id[TPCC_CUSTOMERS] = {0}, order[TPCC_CUSTOMERS] = {0};
     for (int64_t id = 0; id < state->customers; id++) {
@@ -97,8 +98,8 @@ static enum tpcc_type draw_type(const struct tpcc_options *o, struct stream *str
     return TPCC_NEW_ORDER;
 }
 
-/* A terminal of a closed system belongs to a warehouse, and to a district of it for Stock-Level alone: the other types
- * draw theirs. Transactions of an open system come from anywhere. */
+/* In a closed system each terminal has a fixed warehouse, and for Stock-Level also a fixed district. In all other
+ * cases they are drawn. */
 static void draw_home(const struct tpcc_state *state, const struct draw *draw, struct tpcc_arguments *a) {
     uint64_t warehouses = (uint64_t)state->options.warehouses;
     uint64_t warehouse = stream_below(draw->stream, warehouses), district = stream_below(draw->stream, TPCC_DISTRICTS);
@@ -110,7 +111,7 @@ static void draw_home(const struct tpcc_state *state, const struct draw *draw, s
     a->district = (uint32_t)(warehouse * TPCC_DISTRICTS + district);
 }
 
-/* Another warehouse with the given probability, if there is one. */
+/* Returns another warehouse with probability `remote`, if there is one. Otherwise returns the home warehouse. */
 static uint64_t draw_warehouse(const struct tpcc_state *state, const struct tpcc_arguments *a, double remote,
                                struct stream *stream) {
     uint64_t warehouses = (uint64_t)state->options.warehouses;

@@ -1,8 +1,8 @@
-/* tpcc_order.c - the two types that write orders: New-Order and Delivery, clauses 2.4 and 2.7 of the specification, in the
- * order of statements of its sample programs. */
+/* tpcc_order.c - New-Order and Delivery (clauses 2.4 and 2.7). The statements have the same order as in the
+ * specification's sample programs. */
 #include "workloads/tpcc.h"
 
-/* What is read to be written later is locked, or not, as `access` says. */
+/* Returns the locking for a read of a row that the transaction writes later. */
 static enum step_locking locking_of(const struct tpcc_run *run) {
     return run->state->options.access == TPCC_FOR_UPDATE ? LOCKING_UPDATE : LOCKING_NONE;
 }
@@ -16,18 +16,18 @@ static void insert(const struct tpcc_run *run, struct table *table, int64_t key,
 
 /* ---- New-Order ----
  *
- *   stage       the reply that came       the next step
- *   BEGIN       none                      read the warehouse (its tax; the row that Payments write)
- *   WAREHOUSE   of it                     read the customer
- *   CUSTOMER    of it                     read the district (RETURNING: count it up, and go on as below COUNTED)
- *   DISTRICT    the number of the order   count it up
- *   COUNTED     of that                   insert the order
- *   ORDER       of that                   insert it into new_orders
- *   QUEUED      of that                   insert it into the customer's index
- *   LINE        of that, or of the last   read the next item; commit if there is none
- *   ITEM        the item                  roll back if there is no such item; read its stock (RETURNING: write it)
- *   STOCK       what is in stock          write what is left, from what was read
- *   STOCKED     of that                   insert the line; then LINE */
+ *   stage      next step
+ *   BEGIN      read the warehouse for its tax rate. Payments write the same row
+ *   WAREHOUSE  read the customer
+ *   CUSTOMER   read the district's next order number. Skipped with access = returning
+ *   DISTRICT   increment the district's next order number
+ *   COUNTED    insert the order
+ *   ORDER      insert the order into new_orders
+ *   QUEUED     insert the order into customer_orders
+ *   LINE       read the next line's item, or commit after the last line
+ *   ITEM       roll back if the item does not exist. Otherwise read its stock (skipped with returning)
+ *   STOCK      write the new stock
+ *   STOCKED    insert the order line, then go to LINE */
 enum new_order_stage {
     NEW_BEGIN,
     NEW_WAREHOUSE,
@@ -146,16 +146,17 @@ void tpcc_new_order(const struct tpcc_run *run) {
     }
 }
 
-/* ---- Delivery: the oldest order of each of the warehouse's districts ----
+/* ---- Delivery: delivers the oldest order of each district of the warehouse ----
  *
- *   stage      the reply that came          the next step
- *   BEGIN      none, or the last            find the district's oldest in new_orders; commit after the last district
- *   FOUND      its number                   delete it there; if there is none, BEGIN with the next district. (RETURNING:
- *                                           the one it deleted; go on as below DELETED)
- *   DELETED    of that                      read the order (RETURNING: write its carrier); another was faster: BEGIN
- *   ORDER      its customer                 write its carrier
- *   CARRIER    of that                      write the date of delivery into its lines; there is no such order: BEGIN
- *   LINES      their amounts                add them to the customer's balance; then BEGIN */
+ *   stage    next step
+ *   BEGIN    find the district's oldest order in new_orders, or commit after the last district
+ *   FOUND    delete the order from new_orders. With access = returning, one statement finds and deletes it
+ *   DELETED  read the order. Skipped with access = returning
+ *   ORDER    write the order's carrier
+ *   CARRIER  write the delivery date into the order's lines
+ *   LINES    add the lines' amounts to the customer's balance, then go to BEGIN
+ *
+ * If a statement finds no order, for example because another Delivery was faster, the district is skipped. */
 enum delivery_stage {
     DELIVERY_BEGIN,
     DELIVERY_FOUND,

@@ -1,13 +1,13 @@
-/* tpcc_stock_level.c - Stock-Level, clause 2.8 of the specification: of how many of the items sold by the last 20 orders
- * of a district is there less than a threshold in stock? The specification joins lines and stock in one statement; here the
- * lines are one statement and the stock of all their items the next one.
+/* tpcc_stock_level.c - Stock-Level (clause 2.8): counts the items of a district's last 20 orders whose stock is
+ * below a threshold. The specification joins lines and stock in one statement. This program reads the lines first,
+ * then the stock.
  *
- *   stage      the reply that came       the next step
- *   BEGIN      none                      read the district
- *   DISTRICT   the next order's number   read the lines of the 20 before it: those of orders from the start, if there are any
- *   OLD        lines                     read those of the orders that were made since, if there are any
- *   LINES      lines                     read the stock of their items, in one statement; commit if there are none
- *   READ       what is in stock          commit */
+ *   stage     next step
+ *   BEGIN     read the district's next order number
+ *   DISTRICT  read the lines of the initial orders among the last 20, if any
+ *   OLD       read the lines of the new orders among the last 20, if any
+ *   LINES     read the stock of all their items in one statement, or commit if there are no lines
+ *   READ      commit */
 #include "workloads/tpcc.h"
 
 enum stock_stage { STOCK_BEGIN, STOCK_DISTRICT, STOCK_OLD, STOCK_LINES, STOCK_READ };
@@ -16,7 +16,8 @@ static int64_t first_order(const struct tpcc_registers *r) {
     return r->order > TPCC_LEVEL_ORDERS ? r->order - TPCC_LEVEL_ORDERS : 1;
 }
 
-/* The lines of orders `first` .. `last`, all of them loaded or none. */
+/* Scans the lines of the orders first .. last. The range must not mix initial and new orders, whose keys are far
+ * apart. */
 static void read_lines(const struct tpcc_run *run, int64_t first, int64_t last) {
     *run->step =
         (struct step){.kind = STEP_SELECT,
@@ -54,8 +55,8 @@ static void note_sold(const struct tpcc_run *run) {
     }
 }
 
-/* Shell's sort, by the gaps of Ciura (2001); then each key once. */
-static void arrange(int64_t *keys, uint16_t *count) {
+/* Sorts the keys and removes duplicates. Shellsort with the gaps of Ciura (2001). */
+static void sort_unique(int64_t *keys, uint16_t *count) {
     static const int gaps[] = {132, 57, 23, 10, 4, 1};
     for (size_t g = 0; g < sizeof gaps / sizeof gaps[0]; g++) {
         for (int i = gaps[g]; i < *count; i++) {
@@ -78,7 +79,7 @@ static void arrange(int64_t *keys, uint16_t *count) {
 
 static void read_stock(const struct tpcc_run *run) {
     struct tpcc_registers *r = run->r;
-    arrange(r->sold, &r->sold_count);
+    sort_unique(r->sold, &r->sold_count);
     if (r->sold_count == 0) {
         step_end(run->step, false);
         return;

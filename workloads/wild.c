@@ -1,11 +1,10 @@
-/* wild.c - random programs, for `ccsim storm` and for tests: 1 to 8 steps out of everything that a step can be.
+/* wild.c - random programs of 1 to 8 steps of any kind, for `ccsim storm` and for tests.
  *
- * The table has a few dense keys, among and around them keys that are absent at first. Whatever a program is answered,
- * errors included, it goes on with its next step; so savepoints, failed statements, duplicate keys, rows that come and
- * go, SKIP LOCKED and conditions meet in all combinations.
+ * The table has a few rows, with absent keys between and around them. A program continues after every reply, even
+ * after an error. So savepoints, failed statements, duplicate keys, inserts, deletes, SKIP LOCKED and conditions
+ * occur in all combinations.
  *
- * Program counter: the number of steps taken. There is no invariant that such programs keep: what they were shown is
- * judged by the certifier. */
+ * The programs have no invariant. The certifier checks their reads instead. */
 #include "workloads/wild.h"
 
 #include <math.h>
@@ -18,19 +17,23 @@ enum { LIMIT_MAX = 4, SAVEPOINTS = 3, UNTOUCHED_VALUE = 7 };
 
 #define FIELD(name) offsetof(struct wild_options, name)
 #define WEIGHT(name, kind, n, what) \
-    { name, OPTION_COUNT, FIELD(weights[kind]), n, 0, 1e6, NULL, 0, "weight of " what }
+    { name, OPTION_COUNT, FIELD(weights[kind]), n, 0, 1e6, NULL, 0, "relative frequency of this kind of step: " what }
 #define CHANCE(name, what) \
     { #name, OPTION_SHARE, FIELD(name), "20%", 0, 0, NULL, 0, "share of " what }
 static const char *const level_choices[] = {
     [LEVEL_RU] = "ru", [LEVEL_RC] = "rc", [LEVEL_RR] = "rr", [LEVEL_SI] = "si", [LEVEL_SER] = "ser", NULL};
 static const struct option options[] = {
-    {"first_key", OPTION_NUMBER, FIELD(first_key), "1", -KEYS_MAX, KEYS_MAX, NULL, 0, "the first key in use"},
+    {"first_key", OPTION_NUMBER, FIELD(first_key), "1", -KEYS_MAX, KEYS_MAX, NULL, 0,
+     "lowest key that the programs access"},
     {"keys_before", OPTION_COUNT, FIELD(keys_before), "1", 0, KEYS_MAX, NULL, 0,
-     "keys before the rows, absent at first"},
-    {"rows", OPTION_COUNT, FIELD(rows), "8", 1, KEYS_MAX, NULL, 0, "rows, a tenth of which is absent at first"},
-    {"keys_after", OPTION_COUNT, FIELD(keys_after), "4", 0, KEYS_MAX, NULL, 0, "keys after the rows, absent at first"},
-    {"steps_max", OPTION_COUNT, FIELD(steps_max), "8", 1, WILD_STEPS_MAX, NULL, 0, "a program has 1 to so many steps"},
-    WEIGHT("select_key", WILD_SELECT_KEY, "4", "SELECT by key among the steps"),
+     "number of keys below the initial rows. They start without a row"},
+    {"rows", OPTION_COUNT, FIELD(rows), "8", 1, KEYS_MAX, NULL, 0,
+     "number of initial rows. About a tenth of them start as absent"},
+    {"keys_after", OPTION_COUNT, FIELD(keys_after), "4", 0, KEYS_MAX, NULL, 0,
+     "number of keys above the initial rows. They start without a row"},
+    {"steps_max", OPTION_COUNT, FIELD(steps_max), "8", 1, WILD_STEPS_MAX, NULL, 0,
+     "largest number of steps in a program. The smallest is 1"},
+    WEIGHT("select_key", WILD_SELECT_KEY, "4", "SELECT by key"),
     WEIGHT("select_range", WILD_SELECT_RANGE, "2", "SELECT of a range"),
     WEIGHT("update_key", WILD_UPDATE_KEY, "4", "UPDATE by key"),
     WEIGHT("update_range", WILD_UPDATE_RANGE, "1", "UPDATE of a range"),
@@ -39,19 +42,21 @@ static const struct option options[] = {
     WEIGHT("delete_range", WILD_DELETE_RANGE, "0", "DELETE of a range"),
     WEIGHT("savepoint", WILD_SAVEPOINT, "1", "setting a savepoint"),
     WEIGHT("rollback_to", WILD_ROLLBACK_TO, "1", "rolling back to a savepoint"),
-    WEIGHT("pause", WILD_THINK, "1", "the application's own time"),
+    WEIGHT("pause", WILD_THINK, "1", "a pause of the application"),
     CHANCE(locking, "the SELECTs that are FOR SHARE or FOR UPDATE"),
     CHANCE(impatient, "the statements with NOWAIT or SKIP LOCKED"),
     CHANCE(conditional, "the statements with a condition on their rows"),
     CHANCE(limited, "the range statements with a LIMIT"),
-    CHANCE(blind, "the UPDATEs to a constant, which need nothing of the row"),
-    CHANCE(last_seen, "the UPDATEs to what the program read last, plus something"),
-    CHANCE(rollback, "transactions that end by their own wish instead of committing"),
-    CHANCE(hot, "the keys that are the first row"),
-    {"think", OPTION_DISTRIBUTION, FIELD(think), "exp(1ms)", 0, 0, NULL, 0, "the application's own time"},
+    CHANCE(blind, "the UPDATEs that write a constant without reading the row"),
+    CHANCE(last_seen, "the UPDATEs that write the value last read plus a constant"),
+    CHANCE(rollback, "transactions that end with a rollback instead of a commit"),
+    CHANCE(hot, "the accesses that go to the first row, which makes it hot"),
+    {"think", OPTION_DISTRIBUTION, FIELD(think), "exp(1ms)", 0, 0, NULL, 0, "duration of a pause step"},
     {"other_level", OPTION_SHARE, FIELD(other_level), "0", 0, 0, NULL, 0,
-     "share of the transactions that ask for `level`; the others take what the algorithm gives"},
-    {"level", OPTION_CHOICE, FIELD(level), "rc", 0, 0, level_choices, 0, "which level those ask for"},
+     "share of the transactions that request the isolation level in `level`. The others use the algorithm's own "
+     "level"},
+    {"level", OPTION_CHOICE, FIELD(level), "rc", 0, 0, level_choices, 0,
+     "isolation level that some transactions request. other_level sets their share"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct wild_options);
 
@@ -177,7 +182,8 @@ static void draw_statement(const struct wild_state *state, struct stream *stream
     }
 }
 
-/* Which savepoints are set, as the walker sees it: the number of the first statement each undoes, 0 if it is not. */
+/* Tracks the savepoints as sim/exec will. marks[i] is the first statement that a rollback to savepoint i undoes; 0:
+ * not set. */
 struct savepoints {
     int statements;
     int marks[SAVEPOINTS];
@@ -234,7 +240,7 @@ static void wild_draw(void *memory, const struct draw *draw, void *values) {
     struct savepoints set = {0};
     a->count = (int)between(draw->stream, 1, state->options.steps_max);
     a->rollback = stream_chance(draw->stream, state->options.rollback);
-    struct step *last = NULL; /* statement */
+    struct step *last = NULL; /* the last step that is a statement */
     for (int i = 0; i < a->count; i++) {
         struct step *step = &a->actions[i].step;
         draw_action(state, draw->stream, &set, &a->actions[i]);
@@ -279,7 +285,7 @@ static uint64_t wild_remaining(const void *memory, const void *values, const voi
     return (uint64_t)(a->count - r->next);
 }
 
-/* Nothing that a program reads changes where it goes. */
+/* All accesses are known in advance, because no key depends on a read. */
 static size_t wild_plan(const void *memory, const void *values, struct planned *out, size_t most) {
     (void)memory;
     static const enum planned_use uses[] = {[STEP_SELECT] = PLANNED_READ,
@@ -300,7 +306,7 @@ static size_t wild_plan(const void *memory, const void *values, struct planned *
     return plan.count;
 }
 
-/* Of the programs that write nothing, by their first key, one in two says so, one in four would rather wait. */
+/* Of the programs without writes, about a quarter declare read-only and a quarter deferrable. The first key decides. */
 static enum declaration wild_declares(const void *memory, const void *values) {
     (void)memory;
     static const enum declaration declarations[] = {DECLARES_NOTHING, DECLARES_READ_ONLY, DECLARES_NOTHING,
@@ -323,7 +329,7 @@ static void wild_audit(const void *memory, const struct store *store, struct wor
 
 const struct workload_ops workload_wild = {
     .name = "wild",
-    .summary = "random programs of everything that a step can be, for storm and for testing",
+    .summary = "random programs with all kinds of steps, for ccsim storm and for tests",
     .options = &option_table,
     .state_size = sizeof(struct wild_state),
     .arguments_size = sizeof(struct wild_arguments),

@@ -1,4 +1,4 @@
-/* wild.h - what the programs of the workload `wild` look like, for those who draw its options themselves. */
+/* wild.h - the options of the workload `wild`, for code that fills them without a config. */
 #ifndef CCSIM_WORKLOADS_WILD_H
 #define CCSIM_WORKLOADS_WILD_H
 
@@ -22,8 +22,9 @@ enum wild_action {
 };
 
 struct wild_options {
-    /* Keys in use: some that are absent at first, `rows` of which a tenth is absent, and some more that are absent. */
-    double first_key; /* whole; may be negative */
+    /* The keys start at first_key: `keys_before` absent keys, `rows` rows (about a tenth of them absent), and
+     * `keys_after` absent keys. */
+    double first_key; /* an integer; may be negative */
     int64_t keys_before, rows, keys_after;
     int64_t steps_max;
     int64_t weights[WILD_ACTIONS]; /* not all 0 */

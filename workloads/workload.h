@@ -1,14 +1,13 @@
-/* workload.h - the contract of a workload: what the simulated application does, and how to tell whether it came out
- * right.
+/* workload.h - the interface of a workload: the simulated application, and the check of its results.
  *
- * load    makes the tables.
- * draw    fills the arguments of a terminal's n-th transaction from a stream of its own, so that every algorithm faces
- *         the same transactions, and restarts repeat the same one.
- * next    is a small state machine: given the reply to its last step it fills the next one. Its registers (all
- *         but the arguments) are zeroed at each attempt; `registers` of zero means: first step wanted. The reply is then
- *         an OK one of no rows.
- * audit   says whether the invariant holds (money conserved, no increment lost) and which level it needs.
- * Programs decide from what they read, as applications do. workloads know nothing of algorithms. */
+ *   load   creates the tables.
+ *   draw   fills the arguments of a terminal's n-th transaction from a random stream of its own. So every
+ *          algorithm gets the same transactions, and a restart repeats the same transaction.
+ *   next   is the transaction's program, a state machine: it gets the reply to the last step and fills the next
+ *          step. Its variables ("registers") are zeroed before each attempt. The first reply is OK, with no rows.
+ *   audit  checks the invariant (such as: no increment is lost) and names the isolation level that it needs.
+ *
+ * A program may branch on the values that it reads. Workloads do not depend on algorithms. */
 #ifndef CCSIM_WORKLOADS_WORKLOAD_H
 #define CCSIM_WORKLOADS_WORKLOAD_H
 
@@ -29,13 +28,13 @@ enum step_kind {
     STEP_UPDATE,
     STEP_DELETE,
     STEP_INSERT,
-    STEP_THINK,     /* the application's own time: no server is busy, locks stay */
+    STEP_THINK,     /* application time: uses no server resources, and locks stay held */
     STEP_SAVEPOINT, /* `savepoint` is its number, 0 .. STEP_SAVEPOINTS_MAX - 1 */
     STEP_ROLLBACK_TO,
     STEP_COMMIT,
-    STEP_ROLLBACK, /* the program's own wish */
-    STEP_RETRY,    /* gives the attempt up for the reason of the error that was the last reply, and begins again */
-    STEP_HOLD      /* nothing to do yet: the schedule player's pause */
+    STEP_ROLLBACK, /* the program rolls back; this is not an abort, and no restart follows */
+    STEP_RETRY,    /* aborts the attempt with the reason of the last error reply, and restarts */
+    STEP_HOLD      /* no step yet: the schedule player pauses the transaction */
 } __attribute__((packed));
 enum step_locking {
     LOCKING_NONE,
@@ -46,25 +45,25 @@ enum step_patience { PATIENCE_BLOCK, PATIENCE_NOWAIT, PATIENCE_SKIP_LOCKED } __a
 enum step_value { VALUE_SET, VALUE_ADD } __attribute__((packed)); /* := operand, += operand */
 enum { STEP_SAVEPOINTS_MAX = 8 };
 
-/* What few statements ask for, most of them of written schedules. */
+/* Rarely used parts of a statement, for written schedules, mixes and statements with several keys. */
 struct step_extra {
     const int64_t *keys; /* a statement over several keys, the first of which is step.first; or NULL */
     int64_t key_count;
-    bool reads_source; /* the statement reads row `source` before it changes any, and adds its value (absent: 0) */
+    bool reads_source; /* read row `source` first and add its value (0 if absent) to the operand */
     int64_t source;
     struct condition also; /* a second test on the rows */
 };
 
-/* At most 80 bytes, so that writing one is a handful of stores. */
+/* One step of a program. At most 80 bytes, so that filling it takes few stores. */
 struct step {
     enum step_kind kind;
     enum step_locking locking;
     enum step_patience patience;
-    enum step_value value; /* UPDATE, INSERT: what `operand` is */
-    uint32_t next_key;     /* a hint: the row of the same table that the next statement is likely to want; 0: none */
-    int32_t limit;         /* rows obtained; 0: no limit */
+    enum step_value value; /* UPDATE, INSERT: whether `operand` is stored or added */
+    uint32_t next_key;     /* prefetch hint: the likely key of the next statement, in the same table; 0: none */
+    int32_t limit;         /* largest number of rows, as in SQL's LIMIT; 0: no limit */
     uint8_t savepoint;
-    bool scan; /* a range: what is not there counts too */
+    bool scan; /* the statement covers a key range, including its absent keys */
     /* This statement takes the transaction's last new lock, upgrades included: later ones touch only rows that it holds
      * in the mode they need. No insert and no scan can follow. */
     bool last_lock;
@@ -73,13 +72,13 @@ struct step {
     struct condition condition; /* zero: any present row */
     int64_t operand;
     union {
-        const struct distribution *think; /* THINK: drawn afresh by exec */
-        const struct step_extra *extra;   /* a statement: NULL, nothing more; else it outlives the statement */
+        const struct distribution *think; /* STEP_THINK: sim/exec draws a new duration each time */
+        const struct step_extra *extra;   /* statements: may be NULL; must outlive the statement */
     };
 };
 _Static_assert(sizeof(struct step) <= 80, "a step is written and read at every access");
 
-enum reply_status { REPLY_OK, REPLY_ERROR }; /* ERROR: the statement failed, the transaction lives */
+enum reply_status { REPLY_OK, REPLY_ERROR }; /* after an error, the transaction is still active */
 struct reply_row {
     int64_t key, value;
 };
@@ -87,14 +86,14 @@ struct reply {
     enum reply_status status;
     int reason;                   /* enum reason of an error */
     int64_t count;                /* rows read, changed or locked */
-    const struct reply_row *rows; /* of a SELECT, and the rows an UPDATE saw before changing them: `count` of them */
+    const struct reply_row *rows; /* `count` rows: the result of a SELECT, or the old values of an UPDATE */
 };
 
-/* Where a program's arguments come from. */
+/* The input of workload_ops.draw. */
 struct draw {
     struct stream *stream;
     uint64_t terminal; /* from 1; 0: arrivals of an open system */
-    uint64_t number;   /* of the terminal's transaction, from 1 */
+    uint64_t number;   /* counts the terminal's transactions, from 1 */
 };
 
 enum workload_verdict { AUDIT_NONE, AUDIT_OK, AUDIT_BROKEN };
@@ -103,31 +102,30 @@ struct workload_audit {
     int level; /* enum level that protects the invariant */
     bool lost_updates_known;
     uint64_t lost_updates;
-    struct text message; /* why it is broken */
+    struct text message; /* describes the violation if the verdict is AUDIT_BROKEN */
 };
 
-/* What a program says of itself at its begin; a deferrable one would rather wait for a snapshot than be refused. */
+/* What a transaction declares when it begins. A deferrable transaction is read-only and waits for a safe snapshot
+ * instead of risking an abort. */
 enum declaration { DECLARES_NOTHING, DECLARES_READ_ONLY, DECLARES_DEFERRABLE };
 
-/* How a kind of transaction is tried again after an abort by the system, where that is not as [restart] says. */
+/* Overrides the config's [restart] settings for one transaction type. */
 struct retry {
-    const struct option_call *delay; /* as restart.delay; NULL: as [restart] says */
-    int64_t max_attempts;            /* 0: as [restart] says */
+    const struct option_call *delay; /* NULL: use restart.delay */
+    int64_t max_attempts;            /* 0: use restart.max_attempts */
 };
 
-/* A workload may be written in the config itself, in sections of its own: `[table account]`. */
+/* A kind of config section that belongs to a workload, such as `[table account]`. */
 struct workload_section {
-    const char *name; /* "table"; what ends the list has none */
-    bool named;       /* a name of its own follows: [table NAME] */
-    const struct option_table
-        *options; /* its keys, for the manual too; rows whose name holds a blank, or is in capitals,
-                                           stand for a kind of key */
+    const char *name;                   /* such as "table"; NULL ends the list */
+    bool named;                         /* the header includes a name: [table NAME] */
+    const struct option_table *options; /* the keys; a name with a space or in capitals is a pattern */
     const char *help;
 };
 struct workload_entry {
-    const char *section, *key, *value; /* "table account"; key NULL: the section's header */
+    const char *section, *key, *value; /* section: such as "table account"; key is NULL for the header line */
 };
-/* Takes a mistake in an entry, at this byte of its value; WORKLOAD_WHOLE: the entry as a whole. */
+/* Receives the errors in config entries. `at` is a byte offset in the entry's value, or WORKLOAD_WHOLE. */
 struct workload_faults {
     void *context;
     void (*add)(void *context, size_t entry, size_t at, const char *sentence);
@@ -135,13 +133,15 @@ struct workload_faults {
 #define WORKLOAD_WHOLE    ((size_t)-1)
 #define WORKLOAD_NO_ENTRY ((size_t)-1)
 
-/* Plain accesses - reads without lock, and increments in one statement, of rows of one table - that stand listed in a
- * program's arguments, so that it need not be asked for each of them. */
+/* Locates a list of plain accesses in a program's arguments, so that sim/exec can run them without calling `next`. A
+ * plain access is a read without a locking clause, or a one-statement increment. All are in one table. */
 struct plain_list {
     struct table *table;
-    size_t accesses_at; /* in the arguments: uint32_t each, key << key_shift | increments; behind the last stands 0 */
-    size_t position_at; /* in the registers: uint32_t, the number of the next one */
-    uint32_t asked;     /* accesses up to this one are of another kind: for them the program is asked */
+    /* Offset of a uint32_t array in the arguments. Each item is key << key_shift | is_increment, and 0 ends the
+     * list. */
+    size_t accesses_at;
+    size_t position_at; /* offset in the registers of the next item's index, a uint32_t */
+    uint32_t asked;     /* items up to this value are not plain, so `next` is called for them */
     uint32_t key_shift;
 };
 
@@ -152,69 +152,71 @@ struct workload_ops {
     unsigned revision;
     bool draft;
     const struct option_table *options;
-    size_t state_size;                     /* zeroed by exec; what load and next share */
-    size_t arguments_size, registers_size; /* of one program */
-    /* How many of these bytes the options need. Each terminal gets only as many. NULL: all. */
+    size_t state_size;                     /* size of the state of one run; it is zeroed before load */
+    size_t arguments_size, registers_size; /* sizes per transaction */
+    /* The bytes of the arguments and registers that these options need. Only these are allocated. NULL: the full
+     * size. */
     size_t (*arguments_used)(const void *options);
     size_t (*registers_used)(const void *options);
-    /* False, with a sentence, if the options make no sense together. May be NULL. */
+    /* Returns false and writes a message if the options contradict each other. May be NULL. */
     bool (*check)(const void *options, struct text *error);
     void (*load)(void *state, const void *options, struct store *store, struct stream *stream);
     void (*draw)(void *state, const struct draw *draw, void *arguments);
-    /* A hint, since a row that is far away costs more time than all that is done with it: store_expect_next for what the
-     * transaction will access, some time after it was drawn. A workload that has it draws from nothing that changes, so
-     * that arguments can be drawn before their turn. NULL: no hints. */
+    /* Prefetches a drawn transaction's rows with store_expect_next, because a cache miss costs more than the access
+     * itself. If this is set, arguments are drawn early, so `draw` must not depend on state that changes. May be
+     * NULL. */
     void (*expect)(const void *state, const void *arguments);
-    /* In a closed system: nanoseconds that a terminal takes before it submits this transaction, besides
-     * system.think_time; NULL: none. */
+    /* Closed system: returns the nanoseconds that the terminal waits before it submits this transaction, in addition
+     * to system.think_time. May be NULL. */
     int64_t (*pause)(const void *state, const void *arguments, struct stream *think);
     void (*next)(void *state, const void *arguments, void *registers, const struct reply *reply, struct step *step);
-    /* Called after load. The accesses on the list may be made without asking `next`, which would name just them: all are of
-     * different rows, none of which the program accesses otherwise; the reply that it sees when it is asked again tells
-     * nothing of them. Leaves the table NULL if these options have no list. NULL: there never is one. */
+    /* Describes the list of plain accesses. Called after load. The list must match the steps that `next` would
+     * produce. Its rows must be distinct, and the program must not access them in another way. `next` gets no
+     * replies for them. Leave list->table NULL if the options allow no list. May be NULL. */
     void (*lists)(const void *state, struct plain_list *list);
-    /* How many rows the program still means to access; NULL: it cannot tell. */
+    /* Returns the number of rows that the program still expects to access. NULL: unknown. */
     uint64_t (*remaining)(const void *state, const void *arguments, const void *registers);
-    /* Will a later statement of the program use that row again? Asked from the statement with `last_lock` on, until the end.
-     * NULL: no statement follows that one. */
+    /* Whether a later statement uses this row again. Called from the statement with `last_lock` onwards. May be NULL
+     * if no statement follows that statement. */
     bool (*uses_again)(const void *state, const void *arguments, const void *registers, const struct table *table,
                        int64_t key);
-    /* Do its programs set `last_lock`? Else nobody knows before they commit. */
+    /* Whether the programs set step.last_lock. If not, the lock point is unknown until the commit. */
     bool tells_last_lock;
-    /* Does the program declare, when it begins, that it will write nothing? May be NULL. */
+    /* Returns whether the transaction declares itself read-only or deferrable. May be NULL. */
     enum declaration (*declares)(const void *state, const void *arguments);
-    /* The level the transaction asks for (enum level), or LEVEL_OWN: whatever the algorithm gives. NULL: always that. */
+    /* Returns the enum level that the transaction requests, or LEVEL_OWN for the algorithm's own level. NULL: always
+     * LEVEL_OWN. */
     int (*isolation)(const void *state, const void *arguments);
-    /* How it is tried again; NULL, or a NULL result: as [restart] says. */
+    /* Returns the transaction's restart settings. If the function or its result is NULL, [restart] applies. */
     const struct retry *(*retry)(const void *state, const void *arguments);
-    /* Which levels its transactions may ask for, a bit set of 1u << enum level, so that it is known beforehand whether
-     * the algorithm can run them. NULL: nothing is said. */
+    /* Returns the levels that `isolation` may request, as bits 1u << level. They are checked against the algorithm
+     * before the run. May be NULL. */
     unsigned (*levels)(const void *options);
-    /* Where a workload has several kinds of transaction: how many, their names, and which one this is (from 0). All NULL:
-     * there is one kind. */
+    /* The number of transaction types, their names, and the type of a transaction (from 0). All NULL if there is one
+     * type. */
     size_t (*type_count)(const void *options);
     const char *(*type_name)(const void *options, size_t type);
     size_t (*type_of)(const void *state, const void *arguments);
-    /* The footprint: everything the transaction will access, in any order, rows perhaps more than once; at most `most`
-     * items are written, the number there are is returned. NULL, or PLAN_UNKNOWN: the program cannot tell. */
+    /* Lists the footprint: all accesses of the transaction, in any order, duplicates allowed. Writes at most `most`
+     * items and returns the full count. NULL or PLAN_UNKNOWN: the accesses are not known in advance. */
     size_t (*plan)(const void *state, const void *arguments, struct planned *out, size_t most);
-    /* With these options, can every transaction tell? NULL: if there is `plan`, yes. */
+    /* Whether `plan` succeeds for every transaction with these options. NULL: yes, if `plan` is set. */
     bool (*plans)(const void *options);
-    /* The registers are again what they were when this step was named, which is now done again; what else the program
-     * remembers it sets right here. It may make the step a STEP_HOLD. May be NULL. */
+    /* Called before `step` is repeated, after the registers were reset to their state at that step. Restores any
+     * other state of the program, and may change the step to STEP_HOLD. May be NULL. */
     void (*restored)(void *state, const void *arguments, void *registers, struct step *step);
-    /* At the commit point, in the instant in which the versions become visible. May be NULL. */
+    /* Called at the commit point, when the transaction's versions become visible. May be NULL. */
     void (*committed)(void *state, const void *arguments, const void *registers);
-    /* A terminal's transaction is over for good: committed, or rolled back, or given up. What the terminal does on its own
-     * until its next one, with no transaction open and besides system.think_time; NULL: nothing. May be NULL. */
+    /* Called when a terminal's transaction has committed, rolled back or given up. Returns the terminal's pause
+     * before its next transaction, in addition to system.think_time, or NULL for no pause. May be NULL. */
     const struct distribution *(*ended)(void *state, const void *arguments, const void *registers, bool committed);
     void (*audit)(const void *state, const struct store *store, struct workload_audit *audit);
     void (*unload)(void *state); /* may be NULL */
-    /* Of a workload that is written in the config; all NULL else. `sections` ends with one without a name. */
+    /* The remaining members are only for a workload that is written in the config. A NULL name ends `sections`. */
     const struct workload_section *sections;
-    /* The option behind a key of a section (by its `name`); NULL: there is no such key. */
+    /* Returns the option for a key in a kind of section, such as "table". Returns NULL for an unknown key. */
     const struct option *(*section_option)(const char *section, const char *key);
-    /* Makes the options out of the entries; false if there were mistakes. The options are freed by `discard`. */
+    /* Builds the options from the config entries. Returns false after errors. `discard` frees the options. */
     bool (*compile)(void *options, const struct workload_entry *entries, size_t count,
                     const struct workload_faults *faults);
     void (*discard)(void *options);
@@ -224,7 +226,7 @@ extern const struct workload_ops *const workload_registry[];
 extern const size_t workload_registry_count;
 const struct workload_ops *workload_find(const char *name);
 
-/* Can every transaction of the workload, with these options, tell its footprint? */
+/* Whether the accesses of every transaction are known in advance with these options. */
 static inline bool workload_plans(const struct workload_ops *workload, const void *options) {
     return workload->plan != NULL && (workload->plans == NULL || workload->plans(options));
 }

@@ -1,23 +1,22 @@
-/* ycsb.c - a key-value mix: requests that read, update, scan and insert, to rows that may be wanted unequally. After
- * the
- * Yahoo! Cloud Serving Benchmark (Cooper, Silberstein, Tam, Ramakrishnan, Sears, SoCC 2010), put into transactions of
- * several requests as the studies of in-memory concurrency control do (Yu, Bezerra, Pavlo, Devadas, Stonebraker, VLDB
- * 2014). Unlike the benchmark's own generator, the Zipf draw is exact.
+/* ycsb.c - a key-value workload: transactions read, update, scan and insert rows, with optional Zipf skew.
  *
- * A transaction makes `requests` requests. Each is a scan or an insert with the shares given; what is left is a read or
- * an update. All but inserts draw their row (scans: the first of 1 .. scan_length keys) from those loaded, the most
- * wanted having the lowest keys. An insert takes the next number of a sequence, behind the last row, and as with a
- * database's sequence a number that was taken is not given back, whatever becomes of the attempt.
+ * Each of a transaction's requests is a scan or an insert with the given shares, and otherwise a read or an update.
+ * Keys are drawn from the initial rows, and the lowest keys are the most popular. A scan covers 1 .. scan_length
+ * keys from its drawn key. An insert takes its key from a sequence that starts after the last row. As in a database,
+ * an abort does not return the number.
  *
- *   register `stage`   the reply that came          the next step
- *   REQUEST            none yet, or of a request    the next request, or commit (rollback, where that was drawn)
- *                      that is over
- *   SEEN               the row to update, as read   write what was read, plus 1 (update = read_write)
+ *   stage    follows             next step
+ *   REQUEST  a finished request  the next request. After the last one: commit, unless a rollback was drawn
+ *   SEEN     an update's read    write the value read plus 1 (update = read_write)
  *
- * Invariants: rows start at 0, inserted ones too, so unless updates are blind the sum is the number of committed
- * updates;
- * a one-statement increment is safe where nothing uncommitted is overwritten (RC), writing what was read before needs
- * that nobody wrote in between (SI). The rows are as many as were loaded and inserted. */
+ * Invariants
+ *  1. All rows start at 0, so their sum is the number of committed updates, unless updates are blind. One-statement
+ *     increments need RC. A read followed by a write needs SI.
+ *  2. The number of rows equals the initial rows plus the committed inserts.
+ *
+ * Papers: Cooper, Silberstein, Tam, Ramakrishnan, Sears (Yahoo! Cloud Serving Benchmark, SoCC 2010). Requests are
+ * grouped into transactions as in Yu, Bezerra, Pavlo, Devadas, Stonebraker (VLDB 2014).
+ * Differs from the benchmark: the Zipf draw is exact. */
 #include "workloads/program.h"
 
 enum { REQUESTS_MAX = 256, SCAN_LENGTH_MAX = 10000 };
@@ -38,41 +37,42 @@ struct ycsb_options {
     double rollback;
 };
 
-/* A request is key << 2 | kind: packed requests sort by key, and inserts, whose key is not known yet, come last. Behind a
- * transaction's last one stands 0, the key of no row. */
+/* A request is packed as key << 2 | kind, so requests sort by key. Inserts have no key yet and sort last. NO_REQUEST
+ * ends the list. */
 enum kind { KIND_READ, KIND_UPDATE, KIND_SCAN, KIND_INSERT };
 enum { NO_REQUEST = 0, KIND_BITS = 2, KIND_MASK = (1 << KIND_BITS) - 1 };
 #define INSERT_REQUEST UINT32_MAX
 _Static_assert((INSERT_REQUEST & KIND_MASK) == KIND_INSERT, "all bits set are an insert behind every key");
 
-/* What a draw must be below to make a scan, an insert if it makes no scan, and another one a read of the rest. */
+/* Thresholds for a request's two random draws. The first draw gives a scan if it is below `scan`, or else an insert
+ * if it is below `insert`. Otherwise the second draw gives a read if it is below `read`, or else an update. */
 struct kind_limits {
     uint64_t scan, insert, read;
 };
 
 struct ycsb_state {
     struct table *usertable;
-    enum kind last_plain;      /* requests of the kinds up to this one are read_or_increment */
-    int64_t next_key;          /* the sequence of the inserts */
-    uint64_t updates, inserts; /* committed */
+    enum kind last_plain;      /* kinds up to this value use step_read_or_increment */
+    int64_t next_key;          /* key of the next insert */
+    uint64_t updates, inserts; /* totals of the committed transactions */
     struct kind_limits limits;
     struct ycsb_options options;
-    struct zipf zipf; /* ranks of the loaded rows */
+    struct zipf zipf; /* popularity of the loaded rows */
 };
 
 struct ycsb_arguments {
-    uint16_t updates, inserts; /* that a commit makes */
+    uint16_t updates, inserts; /* number of requests of these kinds */
     bool rollback;
     int64_t blind_value;
     uint32_t requests[REQUESTS_MAX + 1];
-    uint16_t lengths[REQUESTS_MAX]; /* of scans; the others have none */
+    uint16_t lengths[REQUESTS_MAX]; /* number of keys of each scan; unused for other requests */
 };
 
 enum stage { STAGE_REQUEST, STAGE_SEEN };
 
 struct ycsb_registers {
     int64_t seen;     /* the value of the row to be updated */
-    uint32_t request; /* the number of the request at hand */
+    uint32_t request; /* index of the current request */
     uint32_t stage;
 };
 
@@ -81,26 +81,28 @@ static const char *const order_names[] = {"random", "by_key", NULL};
 
 #define FIELD(field) offsetof(struct ycsb_options, field)
 static const struct option options[] = {
-    {"rows", OPTION_COUNT, FIELD(rows), "100000", 1, PROGRAM_ROWS_MAX, NULL, 0, "rows at the start"},
-    {"requests", OPTION_COUNT, FIELD(requests), "16", 1, REQUESTS_MAX, NULL, 0, "requests of a transaction"},
+    {"rows", OPTION_COUNT, FIELD(rows), "100000", 1, PROGRAM_ROWS_MAX, NULL, 0, "number of rows at the start"},
+    {"requests", OPTION_COUNT, FIELD(requests), "16", 1, REQUESTS_MAX, NULL, 0,
+     "number of requests (reads, updates, scans and inserts) per transaction"},
     {"read_fraction", OPTION_SHARE, FIELD(read_fraction), "50%", 0, 0, NULL, 0,
      "share of reads among the requests that neither scan nor insert; the others update"},
     {"update", OPTION_CHOICE, FIELD(update), "increment", 0, 0, update_names, 0,
-     "how a row is updated: read and written in one statement; read, then written by a second one (locks are upgraded); or "
-     "overwritten unread"},
+     "how a row is updated. increment: in one statement. read_write: a read, then a write, which upgrades the "
+     "lock. blind: a write without a read"},
     {"scan_fraction", OPTION_SHARE, FIELD(scan_fraction), "0", 0, 0, NULL, 0,
      "share of the requests that read a range"},
     {"scan_length", OPTION_COUNT, FIELD(scan_length), "100", 1, SCAN_LENGTH_MAX, NULL, 0,
-     "keys of the longest scan; each spans 1 to so many, uniformly"},
+     "largest number of keys in a scan. The length is uniform from 1 to this number"},
     {"insert_fraction", OPTION_SHARE, FIELD(insert_fraction), "0", 0, 0, NULL, 0,
-     "share of the requests that insert a row behind the last one; only scans read it again"},
-    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0, "Zipf skew of the rows; 0: uniform"},
+     "share of the requests that append a new row to the table. Only scans read these rows"},
+    {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
+     "Zipf skew of the rows. 0: uniform. Higher values favour the first ones more"},
     {"distinct", OPTION_BOOL, FIELD(distinct), "yes", 0, 0, NULL, 0,
-     "no row is drawn twice in a transaction (scans: no range begins where another request is)"},
+     "the requests of a transaction use distinct keys. For a scan, only its first key counts"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
-     "order of a transaction's requests: random, or by key, inserts last"},
+     "order of a transaction's requests. random: as drawn. by_key: ascending keys, inserts last"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
-     "share of the transactions that roll back at their end by their own wish instead of committing"},
+     "share of the transactions that end with a rollback instead of a commit"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct ycsb_options);
 
@@ -118,7 +120,7 @@ static bool ycsb_check(const void *values, struct text *error) {
     return true;
 }
 
-/* Only scans have lengths. */
+/* Without scans, the array `lengths` is not needed. */
 static size_t ycsb_arguments_used(const void *values) {
     const struct ycsb_options *o = values;
     return o->scan_fraction > 0
@@ -153,7 +155,6 @@ static void draw_ranks(const struct ycsb_state *state, struct stream *stream, ui
     }
 }
 
-/* A scan or an insert. */
 static enum kind special_kind(const struct kind_limits *limits, uint64_t special) {
     return special < limits->scan ? KIND_SCAN : KIND_INSERT;
 }
@@ -172,7 +173,7 @@ static void sort_requests(uint32_t *requests, size_t count) {
 static enum kind request_kind(uint32_t request) { return (enum kind)(request & KIND_MASK); }
 static int64_t request_key(uint32_t request) { return request >> KIND_BITS; }
 
-/* Two draws for each whatever the shares are. */
+/* Always uses two random numbers for a request's kind, so that changing a share changes no other draw. */
 static void draw_requests(const struct ycsb_state *state, struct stream *stream, struct ycsb_arguments *a) {
     const struct ycsb_options *o = &state->options;
     const struct table *usertable = state->usertable;
@@ -181,7 +182,7 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
     uint64_t ranks[REQUESTS_MAX];
     draw_ranks(state, stream, ranks, count);
     a->rollback = stream_chance(stream, o->rollback);
-    struct stream local = *stream; /* stays in registers */
+    struct stream local = *stream; /* a local copy can stay in CPU registers */
     uint32_t updates = 0, inserts = 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t special = stream_whole(&local);
@@ -203,7 +204,7 @@ static void draw_requests(const struct ycsb_state *state, struct stream *stream,
     a->inserts = (uint16_t)inserts;
 }
 
-/* Rows first, then what the shares decide, last the lengths, which only scans draw. */
+/* Draws the scan lengths last, because their number depends on scan_fraction. */
 static void ycsb_draw(void *memory, const struct draw *draw, void *values) {
     const struct ycsb_state *state = memory;
     const struct ycsb_options *o = &state->options;
@@ -223,8 +224,7 @@ static void ycsb_draw(void *memory, const struct draw *draw, void *values) {
 
 /* ---- Running ---- */
 
-/* The request is over with this statement; the last one takes the last lock. */
-/* Inserts have no key yet. */
+/* Prefetches the requests' rows. The placeholder key of an insert lies outside the initial rows. */
 static void ycsb_expect(const void *memory, const void *values) {
     const struct ycsb_state *state = memory;
     const uint32_t *request = ((const struct ycsb_arguments *)values)->requests;
@@ -253,7 +253,7 @@ static void begin_range_or_insert(struct ycsb_state *state, const struct ycsb_ar
     finish_request(a, r, step);
 }
 
-/* An update of two statements, or one that overwrites. */
+/* Fills the next step of an update with update = read_write or blind. */
 static void next_of_update(const struct ycsb_state *state, const struct ycsb_arguments *a, struct ycsb_registers *r,
                            const struct reply *reply, struct step *step) {
     int64_t key = request_key(a->requests[r->request]);
@@ -271,7 +271,6 @@ static void next_of_update(const struct ycsb_state *state, const struct ycsb_arg
     }
 }
 
-/* The usual request first. */
 static void ycsb_next(void *memory, const void *values, void *registers, const struct reply *reply, struct step *step) {
     struct ycsb_state *state = memory;
     const struct ycsb_arguments *a = values;
@@ -293,7 +292,7 @@ static void ycsb_next(void *memory, const void *values, void *registers, const s
     }
 }
 
-/* Where all requests are reads and increments, of different rows. */
+/* A list of plain accesses exists only if all requests are reads or increments of distinct rows. */
 static void ycsb_lists(const void *memory, struct plain_list *list) {
     const struct ycsb_state *state = memory;
     const struct ycsb_options *o = &state->options;
@@ -305,7 +304,7 @@ static void ycsb_lists(const void *memory, struct plain_list *list) {
     }
 }
 
-/* A row counts until it is written, a scan for all the keys it spans. */
+/* A row counts as remaining until its request is finished. A scan counts all keys of its range. */
 static uint64_t ycsb_remaining(const void *memory, const void *values, const void *registers) {
     const struct ycsb_state *state = memory;
     const struct ycsb_arguments *a = values;
@@ -319,7 +318,7 @@ static uint64_t ycsb_remaining(const void *memory, const void *values, const voi
 
 static bool ycsb_plans(const void *values) { return ((const struct ycsb_options *)values)->insert_fraction == 0; }
 
-/* The number that an insert will take is not known before it is taken. */
+/* A transaction with an insert has no plan, because the insert gets its key only when it runs. */
 static size_t ycsb_plan(const void *memory, const void *values, struct planned *out, size_t most) {
     const struct ycsb_state *state = memory;
     const struct ycsb_arguments *a = values;
@@ -369,7 +368,7 @@ static void ycsb_audit(const void *memory, const struct store *store, struct wor
 
 const struct workload_ops workload_ycsb = {
     .name = "ycsb",
-    .summary = "requests that read, update, scan and insert, to rows that may be wanted unequally",
+    .summary = "transactions that read, update, scan and insert rows. Some rows can be more popular than others",
     .options = &option_table,
     .state_size = sizeof(struct ycsb_state),
     .arguments_size = sizeof(struct ycsb_arguments),

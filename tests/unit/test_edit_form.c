@@ -169,7 +169,7 @@ static void the_audit_finds_lost_edits(void **state) {
         assert_int_equal(audit.level, trials[i].level);
         assert_int_equal(audit.lost_updates, 2);
         assert_string_equal(text_string(&audit.message),
-                            "2 of 5 saved edits were lost: others saved without having seen them");
+                            "2 of 5 saved edits were lost: other users overwrote them unseen");
         text_free(&audit.message);
         audit = audit_with(&world, 60);
         assert_int_equal(audit.verdict, AUDIT_BROKEN);

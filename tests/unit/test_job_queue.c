@@ -266,8 +266,9 @@ static void the_audit_finds_what_is_wrong(void **state) {
 static void senseless_leases_are_refused(void **state) {
     (void)state;
     static const struct rehearsal_trial trials[] = {
-        {"lease=1s", "lease has no place with work = inside: who crashes there is rolled back"},
-        {"work=outside crash=1%", "crash with work = outside needs a lease: else nobody gives back what was claimed"},
+        {"lease=1s", "lease has no effect with work = inside. Remove lease or set work = outside"},
+        {"work=outside crash=1%",
+         "crash with work = outside needs a lease, or crashed jobs stay claimed forever. Set lease"},
     };
     struct rehearsal world;
     for (size_t i = 0; i < sizeof trials / sizeof trials[0]; i++) {

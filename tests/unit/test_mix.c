@@ -81,7 +81,7 @@ static struct toy_row *toy_insert(struct toy *toy, int table, int64_t key) {
     return row;
 }
 
-/* ---- What is said ---- */
+/* ---- The transcript ---- */
 
 static void say_condition(struct text *said, const struct condition *condition) {
     static const char *const signs[] = {[CONDITION_EQ] = "=",  [CONDITION_NE] = "!=", [CONDITION_LT] = "<",
@@ -139,7 +139,7 @@ static void say_statement(struct toy *toy, const struct step *step) {
     text_add(said, "%s", step->last_lock ? "!" : "");
 }
 
-/* ---- What is played ---- */
+/* ---- The toy database ---- */
 
 static bool toy_matches(const struct step *step, const struct toy_row *row) {
     return row != NULL && row->there && condition_holds(&step->condition, row->key, row->value) &&
@@ -195,7 +195,7 @@ static void say_step(struct toy *toy, const struct step *step) {
     }
 }
 
-/* One step, and its reply; false: it was the last. Savepoints are not played. */
+/* Runs one step and sets its reply. Returns false after the last step. Savepoints have no effect. */
 static bool toy_step(struct toy *toy, int number, struct reply *reply) {
     struct step step;
     memset(&step, 0xa5, sizeof step); /* programs fill every field */
@@ -354,7 +354,7 @@ static void failures(void **state) {
     }
 }
 
-/* Before the first step, and after each. */
+/* Checks the remaining rows before the first step and after each step. */
 static void what_is_left(void **state) {
     (void)state;
     static const struct trial trials[] = {
@@ -478,7 +478,7 @@ static void draws_have_their_distributions(void **state) {
     toy_close(&toy);
 }
 
-/* A weight, or a share that rolls back, changes nothing else. */
+/* Changing a weight or the rollback share changes no other draw. */
 static void weights_change_no_draw(void **state) {
     (void)state;
     static const char *const weights[] = {"1", "3"};
@@ -584,7 +584,7 @@ static void invariants(void **state) {
     toy_close(&toy);
     toy_open(&toy, "[table t]\nrows = 4\nvalue = 10\n[transaction x]\nsteps = r(t 1)\n[invariant]\n"
                    "a = sum(t) constant\nb = min(t) >= 0\nc = max(t) < 11\nd = count(t) = 4\n");
-    put_version(&toy, 2, -5, false, 0); /* uncommitted: of no account */
+    put_version(&toy, 2, -5, false, 0); /* uncommitted, so the audit ignores it */
     expect_audit(&toy, AUDIT_OK, "");
     put_version(&toy, 3, -1, false, 2);
     put_version(&toy, 9, 12, false, 3);

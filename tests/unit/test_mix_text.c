@@ -1,5 +1,5 @@
 /* test_mix_text.c - what a user can get wrong in the sections of a mix: each mistake has its exact message, with line and
- * column, and all are told at once. */
+ * column, and all are reported at once. */
 #include <stdio.h>
 #include <string.h>
 
@@ -11,8 +11,8 @@
 static const char sound[] = "[experiment]\nalgorithm = 2pl\n[system]\nterminals = 4\n[workload]\nname = mix\n"
                             "[table account]\n";
 
-/* The trial's text behind the sound beginning; what is told of it, without the name of the file. */
-static void read_trial(const char *text, const char *const *sets, size_t set_count, struct text *told) {
+/* Parses the valid config followed by `text`. Collects the error messages without the file name. */
+static void read_trial(const char *text, const char *const *sets, size_t set_count, struct text *reported) {
     struct text path = {0}, errors = {0};
     text_add(&path, "%s/mix.ini", test_directory());
     FILE *file = fopen(text_string(&path), "w");
@@ -24,30 +24,30 @@ static void read_trial(const char *text, const char *const *sets, size_t set_cou
     struct experiment *experiment = experiment_load(&request, &errors);
     assert_true((experiment == NULL) == (errors.length > 0));
     experiment_free(experiment);
-    text_clear(told);
+    text_clear(reported);
     char *rest = errors.bytes, *line;
     while (rest != NULL && (line = strsep(&rest, "\n")) != NULL) {
         bool named = strncmp(line, text_string(&path), path.length) == 0;
-        text_add(told, "%s%s", line + (named ? path.length + 1 : 0), *line != '\0' ? "\n" : "");
+        text_add(reported, "%s%s", line + (named ? path.length + 1 : 0), *line != '\0' ? "\n" : "");
     }
     text_free(&path);
     text_free(&errors);
 }
 
 struct trial {
-    const char *text, *told;
+    const char *text, *reported;
 };
 
 static void tell_trials(const struct trial *trials, size_t count, const char *before) {
-    struct text text = {0}, told = {0};
+    struct text text = {0}, reported = {0};
     for (size_t i = 0; i < count; i++) {
         text_clear(&text);
         text_add(&text, "%s%s", before, trials[i].text);
-        read_trial(text_string(&text), NULL, 0, &told);
-        assert_string_equal(text_string(&told), trials[i].told);
+        read_trial(text_string(&text), NULL, 0, &reported);
+        assert_string_equal(text_string(&reported), trials[i].reported);
     }
     text_free(&text);
-    text_free(&told);
+    text_free(&reported);
 }
 #define TRIALS(before, trials) tell_trials((trials), sizeof(trials) / sizeof(trials)[0], (before))
 
@@ -74,32 +74,32 @@ static void mistakes_in_steps(void **state) {
         {"i(job n, +=1)", "15:18: a row that is inserted has no value to add to\n"},
         {"i(job n, 0, if=3)", "15:19: expected `)`\n"},
         {"r(account c)", "15:19: `c` is a set of 3: name one, `c[1]`, or go through all with `each c (..)`\n"},
-        {"r(account c[4])", "15:21: `c` has the numbers 1 .. 3\n"},
-        {"each a (r(account a))", "15:14: `a` is no set: `let a[3] = ..` would make it one\n"},
-        {"each c (each c (r(account c)))", "15:22: there is no `each` within an `each`\n"},
+        {"r(account c[4])", "15:21: `c` has the indexes 1 .. 3\n"},
+        {"each a (r(account a))", "15:14: `a` is not a set: `let a[3] = ..` would make it one\n"},
+        {"each c (each c (r(account c)))", "15:22: `each` loops cannot be nested\n"},
         {"think(2)", "15:15: `2` has no unit (ns, us, ms, s, min, h)\n"},
         {"think(exp(2ms)", "15:23: expected `)`\n"},
-        {"r(account a):nowait", "15:22: only u and s can be told not to wait\n"},
-        {"u(account *):0", "15:22: a limit is 1 or more, and of a predicate that q, u or s read\n"},
-        {"u(account a):1", "15:22: a limit is 1 or more, and of a predicate that q, u or s read\n"},
+        {"r(account a):nowait", "15:22: :nowait and :skip are allowed only after u and s\n"},
+        {"u(account *):0", "15:22: a limit must be 1 or more, and needs q, u or s with a predicate\n"},
+        {"u(account a):1", "15:22: a limit must be 1 or more, and needs q, u or s with a predicate\n"},
         {"u(account *):slip", "15:22: expected nowait, skip, or a limit of rows\n"},
-        {"f(s)", "15:11: no savepoint `s` is set on every way that leads here\n"},
-        {"if(count>0) (p(s)) f(s)", "15:30: no savepoint `s` is set on every way that leads here\n"},
+        {"f(s)", "15:11: no savepoint `s` is set on every path to this step\n"},
+        {"if(count>0) (p(s)) f(s)", "15:30: no savepoint `s` is set on every path to this step\n"},
         {"rollback r(account a)", "15:18: this step is never reached: the transaction has ended before it\n"},
         {"r(account a) else", "15:26: expected `rollback`, `commit`, or steps in brackets\n"},
-        {"r(account a) as j", "15:25: only a row that q, u or s find by a predicate gets a name\n"},
-        {"q(account *) as a", "15:25: `a` is there already\n"},
-        {"q(account *) as sum", "15:25: `sum` is a word of the language; choose another name\n"},
+        {"r(account a) as j", "15:25: `as` is allowed only after q, u or s with a predicate\n"},
+        {"q(account *) as a", "15:25: `a` is already defined\n"},
+        {"q(account *) as sum", "15:25: `sum` is a reserved word; choose another name\n"},
         {"q(account id<3)", "15:19: ids are tested with = <= >=, or by their remainder (id%2=0)\n"},
         {"q(account id>=1 & id>=2)", "15:27: the ids are bounded on this side already\n"},
-        {"q(account v%0=1)", "15:21: a divisor is 1 or more\n"},
+        {"q(account v%0=1)", "15:21: a divisor must be 1 or more\n"},
         {"q(account v=1 & v=2 & v=3)", "15:31: a statement has at most two tests besides bounds of the id\n"},
         {"u(account v=a & b)", "15:25: expected a test on the value v or the id of a row\n"},
         {"if(a) rollback", "15:13: expected one of = != < <= > >=\n"},
         {"if(a>1)", "15:16: expected `rollback`, `commit`, or steps in brackets\n"},
         {"if(a>1) ()", "15:18: there is no step in the brackets\n"},
         {"r(account 1.5)", "15:19: expected a whole number\n"},
-        {"w(account 99999999999999999, 1)", "15:19: numbers are within -10^15 .. 10^15\n"},
+        {"w(account 99999999999999999, 1)", "15:19: numbers must be within -10^15 .. 10^15\n"},
         {"r(account a, a, a, a, a, a, a, a, a)", "15:42: a statement has at most 8 rows\n"},
         {"r(account a) w(job n, $job.a)", "15:32: no step before this one reads `a` in job\n"},
         {"s(account a) s(job a) w(account a, $a)", "15:45: `a` was read in several tables: write `$job.a`\n"},
@@ -137,18 +137,19 @@ static void mistakes_in_variables(void **state) {
         {"let a = zipf(account)\nsteps = r(account 1)\n", "12:21: expected `,`\n"},
         {"let a = zipf(account, 11)\nsteps = r(account 1)\n", "12:23: `11` is out of bounds (0 .. 10)\n"},
         {"let a = hot(account, 90%, 1%)\nsteps = r(account 1)\n",
-         "12:27: of 10 rows that is 0: there must be hot rows and others\n"},
+         "12:27: of 10 rows this share selects 0: at least one row must be hot and one cold\n"},
         {"let a = hot(account, 90, 10%)\nsteps = r(account 1)\n", "12:22: `90` is out of bounds (0% .. 100%)\n"},
         {"let a = 1.5\nsteps = r(account 1)\n",
          "12:9: expected uniform(..), zipf(..), hot(..), chance(..), sequence(..), last(..), or a whole number\n"},
         {"let a = \nsteps = r(account 1)\n",
          "12:9: expected uniform(..), zipf(..), hot(..), chance(..), sequence(..), last(..), or a whole number\n"},
         {"let a = uniform(account) not b\nsteps = r(account 1)\n",
-         "12:30: `b` is no row of the same table that was drawn before\n"},
+         "12:30: `b` must be a single row of the same table, drawn by an earlier `let`\n"},
         {"let a = uniform(account)\nlet b = uniform(1, 5) not a\nsteps = r(account 1)\n",
-         "13:22: only a row can be told not to be another\n"},
+         "13:22: `not` is allowed only after a draw of rows\n"},
         {"let a = uniform(account) sorted\nsteps = r(account 1)\n", "12:32: only a set can be sorted\n"},
-        {"let a[11] = uniform(account)\nsteps = r(account 1)\n", "12:13: 11 different rows are wanted of 10\n"},
+        {"let a[11] = uniform(account)\nsteps = r(account 1)\n",
+         "12:13: 11 different rows are needed, but the range has only 10\n"},
         {"let a[0] = uniform(account)\nsteps = r(account 1)\n",
          "12: `let a[0]`: expected `let NAME`, or `let NAME[COUNT]` with a count of 1 .. 4096\n"},
         {"let a[3 = uniform(account)\nsteps = r(account 1)\n",
@@ -157,7 +158,7 @@ static void mistakes_in_variables(void **state) {
         {"let 1a = uniform(account)\nsteps = r(account 1)\n",
          "12: `let 1a`: expected `let NAME`, or `let NAME[COUNT]` with a count of 1 .. 4096\n"},
         {"let count = uniform(account)\nsteps = r(account 1)\n",
-         "12: `count` is a word of the language; choose another name\n"},
+         "12: `count` is a reserved word; choose another name\n"},
         {"let a = uniform(account) unlike b\nsteps = r(account 1)\n", "12:26: expected nothing more here\n"},
         {"let a[4097] = uniform(1, 5)\nsteps = r(account 1)\n",
          "12: `let a[4097]`: expected `let NAME`, or `let NAME[COUNT]` with a count of 1 .. 4096\n"},
@@ -211,31 +212,32 @@ static void mistakes_in_sections(void **state) {
     TRIALS("", trials);
 }
 
-/* What is set on the command line has no line; its bytes are counted. */
+/* An error in a --set value has a byte position, but no line. */
 static void mistakes_on_the_command_line(void **state) {
     (void)state;
     static const char *const sets[] = {"transaction.t.steps=r(account b)", "transaction.t.weight=-1",
                                        "transaction.u.weight=1", "table.account.row=1"};
-    struct text told = {0};
-    read_trial("rows = 10\n[transaction t]\nsteps = r(account 1)\n", sets, 4, &told);
-    assert_string_equal(text_string(&told),
+    struct text reported = {0};
+    read_trial("rows = 10\n[transaction t]\nsteps = r(account 1)\n", sets, 4, &reported);
+    assert_string_equal(text_string(&reported),
                         "--set transaction.t.steps=r(account b): byte 11: unknown variable `b`\n"
                         "--set transaction.t.weight=-1: byte 1: weight: `-1` is out of bounds (0 .. 1e+09)\n"
                         "--set transaction.u.weight=1: unknown key `transaction.u.weight`; did you mean "
                         "transaction.t.weight?\n"
                         "--set table.account.row=1: unknown key `table.account.row`; did you mean "
                         "table.account.rows?\n");
-    text_free(&told);
+    text_free(&reported);
 }
 
 /* The sections belong to the mix alone. */
 static void other_workloads_have_no_such_sections(void **state) {
     (void)state;
     static const char *const sets[] = {"workload.name=bank"};
-    struct text told = {0};
-    read_trial("rows = 10\n", sets, 1, &told);
-    assert_string_equal(text_string(&told), "7: [table account] is a section of the workload mix, and this is bank\n");
-    text_free(&told);
+    struct text reported = {0};
+    read_trial("rows = 10\n", sets, 1, &reported);
+    assert_string_equal(text_string(&reported),
+                        "7: [table account] is a section of the workload mix, and this is bank\n");
+    text_free(&reported);
 }
 
 TEST_GROUP(mix_text, cmocka_unit_test(mistakes_in_steps), cmocka_unit_test(mistakes_in_variables),

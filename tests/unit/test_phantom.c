@@ -114,7 +114,8 @@ static void shares(void **state) {
     assert_string_equal(world.ops->type_name(world.options, 2), "delete");
     rehearsal_close(&world);
     assert_false(rehearsal_check(&world, "phantom", "pause=1ms repeats=1"));
-    assert_string_equal(text_string(&world.said), "pause has no place with repeats = 1: it passes between two sums");
+    assert_string_equal(text_string(&world.said),
+                        "pause has no effect with repeats = 1. Remove pause or raise repeats");
     rehearsal_close(&world);
 }
 

@@ -119,7 +119,7 @@ static void senseless_pauses_are_refused(void **state) {
     struct rehearsal world;
     assert_false(rehearsal_check(&world, "report", "rows=1000 pause=1s"));
     assert_string_equal(text_string(&world.said),
-                        "pause has no place with rows = 1000 and no smaller chunk: a report is one statement");
+                        "pause has no effect with rows = 1000, because a report is one statement. Set a smaller chunk");
     rehearsal_close(&world);
     assert_true(rehearsal_check(&world, "report", "rows=1001 pause=1s"));
     rehearsal_close(&world);

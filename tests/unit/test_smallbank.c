@@ -1,5 +1,5 @@
 /* test_smallbank.c - the five programs, by their steps and against a model of the bank that works on plain balances; the
- * books of who was told what; what the audit finds. The notation is explained in rehearsal.h. */
+ * detection of contradictions; what the audit finds. The notation is explained in rehearsal.h. */
 #include "tests/support/rehearsal.h"
 
 #include <inttypes.h>
@@ -182,7 +182,7 @@ static void draws(void **state) {
     rehearsal_close(&world);
     static const struct rehearsal_trial refused[] = {
         {"balances=0 deposits=0 transacts=0 amalgamates=0 checks=0",
-         "balances, deposits, transacts, amalgamates and checks are all 0: there is nothing to do"},
+         "balances, deposits, transacts, amalgamates and checks are all 0. Set at least one above 0"},
         {"customers=10 hot_customers=11", "hot_customers = 11 is more than customers = 10"}};
     for (int i = 0; i < 2; i++) {
         assert_false(rehearsal_check(&world, "smallbank", refused[i].options));
@@ -197,23 +197,23 @@ static void draws(void **state) {
 static void contradictions_are_found(void **state) {
     (void)state;
     static const struct {
-        struct told told;
+        struct observed observed;
         bool contradicts;
     } cases[] = {{{0, 0}, false}, {{0, 1}, false}, {{1, 1}, false}, {{1, 2}, false}, {{1, 0}, true}, {{0, 2}, true}};
     static const struct judged cheques[] = {{1, 0, 1}, {2, 1, 2}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        for (int told_at = 0; told_at <= 2; told_at++) { /* before both, between, behind */
+        for (int observed_at = 0; observed_at <= 2; observed_at++) { /* before both, between, behind */
             struct books books;
             books_open(&books, 2);
             for (int at = 0; at <= 2; at++) {
-                if (at == told_at) {
-                    books_tell(&books, 1, cases[i].told);
+                if (at == observed_at) {
+                    books_observe(&books, 1, cases[i].observed);
                 }
                 if (at < 2) {
                     books_judge(&books, 1, cheques[at]);
                 }
             }
-            bool known = told_at == 2 || cases[i].told.savings > 0; /* the oldest savings are not kept */
+            bool known = observed_at == 2 || cases[i].observed.savings > 0; /* the oldest savings are not kept */
             assert_int_equal(books.contradictions > 0, known && cases[i].contradicts);
             books_close(&books);
         }
@@ -224,7 +224,7 @@ static void customers_have_books_of_their_own(void **state) {
     (void)state;
     struct books books;
     books_open(&books, 2);
-    books_tell(&books, 0, (struct told){5, 0});
+    books_observe(&books, 0, (struct observed){5, 0});
     books_judge(&books, 1, (struct judged){1, 0, 1});
     assert_int_equal(books.contradictions, 0);
     books_judge(&books, 0, (struct judged){1, 5, 5}); /* wrote savings 5 itself, which was seen without it */
@@ -264,7 +264,7 @@ static void audit_finds_what_is_missing(void **state) {
     rehearsal_close(&world);
 }
 
-/* A cheque, then somebody is told of savings that it was not judged by, but not of the cheque. */
+/* A cheque commits. Then a balance query sees newer savings, but not the cheque. */
 static void audit_finds_the_anomaly(void **state) {
     (void)state;
     for (int promote = 0; promote < 2; promote++) {
@@ -284,8 +284,8 @@ static void audit_finds_the_anomaly(void **state) {
         cheque.ops->committed(cheque.state, balance.arguments, balance.registers);
         struct workload_audit audit = rehearsal_audit(&cheque);
         assert_int_equal(audit.verdict, AUDIT_BROKEN);
-        assert_non_null(strstr(text_string(&audit.message),
-                               "1 times a cheque and the balances that were told contradict each other"));
+        assert_non_null(
+            strstr(text_string(&audit.message), "1 times a cheque and a balance query contradict each other"));
         text_free(&audit.message);
         rehearsal_close(&cheque);
         rehearsal_close(&balance);

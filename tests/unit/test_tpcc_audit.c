@@ -154,29 +154,29 @@ static void audit_counts_orders(void **state) {
     add(&solo, tpcc->district, 4, TPCC_ORDER_ONE);
     solo_expect_audit(
         &solo, AUDIT_BROKEN, LEVEL_RC,
-        "the next order of district 4 of warehouse 1 is 12, which is not the one behind its last; orders "
-        "are 100 where the districts count 101; 30 orders are to be delivered, from the first to the last "
-        "they are 31");
+        "the next order of district 4 of warehouse 1 is 12, which does not follow its last order; the number "
+        "of orders is 100 where the districts count 101; 30 orders "
+        "await delivery, but their numbers span 31");
     solo_put(&solo, tpcc->orders, order, 0);
+    solo_expect_audit(&solo, AUDIT_BROKEN, LEVEL_RC,
+                      "30 orders await delivery, but their numbers span 31; the number of orders is 101 instead of "
+                      "100");
+    solo_put(&solo, tpcc->new_orders, tpcc_queue_key(3, 11), 0);
     solo_expect_audit(
         &solo, AUDIT_BROKEN, LEVEL_RC,
-        "30 orders are to be delivered, from the first to the last they are 31; orders are 101 instead of "
-        "100");
-    solo_put(&solo, tpcc->new_orders, tpcc_queue_key(3, 11), 0);
-    solo_expect_audit(&solo, AUDIT_BROKEN, LEVEL_RC,
-                      "orders are 101 instead of 100; orders to be delivered are 31 instead of 30");
+        "the number of orders is 101 instead of 100; the number of undelivered orders is 31 instead of 30");
     solo_put(&solo, tpcc->orders, order + 1, 0); /* one too many, one too few */
     solo_put(&solo, tpcc->orders, 99, INT64_MIN);
     solo_expect_audit(&solo, AUDIT_BROKEN, LEVEL_RC,
-                      "the next order of district 4 of warehouse 1 is 12, which is not the one behind its last; orders "
-                      "are 101 instead of 100; orders to be delivered are 31 instead of 30");
+                      "the next order of district 4 of warehouse 1 is 12, which does not follow its last order; the "
+                      "number of orders is 101 instead of 100; the number of undelivered orders is 31 instead of 30");
     solo_close(&solo);
     open_and_run(&solo, "scale=0 delivery=0 payment=0 rollback=0");
     tpcc = solo.state;
     int64_t key = tpcc_line_key(tpcc, 2, 11, 1), lines = tpcc->order_lines->committed_rows;
     struct text expected = {0};
     solo_put(&solo, tpcc->order_lines, key, INT64_MIN);
-    text_add(&expected, "order lines are %" PRId64 " instead of %" PRId64, lines - 1, lines);
+    text_add(&expected, "the number of order lines is %" PRId64 " instead of %" PRId64, lines - 1, lines);
     solo_expect_audit(&solo, AUDIT_BROKEN, LEVEL_RC, text_string(&expected));
     text_free(&expected);
     solo_close(&solo);
@@ -193,8 +193,8 @@ static void audit_follows_deliveries(void **state) {
     struct text expected = {0};
     solo_put(&solo, tpcc->new_orders, tpcc_queue_key(0, last), INT64_MIN);
     text_add(&expected,
-             "%" PRId64 " orders are to be delivered, from the first to the last they are %" PRId64
-             "; orders to be delivered are %" PRId64 " instead of %" PRId64,
+             "%" PRId64 " orders await delivery, but their numbers span %" PRId64
+             "; the number of undelivered orders is %" PRId64 " instead of %" PRId64,
              queued - 1, queued, queued - 1, queued);
     solo_expect_audit(&solo, AUDIT_BROKEN, LEVEL_RC, text_string(&expected));
     text_free(&expected);
@@ -217,7 +217,7 @@ static void audit_finds_lost_updates(void **state) {
         tpcc->books.quantity = 31;
         tpcc->books.lines = 5;
         tpcc->order_lines->committed_rows += 5;
-        solo_expect_audit(&solo, AUDIT_BROKEN, level, "the stock has seen 3 orders of 20 pieces instead of 5 of 31");
+        solo_expect_audit(&solo, AUDIT_BROKEN, level, "the stock records 3 orders of 20 pieces instead of 5 of 31");
         struct workload_audit audit = {0};
         solo.ops->audit(solo.state, &solo.store, &audit);
         assert_true(audit.lost_updates_known && audit.lost_updates == 2);
