@@ -1,8 +1,10 @@
-/* access.h - what an attempt under way has read, and what it put in its place. Nothing happens more often, so it stands in
- * the open: who reports a plain read notes it without a call. All else is the certifier's.
+/* access.h - the list of the reads and updates of a running attempt.
  *
- * An update is one entry, a cache line: the version that was seen, and later the one that the reader installed right
- * above it. */
+ * Reads are the most frequent event, so this list is public: the caller appends a plain read inline, without a
+ * function call. The rest of an attempt is private to the certifier.
+ *
+ * An update fills one entry, which is one cache line. The entry first describes the version that was read. Later it
+ * also describes the version that the reader installed directly above it. */
 #ifndef CCSIM_CHECK_ACCESS_H
 #define CCSIM_CHECK_ACCESS_H
 
@@ -13,46 +15,46 @@
 #include "sim/base/inline.h"
 
 enum access_kind {
-    ACCESS_READ,   /* a row, by key or matched by a scan */
-    ACCESS_ABSENT, /* a key that was not there: a predicate */
+    ACCESS_READ,   /* a row that was read by key or that matched a scan */
+    ACCESS_ABSENT, /* a key that was not found; counts as a predicate read */
     ACCESS_PEEK,   /* visited by a scan and not matched */
     ACCESS_OWN     /* the reader's own version, visited by a scan */
 };
 
-/* Plain fields: bit fields cost more than the bytes they save. */
+/* Uses no bit fields: their extra instructions cost more than the saved bytes gain. */
 struct access {
     int64_t key;
-    uint64_t writer;            /* of the version seen; 0: the loader */
-    uint32_t statement, number; /* number: of the version among its writer's, if that had not committed */
+    uint64_t writer;            /* the attempt that wrote the version; 0: the initial load */
+    uint32_t statement, number; /* `number` distinguishes the versions of an uncommitted writer */
     uint16_t table;
     uint8_t kind; /* enum access_kind */
     bool dirty;   /* the writer had not committed */
-    bool dead;    /* superseded before the reader began */
-    bool kept;    /* counts although its statement failed */
+    bool dead;    /* the version was superseded before the reader began */
+    bool kept;    /* the read counts even if its statement fails */
     bool pending; /* the reader has committed, the writer has not ended */
-    bool gone;    /* what was seen never became a version of the history */
-    uint64_t seq; /* of a scan's: commits before it was read */
-    /* of one that was replaced (access_list): the value seen, the reader's own, and the number of that version */
+    bool gone;    /* the version that was read was never committed */
+    uint64_t seq; /* for a read by a scan: the number of commits before the read */
+    /* Only for updates: the value read, the value written, and the number of the written version. */
     int64_t before, after;
     uint32_t own_number;
 };
-_Static_assert(sizeof(struct access) == 64, "every update fills one");
+_Static_assert(sizeof(struct access) == 64, "an entry fills one cache line");
 
 struct access_list {
-    struct access *items; /* these three are a VECTOR */
+    struct access *items; /* items, count and capacity form a VECTOR */
     size_t count, capacity;
-    /* The first so many are updates: the reader replaced them by the newest versions of their rows, which become installs
-     * only when somebody looks (graph_unfold). */
+    /* The first `replaced` entries are updates, each of which wrote the newest version of its row. graph_unfold
+     * converts them to installs when the graph needs them. */
     size_t replaced;
-    bool is_noted; /* plain statements, their reads and what replaces these may be noted; until an install is told */
+    bool is_noted; /* the caller may append reads and updates inline; cleared by certifier_install */
 };
 
-struct node; /* begins with its list */
+struct node; /* its first member is a struct access_list */
 
 ALWAYS_INLINE struct access_list *access_list_of(struct node *txn) { return (struct access_list *)(void *)txn; }
 
-/* Notes a read by key of a committed version, which is there and the row's newest. False: there is no room, or it is to be
- * told. */
+/* Appends a read by key of an existing row's newest committed version. Returns false if the list is full or inline
+ * appends are disabled. The caller must then report the read to the certifier. */
 ALWAYS_INLINE bool access_note(struct access_list *list, uint32_t statement, uint16_t table, int64_t key,
                                uint64_t writer) {
     if (!list->is_noted || list->count == list->capacity) {
@@ -68,8 +70,8 @@ ALWAYS_INLINE bool access_note(struct access_list *list, uint32_t statement, uin
     return true;
 }
 
-/* Does a version of the reader's stand right above the one of `writer` that it saw there? Then that is noted; the caller
- * counts it as replaced. */
+/* Turns a read into an update, if the entry is the read of `writer`'s version of this row. The caller then
+ * increments access_list.replaced. Returns false for any other entry. */
 ALWAYS_INLINE bool access_replace(struct access *access, uint16_t table, int64_t key, uint64_t writer, int64_t before,
                                   int64_t after, uint32_t number) {
     if (access->key != key || access->writer != writer || access->table != table) {

@@ -1,5 +1,6 @@
-/* anomaly.c - the manual's words on what can go wrong, see anomaly.h. "Cycle" is one in the graph that has an arrow
- * from each committed transaction to those that must come after it in any equivalent serial order. */
+/* anomaly.c - the help texts of anomalies and properties (anomaly.h). "Cycle" means a cycle in the serialization
+ * graph, which has an edge from each committed transaction to the transactions that must follow it in a serial
+ * order. */
 #include "sim/check/anomaly.h"
 
 const struct anomaly_text anomaly_texts[ANOMALY_COUNT] = {

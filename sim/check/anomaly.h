@@ -1,6 +1,7 @@
-/* anomaly.h - what schedules are judged by, by name: properties from textbooks; the phenomena P0 to A5B of Berenson et
- * al., "A Critique of ANSI SQL Isolation Levels" (SIGMOD 1995), and the anomalies G0 to G2 of Adya, Liskov, O'Neil,
- * "Generalized Isolation Level Definitions" (ICDE 2000), with words and an example for the manual. */
+/* anomaly.h - the names, help texts and examples of the anomalies and properties of a schedule.
+ *
+ * P0 to A5B: Berenson et al., "A Critique of ANSI SQL Isolation Levels" (SIGMOD 1995).
+ * G0 to G2: Adya, Liskov, O'Neil, "Generalized Isolation Level Definitions" (ICDE 2000). */
 #ifndef CCSIM_CHECK_ANOMALY_H
 #define CCSIM_CHECK_ANOMALY_H
 
@@ -12,7 +13,7 @@ enum anomaly_name {
     ANOMALY_P4,
     ANOMALY_A5A,
     ANOMALY_A5B,
-    ANOMALY_G0, /* the first of Adya's */
+    ANOMALY_G0, /* Adya's anomalies begin here */
     ANOMALY_G1A,
     ANOMALY_G1B,
     ANOMALY_G1C,
@@ -24,9 +25,9 @@ enum anomaly_name {
 
 struct anomaly_text {
     const char *name;      /* "G-single" */
-    const char *title;     /* "dirty write": two or three words */
-    const char *paragraph; /* what it is, why it hurts, what rules it out */
-    const char *example;   /* a schedule that has it */
+    const char *title;     /* a few words, such as "dirty write" */
+    const char *paragraph; /* the definition, the harm, and the levels that prevent it */
+    const char *example;   /* a schedule that shows the anomaly or property */
 };
 extern const struct anomaly_text anomaly_texts[ANOMALY_COUNT];
 

@@ -11,8 +11,8 @@
 
 enum caveat_kind {
     CAVEAT_SKIPPED_ROWS,    /* a step of a committed transaction skipped locked rows */
-    CAVEAT_LIMITED_SCAN,    /* such a step passed rows that did not match, then stopped at its limit */
-    CAVEAT_UNDONE_READS,    /* such a step rolled back to a savepoint, below SI, and reads were discarded */
+    CAVEAT_LIMITED_SCAN,    /* a committed scan passed rows that did not match, then stopped at its limit */
+    CAVEAT_UNDONE_READS,    /* a rollback to a savepoint discarded reads of a committed transaction below SI */
     CAVEAT_ASSUMED_COMMITS, /* the schedule has no commit and no rollback */
     CAVEAT_UNFINISHED,      /* a transaction never ended */
     CAVEAT_KINDS

@@ -1,6 +1,5 @@
-/* certifier.c - takes the history in. While an attempt runs, its reads and installs are only noted: an abort costs
- * nothing.
- * What they come to is judged at its end (certifier_commit.c). */
+/* certifier.c - receives the events of a run. The reads and installs of a running attempt are only stored, so an
+ * abort is cheap. certifier_commit.c judges them when the attempt ends. */
 #include "sim/check/certifier.h"
 
 #include <inttypes.h>
@@ -13,7 +12,7 @@ const char *const certifier_level_names[CERTIFIER_LEVELS] = {"RU", "RC", "RR", "
 
 _Static_assert((int)SIGHT_ROW == (int)ACCESS_READ && (int)SIGHT_NO_ROW == (int)ACCESS_ABSENT &&
                    (int)SIGHT_NO_MATCH == (int)ACCESS_PEEK && (int)SIGHT_OWN_VERSION == (int)ACCESS_OWN,
-               "one is stored as the other");
+               "a certifier_sight is stored as an access_kind");
 
 struct certifier *certifier_new(enum certifier_level promise, const int64_t *now_ns) {
     struct certifier *certifier = mem_new(1, sizeof *certifier);
@@ -64,7 +63,7 @@ void certifier_record(struct certifier *certifier, FILE *file) {
 
 void certifier_excuse_aborted_reads(struct certifier *certifier) { certifier->excuses_aborted = true; }
 
-/* ---- An attempt under way ---- */
+/* ---- Running attempts ---- */
 
 struct node *certifier_begin(struct certifier *certifier, uint64_t id) {
     struct node *node = graph_node(&certifier->graph);
@@ -106,7 +105,8 @@ void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t
     }
 }
 
-/* Somebody reads what an attempt under way wrote: its end will matter to him. */
+/* Marks both sides of a dirty read, which is judged when the writer ends. Returns false if the writer is not another
+ * running attempt. */
 static bool note_dirty(struct certifier *certifier, struct node *txn, uint64_t writer_id) {
     struct node *writer = find_in(&certifier->active, writer_id);
     if (writer == NULL || writer == txn) {
@@ -141,7 +141,8 @@ void certifier_read(struct certifier *certifier, struct node *txn, uint32_t stat
     }
 }
 
-/* What is seldom is apart, and by value: then the usual case passes nothing through memory. */
+/* The rare case of certifier_read_row. It is not inlined and takes `read` by value, so the common case stays in
+ * registers. */
 static __attribute__((noinline)) void read_slowly(struct certifier *certifier, struct node *txn, uint32_t statement,
                                                   struct certifier_read read) {
     certifier_read(certifier, txn, statement, &read);
@@ -170,7 +171,7 @@ void certifier_unread(struct certifier *certifier, struct node *txn) {
     }
 }
 
-/* The reads of the statement that belong to its scan: the last ones, in ascending order of their keys. */
+/* Returns the index of the scan's first read. The scan owns the statement's last reads of `table` whose keys ascend. */
 static size_t scan_from(const struct node *txn, unsigned table) {
     const struct access *accesses = txn->accesses.items;
     size_t from = txn->accesses.count;
@@ -204,7 +205,7 @@ void certifier_skip(struct certifier *certifier, struct node *txn, int table, in
     }
 }
 
-/* Takes back the reads of `statement` and later ones, but for those kept. */
+/* Discards the reads and scans of `statement` and of later statements. With `keeps`, reads marked `kept` remain. */
 static void take_back(struct node *txn, uint32_t statement, bool keeps) {
     size_t from = txn->accesses.count;
     while (from > 0 && txn->accesses.items[from - 1].statement >= statement) {
@@ -265,7 +266,7 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
     }
 }
 
-/* ---- What came out ---- */
+/* ---- Results ---- */
 
 const struct certifier_counts *certifier_counts(const struct certifier *certifier) { return &certifier->counts; }
 

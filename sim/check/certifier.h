@@ -1,25 +1,26 @@
-/* certifier.h - judges a run while it goes: is what its transactions saw and left behind what its level promises?
+/* certifier.h - checks during a run whether the history satisfies the isolation level that the algorithm promises.
  *
- * The one who runs the transactions reports what happens, in order: begin, the start of each statement (the first is
- * the transaction's snapshot), reads with the version they saw, complete scans, versions installed at the commit with
- * what they stand behind, then commit or abort. The certifier keeps the part of the serialization graph that can still
- * be in a cycle (graph.h), looks for cycles at each commit, counts them under Adya's names and those of the lectures,
- * and holds them against the promise:
- *   RU   no G0
- *   RC   nor G1a, G1b, G1c
- *   RR   nor any cycle whose anti-dependencies are all on rows
- *   SI   none of G1, no cycle without two anti-dependencies next to each other, nothing from a transaction that had not
- *        committed when the snapshot was taken
- *   SER  no cycle, predicates included, and no G1
- * Levels may be mixed: then each transaction is owed what it asked for, no more (Adya 1999, mixing-correctness). In the
- * graph count writes over writes, reads by who asked for RC or more, and what others wrote over the reads of who asked
- * for RR (rows) or SER (predicates too): that graph has no cycle, or a level is broken. An algorithm may promise less
- * when levels are mixed: down to SI, that no cycle leads through SER transactions alone, and that cycles have two
- * anti-dependencies next to each other, those of who asked for less than SI left out.
- * From RR on a read of a version that was superseded before its reader began breaks the promise too: snapshots are
- * current.
+ * The caller reports the events of each attempt in order: the begin, the start of each statement, each read with the
+ * version it saw, each complete scan, the installed versions, and the commit or abort. The first statement fixes the
+ * snapshot. The certifier keeps the part of the serialization graph that can still join a cycle (graph.h). At each
+ * commit it searches for cycles and counts the anomalies by name (flaw.h). The levels forbid:
+ *   RU   G0
+ *   RC   G0, G1a, G1b and G1c
+ *   RR   the same as RC, and cycles whose anti-dependencies (rw edges) are all on rows
+ *   SI   the same as RC, cycles without two consecutive rw edges, and reading or overwriting a version that was
+ *        committed after the snapshot
+ *   SER  the same as RC, and all cycles, including those through predicates
+ * RR, SI and SER also forbid reading a version that was superseded before the reader began.
  *
- * It knows nothing of algorithms and stores. Attempts have numbers, growing from 1; 0 is the loader. */
+ * If levels are mixed, each transaction is owed only the level that it requested (Adya 1999, mixing-correctness). A
+ * level is broken if these edges form a cycle:
+ * - all ww edges,
+ * - wr edges to readers at RC or above,
+ * - rw edges from readers at RR (rows only) or SER (rows and predicates).
+ * For mixed levels, an algorithm may lower its promise to SI. Then no cycle may consist of SER transactions alone,
+ * and every cycle must have two consecutive rw edges. The rw edges from transactions below SI are ignored.
+ *
+ * The certifier does not depend on algorithms or on the store. Attempt ids rise from 1. Id 0 is the initial load. */
 #ifndef CCSIM_CHECK_CERTIFIER_H
 #define CCSIM_CHECK_CERTIFIER_H
 
@@ -31,35 +32,35 @@
 #include "sim/base/text.h"
 #include "sim/check/flaw.h"
 
-/* In the order of the levels everywhere. */
+/* The order matches the other enums of isolation levels. */
 enum certifier_level { CERTIFIER_RU, CERTIFIER_RC, CERTIFIER_RR, CERTIFIER_SI, CERTIFIER_SER, CERTIFIER_LEVELS };
 extern const char *const certifier_level_names[CERTIFIER_LEVELS];
 
 struct certifier;
-struct node; /* an attempt under way: what certifier_begin returns; good until its commit or abort */
+struct node; /* a running attempt, from certifier_begin; valid until its commit or abort */
 
-/* How a read came about. */
+/* The kinds of reads. */
 enum certifier_sight {
-    SIGHT_ROW,        /* by key, or matched by a scan */
-    SIGHT_NO_ROW,     /* by key, and absent */
-    SIGHT_NO_MATCH,   /* visited by a scan that did not want it */
-    SIGHT_OWN_VERSION /* the reader's own, visited by a scan; by key nothing is reported */
+    SIGHT_ROW,        /* a row that was read by key or that matched a scan */
+    SIGHT_NO_ROW,     /* a key that was not found */
+    SIGHT_NO_MATCH,   /* a row that a scan visited and that did not match */
+    SIGHT_OWN_VERSION /* a scan visited the reader's own version; such reads by key are not reported */
 };
 
 struct certifier_read {
     int64_t key;
-    uint64_t writer; /* of the version seen */
-    /* A store may forget a row that was deleted, and begin it anew with an absent version of the loader (0). Then it
-     * says which version that stands for: the one beneath the committed version of `under`, or, if that is 0, the
-     * newest. */
+    uint64_t writer; /* the attempt that wrote the version */
+    /* The store may purge a deleted row and later recreate it with an absent version of writer 0. Such a read sets
+     * `anew`. It counts as a read of the version beneath the one that `under` committed, or of the newest version if
+     * `under` is 0. */
     bool anew;
     uint64_t under;
-    uint32_t number; /* which of its versions of the row, any growing numbers: the installed one tells the same */
+    uint32_t number; /* rises with each version that the writer makes of the row; see certifier_install.number */
     uint16_t table;
     uint8_t sight; /* enum certifier_sight */
-    bool dirty;    /* the writer is another who has not committed */
-    bool dead;     /* superseded by one that committed before the reader began */
-    bool kept;     /* counts even if its statement fails: a duplicate key was met */
+    bool dirty;    /* the writer is another attempt and has not committed */
+    bool dead;     /* a newer version was committed before the reader began */
+    bool kept;     /* the read found a duplicate key, so it counts even if its statement fails */
 };
 
 struct certifier_scan {
@@ -70,8 +71,8 @@ struct certifier_scan {
 
 struct certifier_install {
     int64_t key;
-    uint64_t behind; /* writer of the version that it stands behind */
-    uint64_t under;  /* writer of the nearest committed version above it; 0: none, it is the newest */
+    uint64_t behind; /* the writer of the previous version */
+    uint64_t under;  /* the writer of the next committed version; 0: this version is the newest */
     int64_t before, after;
     uint32_t number;
     uint16_t table;
@@ -80,69 +81,77 @@ struct certifier_install {
 
 struct certifier_counts {
     uint64_t commits;
-    uint64_t anomalies; /* commits with any of these */
+    uint64_t anomalies; /* commits with at least one anomaly */
     uint64_t by_name[FLAW_COUNT];
     uint64_t broken;          /* commits that broke the promise */
-    uint64_t broken_levels;   /* commits that broke the level of somebody: more only where mixing weakens the promise */
+    uint64_t broken_levels;   /* commits that broke a requested level; exceeds `broken` only with mixed levels */
     uint64_t false_positives; /* refused attempts that would have closed no cycle (needless.c) */
-    uint64_t unrecoverable;   /* commits with a read from one that was still under way */
+    uint64_t unrecoverable;   /* commits of attempts that read from a writer that is still running */
 };
 
-/* `now_ns`: the clock of the run, for the witness; outlives the certifier. */
+/* `now_ns` is the run's clock, for the times in the witness. It must outlive the certifier. */
 struct certifier *certifier_new(enum certifier_level promise, const int64_t *now_ns);
 void certifier_free(struct certifier *certifier);
 
-/* The name of a table, for messages: copied. Tables are numbered from 0, below 65,536. */
+/* Copies a table's name for use in messages. Table numbers range from 0 to 65,535. */
 void certifier_table(struct certifier *certifier, int table, const char *name);
-/* Writes everything that is reported to a history file (docs/history-format.md); NULL: nothing. The certifier does not
- * close it. */
+/* Writes all reported events to a history file (docs/history-format.md). NULL turns this off. The caller closes the
+ * file. */
 void certifier_record(struct certifier *certifier, FILE *file);
 
-/* From now on it breaks no promise to have read what was then rolled back: what was committed is judged alone. */
+/* After this call, reading a version that is rolled back later does not break the promise. */
 void certifier_excuse_aborted_reads(struct certifier *certifier);
 
 struct node *certifier_begin(struct certifier *certifier, uint64_t id);
-/* It asked for another level than the promise; mixed levels leave of the promise what `holds`. Before anything else. */
+/* Reports that the attempt requested a level other than the promised one. `holds` is the algorithm's promise for
+ * mixed levels. Call it before the first statement. */
 void certifier_level(struct certifier *certifier, struct node *txn, enum certifier_level level,
                      enum certifier_level holds);
-/* After the first one, a statement by key is told only if its reads are not noted (access.h). */
+/* Reports the start of a statement. Except for the first statement, the call can be omitted if the statement reads
+ * by key through access_note. */
 void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t statement);
 void certifier_read(struct certifier *certifier, struct node *txn, uint32_t statement,
                     const struct certifier_read *read);
-/* The usual read: SIGHT_ROW, and nothing else to be said of it. */
+/* A faster certifier_read for SIGHT_ROW with no flag set. */
 void certifier_read_row(struct certifier *certifier, struct node *txn, uint32_t statement, uint16_t table, int64_t key,
                         uint64_t writer, uint32_t number);
-/* Its last read was only how the statement found the row, which it then left out, or took in a newer version that is told
- * next: it does not count. */
+/* Discards the last read, which only located the row. The statement then skips the row or reports a newer version of
+ * it. */
 void certifier_unread(struct certifier *certifier, struct node *txn);
-/* At the end of a scan that left nothing out; its reads have come in ascending order of keys since
- * certifier_statement. */
+/* Reports the end of a scan that skipped no rows. Its reads must have been reported since certifier_statement, in
+ * ascending key order. */
 void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t statement,
                     const struct certifier_scan *scan);
-/* A write that was left out (Thomas's rule): no edge. */
+/* Reports a write that Thomas's write rule skipped. It adds no edge. */
 void certifier_skip(struct certifier *certifier, struct node *txn, int table, int64_t key);
-/* Statement `statement` failed; what it read does not count, but for `kept` reads. */
+/* Reports a failed statement. Discards its reads, except those marked `kept`. */
 void certifier_fail(struct certifier *certifier, struct node *txn, uint32_t statement);
-/* Statements from `mark` on were rolled back. What they read counts from SI on, below it does not: the level is the
- * transaction's. */
+/* Reports a rollback of statement `mark` and all later ones. Their reads still count if the transaction runs at SI
+ * or SER. */
 void certifier_rollback(struct certifier *certifier, struct node *txn, uint32_t mark);
-/* Statements from `mark` on never were: their transaction goes on as it was before them, whatever its level. */
+/* Discards statement `mark` and all later ones with their reads, at every level. The transaction resumes from its
+ * earlier state. */
 void certifier_back(struct certifier *certifier, struct node *txn, uint32_t mark);
-/* The last version of each row it wrote, between the statement before and its commit; those that it noted (access.h) come
- * first. */
+/* Reports the attempt's final version of a row, after its last statement and before its commit. All calls of
+ * access_replace must come first. */
 void certifier_install(struct certifier *certifier, struct node *txn, const struct certifier_install *install);
 void certifier_commit(struct certifier *certifier, struct node *txn);
 void certifier_abort(struct certifier *certifier, struct node *txn);
-/* An abort because a cycle was feared: when all whom it overlapped have ended it is judged whether there would have been
- * one. What it would have installed is told before, each row once: `behind` is the newest committed version. Not judged
- * is whose versions somebody has read. */
+/* certifier_refuse reports an abort that was meant to prevent a cycle. When all overlapping attempts have ended, the
+ * certifier decides whether the cycle would have formed (needless.c). It skips attempts whose versions were read by
+ * others.
+ *
+ * First call certifier_would_install once for each written row, with the writer of the newest committed version in
+ * `behind`. */
 void certifier_would_install(struct certifier *certifier, struct node *txn, const struct certifier_install *install);
 void certifier_refuse(struct certifier *certifier, struct node *txn);
 
 const struct certifier_counts *certifier_counts(const struct certifier *certifier);
-/* The first commit that broke the promise; if none did, the first anomaly; "" if there was none. Several lines. */
+/* Describes, in several lines, the first commit that broke the promise, or else the first anomaly. Returns "" if
+ * there was no anomaly. */
 const char *certifier_witness(const struct certifier *certifier);
-/* Transactions kept, running ones included; those dropped although they might have been in a longer cycle. */
+/* certifier_kept counts the attempts in memory, including running ones. certifier_dropped counts the commits that
+ * were discarded to limit memory, although a long cycle might pass through them. */
 size_t certifier_kept(const struct certifier *certifier);
 uint64_t certifier_dropped(const struct certifier *certifier);
 

@@ -1,12 +1,12 @@
-/* certifier_commit.c - the end of an attempt: what the certifier finds when it commits, or is rolled back.
+/* certifier_commit.c - judges an attempt when it commits or aborts.
  *
- * At a commit
- *   1. reads of versions that were not committed are resolved: the writer has committed (is that the version it left?),
- *      aborted (G1a), or is still running: then the reader waits on its list and is looked at again when it ends;
- *   2. each read and each install is held against the chain of its row: a newer version there is a backward edge;
- *   3. so is a version that entered a scanned range unseen;
- *   4. with a backward edge cycles through the node are searched, named, and held against the promise;
- *   5. what can be in no new cycle is forgotten. */
+ * A commit has five steps:
+ *  1. Resolve dirty reads. A committed writer must have installed the version that was read. An aborted writer means
+ *     G1a. For a running writer, the decision is postponed until that writer ends.
+ *  2. Look up each read and each install in its row's chain. A newer version there makes a backward edge (graph.h).
+ *  3. Check the scans. A version that entered a scanned range unseen also makes a backward edge.
+ *  4. If there is a backward edge, search for a cycle, classify it, and check whether the promised level forbids it.
+ *  5. Remove the nodes that cannot join a new cycle. */
 #include <inttypes.h>
 
 #include "sim/base/check.h"
@@ -15,7 +15,8 @@
 
 /* ---- Verdicts ---- */
 
-/* `owed`: it is forbidden to somebody at the level he asked for; `breaks`: and the algorithm promised that. */
+/* Counts an anomaly once per commit. `owed`: a transaction's requested level forbids it. `breaks`: the algorithm's
+ * promise forbids it too. */
 static void count(struct certifier *certifier, struct node *node, enum flaw flaw, bool owed, bool breaks) {
     if (flaw != FLAW_COUNT && (node->named & 1u << flaw) == 0) {
         node->named |= 1u << flaw;
@@ -29,7 +30,8 @@ static void count(struct certifier *certifier, struct node *node, enum flaw flaw
     node->owed |= owed;
 }
 
-/* `rolled_back`: what was read is no more; else it was replaced by its own writer. */
+/* Counts a read of a version that was never committed. The writer either undid the version (`rolled_back`) or
+ * overwrote it. */
 static void found_read(struct certifier *certifier, struct node *node, const struct access *access, enum flaw flaw,
                        bool rolled_back) {
     bool breaks = node->level >= CERTIFIER_RC && !(rolled_back && certifier->excuses_aborted);
@@ -37,14 +39,14 @@ static void found_read(struct certifier *certifier, struct node *node, const str
     witness_read(certifier, node, access, flaw_texts[flaw].title, breaks);
 }
 
-/* A fault that Adya's graph has no edge for. */
+/* Counts a violation that has no name among Adya's anomalies. */
 static void found_nameless(struct certifier *certifier, struct node *node, const struct access *access,
                            const char *what) {
     count(certifier, node, FLAW_COUNT, true, true);
     witness_read(certifier, node, access, what, true);
 }
 
-/* Is the cycle just classified, or another through the same node, forbidden? Leaves that one in certifier->cycle. */
+/* Whether the promised level forbids a cycle through `start`. If so, certifier->cycle holds that cycle. */
 static bool breaks_promise(struct certifier *certifier, struct node *start, enum flaw flaw) {
     switch (certifier->promise) {
     case CERTIFIER_RU: return flaw == FLAW_G0;
@@ -57,8 +59,8 @@ static bool breaks_promise(struct certifier *certifier, struct node *start, enum
     return true;
 }
 
-/* Levels are mixed: is there a cycle that is forbidden to one of its transactions? Of what was promised, one that breaks
- * that comes first. Leaves it in certifier->cycle. */
+/* For mixed levels: whether a cycle through `start` breaks the level of one of its transactions. Stores it in
+ * certifier->cycle. Prefers a cycle that also breaks the algorithm's promise, and then sets *promised. */
 static bool breaks_level(struct certifier *certifier, struct node *start, bool *promised) {
     struct graph *graph = &certifier->graph;
     struct cycle *cycle = &certifier->cycle;
@@ -93,7 +95,7 @@ static bool search_from(struct certifier *certifier, struct node *closer, struct
     return true;
 }
 
-/* ---- Reads of what was not committed ---- */
+/* ---- Dirty reads ---- */
 
 static const struct install *install_of(const struct node *writer, const struct access *access) {
     for (size_t i = 0; i < writer->installs.count; i++) {
@@ -105,7 +107,7 @@ static const struct install *install_of(const struct node *writer, const struct 
     return NULL;
 }
 
-/* The writer has committed: is what was read what it left behind? */
+/* Resolves a dirty read after its writer has committed. It is an anomaly unless the writer installed that version. */
 static void settle(struct certifier *certifier, struct node *reader, struct access *access, const struct node *writer) {
     const struct install *install = install_of(writer, access);
     access->pending = false;
@@ -161,7 +163,7 @@ static void hold(void *context, const struct edge *edge) {
     backward->any = true;
 }
 
-/* A read against the chain of its row; true if there is a backward edge. */
+/* Looks up a read in its row's chain. Returns true if the read makes a backward edge. */
 static bool match_read(struct certifier *certifier, struct node *node, const struct access *access) {
     struct install *seen, *after = graph_after(&certifier->graph, access, &seen);
     if (after != NULL) {
@@ -173,9 +175,9 @@ static bool match_read(struct certifier *certifier, struct node *node, const str
     return after != NULL;
 }
 
-/* The reads against the chains; true if there are backward edges. Did the reader itself write the next version, on top
- * of all that are committed? Then there is nothing to look up: what the snapshot is due is seen when its version is
- * linked. Reads and installs mostly come in the same order. */
+/* Returns true if any read makes a backward edge. A read needs no lookup if the reader wrote the next version and
+ * that version is the newest: link_installs then checks the snapshot. Reads and installs usually have the same
+ * order, so one pass pairs them. */
 static bool match_reads(struct certifier *certifier, struct node *node) {
     bool backward = false;
     const struct access *accesses = node->accesses.items;
@@ -231,7 +233,7 @@ static void match_dead(struct certifier *certifier, struct node *node) {
     }
 }
 
-/* Those who are on a cycle already have been counted: what their read adds is not looked for. */
+/* Marks the waiting readers that are on a cycle already. That cycle has been counted, so the search skips them. */
 static void note_cyclic(struct certifier *certifier, struct node *node) {
     for (size_t i = 0; i < node->waiting.count; i++) {
         struct waiting_reader *waiting = &node->waiting.items[i];
@@ -239,7 +241,8 @@ static void note_cyclic(struct certifier *certifier, struct node *node) {
     }
 }
 
-/* Committed transactions had read this one's versions before. */
+/* Resolves the dirty reads that committed transactions made of this node's versions. Returns true if they add an
+ * edge. */
 static bool settle_readers(struct certifier *certifier, struct node *node) {
     bool any = false;
     for (size_t i = 0; i < node->waiting.count; i++) {
@@ -285,7 +288,7 @@ static void prune(struct certifier *certifier) {
     }
 }
 
-/* Its place in the graph; true if an edge leads backward from it, or from who had read its versions. */
+/* Inserts the node into the graph. Returns true if this adds a backward edge, so that a cycle may have formed. */
 static __attribute__((noinline)) bool place(struct certifier *certifier, struct node *node) {
     graph_link_all(&certifier->graph);
     graph_unfold(node);
@@ -306,8 +309,8 @@ static __attribute__((noinline)) bool place(struct certifier *certifier, struct 
     return backward;
 }
 
-/* Has it written, on top of all that are committed, right over each version that it read? Then no edge leads out of it,
- * and no row need be looked up. */
+/* Whether the node overwrote each version that it read with the row's newest version. Such a node has no outgoing
+ * edge, so its commit needs no lookup. */
 static bool replaced_all_it_read(const struct node *node) {
     return node->accesses.replaced == node->accesses.count && !node->asks_chains && node->waiting.count == 0 &&
            node->scans.count == 0 && node->level != CERTIFIER_SI;

@@ -8,17 +8,17 @@
 
 struct certifier {
     enum certifier_level promise;
-    bool mixed;                 /* somebody asked for another level */
-    enum certifier_level holds; /* then: what is left of the promise */
-    bool excuses_aborted;       /* reads of what was rolled back break nothing */
+    bool mixed;                 /* a transaction requested a level other than `promise` */
+    enum certifier_level holds; /* the promise that applies if levels are mixed */
+    bool excuses_aborted;       /* reading a version that is rolled back does not break the promise */
     const int64_t *now_ns;
-    uint64_t seq; /* of the latest commit, or of an abort that left something to remember */
+    uint64_t seq; /* the number of the latest commit, or of the latest abort whose node was kept */
     struct graph graph;
-    struct node_list active;    /* in order of beginning */
-    struct node_list aborted;   /* those of whom somebody read something, until all who could have are gone */
-    struct node_list refused;   /* those to be judged when all whom they overlapped have ended; in order of ending */
-    uint64_t refused_begin_seq; /* the smallest of them */
-    uint64_t latest_id;         /* of the attempts that have begun */
+    struct node_list active;    /* running attempts, oldest first */
+    struct node_list aborted;   /* aborted writers of dirty reads, kept until all possible readers have ended */
+    struct node_list refused;   /* attempts that wait for needless_judge, in the order in which they ended */
+    uint64_t refused_begin_seq; /* the smallest begin_seq in `refused` */
+    uint64_t latest_id;         /* the id of the attempt that began last */
     size_t active_count;
     struct certifier_counts counts;
     struct cycle cycle;
@@ -26,7 +26,7 @@ struct certifier {
     FILE *record;
     int64_t recorded_ns;
     struct text witness;
-    bool witness_breaks; /* the witness is of a broken promise */
+    bool witness_breaks; /* the witness describes a broken promise */
 };
 
 static inline struct node *find_in(const struct node_list *list, uint64_t id) {
@@ -37,15 +37,15 @@ static inline struct node *find_in(const struct node_list *list, uint64_t id) {
     return node;
 }
 
-/* ---- witness.c: what went wrong, in words; kept if it is the first of its sort ---- */
+/* ---- witness.c: describes the first broken promise, or else the first anomaly ---- */
 void witness_cycle(struct certifier *certifier, const struct node *closer, enum flaw flaw, bool breaks);
 void witness_read(struct certifier *certifier, const struct node *reader, const struct access *access, const char *what,
                   bool breaks);
 
-/* ---- needless.c: refusals that no cycle demanded ---- */
-/* The attempt was refused: it is judged later. */
+/* ---- needless.c: counts unnecessary aborts ---- */
+/* Keeps a refused attempt for needless_judge. */
 void needless_keep(struct certifier *certifier, struct node *node);
-/* An attempt has ended: judges those that overlap nobody under way any more. Before anything is forgotten. */
+/* Judges the refused attempts that overlap no running attempt. Call it when an attempt ends, before graph_prune. */
 void needless_judge(struct certifier *certifier);
 
 /* ---- recording.c: the history file ---- */

@@ -1,6 +1,7 @@
-/* cycle.c - breadth-first search over (node, state): the state says how many rw edges lie behind, or which edges the
- * walk began and went on with. A shortest closed walk that satisfies a sort is a cycle, if the sorts that it contains
- * have been searched before in vain. */
+/* cycle.c - finds cycles by a breadth-first search over pairs of node and state.
+ *
+ * The state counts the rw edges so far, or records whether the first and the latest edge were rw edges. The shortest
+ * closed walk of a given sort is a simple cycle, provided that the searches for the narrower sorts found nothing. */
 #include "sim/check/cycle.h"
 
 #include "sim/base/check.h"
@@ -10,9 +11,9 @@ struct search {
     struct graph *graph;
     struct node *start;
     enum cycle_sort sort;
-    size_t at; /* the visit that is being gone on from */
+    size_t at; /* the index of the visit whose edges are being followed */
     bool found;
-    struct edge last; /* the one that closes */
+    struct edge last; /* the edge that closes the cycle */
 };
 
 enum { STATE_FIRST_RW = 2, STATE_LAST_RW = 1, STATE_NONE = -1 };

@@ -1,11 +1,11 @@
-/* cycle.h - the shortest cycle through a node, of a given sort, and its name. Private to check. */
+/* cycle.h - finds and classifies the shortest cycle through a node. Private to sim/check. */
 #ifndef CCSIM_CHECK_CYCLE_H
 #define CCSIM_CHECK_CYCLE_H
 
 #include "sim/check/flaw.h"
 #include "sim/check/graph.h"
 
-/* Which cycles are looked for. */
+/* Restrictions on the edges of a cycle. */
 enum cycle_sort {
     CYCLE_ANY,
     CYCLE_WRITES, /* ww only */
@@ -13,10 +13,10 @@ enum cycle_sort {
     CYCLE_SINGLE, /* at most one rw, predicate or not */
     CYCLE_ITEMS,  /* no predicate rw */
     CYCLE_APART,  /* no two rw edges next to each other */
-    /* of transactions that asked for different levels (certifier.h) */
-    CYCLE_OWED,       /* only edges that count for who asked */
-    CYCLE_APART_OWED, /* APART, rw edges only from SI and SER */
-    CYCLE_SERIAL      /* SER only */
+    /* For mixed isolation levels (certifier.h): */
+    CYCLE_OWED,       /* only edges that count at the levels that the transactions requested */
+    CYCLE_APART_OWED, /* like CYCLE_APART, with rw edges only from transactions at SI or SER */
+    CYCLE_SERIAL      /* only edges between transactions at SER */
 };
 
 struct cycle {
@@ -26,13 +26,14 @@ struct cycle {
 /* The shortest cycle of that sort through `start`, beginning with an edge out of it; false if there is none. */
 bool cycle_find(struct graph *graph, struct node *start, enum cycle_sort sort, struct cycle *cycle);
 
-/* Given that a cycle leads through `start`: Adya's name of the simplest, which is left in `cycle`. */
+/* Finds the simplest kind of cycle through `start`, stores it in `cycle`, and returns its Adya class. A cycle must
+ * exist. */
 enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *cycle);
 
-/* Adya's name of this one cycle. */
+/* Returns the Adya class (G0 to G2) of the given cycle. */
 enum flaw cycle_flaw(const struct cycle *cycle);
 
-/* The lectures' name that fits the cycle, or FLAW_COUNT. */
+/* Returns the cycle's common name (lost update, write skew, phantom), or FLAW_COUNT if it has none. */
 enum flaw cycle_nickname(const struct cycle *cycle);
 
 #endif

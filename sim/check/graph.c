@@ -89,7 +89,8 @@ void node_list_remove(struct node_list *list, struct node *node) {
 
 /* ---- Rows ---- */
 
-/* Where the newest version of the row is linked, or is to be: then that holds NULL. */
+/* Returns the link in the hash table that points to the row's newest version. The link is NULL if the row has no
+ * version. */
 static inline struct install **place_of_row(const struct graph *graph, uint32_t table, int64_t key) {
     struct install **place = graph_bucket(graph, table, key);
     while (*place != NULL && ((*place)->key != key || (*place)->table != table)) {
@@ -129,10 +130,10 @@ struct install *graph_after(const struct graph *graph, const struct access *acce
         }
         oldest = install;
     }
-    return oldest; /* what was seen is older still */
+    return oldest; /* the version read is older than all kept versions */
 }
 
-/* The version that another is to stand beneath; NULL if none is kept. */
+/* Returns `writer`'s version in the chain, or NULL if it is not kept. */
 static struct install *version_of(struct install *newest, uint64_t writer) {
     struct install *install = newest;
     while (install != NULL && install->writer->id != writer) {
@@ -168,7 +169,7 @@ uint64_t graph_writer_beneath(const struct graph *graph, uint32_t table, int64_t
     return above != NULL ? above->behind : under != 0 ? 0 : newest->writer->id;
 }
 
-/* The row has versions already; `place` leads to the newest. */
+/* graph_link for a row that has versions already. *place is the newest of them. */
 static bool link_to_others(struct install **place, struct install *install) {
     struct install *newest = *place;
     CHECK(newest != NULL);
@@ -245,8 +246,8 @@ static void unlink_install(struct graph *graph, struct install *install) {
         install->newer->older = install->older;
         return;
     }
-    /* The newest version is forgotten, so the row is. (If older ones are kept, which had been put beneath it, they lead
-     * on to nobody, and nothing leads to them.) */
+    /* Removing the newest version removes the row from the hash table. Older versions that were inserted beneath it
+     * may remain, but lookups no longer find them. */
     struct install **place = graph_bucket(graph, install->table, install->key);
     while (*place != install && *place != NULL) {
         place = &(*place)->next_row;
@@ -408,8 +409,8 @@ static void leave_scanners(struct graph *graph, struct node *node) {
     }
 }
 
-/* Fetches what is needed to forget a node: mostly it is the next to go, and has not been touched for long. */
-static inline void expect_to_forget(const struct node *node) {
+/* Prefetches the installs of the node that is probably removed next. They are old, so they are rarely in the cache. */
+static inline void prefetch_installs(const struct node *node) {
     const char *installs = (const char *)node->installs.items;
     size_t size = node->installs.count * sizeof *node->installs.items;
     for (size_t at = 0; at < size; at += MEMORY_LINE) {
@@ -424,7 +425,7 @@ static __attribute__((noinline)) void unlink_installs(struct graph *graph, struc
         unlink_install(graph, &installs[i]);
     }
     if (node->next != NULL) {
-        expect_to_forget(node->next);
+        prefetch_installs(node->next);
     }
 }
 
@@ -445,8 +446,9 @@ static void forget(struct graph *graph, struct node *node) {
     graph_recycle(graph, node);
 }
 
-/* A node that is dropped although others lead to it leaves their versions' lists of readers. A scan can be listed at
- * versions beneath the one that it saw, which may be forgotten. Their writers were running when it committed. */
+/* Removes a node that still has incoming edges from all lists of readers. A scan can also be listed at versions
+ * older than the one that it saw. The second loop finds these through their writers, which were running when the
+ * node committed. */
 static void leave_readers(struct graph *graph, struct node *node) {
     for (size_t i = 0; node->indexed && i < node->accesses.count; i++) {
         struct install *seen;
@@ -471,7 +473,7 @@ static void mark(void *context, const struct edge *edge) {
     }
 }
 
-/* Keeps the nodes that are not closed and those that they lead to. */
+/* Removes the closed nodes that no open node can reach. If too many closed nodes remain, drops the oldest. */
 static __attribute__((noinline)) void sweep(struct graph *graph, uint64_t closed_seq) {
     graph_index(graph);
     graph->search++;

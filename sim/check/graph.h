@@ -1,37 +1,39 @@
-/* graph.h - the serialization graph of a run (Adya 1999): what the certifier keeps of the history. Private to check.
+/* graph.h - the certifier's serialization graph (Adya 1999). Private to sim/check.
  *
- * A node is an attempt: its log of reads, scans and installs while it runs, a vertex of the graph once it has
- * committed.
- * Edges are not stored. The installs of a row form a chain in version order, and the edges out of a node follow from
- * it:
- *   ww   to the writer of the version after one that the node installed
- *   wr   to the readers of a version that it installed; to a scan that passed over a row, if the node was the last to
+ * A node is an attempt with its reads, scans and installed versions. It joins the graph when it commits.
+ *
+ * Edges are computed, not stored. The versions of a row form a chain in version order. A node has these outgoing
+ * edges:
+ *   ww   to the writer of the version that follows one of the node's versions
+ *   wr   to the readers of the node's versions; also to a scan that passed over a row, if the node was the last to
  *        take the row out of the scan's predicate
- *   rw   to the writer of the version after one that it read; of a scan, to the writer of a later version that enters
- *        or leaves the range ("predicate")
- * Readers hang on versions in an index that is brought up to date only when a search needs it: a history in which
- * commit order is serialization order never pays for it. Nor does it pay for the chains, as far as transactions write
- * over whatever they read: what a node installed on top of its rows is linked only when somebody looks up a row, and
- * most nodes are forgotten before.
+ *   rw   to the writer of the version that follows a version that the node read; for a scan, also to the writer of
+ *        a later version that enters or leaves the predicate
  *
- * Commits are numbered (seq). An edge to a node that committed earlier points *backward*. All edges that a commit adds
- * touch the node that commits, so a new cycle passes through it and leaves it by a backward edge: no backward edge, no
- * search. The exception is a version put beneath another: it can add an edge from the upper one to a scan (`gained_at`).
+ * Two structures are built lazily. The lists of each version's readers are updated only before a search, so they
+ * cost nothing while the commit order is a serial order. The versions of a node that overwrote everything it read
+ * enter the chains only before a lookup. Most such nodes are removed earlier.
  *
- * What is forgotten. A node is *closed* when every attempt that was running at its commit has ended. Who begins after a
- * node's commit neither reads a version that it superseded nor writes beneath it (the certifier reports a `dead` read
- * as a fault of its own), so a closed node gets no further edge from transactions to come: a new cycle can reach it
- * only along edges that exist, from a node that is not closed. Closed nodes not reachable so are therefore in no new
- * cycle and are forgotten, their versions too; a row of which no version is left is one with an old, certain content.
+ * Commits are numbered (seq). A *backward* edge leads to a node that committed earlier. A commit adds only edges of
+ * its own node, so a new cycle must leave that node by a backward edge. Without one, no search is needed. Exception:
+ * a version inserted beneath another can add an edge from the upper version to a scan (`gained_at`).
+ *
+ * Pruning: a node is *closed* when all attempts that were running at its commit have ended. Until then it is *open*.
+ * Later attempts neither write beneath its versions nor read versions that it superseded (the certifier reports such
+ * a `dead` read separately). So a closed node gains no incoming edge. If no open node reaches it, it cannot join a
+ * new cycle and is removed with its versions. A row without versions in the graph has only old, committed content.
+ *
  * Invariants
- *  1. The nodes stand in commit order. A node with an edge from a later one is `held`.
- *  2. If the first node is closed and not held, no node kept has an edge to it: it goes at once. Otherwise all nodes
- *     are searched from those that are not closed, each time their number has doubled since.
- *  3. What is forgotten of a chain is its older end: a version's writer leads to the writers of all later ones.
- *  4. The nodes whose versions are not linked yet are the last ones: if the first is one of them, no row is in the hash.
- * Under weak levels and heavy contention backward edges can chain for ever. Then the oldest closed nodes are dropped
- * once there are many more of them than of open ones (graph->dropped counts them): only circles longer than that are
- * missed. */
+ *  1. The nodes are listed in commit order. The target of a backward edge is marked `held`.
+ *  2. If the first node is closed and not held, it has no incoming edge and is removed at once. Other unreachable
+ *     nodes are removed by a sweep, each time the number of nodes has doubled.
+ *  3. A chain loses its oldest versions first, because a version's writer reaches the writers of all later versions.
+ *  4. The nodes with unlinked versions are at the end of the list. If they include the first node, the hash table is
+ *     empty.
+ *
+ * Limit: at weak levels under heavy contention, paths of backward edges can grow without end. When closed nodes far
+ * outnumber open nodes, the oldest are dropped and counted in graph->dropped. Only cycles that reach back that far
+ * are missed. */
 #ifndef CCSIM_CHECK_GRAPH_H
 #define CCSIM_CHECK_GRAPH_H
 
@@ -49,19 +51,19 @@ struct reader {
     int64_t key;
 };
 
-/* A version that a transaction leaves behind. */
+/* A version that a transaction installs at its commit. */
 struct install {
-    int64_t key; /* what a search for a row looks at comes first */
+    int64_t key; /* the fields that a lookup compares come first */
     uint32_t number;
     uint16_t table;
     bool before_absent, after_absent;
-    struct install *older, *newer; /* in version order, among those kept */
-    struct install *next_row;      /* of the newest of a row: the newest of the next row of its bucket */
+    struct install *older, *newer; /* the neighbours in the row's chain */
+    struct install *next_row;      /* in a row's newest version: the next row in the hash bucket */
     struct node *writer;
-    uint64_t behind; /* writer of the version before it */
+    uint64_t behind; /* the writer of the previous version */
     union {
-        uint64_t under;         /* until it is linked: writer of the committed one above it; 0: none */
-        struct reader *readers; /* from then on */
+        uint64_t under;         /* before graph_link: the writer of the next committed version, or 0 */
+        struct reader *readers; /* after graph_link: the nodes that read this version */
     };
     int64_t before, after;
 };
@@ -70,7 +72,7 @@ struct scan {
     int64_t first, last;
     struct condition condition;
     uint64_t start_seq, end_seq;
-    size_t from, to; /* its accesses, in ascending order of keys */
+    size_t from, to; /* the scan's range in node->accesses, in ascending key order */
     uint32_t statement;
     uint16_t table;
 };
@@ -79,39 +81,40 @@ struct scan {
 struct waiting_reader {
     struct node *node;
     size_t access;
-    bool cyclic; /* it was on a cycle before */
+    bool cyclic; /* the reader was on a cycle before the writer committed */
 };
 
 enum node_state { NODE_ACTIVE, NODE_COMMITTED, NODE_ABORTED };
 enum { NODE_MARKS = 4 };
 
-/* What every read touches is a cache line, what a commit touches mostly is the next. */
+/* The first cache line holds the fields that every read uses. The second holds most of the fields that a commit
+ * uses. */
 struct node {
-    _Alignas(MEMORY_LINE) struct access_list accesses; /* access_list_of() */
+    _Alignas(MEMORY_LINE) struct access_list accesses; /* must come first, for access_list_of */
     uint64_t id;
     uint64_t begin_seq;
     uint8_t state;
-    uint8_t level; /* enum certifier_level: what it asked for */
+    uint8_t level; /* the requested enum certifier_level */
     bool held, indexed;
-    bool seen_dirty; /* somebody read a version of it before it ended */
+    bool seen_dirty; /* another attempt read one of its uncommitted versions */
     bool reads_dirty, reads_dead;
     bool has_snapshot;
-    bool asks_chains; /* what a version of it stands behind is found in the chains */
+    bool asks_chains; /* the predecessor of one of its versions must be looked up in the chains */
 
     VECTOR(struct install) installs;
     size_t statement_from;
     uint64_t seq, snapshot_seq, statement_seq;
-    struct node *previous, *next; /* in the list of its state */
-    uint32_t named;               /* bit set of enum anomaly: what it is counted as */
-    bool counted, owed, broke;    /* its commit is among the anomalies, the broken levels, the broken promises */
+    struct node *previous, *next; /* links in the list of active, committed, aborted or refused nodes */
+    uint32_t named;               /* bit set of enum flaw: the anomalies counted for this commit */
+    bool counted, owed, broke;    /* already counted in anomalies, broken_levels, broken (certifier_counts) */
 
     int64_t begin_ns, end_ns;
     VECTOR(struct scan) scans;
     VECTOR(struct waiting_reader) waiting;
-    struct node *scan_previous, *scan_next; /* committed nodes with scans */
+    struct node *scan_previous, *scan_next; /* links in graph->scanners */
     uint64_t gained_at;                     /* the last commit that gave one of its scans an edge from a third node */
-    uint64_t judged_after;                  /* of a refused one: the latest attempt that had begun when it ended */
-    uint64_t marks[NODE_MARKS];             /* of the latest search that came here, by its state */
+    uint64_t judged_after;                  /* for a refused attempt: the highest attempt id at the time it ended */
+    uint64_t marks[NODE_MARKS];             /* for each search state: the latest search that reached this node */
 };
 
 _Static_assert(offsetof(struct node, accesses) == 0, "access_list_of");
@@ -137,22 +140,22 @@ struct visit {
 };
 
 struct graph {
-    /* A hash of the rows that have versions, each as its newest one. There are four times as many buckets as rows: most
-     * are empty, so that a look is short and ends as is foreseen. */
+    /* A hash table of the newest version of each row. It has at least four buckets per row. Most buckets are empty,
+     * so lookups are short and their branches are predictable. */
     struct install **buckets;
-    unsigned bucket_shift;      /* bits of a hash that are not the number of a bucket */
-    size_t row_count, row_most; /* with more there are more buckets */
+    unsigned bucket_shift;      /* hash >> bucket_shift is the bucket's index */
+    size_t row_count, row_most; /* the table doubles when row_count exceeds row_most */
     struct node_list committed;
-    struct node_list scanners; /* linked by scan_previous, scan_next */
-    size_t kept;               /* committed nodes */
+    struct node_list scanners; /* the committed nodes that have scans */
+    size_t kept;               /* the number of nodes in `committed` */
     bool has_conditions;       /* a committed scan had a condition, so an update can take a row out of a predicate */
     size_t sweep_at;
-    struct node *unindexed; /* the first one whose reads are not in the index */
-    struct node *unlinked;  /* the first one whose versions are not in the chains */
-    uint64_t search;        /* number of the latest one */
+    struct node *unindexed; /* the first node whose reads are not in the lists of readers */
+    struct node *unlinked;  /* the first node whose versions are not in the chains */
+    uint64_t search;        /* the number of the latest search */
     uint64_t dropped;
     struct pool nodes;
-    struct node *free_nodes; /* their vectors are kept */
+    struct node *free_nodes; /* recycled nodes, which keep the memory of their vectors */
     struct pool readers;
     VECTOR(struct visit) visits;
 };
@@ -160,46 +163,49 @@ struct graph {
 void graph_init(struct graph *graph);
 void graph_free(struct graph *graph);
 
-struct node *graph_node(struct graph *graph); /* empty, in no list */
+struct node *graph_node(struct graph *graph); /* returns an empty node that is in no list */
 void graph_recycle(struct graph *graph, struct node *node);
 void node_list_append(struct node_list *list, struct node *node);
 void node_list_remove(struct node_list *list, struct node *node);
 
-/* Brings the chains up to date: before any of the following, all of which look up rows. */
+/* Links all pending versions into their chains. Call it before any function that looks up a row. */
 void graph_link_all(struct graph *graph);
-/* What the node replaced becomes installs, which it has none of yet. */
+/* Converts the node's updates (access_list.replaced) to installs. A node with such updates has no installs yet. */
 void graph_unfold(struct node *node);
 
-/* The version that was seen (NULL: forgotten), and the one after it, or NULL if it is the newest. */
+/* Returns the version after the one that `access` read, or NULL if there is none. Sets *seen to the version read, or
+ * to NULL if that was pruned. */
 struct install *graph_after(const struct graph *graph, const struct access *access, struct install **seen);
 
 /* The newest version of the row that is kept, or NULL. */
 struct install *graph_newest(const struct graph *graph, uint32_t table, int64_t key);
-/* Is what was seen above the version of `base`? Forgotten versions are beneath all that are kept. */
+/* Whether `access` read a version newer than the one that `base` wrote. Pruned versions are older than all kept
+ * versions. */
 bool graph_is_above(const struct graph *graph, const struct access *access, uint64_t base);
 
-/* The writer of the version beneath the one of `under`, or of the newest if that is 0; 0: the loader, or forgotten. */
+/* Returns the writer of the version beneath `under`'s version, or of the newest version if `under` is 0. Returns 0
+ * for the initial load or a pruned version. */
 uint64_t graph_writer_beneath(const struct graph *graph, uint32_t table, int64_t key, uint64_t under);
 
-/* Is the access one that makes edges? */
+/* Whether the access makes edges of its own. Rows that a scan passed over are handled in predicate.c. */
 static inline bool access_counts(const struct access *access) {
     return access->kind <= ACCESS_ABSENT && !access->pending && !access->gone;
 }
 
 static inline size_t graph_bucket_count(const struct graph *graph) { return (size_t)1 << (64 - graph->bucket_shift); }
-/* Keys mostly come in sequence: multiplied so they are spread evenly (Knuth's Fibonacci hashing). */
+/* Fibonacci hashing (Knuth): the multiplication spreads consecutive keys evenly. */
 static inline struct install **graph_bucket(const struct graph *graph, uint32_t table, int64_t key) {
     uint64_t hash = ((uint64_t)key + ((uint64_t)table << 48)) * UINT64_C(0x9e3779b97f4a7c15);
     return &graph->buckets[hash >> graph->bucket_shift];
 }
 
-/* Puts a version into its row's chain; one on top of the loader's stands behind the newest. False if others stand
- * above it. */
+/* Inserts a version into its row's chain. If `behind` and `under` are both 0, it follows the newest version. Returns
+ * false if the chain has newer versions. */
 bool graph_link(struct graph *graph, struct install *install);
 
-/* Takes a committed node in, as the newest. Are its versions linked? If not, they all go on top of their rows. */
+/* Appends a committed node. `is_linked` may be false only if each of its versions is the newest of its row. */
 void graph_add(struct graph *graph, struct node *node, bool is_linked);
-/* A reader whose pending access was resolved: to be indexed again. */
+/* Adds the node's access `number` to the lists of readers, after the writer of this dirty read has committed. */
 void graph_index_late(struct graph *graph, struct node *node, size_t number);
 
 /* A version was linked beneath another, which therefore replaced a different value. Corrects that value and the edges
@@ -208,26 +214,28 @@ void graph_index_beneath(struct graph *graph, struct install *install);
 /* Does a wr edge lead from the version to `node`, by a read or by a row that a scan visited? */
 bool graph_is_read_by(const struct graph *graph, const struct install *install, const struct node *node);
 
-/* Forgets what is in no new cycle. All nodes with seq <= closed_seq are closed. */
+/* Removes the nodes that cannot join a new cycle. Nodes with seq <= closed_seq are closed. */
 void graph_prune(struct graph *graph, uint64_t closed_seq);
 
-/* The edges out of a committed node. `visit` may not change the graph. */
+/* Visits the outgoing edges of a committed node. `visit` must not change the graph. */
 void graph_edges(struct graph *graph, struct node *node, void (*visit)(void *context, const struct edge *edge),
                  void *context);
 
-/* Brings the index of readers up to date: before a search. */
+/* Updates the lists of readers. Call it before a search. */
 void graph_index(struct graph *graph);
 
 /* ---- predicate.c ---- */
-/* The predicate edges out of `node`: what its scans missed; true if there are any. */
+/* Visits the rw edges from the scans of `node` to the writers of changes that they missed. Returns true if there are
+ * any. */
 bool predicate_edges(struct graph *graph, struct node *node, void (*visit)(void *context, const struct edge *edge),
                      void *context);
-/* Scans of others that saw a row leave by a version of `node`. */
+/* Visits the wr edges from `node` to scans that did not visit a row that `node` had taken out of their predicate. */
 void predicate_seen(struct graph *graph, struct node *node, void (*visit)(void *context, const struct edge *edge),
                     void *context);
-/* Did a scan of `node` see the row leave by that version? */
+/* Whether a scan of `node` did not visit the row, and this version was the last to take it out of the predicate. */
 bool predicate_saw_leave(const struct node *node, const struct install *install);
-/* Would a version, not linked, that stands just above the one of `install->behind` change what a scan of `node` found? */
+/* Whether an unlinked version would change the result of a scan of `node`, if it directly followed the version of
+ * install->behind. */
 bool predicate_would_change(const struct graph *graph, const struct node *node, const struct install *install);
 /* The last version, up to the one that the access saw, that changed whether the row matches. NULL if none is kept. */
 struct install *predicate_last_change(const struct graph *graph, const struct scan *scan, const struct access *access);
@@ -235,7 +243,7 @@ struct install *predicate_last_change(const struct graph *graph, const struct sc
 bool predicate_passed_over(const struct graph *graph, const struct node *node, const struct install *install);
 /* Does the version move its row into or out of the predicate of a scan of `node`? */
 bool predicate_concerns(const struct node *node, const struct install *install);
-/* Does the version change whether the row is in the scan's range? */
+/* Whether the version changes whether its row satisfies the scan's condition. */
 bool predicate_changes(const struct scan *scan, const struct install *install);
 
 #endif

@@ -1,5 +1,6 @@
-/* history.c - schedules taken apart (history.h). Work is proportional to the number of operations: touches are found by
- * hashing, writes taken back leave a row's stack only when they come to lie on top. */
+/* history.c - converts a schedule to operations on single rows (history.h). The time is linear in the number of
+ * operations: a hash table finds the touches, and an undone write leaves its row's stack only when it reaches the
+ * top. */
 #include "sim/check/history.h"
 
 #include <stdlib.h>
@@ -12,17 +13,17 @@ struct locker {
     bool exclusive;
 };
 struct row_state {
-    uint32_t top; /* newest write; those gone are dropped when looked at */
+    uint32_t top; /* the newest write; top_of skips undone writes */
     struct locker *items;
-    size_t count, capacity; /* lives that locked it by u or s, perhaps ended since */
+    size_t count, capacity; /* the lives that locked the row with a u or s step; some may have ended */
 };
 
 struct builder {
     struct history *history;
     struct row_state *rows;
-    uint32_t *lives_now; /* of each transaction its current life, or HISTORY_NONE */
+    uint32_t *lives_now; /* for each transaction: its current life, or HISTORY_NONE */
     unsigned *attempts;
-    uint32_t *slots; /* touches by hash: index + 1 */
+    uint32_t *slots; /* hash table of the touches; holds index + 1 */
     size_t slot_count;
     size_t visits;
     uint32_t step;
@@ -137,7 +138,7 @@ static struct history_image current(struct builder *builder, uint32_t row) {
     return history_image_of(builder->history, row, top_of(builder, row));
 }
 
-/* `returned`: the program gets to see the value, so that $x is it. */
+/* Adds a read. With `returned`, the transaction receives the value, so a later $x refers to it. */
 static struct history_image read_row(struct builder *builder, uint32_t life, uint32_t row, uint32_t predicate,
                                      bool returned) {
     struct history *history = builder->history;
@@ -166,7 +167,7 @@ static void write_row(struct builder *builder, uint32_t life, uint32_t row, uint
     builder->rows[row].top = op;
 }
 
-/* Takes back the life's writes that came after step `since` (all with `whole`); op is the undo or end. */
+/* Undoes the life's writes after step `since`, or all of them if `whole` is set. `op` is the rollback operation. */
 static void take_back(struct builder *builder, uint32_t life, uint32_t op, uint32_t since, bool whole) {
     struct history *history = builder->history;
     struct history_life *owner = &history->lives[life];
@@ -226,7 +227,7 @@ static struct history_image sum(struct history_image image, int64_t constant) {
     return image;
 }
 
-/* What a write puts into the row, after reading what it must. */
+/* Returns the value that the step writes. For @y, also adds the read of y. */
 static struct history_image value_of(struct builder *builder, uint32_t life, const struct schedule_step *step,
                                      uint32_t row) {
     const struct schedule_value *value = &step->value;
@@ -236,7 +237,7 @@ static struct history_image value_of(struct builder *builder, uint32_t life, con
     case SCHEDULE_INSIDE: return sum(read_row(builder, life, value->row, SCHEDULE_NONE, false), value->constant);
     case SCHEDULE_LAST_READ: {
         uint32_t index = touch(builder, life, value->row);
-        return sum(builder->history->touches[index].last_read, value->constant); /* not known if nothing was read */
+        return sum(builder->history->touches[index].last_read, value->constant); /* unknown if the row was not read */
     }
     case SCHEDULE_ANY: break;
     }
@@ -273,7 +274,7 @@ static bool is_skipped(struct builder *builder, uint32_t life, const struct sche
     return (step->nowait || step->skip) && is_held(builder, life, row, step->kind == SCHEDULE_UPDATE_LOCK);
 }
 
-/* One row of a statement; false: it was passed over. */
+/* Applies the step to one row. Returns false if the row is skipped because it is locked. */
 static bool visit(struct builder *builder, uint32_t life, const struct schedule_step *step, uint32_t row) {
     bool locks = step->kind == SCHEDULE_UPDATE_LOCK || step->kind == SCHEDULE_SHARE_LOCK;
     if (is_skipped(builder, life, step, row)) {
@@ -413,7 +414,7 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     }
 }
 
-/* --- the whole --- */
+/* --- building the history --- */
 
 static int compare_ids(const void *a, const void *b, void *user) {
     const struct schedule_row *rows = user;
@@ -421,7 +422,7 @@ static int compare_ids(const void *a, const void *b, void *user) {
     return (left > right) - (left < right);
 }
 
-/* Without an init line every row is there with value 0, but those whose first change inserts them. */
+/* Sets the initial rows. Without an init line, every row exists with value 0, unless its first change is an insert. */
 static void set_start(struct history *history) {
     const struct schedule *schedule = history->schedule;
     bool *changed = mem_new(schedule->row_count, sizeof *changed);
@@ -447,7 +448,8 @@ static void set_start(struct history *history) {
     }
 }
 
-/* Where nobody has a c or an a, all commit at the end in the order of their last steps. */
+/* For a schedule without commits and rollbacks: appends a commit for each transaction, in the order of their last
+ * steps. */
 static void commit_all(struct builder *builder) {
     struct history *history = builder->history;
     const struct schedule *schedule = history->schedule;

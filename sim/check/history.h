@@ -1,11 +1,12 @@
-/* history.h - a schedule taken apart into the reads and writes of single rows, as if it had run on one version of every
- * row in the order of its steps.
+/* history.h - a schedule as a list of reads and writes of single rows. The steps run in the written order, on one
+ * version of each row.
  *
- * A transaction that begins anew after it was rolled back is another *life* with the same number. Each step becomes
- * operations: what it reads, then what it writes; a predicate becomes a scan and a read of every row that matches. An
- * operation's index is its time. A write that a rollback takes back knows when; what stands in a row is its newest
- * write that has not been taken back. Values are followed as far as the schedule tells them: a value it does not tell
- * may match any predicate on values. */
+ * A *life* is one attempt of a transaction. A restart after a rollback begins a new life with the same transaction
+ * number.
+ *
+ * Each step becomes operations: first its reads, then its writes. A predicate becomes a scan and a read of each
+ * matching row. An operation's index serves as its time. A row holds its newest write that has not been undone.
+ * Values are tracked where the schedule gives them. An unknown value may match any predicate on values. */
 #ifndef CCSIM_CHECK_HISTORY_H
 #define CCSIM_CHECK_HISTORY_H
 
@@ -13,14 +14,14 @@
 #include "sim/check/caveat.h"
 #include "sim/check/schedule.h"
 
-#define HISTORY_NONE UINT32_MAX /* no operation: for reads the row as it was at the start; for ends: never */
+#define HISTORY_NONE UINT32_MAX /* no operation; in `seen`: the initial row; in `end`: never ended */
 
 enum history_kind {
-    HISTORY_READ,  /* of a row */
-    HISTORY_WRITE, /* of a row */
-    HISTORY_SCAN,  /* of a predicate, behind it the reads of what matches */
-    HISTORY_MISS,  /* a scan passed a row over that matches but for an unfinished transaction's write */
-    HISTORY_UNDO,  /* back to a savepoint */
+    HISTORY_READ,  /* reads one row */
+    HISTORY_WRITE, /* writes one row */
+    HISTORY_SCAN,  /* evaluates a predicate; the reads of the matching rows follow */
+    HISTORY_MISS,  /* a scan passed over a row that would match without an uncommitted write */
+    HISTORY_UNDO,  /* rolls back to a savepoint */
     HISTORY_END    /* commit or rollback */
 };
 
@@ -32,14 +33,16 @@ struct history_image {
 struct history_op {
     uint8_t kind; /* enum history_kind */
     uint32_t life;
-    uint32_t row;       /* of read, write, miss */
-    uint32_t predicate; /* of scan, miss, and of reads and writes that a predicate led to; or SCHEDULE_NONE */
+    uint32_t row;       /* set for a read, write or miss */
+    uint32_t predicate; /* the predicate that led to this operation, or SCHEDULE_NONE */
     uint32_t step;
-    uint32_t seen;  /* read, miss: the write it saw; write: the one beneath it; or HISTORY_NONE */
-    uint32_t gone;  /* write: the operation that took it back, or HISTORY_NONE */
-    uint32_t chain; /* write: the one of the same life before it; once gone the next one taken back; undo, end: first */
-    uint32_t touch; /* read, write, scan: index into touches */
-    struct history_image after; /* write */
+    uint32_t seen; /* the write that this operation read or overwrote, or HISTORY_NONE */
+    uint32_t gone; /* for a write: the operation that undid it, or HISTORY_NONE */
+    /* For a write: the life's previous write. For an undone write: the next write undone by the same rollback. For a
+     * rollback: the first write that it undid. */
+    uint32_t chain;
+    uint32_t touch;             /* read, write, scan: index into touches */
+    struct history_image after; /* for a write: the new content of the row */
 };
 
 enum history_state { HISTORY_ACTIVE, HISTORY_COMMITTED, HISTORY_ABORTED };
@@ -48,16 +51,17 @@ struct history_life {
     uint32_t txn;
     unsigned attempt; /* 1, 2, ... */
     enum history_state state;
-    uint32_t first, last, end; /* operations; end is HISTORY_NONE while unfinished; first and last may be */
-    uint32_t last_write;       /* newest write that is not gone */
+    uint32_t first, last, end; /* indices of operations, or HISTORY_NONE if there is no such operation yet */
+    uint32_t last_write;       /* the newest write that has not been undone */
     uint32_t touches;          /* the newest of its touches, chained by next_of_life */
     uint32_t last_step;
 };
 
-/* A life and a row, or a life and a predicate (object: rows, then predicates). */
+/* A touch records that a life accessed a row or a predicate. `object` is the row's index, or row_count plus the
+ * predicate's index. */
 struct history_touch {
     uint32_t life, object, next_of_life;
-    struct history_image last_read; /* what r, u, s, q returned last; not known before that */
+    struct history_image last_read; /* the last value that an r, u, s or q step returned; initially unknown */
 };
 
 /* A step that passed over rows for which the history has no operation. */
@@ -75,30 +79,31 @@ struct history {
     struct history_touch *touches;
     size_t touch_count, touch_capacity;
     VECTOR(struct history_omission) omissions;
-    struct history_image *start; /* of each row */
+    struct history_image *start; /* the initial content of each row */
     uint32_t *by_id;             /* the rows in order of their ids */
-    bool commits_at_end;         /* no transaction has an end: all commit */
+    bool commits_at_end;         /* the schedule has no commit or rollback, so commits were appended */
 };
 
 enum { HISTORY_OPS_MAX = 4000000 };
 
-/* Is the order of begins and ends such that the schedule can be judged? Adds mistakes to the book if not. */
+/* Checks that each transaction begins and ends in a valid order. If not, adds mistakes to the book and returns
+ * false. */
 bool history_order(struct schedule_book *book, const char *source, const struct schedule *schedule);
 
-/* Takes the schedule apart; false: it has more than HISTORY_OPS_MAX operations. */
+/* Returns false if the schedule has more than HISTORY_OPS_MAX operations, or its scans visit too many rows. */
 bool history_build(struct history *history, const struct schedule *schedule);
 void history_free(struct history *history);
 
 enum history_match { HISTORY_NO, HISTORY_YES, HISTORY_MAYBE };
 enum history_match history_match(const struct history *history, uint32_t predicate, uint32_t row,
                                  struct history_image image);
-/* Does the change of a row make it join or leave the predicate's rows, as far as one can tell? */
+/* Whether the change moves the row into or out of the predicate. True also if an unknown value leaves this open. */
 bool history_changes(const struct history *history, uint32_t predicate, uint32_t row, struct history_image before,
                      struct history_image after);
-/* What a write left in its row; of HISTORY_NONE what was there at the start. */
+/* Returns the row's content after `write`, or its initial content for HISTORY_NONE. */
 struct history_image history_image_of(const struct history *history, uint32_t row, uint32_t write);
 
-/* Is the operation part of the committed projection? Its life committed and it was not taken back. */
+/* Whether the operation is part of the committed projection: its life committed, and it is not an undone write. */
 static inline bool history_counts(const struct history *history, const struct history_op *op) {
     return history->lives[op->life].state == HISTORY_COMMITTED &&
            (op->kind != HISTORY_WRITE || op->gone == HISTORY_NONE);

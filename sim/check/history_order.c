@@ -2,7 +2,7 @@
 #include "sim/check/history.h"
 
 bool history_order(struct schedule_book *book, const char *source, const struct schedule *schedule) {
-    enum { NEW, RUNNING, DONE, ROLLED_BACK, TOLD }; /* told: once is enough */
+    enum { NEW, RUNNING, DONE, ROLLED_BACK, REPORTED }; /* only a transaction's first mistake is reported */
     char *states = mem_new(schedule->txn_count, 1);
     size_t before = book->mistake_count;
     for (size_t i = 0; i < schedule->step_count; i++) {
@@ -18,11 +18,11 @@ bool history_order(struct schedule_book *book, const char *source, const struct 
                              "T%lld has been rolled back: to begin it anew write b%lld", number, number);
         } else if (*state == RUNNING && begins) {
             schedule_mistake(book, source, step->line, step->column, "T%lld has begun already", number);
-        } else if (*state != TOLD) {
+        } else if (*state != REPORTED) {
             *state = step->kind == SCHEDULE_COMMIT ? DONE : step->kind == SCHEDULE_ROLLBACK ? ROLLED_BACK : RUNNING;
             continue;
         }
-        *state = TOLD;
+        *state = REPORTED;
     }
     mem_free(states);
     return book->mistake_count == before;

@@ -1,4 +1,5 @@
-/* judge.c - the whole verdict, the levels, and the conflict graph for showing (judge.h). */
+/* judge.c - assembles the verdict on a schedule, checks the isolation levels, and lists the conflicts for display
+ * (judge.h). */
 #include "sim/check/judge.h"
 
 #include <stdlib.h>
@@ -16,8 +17,8 @@ static void break_level(struct verdict *verdict, enum judge_level level, const c
     }
 }
 
-/* What a snapshot taken at the first read or write cannot let through: an edge from one that had not committed then.
- * Cycles without two adjacent read-write edges need such an edge. */
+/* SI forbids reading or overwriting a version whose writer had not committed at the snapshot. A transaction takes
+ * its snapshot at its first read or write. This test also catches every cycle without two consecutive rw edges. */
 static void judge_snapshots(const struct judge_graph *graph, struct verdict *verdict) {
     const struct history *history = graph->history;
     for (size_t i = 0; i < graph->edge_count && !verdict->broken[JUDGE_SI].found; i++) {
@@ -37,7 +38,8 @@ static void judge_snapshots(const struct judge_graph *graph, struct verdict *ver
 }
 
 void judge_levels(const struct judge_graph *graph, struct verdict *verdict) {
-    /* The weakest level that forbids it; the stronger ones do too. */
+    /* `from` is the weakest level that forbids the anomaly. Stronger levels forbid it too, but SI only if `si` is
+     * set. */
     static const struct {
         enum anomaly_name name;
         enum judge_level from;
@@ -129,7 +131,7 @@ void verdict_free(struct verdict *verdict) {
     *verdict = (struct verdict){0};
 }
 
-/* --- the conflict graph, for showing --- */
+/* --- the conflict graph for display --- */
 
 struct pair {
     uint32_t from, to, first, second;
@@ -176,23 +178,23 @@ static int by_pair(const void *a, const void *b) {
     return 0;
 }
 
-static void tell_pairs(const struct judge_graph *graph, const struct pairs *pairs,
-                       void (*visit)(int64_t from, int64_t to, const char *steps, void *user), void *user) {
+static void visit_pairs(const struct judge_graph *graph, const struct pairs *pairs,
+                        void (*visit)(int64_t from, int64_t to, const char *steps, void *user), void *user) {
     enum { SHOWN_MAX = 4 };
     const struct history *history = graph->history;
     for (size_t i = 0; i < pairs->count;) {
         const struct pair *pair = &pairs->items[i];
         struct text steps = {0};
-        size_t told = 0, end = i;
+        size_t listed = 0, end = i;
         for (; end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to; end++) {
             const struct schedule_step *first = &history->schedule->steps[history->ops[pairs->items[end].first].step];
             const struct schedule_step *second = &history->schedule->steps[history->ops[pairs->items[end].second].step];
-            if (told++ < SHOWN_MAX) {
-                text_add(&steps, "%s%.*s before %.*s", told > 1 ? ", " : "", (int)first->length, first->text,
+            if (listed++ < SHOWN_MAX) {
+                text_add(&steps, "%s%.*s before %.*s", listed > 1 ? ", " : "", (int)first->length, first->text,
                          (int)second->length, second->text);
             }
         }
-        text_add(&steps, told > SHOWN_MAX ? ", ..." : "");
+        text_add(&steps, listed > SHOWN_MAX ? ", ..." : "");
         visit(history->schedule->txns[history->lives[graph->lives[pair->from]].txn],
               history->schedule->txns[history->lives[graph->lives[pair->to]].txn], text_string(&steps), user);
         text_free(&steps);
@@ -216,14 +218,14 @@ void judge_each_conflict(const struct schedule *schedule,
     }
     for (size_t i = 0; i < graph.edge_count; i++) {
         const struct history_op *a = &history.ops[graph.edges[i].first], *b = &history.ops[graph.edges[i].second];
-        if (!few || !conflict(&history, a, b)) { /* the others are among the pairs already */
+        if (!few || !conflict(&history, a, b)) { /* pair_all has added the other edges */
             add_pair(&graph, graph.edges[i].first, graph.edges[i].second, &pairs);
         }
     }
     if (pairs.count > 0) {
         qsort(pairs.items, pairs.count, sizeof *pairs.items, by_pair);
     }
-    tell_pairs(&graph, &pairs, visit, user);
+    visit_pairs(&graph, &pairs, visit, user);
     vector_free(&pairs);
     judge_graph_free(&graph);
     history_free(&history);

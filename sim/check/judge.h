@@ -1,8 +1,8 @@
-/* judge.h - judges a written schedule as it stands: one version of every row, steps in their order.
+/* judge.h - judges a written schedule. The steps run in the written order, on one version of each row.
  *
- * Serializability is that of the committed projection: steps of transactions that did not commit, and writes that were
- * taken back, make no edges. Definitions: docs/MODEL.md. All but view-serializability takes time nearly linear in the
- * number of steps; view-serializability is an exact search and is left open above JUDGE_VIEW_MAX transactions. */
+ * Serializability refers to the committed projection: uncommitted transactions and undone writes make no edges.
+ * docs/MODEL.md has the definitions. View-serializability needs an exhaustive search and is not judged above
+ * JUDGE_VIEW_MAX transactions. All other tests take nearly linear time in the number of steps. */
 #ifndef CCSIM_CHECK_JUDGE_H
 #define CCSIM_CHECK_JUDGE_H
 
@@ -35,31 +35,30 @@ enum judge_answer { JUDGE_NO, JUDGE_YES, JUDGE_OPEN };
 
 struct judge_finding {
     bool found;
-    struct text witness; /* a sentence */
+    struct text witness; /* a sentence that names the steps involved */
 };
 
 struct verdict {
     enum judge_answer properties[JUDGE_PROPERTIES];
-    struct text reasons[JUDGE_PROPERTIES]; /* a sentence, whatever the answer */
+    struct text reasons[JUDGE_PROPERTIES]; /* a sentence that explains each answer */
     struct judge_finding anomalies[ANOMALY_COUNT];
-    struct judge_finding broken[JUDGE_LEVELS]; /* found: the schedule is not what the level allows */
-    int64_t *order;                            /* transactions: a serial order, or the cycle */
+    struct judge_finding broken[JUDGE_LEVELS]; /* `found` is set if the level forbids the schedule */
+    int64_t *order;                            /* transaction numbers: a serial order, or else a cycle */
     size_t order_count;
     int64_t *members;                          /* the committed transactions, the smallest number first */
-    size_t committed, rolled_back, unfinished; /* transactions; an attempt that was rolled back counts as one */
+    size_t committed, rolled_back, unfinished; /* numbers of attempts */
     struct caveats caveats;                    /* what the fields above leave out or assume */
 };
 
 /* The answer to report. It is JUDGE_OPEN ("not judged") instead of a "yes" for serializability that leaves rows out. */
 enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_property property);
 
-/* Judges; false: the schedule's predicates visit too many rows, see HISTORY_OPS_MAX. */
+/* Fills the verdict. Returns false if the schedule's predicates visit too many rows (HISTORY_OPS_MAX). */
 bool judge(struct verdict *verdict, const struct schedule *schedule);
 void verdict_free(struct verdict *verdict);
 
-/* The conflict graph, every pair of conflicting transactions once: calls `visit` with the two numbers, in order, and
- * the steps that conflict. Of a schedule with more than JUDGE_PAIRS_MAX operations only neighbours in conflict are
- * told: the others follow from them. */
+/* Calls `visit` once for each edge of the conflict graph, with the two transaction numbers and the conflicting
+ * steps. Above JUDGE_PAIRS_MAX operations, it reports only direct conflicts. The others follow by transitivity. */
 enum { JUDGE_PAIRS_MAX = 500 };
 void judge_each_conflict(const struct schedule *schedule,
                          void (*visit)(int64_t from, int64_t to, const char *steps, void *user), void *user);

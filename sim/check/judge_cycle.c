@@ -1,9 +1,9 @@
-/* judge_cycle.c - cycles of the conflict graph: Adya's G0, G1c, G-single, G2-item and G2 by their definitions, each
- * with a short cycle as witness; the serial order or the cycle of the verdict.
+/* judge_cycle.c - finds a serial order of the conflict graph, or else a short cycle for each of Adya's G0, G1c,
+ * G-single, G2-item and G2 that occurs.
  *
- * An edge lies on a cycle if and only if both its ends are in one strongly connected component, which settles all but
- * G-single: a cycle with exactly one read-write edge u -> v needs a way from v back to u over the other kinds. Such
- * ways are looked for from 64 edges at once, a bit for each, in one pass over the components of the other kinds. */
+ * An edge is on a cycle exactly if both ends are in the same strongly connected component. This decides every class
+ * except G-single, which needs an rw edge u -> v and a path of ww and wr edges from v back to u. One pass over the
+ * ww/wr components searches such paths for 64 edges at once, with one bit per edge. */
 #include <string.h>
 
 #include "sim/base/check.h"
@@ -14,14 +14,14 @@ enum { WORK_MAX = 1000000, BATCH = 64 };
 struct search {
     const struct judge_graph *graph;
     unsigned path;
-    uint32_t *component;          /* ways stay within one; NULL: none known */
-    uint32_t *queue, *stamp, *by; /* by: the edge that led here */
+    uint32_t *component;          /* the component of each node; a path stays within one component */
+    uint32_t *queue, *stamp, *by; /* by[node] is the edge by which the search reached the node */
     uint32_t round;
     size_t work;
 };
 
-/* The shortest way from the end of `edge` back to its beginning, no longer than `longest` edges; adds it with the edge
- * itself to `cycle` in place of what that holds. */
+/* Finds the shortest cycle through `edge` with at most `longest` edges. If there is one, stores it in `cycle` in
+ * reverse order. */
 static bool close_cycle(struct search *search, uint32_t edge, size_t longest, struct judge_cycle *cycle) {
     const struct judge_graph *graph = search->graph;
     uint32_t from = graph->edges[edge].from, start = graph->edges[edge].to;
@@ -58,7 +58,7 @@ static bool close_cycle(struct search *search, uint32_t edge, size_t longest, st
     return true;
 }
 
-/* Edges were collected backwards and end anywhere: turn them round, the smallest transaction first. */
+/* Reverses the edges from close_cycle, and rotates the cycle so that it begins at the lowest transaction number. */
 static void straighten(const struct judge_graph *graph, struct judge_cycle *cycle) {
     size_t count = cycle->count, first = 0;
     uint32_t *items = mem_new(count, sizeof *items);
@@ -87,11 +87,11 @@ static void close_search(struct search *search) {
     mem_free(search->by);
 }
 
-/* Looks for ways back from up to BATCH edges; the first that has one, or HISTORY_NONE. `order`: the nodes, those of a
- * component together, in the direction of the edges. */
-static uint32_t first_with_way(const struct judge_graph *graph, const uint32_t *component, const uint32_t *order,
+/* Returns the first of up to BATCH edges that a path of ww and wr edges closes to a cycle, or HISTORY_NONE. `order`
+ * comes from sort_by_component. */
+static uint32_t first_on_cycle(const struct judge_graph *graph, const uint32_t *component, const uint32_t *order,
                                const uint32_t *edges, size_t count, uint64_t *reached) {
-    memset(reached, 0, graph->node_count * sizeof *reached); /* of components */
+    memset(reached, 0, graph->node_count * sizeof *reached); /* indexed by component */
     for (size_t i = 0; i < count; i++) {
         reached[component[graph->edges[edges[i]].to]] |= UINT64_C(1) << i;
     }
@@ -112,7 +112,7 @@ static uint32_t first_with_way(const struct judge_graph *graph, const uint32_t *
     return HISTORY_NONE;
 }
 
-/* Nodes in the direction of the edges: components are numbered against it. */
+/* Sorts the nodes by descending component number, which is a topological order of the components. */
 static void sort_by_component(const struct judge_graph *graph, const uint32_t *component, uint32_t count,
                               uint32_t *order) {
     size_t *begin = mem_new((size_t)count + 1, sizeof *begin);
@@ -128,7 +128,7 @@ static void sort_by_component(const struct judge_graph *graph, const uint32_t *c
     mem_free(begin);
 }
 
-/* An edge of a kind in `need` with a way back over dependencies, or HISTORY_NONE. */
+/* Returns an edge of a kind in `need` that a path of ww and wr edges closes to a cycle, or HISTORY_NONE. */
 static uint32_t find_single(const struct judge_graph *graph, unsigned need, const uint32_t *whole) {
     uint32_t *component = mem_new(graph->node_count, sizeof *component),
              *order = mem_new(graph->node_count, sizeof *order);
@@ -142,12 +142,12 @@ static uint32_t find_single(const struct judge_graph *graph, unsigned need, cons
             batch[count++] = e;
         }
         if (count == BATCH) {
-            found = first_with_way(graph, component, order, batch, count, reached);
+            found = first_on_cycle(graph, component, order, batch, count, reached);
             count = 0;
         }
     }
     if (found == HISTORY_NONE && count > 0) {
-        found = first_with_way(graph, component, order, batch, count, reached);
+        found = first_on_cycle(graph, component, order, batch, count, reached);
     }
     mem_free(component);
     mem_free(order);
@@ -181,7 +181,7 @@ bool judge_cycle_find(const struct judge_graph *graph, unsigned need, unsigned p
     return cycle->count > 0;
 }
 
-/* --- words --- */
+/* --- describing a cycle --- */
 
 static void add_edge_text(const struct judge_graph *graph, const struct judge_edge *edge, struct text *out) {
     const struct history *history = graph->history;
@@ -242,7 +242,7 @@ static void set_order(const struct judge_graph *graph, struct verdict *verdict) 
 void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
     static const struct {
         enum anomaly_name name;
-        unsigned need, path; /* an edge of these kinds, the others of those */
+        unsigned need, path; /* the arguments of judge_cycle_find */
     } kinds[] = {
         {ANOMALY_G0, JUDGE_WW, JUDGE_WW},
         {ANOMALY_G1C, JUDGE_DEPENDENCY, JUDGE_DEPENDENCY},

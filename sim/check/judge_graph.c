@@ -1,12 +1,15 @@
-/* judge_graph.c - the conflict graph of the committed projection (judge_parts.h), its orders and its components.
+/* judge_graph.c - builds the conflict graph of the committed projection (judge_parts.h), and finds its serial order
+ * and components.
  *
- * Rows: a read follows the last write; a write follows the last write and the reads since then. Predicates: a write
- * that changes what matches P follows the scans of P since the last such write of the same row, and a scan of P
- * follows the last such write of each row: the earlier ones come before through the row's own writes.
+ * Rows: a read gets an edge from the last write. A write gets edges from the last write and from the reads since
+ * then.
  *
- * Adya's graph is of versions: a read that saw a write which is not part of the projection does not depend on the one
- * before it, and a transaction that leaves a row matching as the version before it did has changed nothing, whatever it
- * did in between. */
+ * Predicates: a write *changes* P if it moves its row into or out of P. It gets edges from the scans of P since the
+ * row's previous change. A scan of P gets an edge from the last change of each row. Earlier changes reach it through
+ * ww edges.
+ *
+ * Adya's graph considers only committed versions, so two kinds of conflict get the kind JUDGE_STEPS instead: a read
+ * that saw a write outside the projection, and a change that the same transaction reverses before it commits. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,36 +21,36 @@ struct reader {
     uint32_t node, op;
 };
 struct row_now {
-    uint32_t write; /* last, or HISTORY_NONE */
-    uint32_t top;   /* what stands in the row, of the projection or not; those gone are dropped when looked at */
+    uint32_t write; /* the last write in the committed projection, or HISTORY_NONE */
+    uint32_t top;   /* the newest write, committed or not; undone writes are skipped on access */
     struct reader *items;
-    size_t count, capacity; /* reads since then, one of a transaction in a row */
+    size_t count, capacity; /* the reads since `write`; consecutive reads of one transaction count once */
 };
-/* A predicate and a row. */
+/* The writes that moved one row into or out of one predicate. */
 struct change {
-    uint32_t write;  /* the last that changed whether the row matches, or HISTORY_NONE */
-    uint32_t linked; /* so many of the predicate's scans come before it */
-    /* The same of changes by transactions that left it changed. */
+    uint32_t write;  /* the last write that changed whether the row matches, or HISTORY_NONE */
+    uint32_t linked; /* the number of scans of the predicate before `write` */
+    /* Like `write` and `linked`, but only for changes that their transaction did not reverse. */
     uint32_t lasting, lasting_linked;
 };
-/* What a transaction leaves in a row. */
+/* A transaction's final write of a row. */
 struct version {
-    uint32_t write, before; /* before: of the transaction whose version stands beneath, or HISTORY_NONE */
+    uint32_t write, before; /* `before` is the previous writer's final write, or HISTORY_NONE */
 };
 struct predicate_now {
-    struct change *changes; /* of rows; NULL: never scanned */
+    struct change *changes; /* indexed by row; NULL if the predicate is never scanned */
     struct reader *items;
-    size_t count, capacity; /* scans */
+    size_t count, capacity; /* the scans of the predicate so far */
 };
 struct building {
     struct judge_graph *graph;
     const struct history *history;
     struct row_now *rows;
     struct predicate_now *predicates;
-    struct version *versions; /* of touches */
+    struct version *versions; /* indexed by touch */
     uint32_t *scanned;
     size_t scanned_count;
-    uint64_t *known; /* the edges, a hash: transactions and kind; 0: free */
+    uint64_t *known; /* hash set of the edges, keyed by both nodes and the kind; 0: free slot */
     size_t known_count, known_size;
 };
 
@@ -72,7 +75,7 @@ static void grow_known(struct building *building) {
     mem_free(old);
 }
 
-/* Of two transactions one edge of a kind is enough: the first. */
+/* Registers an edge. Returns false if the two nodes already have an edge of this kind. */
 static bool is_new(struct building *building, uint64_t from, uint64_t to, uint64_t kind) {
     if (building->known_count * 2 >= building->known_size) {
         grow_known(building);
@@ -111,7 +114,7 @@ static void follow_read(struct building *building, uint32_t index) {
     }
 }
 
-/* Is the row in the predicate, or not, because of the writer, when all is done? */
+/* Whether the writer's final version moves the row into or out of the predicate. */
 static bool lasts(const struct building *building, uint32_t predicate, const struct history_op *op) {
     const struct history *history = building->history;
     const struct version *version = &building->versions[op->touch];
@@ -160,11 +163,11 @@ static void follow_write(struct building *building, uint32_t index) {
     row->write = index;
 }
 
-/* Does a write of the projection stand in the row at that time, or what was there at the start? */
-static bool stands_for_good(struct building *building, size_t row, uint32_t time) {
+/* Whether the row holds its initial content or a write of the committed projection at `time`. */
+static bool holds_committed(struct building *building, size_t row, uint32_t time) {
     const struct history *history = building->history;
     uint32_t *top = &building->rows[row].top;
-    while (*top != HISTORY_NONE && history->ops[*top].gone <= time) { /* HISTORY_NONE is later than all */
+    while (*top != HISTORY_NONE && history->ops[*top].gone <= time) { /* HISTORY_NONE exceeds every time */
         *top = history->ops[*top].seen;
     }
     return *top == HISTORY_NONE || history_counts(history, &history->ops[*top]);
@@ -176,7 +179,7 @@ static void follow_scan(struct building *building, uint32_t index) {
     size_t rows = building->history->schedule->row_count;
     for (size_t i = 0; i < rows; i++) {
         const struct change *changed = &now->changes[i];
-        bool seen = stands_for_good(building, i, index);
+        bool seen = holds_committed(building, i, index);
         if (seen && changed->lasting != HISTORY_NONE) {
             add_edge(building, changed->lasting, index, JUDGE_WR);
         }
@@ -187,7 +190,7 @@ static void follow_scan(struct building *building, uint32_t index) {
     vector_push(now, ((struct reader){.node = building->graph->nodes[op->life], .op = index}));
 }
 
-/* The last write of each transaction and row, and the one of another that stands beneath it in the end. */
+/* Finds each transaction's final write of each row, and the final write that precedes it. */
 static void find_versions(struct building *building) {
     const struct history *history = building->history;
     uint32_t *newest = mem_new(history->schedule->row_count, sizeof *newest);
@@ -210,7 +213,8 @@ static void find_versions(struct building *building) {
     mem_free(newest);
 }
 
-/* Every predicate that a committed transaction scans; writes before the scan count too. */
+/* Collects the predicates that committed transactions scan. They are needed in advance, because writes before a scan
+ * make edges too. */
 static void prepare_predicates(struct building *building) {
     const struct history *history = building->history;
     size_t rows = history->schedule->row_count;

@@ -1,20 +1,21 @@
-/* judge_skew.c - lost update, read skew and write skew: P4, A5A and A5B (Berenson et al. 1995, as docs/MODEL.md has
- * them).
+/* judge_skew.c - finds lost update (P4), read skew (A5A) and write skew (A5B). See Berenson et al. 1995 and
+ * docs/MODEL.md.
  *
- * P4 is found row by row: the first write of another behind a transaction's first read must lie before its own last
- * write. For the skews, pairs of transactions are looked at, but only such as overlap and meet on a row in the way the
- * definition asks for: T2 wrote, inside the life of T1, a row that T1 had read (A5A), or read, inside the life of T1, a
- * row that T1 wrote later (A5B; of two such transactions the one that read first plays T1). */
+ * P4 is found row by row: T2 writes the row between T1's first read and T1's last write.
+ *
+ * The skews compare pairs of transactions. To save time, a pair is compared only if this happened while T1 ran:
+ * - A5A: T2 wrote a row that T1 had read.
+ * - A5B: T2 read a row that T1 wrote later. T1 is the transaction that read first. */
 #include <string.h>
 
 #include "sim/check/judge_parts.h"
 
-/* Of a touch: operations, HISTORY_NONE where there is none. Writes taken back to a savepoint do not count. */
+/* The operations of one life on one row, or HISTORY_NONE. Writes undone by a rollback to a savepoint do not count. */
 struct span {
     uint32_t first_read, last_read, last_write;
 };
 
-/* Operations by row. */
+/* Operations grouped by row. Those of row r start at ops[begin[r]]. */
 struct rows {
     uint32_t *ops;
     size_t *begin;
@@ -24,12 +25,12 @@ struct skew {
     const struct history *history;
     struct verdict *verdict;
     struct span *spans;
-    struct rows all_writes;    /* of P4 */
-    struct rows reads, writes; /* of the skews: only those that can be part of one */
-    bool *is_read;             /* rows that anyone reads */
-    uint32_t *overwrites;      /* of lives: how many of those they write */
-    uint32_t *touch_of;        /* of rows: the touch of the transaction looked at, or HISTORY_NONE */
-    uint32_t *met;             /* of lives: the last that was compared with it, + 1 */
+    struct rows all_writes;    /* used to find lost updates */
+    struct rows reads, writes; /* only the operations that can be part of a skew */
+    bool *is_read;             /* for each row: whether any transaction reads it */
+    uint32_t *overwrites;      /* for each life: how many rows with is_read it writes */
+    uint32_t *touch_of;        /* for each row: the touch of the selected life, or HISTORY_NONE */
+    uint32_t *met;             /* for each life: 1 + the last life that was compared with it */
 };
 
 static bool kept(const struct history *history, const struct history_op *op) {
@@ -40,8 +41,8 @@ static bool committed(const struct history *history, uint32_t life) {
     return history->lives[life].state == HISTORY_COMMITTED;
 }
 
-/* The writes of a read skew are of a transaction that commits and writes two rows that are read, the first reads of a
- * write skew of one that commits and writes such a row beside the one that it reads. */
+/* Whether the operation can be part of a skew. Its transaction must commit. For a write (read skew), it must write
+ * two rows that are read. For a read (write skew), it must write another row that is read. */
 static bool can_skew(const struct skew *skew, const struct history_op *op) {
     uint32_t rows = skew->overwrites[op->life];
     bool writes_it = skew->is_read[op->row] && skew->spans[op->touch].last_write != HISTORY_NONE;
@@ -105,7 +106,7 @@ static void find_overwrites(struct skew *skew) {
     }
 }
 
-/* The place in the row's list of its first operation after `op`. */
+/* Returns the index in rows->ops of the row's first operation after `op`. */
 static size_t place_after(const struct rows *rows, uint32_t row, uint32_t op) {
     size_t low = rows->begin[row], high = rows->begin[row + 1];
     while (low < high) {
@@ -155,8 +156,8 @@ static void find_lost_updates(struct skew *skew) {
 
 /* --- pairs --- */
 
-/* The rows of one transaction, for looking up those of others. */
-static void look_at(struct skew *skew, uint32_t life, bool on) {
+/* Selects a life for comparison by entering its touches in touch_of. Removes them if `on` is false. */
+static void select_life(struct skew *skew, uint32_t life, bool on) {
     const struct history *history = skew->history;
     for (uint32_t t = history->lives[life].touches; t != HISTORY_NONE; t = history->touches[t].next_of_life) {
         if (history->touches[t].object < history->schedule->row_count) {
@@ -166,12 +167,12 @@ static void look_at(struct skew *skew, uint32_t life, bool on) {
 }
 
 static bool meet(struct skew *skew, uint32_t life, uint32_t second) {
-    bool anew = skew->met[second] != life + 1;
+    bool is_new = skew->met[second] != life + 1;
     skew->met[second] = life + 1;
-    return anew && second != life && committed(skew->history, second);
+    return is_new && second != life && committed(skew->history, second);
 }
 
-/* The touch of the life looked at on the row of another's touch, or NULL. */
+/* Returns the selected life's span on the row of `touch`, or NULL if it never accessed that row. */
 static const struct span *span_opposite(const struct skew *skew, uint32_t touch) {
     uint32_t object = skew->history->touches[touch].object;
     bool row = object < skew->history->schedule->row_count;
@@ -180,7 +181,8 @@ static const struct span *span_opposite(const struct skew *skew, uint32_t touch)
 
 static bool both(uint32_t a, uint32_t b) { return a != HISTORY_NONE && b != HISTORY_NONE; }
 
-/* r1(x), then `second` writes x and y and commits, then r1(y): x is the one read first but y. */
+/* Looks for this pattern: the selected life reads x, `second` writes x and y and commits, the selected life reads y.
+ * For x it takes the earliest read of a row other than y. */
 static bool read_skew(struct skew *skew, uint32_t second) {
     const struct history *history = skew->history;
     uint32_t end = history->lives[second].end, best[2] = {HISTORY_NONE, HISTORY_NONE};
@@ -238,7 +240,8 @@ static void find_read_skews(struct skew *skew, uint32_t life) {
     }
 }
 
-/* r1(x) and r2(y), then w1(y) and w2(x): `t` is the touch of `second` on y. */
+/* Looks for r1(x) and r2(y), followed by w1(y) and w2(x). T1 is the selected life, T2 is `second`, and `y` is a
+ * touch of T2. */
 static bool write_skew_on(struct skew *skew, uint32_t second, uint32_t y) {
     const struct history *history = skew->history;
     const struct span *mine_y = span_opposite(skew, y), *its_y = &skew->spans[y];
@@ -297,9 +300,9 @@ static void each_life(struct skew *skew, enum anomaly_name name, void (*find)(st
     const struct history *history = skew->history;
     memset(skew->met, 0, history->life_count * sizeof *skew->met);
     for (uint32_t life = 0; life < history->life_count && !skew->verdict->anomalies[name].found; life++) {
-        look_at(skew, life, true);
+        select_life(skew, life, true);
         find(skew, life);
-        look_at(skew, life, false);
+        select_life(skew, life, false);
     }
 }
 

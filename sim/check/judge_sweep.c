@@ -1,32 +1,32 @@
-/* judge_sweep.c - what one pass over the operations finds: the phenomena P0 to P3, recoverable, cascadeless, strict and
- * rigorous, and reads of what was taken back or overwritten (Adya's G1a and G1b).
+/* judge_sweep.c - one pass over the operations finds P0 to P3, G1a and G1b. It also decides whether the schedule is
+ * recoverable, cascadeless, strict and rigorous.
  *
- * For every row and predicate two lists are kept: the unfinished transactions that have written it (a write taken back
- * to a savepoint no longer counts) and those that have read it. A step conflicts with the first of the list that is not
- * its own: as each transaction is in a list once, that is one of the first two. */
+ * Each row and predicate has two lists of unfinished transactions: its writers and its readers. An undone write no
+ * longer counts. A step conflicts with the first other transaction in a list. Each transaction is listed at most
+ * once, so only the first two entries need a test. */
 #include "sim/check/judge_parts.h"
 
 struct link {
-    uint32_t before, after; /* touches */
+    uint32_t before, after; /* the neighbouring touches in the list */
     bool in;
 };
 
 struct mark {
     struct link reading, writing;
-    uint32_t first_read, first_write; /* operations; first_write: of those that count */
-    uint32_t writes;                  /* that count */
+    uint32_t first_read, first_write; /* indices of operations; first_write ignores undone writes */
+    uint32_t writes;                  /* the number of writes that have not been undone */
 };
 
 struct object {
-    uint32_t readers, writers; /* touches */
+    uint32_t readers, writers; /* the first touch of each list */
 };
 
 struct sweep {
     const struct history *history;
     struct verdict *verdict;
-    struct mark *marks;     /* of touches */
+    struct mark *marks;     /* indexed by touch */
     struct object *objects; /* rows, then predicates */
-    uint32_t *scanned;      /* predicates that some scan asks for */
+    uint32_t *scanned;      /* the predicates that the schedule scans */
     size_t scanned_count;
 };
 
@@ -61,7 +61,7 @@ static void drop(struct sweep *sweep, uint32_t *head, uint32_t touch, bool writi
     }
 }
 
-/* A touch in the list that is not of this life, or HISTORY_NONE. */
+/* Returns a touch of another life from the list, or HISTORY_NONE. */
 static uint32_t other(const struct sweep *sweep, uint32_t head, uint32_t life, bool writing) {
     if (head == HISTORY_NONE || sweep->history->touches[head].life != life) {
         return head;
@@ -80,7 +80,7 @@ static void deny(struct sweep *sweep, enum judge_property property, const char *
 
 /* --- reads --- */
 
-/* What the read tells about the one whose write it saw. */
+/* Checks how and when the writer of the value that was read ends. This decides cascadeless, recoverable and G1a. */
 static void judge_source(struct sweep *sweep, uint32_t index) {
     const struct history *history = sweep->history;
     const struct history_op *op = &history->ops[index];
@@ -158,7 +158,7 @@ static void judge_scan(struct sweep *sweep, uint32_t index) {
 
 /* --- writes --- */
 
-/* A row that matched, or that matches now, under a predicate that an unfinished transaction has looked for. */
+/* Finds P3: before or after the write, the row matches a predicate that another unfinished transaction has scanned. */
 static void judge_phantom(struct sweep *sweep, uint32_t index) {
     const struct history *history = sweep->history;
     const struct history_op *op = &history->ops[index];
@@ -240,7 +240,7 @@ static void judge_op(struct sweep *sweep, uint32_t index) {
     }
 }
 
-/* A committed transaction saw a version that its committed writer replaced later. */
+/* Finds G1b: a committed transaction read a version that its committed writer replaced later. */
 static void judge_intermediate(struct sweep *sweep) {
     const struct history *history = sweep->history;
     uint32_t *last = mem_new(history->touch_count, sizeof *last);

@@ -1,7 +1,7 @@
-/* judge_versions.c - the serialization graph of versions, and what follows from it. See judge_versions.h.
+/* judge_versions.c - builds and judges the multiversion serialization graph (judge_versions.h).
  *
- * The versions of a row stand in one chain, each behind the one it names; a version's place in it is what reads are
- * compared by. The graph goes to the same search for orders and cycles that judges written schedules. */
+ * The versions of a row form a chain. A version's *place* is its position in the chain, from 1. Place 0 is the
+ * initial row. The search for orders and cycles is the same as for written schedules (judge_cycle.c). */
 #include "sim/check/judge_versions.h"
 
 #include <stdlib.h>
@@ -18,9 +18,9 @@ struct chain {
 struct versions {
     const struct versions_history *input;
     struct verdict *verdict;
-    struct chain *chains; /* of rows */
-    uint32_t *places;     /* of operations: place of the version written, or seen, in the chain, from 1; 0: the start */
-    struct history history; /* for the words */
+    struct chain *chains;   /* indexed by row */
+    uint32_t *places;       /* for each operation: the place of the version that it wrote or read */
+    struct history history; /* the input in the form that judge_say needs */
     struct judge_graph graph;
 };
 
@@ -34,7 +34,7 @@ static const struct versions_life *life_at(const struct versions *versions, uint
 
 /* ---- Chains ---- */
 
-/* The place of a life's version of a row, from 1; 0: of what was there at the start. */
+/* Returns the place of the life's version in the row's chain, or 0 if the life has none. */
 static uint32_t place_of(const struct versions *versions, uint32_t row, uint32_t life) {
     const struct chain *chain = &versions->chains[row];
     for (size_t i = chain->count; i-- > 0;) {
@@ -71,7 +71,7 @@ static void build_chains(struct versions *versions) {
     }
 }
 
-/* Does the version at that place (0: the start) belong to what the predicate asks for? */
+/* Whether the row's version at `place` matches the predicate. Place 0 is the initial row. */
 static bool belongs(const struct versions *versions, uint32_t row, uint32_t place, uint32_t predicate) {
     const struct schedule_row *start = &versions->input->schedule->rows[row];
     bool present = start->present;
@@ -107,7 +107,7 @@ static void add_edge(struct versions *versions, uint32_t first, uint32_t second,
         .from = graph->nodes[from], .to = graph->nodes[to], .kind = kind, .first = first, .second = second};
 }
 
-/* From who saw a version to who wrote the next one; its own does not count. */
+/* Adds an rw edge from the reader to the next other transaction that wrote the row. */
 static void overwritten(struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
     const struct chain *chain = &versions->chains[op->row];
@@ -119,7 +119,8 @@ static void overwritten(struct versions *versions, uint32_t read) {
     }
 }
 
-/* A scan passed the row by: who made it so, and who changed that later. */
+/* For a row that did not match a scan: adds a wr edge from the writer that took it out of the predicate, and an rw
+ * edge to the next writer that makes it match. */
 static void passed_by(struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
     const struct chain *chain = &versions->chains[op->row];
@@ -221,7 +222,7 @@ static void build_graph(struct versions *versions) {
     }
 }
 
-/* What the words of the verdict need to know of operations and lives. */
+/* Converts the operations and lives for judge_say, and counts the lives by outcome. */
 static void build_history(struct versions *versions) {
     const struct versions_history *input = versions->input;
     struct history *history = &versions->history;
@@ -257,7 +258,7 @@ static void build_history(struct versions *versions) {
     }
 }
 
-/* ---- Reads of what was not committed ---- */
+/* ---- Dirty reads ---- */
 
 static void set(struct versions *versions, enum judge_property property, bool good, const char *why) {
     struct verdict *verdict = versions->verdict;
@@ -268,7 +269,7 @@ static void set(struct versions *versions, enum judge_property property, bool go
     }
 }
 
-static void judge_dirt(struct versions *versions) {
+static void judge_dirty_reads(struct versions *versions) {
     set(versions, JUDGE_RECOVERABLE, true, "who committed saw only what had been committed before");
     set(versions, JUDGE_CASCADELESS, true, "every read saw a committed version");
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
@@ -308,13 +309,13 @@ static void judge_dirt(struct versions *versions) {
 
 /* ---- Lost update and skews ---- */
 
-/* The life's first read of an operation in `ops`, its own write of a row: the operation or VERSIONS_NONE. */
+/* Returns the operation that installed the life's version of the row, or VERSIONS_NONE. */
 static uint32_t write_of(const struct versions *versions, uint32_t life, uint32_t row) {
     uint32_t place = place_of(versions, row, life);
     return place > 0 ? versions->chains[row].items[place - 1] : VERSIONS_NONE;
 }
 
-/* T1 saw a version of x, another wrote the next, T1 wrote one behind that. */
+/* Finds P4: T1 read a version of x, T2 wrote the next version, and T1 wrote a later one. */
 static void find_lost_update(struct versions *versions, uint32_t read) {
     const struct versions_op *op = op_at(versions, read);
     uint32_t own = place_of(versions, op->row, op->life);
@@ -332,8 +333,8 @@ static bool are_concurrent(const struct versions *versions, uint32_t a, uint32_t
     return left->first < right->end && right->first < left->end;
 }
 
-/* `read` saw x from before `other` wrote it. Did the reader see what `other` wrote of y? Or write y, from before which
- * `other` saw it? */
+/* T1 read x (`read`), and T2 wrote a later version of x (`other`). It is a read skew if T1 then read T2's write of
+ * y. It is a write skew if T2 read y and T1 wrote a later version of y. */
 static void find_skews(struct versions *versions, uint32_t read, uint32_t other) {
     const struct versions_op *first = op_at(versions, read), *written = op_at(versions, other);
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
@@ -379,15 +380,15 @@ static void judge_skew(struct versions *versions) {
     }
 }
 
-/* ---- View ---- */
+/* ---- View-serializability ---- */
 
-/* A serial order of the committed in which every read sees a version of the same writer (a scan: one that belongs or
- * not, as it did) and every row ends with the same writer's. */
+/* The search for a serial order in which every read sees the same version and every row ends with the same version.
+ * A row that did not match a scan may have any version that does not match. */
 struct view {
     const struct versions *versions;
     uint32_t order[JUDGE_VIEW_MAX];
     bool used[JUDGE_VIEW_MAX];
-    uint32_t *now; /* of rows: the place of the version that stands there in the serial order */
+    uint32_t *now; /* for each row: the place of its current version in the serial order */
 };
 
 static bool read_fits(const struct view *view, uint32_t read) {
@@ -399,7 +400,8 @@ static bool read_fits(const struct view *view, uint32_t read) {
     return now == seen;
 }
 
-/* Does the life see the same as it did? Its reads are of others' versions, so they come before its own writes. */
+/* Whether the life reads the same versions if it runs next. Reads of its own versions are not in the history, so its
+ * writes do not matter here. */
 static bool life_fits(const struct view *view, uint32_t life) {
     for (uint32_t i = 0; i < view->versions->input->op_count; i++) {
         const struct versions_op *op = op_at(view->versions, i);
@@ -469,7 +471,7 @@ static void judge_view_of(struct versions *versions) {
     mem_free(view.now);
 }
 
-/* ---- All of it ---- */
+/* ---- The verdict ---- */
 
 void judge_versions(struct verdict *verdict, const struct versions_history *input) {
     struct versions versions = {.input = input, .verdict = verdict};
@@ -481,7 +483,7 @@ void judge_versions(struct verdict *verdict, const struct versions_history *inpu
     for (size_t i = 0; i < versions.graph.node_count; i++) {
         verdict->members[i] = input->schedule->txns[input->lives[versions.graph.lives[i]].txn];
     }
-    judge_dirt(&versions);
+    judge_dirty_reads(&versions);
     if (!input->without_phenomena) {
         judge_skew(&versions);
     }

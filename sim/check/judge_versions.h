@@ -1,36 +1,36 @@
-/* judge_versions.h - judges what ran over several versions of every row: reads say which version they saw, versions
- * what they stand behind. The serialization graph has an edge from a version's writer to who saw it and to the
- * writer of the next version, and from who saw a version to the writer of the next (Bernstein, Goodman 1983; Adya
- * 2000, predicates included).
+/* judge_versions.h - judges a multiversion history. Each read names the version that it saw, and each version names
+ * its predecessor.
  *
- * Strict, rigorous and P0 to P3 speak of one version in its order of time: here they are left open and not looked
- * for. */
+ * The serialization graph has edges from a version's writer to its readers and to the next writer, and from its
+ * readers to the next writer (Bernstein, Goodman 1983; with predicates: Adya 2000).
+ *
+ * Strict, rigorous and P0 to P3 are defined only for single-version histories, so they are not judged. */
 #ifndef CCSIM_CHECK_JUDGE_VERSIONS_H
 #define CCSIM_CHECK_JUDGE_VERSIONS_H
 
 #include "sim/check/judge.h"
 
-#define VERSIONS_NONE UINT32_MAX /* no life: the row as it was at the start; no predicate */
+#define VERSIONS_NONE UINT32_MAX /* no operation, no predicate, or no life (the writer of an initial row) */
 
 /* An attempt of a transaction. */
 struct versions_life {
-    uint32_t txn;     /* of the schedule */
+    uint32_t txn;     /* index into schedule->txns */
     unsigned attempt; /* 1, 2, ... */
     bool committed, ended;
-    uint32_t first, last, end; /* operations; end: VERSIONS_NONE while unfinished */
+    uint32_t first, last, end; /* indices of operations; `end` is VERSIONS_NONE while unfinished */
 };
 
-/* A read of a row, or a version installed, in the order of time: its index is its time. */
+/* A read of a row, or the install of a version. An operation's index serves as its time. */
 struct versions_op {
     uint32_t life, row;
     bool write;
-    uint32_t other;     /* read: the writer of the version seen; write: of the one it stands behind */
-    uint32_t predicate; /* of a read by a scan, else VERSIONS_NONE */
-    bool matched;       /* by a scan: the version seen is one of those asked for */
-    bool absent;        /* write: the row is not there in this version */
-    int64_t value;      /* write */
+    uint32_t other;     /* the life that wrote the version that was read or overwritten */
+    uint32_t predicate; /* set for a read by a scan, otherwise VERSIONS_NONE */
+    bool matched;       /* for a read by a scan: the version matches the predicate */
+    bool absent;        /* for a write: the version deletes the row */
+    int64_t value;      /* for a write: the new value */
     uint32_t statement; /* the statement that wrote the version; 0 for a read of a committed version */
-    uint32_t step;      /* of the schedule, for the witness */
+    uint32_t step;      /* index into schedule->steps, for the witness */
 };
 
 struct versions_history {

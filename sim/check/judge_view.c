@@ -1,14 +1,15 @@
-/* judge_view.c - view-serializability of the committed projection, by exact search over the serial orders.
+/* judge_view.c - decides view-serializability of the committed projection by an exhaustive search over the serial
+ * orders.
  *
- * In an equivalent serial order every read sees a write of the same transaction as in the schedule (or the row as it
- * was at the start), the last write of every row is the same, and every scan finds the same rows. A transaction may be
- * placed next if the rows that it reads before writing them were last written by those from whom it read them; what it
- * reads after writing it must be its own in the schedule already. */
+ * In an equivalent serial order, every read sees the same writer (or the initial row) as in the schedule, every row
+ * has the same last write, and every scan finds the same rows. A transaction can run next if each row that it reads
+ * has the required last writer. A read after the transaction's own write must see that write in the schedule too, or
+ * no order exists. */
 #include <string.h>
 
 #include "sim/check/judge_parts.h"
 
-/* Before the transaction runs, `row` must hold a write of the same transaction as `seen`; of scans, see fits(). */
+/* Before the transaction runs, the last writer of `row` must be the writer of `seen`. For scans, see fits(). */
 struct need {
     uint32_t row, seen, predicate;
 };
@@ -23,11 +24,11 @@ struct member {
 struct view {
     const struct history *history;
     struct member members[JUDGE_VIEW_MAX];
-    uint32_t *member_of; /* lives */
+    uint32_t *member_of; /* for each life: its index in `members`, or HISTORY_NONE */
     size_t count;
-    uint32_t *now;  /* of rows: the last write; while collecting, in the schedule; while searching, in the order */
-    uint32_t *last; /* of rows, in the whole schedule */
-    uint32_t *own;  /* of touches: the transaction's last write so far */
+    uint32_t *now;  /* for each row: the latest write, in the schedule (collect) or in the serial order (place) */
+    uint32_t *last; /* for each row: the last write in the whole schedule */
+    uint32_t *own;  /* for each touch: the transaction's last write so far */
     bool possible;
 };
 
@@ -52,8 +53,8 @@ static void collect_read(struct view *view, const struct history_op *op, uint32_
     }
 }
 
-/* Is meeting `offered` as good as meeting `wanted`? A scan must match the row or not, as it did: what it then read is a
- * read of its own. */
+/* Whether seeing the write `offered` is equivalent to seeing `wanted`. For a scan, both must match or both must not.
+ * The read of a matching row is checked separately. */
 static bool fits(const struct view *view, uint32_t row, uint32_t predicate, uint32_t wanted, uint32_t offered) {
     const struct history *history = view->history;
     if (predicate == SCHEDULE_NONE || wanted == offered) {
@@ -63,7 +64,7 @@ static bool fits(const struct view *view, uint32_t row, uint32_t predicate, uint
     return out == (history_match(history, predicate, row, history_image_of(history, row, offered)) == HISTORY_NO);
 }
 
-/* `own`: of rows, the scanning transaction's last write. */
+/* own[row] is the scanning transaction's last write of the row. */
 static void collect_scan(struct view *view, const struct history_op *op, uint32_t member, const uint32_t *own) {
     for (uint32_t row = 0; row < view->history->schedule->row_count; row++) {
         if (own[row] != HISTORY_NONE) {
@@ -105,7 +106,8 @@ static void collect(struct view *view) {
     mem_free(own);
 }
 
-/* May the transaction come next, after those of the set `placed`? Not after one whose write must remain. */
+/* Whether the transaction can run after the set `placed`. It must read from the right writers, and it must not
+ * overwrite a row's final write. */
 static bool can_run(const struct view *view, const struct member *member, unsigned placed) {
     const struct history *history = view->history;
     for (size_t i = 0; i < member->results.count; i++) {
@@ -132,10 +134,11 @@ static void exchange(struct view *view, struct member *member) {
     }
 }
 
-/* Tries to place the transactions not yet in `placed`, a set, behind those that are; depth at most JUDGE_VIEW_MAX. */
+/* Tries to extend the order with the transactions outside the bit set `placed`. Recurses at most JUDGE_VIEW_MAX
+ * levels deep. */
 static bool place(struct view *view, unsigned placed, uint32_t *order, size_t depth) {
     if (depth == view->count) {
-        return true; /* each row has its last write: nobody who wrote it came after that one's transaction */
+        return true; /* can_run has ensured that each row ends with its final write */
     }
     for (uint32_t m = 0; m < view->count; m++) {
         struct member *member = &view->members[m];
@@ -145,7 +148,7 @@ static bool place(struct view *view, unsigned placed, uint32_t *order, size_t de
         exchange(view, member);
         order[depth] = m;
         bool found = place(view, placed | 1U << m, order, depth + 1);
-        exchange(view, member); /* back */
+        exchange(view, member); /* undoes the first exchange */
         if (found) {
             return true;
         }

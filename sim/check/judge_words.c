@@ -1,4 +1,4 @@
-/* judge_words.c - the sentences of verdicts: operations told as steps of the schedule. */
+/* judge_words.c - formats the sentences of a verdict, which name operations by their steps in the schedule. */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>

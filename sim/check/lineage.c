@@ -1,5 +1,5 @@
-/* lineage.c - see the header. Each row has its committed versions in version order; a version is superseded by all that
- * stand above it. Nothing is forgotten: it takes less than the text that tells it. */
+/* lineage.c - lists the committed versions of each row in version order (lineage.h). Nothing is pruned, because the
+ * lists are smaller than the history file. */
 #include "sim/check/lineage.h"
 
 #include <string.h>
@@ -10,24 +10,24 @@
 #define uthash_free(block, size) mem_free(block)
 #include <uthash.h>
 
-struct bequest {
+struct lineage_version {
     uint64_t writer, seq;
 };
 
 struct row_name {
     int64_t key;
-    uint64_t table; /* wide: no padding, it is compared byte by byte */
+    uint64_t table; /* 64 bits avoid padding, because the key is compared byte by byte */
 };
 
 struct lineage_row {
     struct row_name name;
-    struct bequest *items; /* in version order */
+    struct lineage_version *items; /* in version order */
     size_t count, capacity;
     UT_hash_handle hh;
 };
 
 struct lineage {
-    struct lineage_row *rows; /* a hash */
+    struct lineage_row *rows; /* a uthash table */
 };
 
 struct lineage *lineage_new(void) {
@@ -46,7 +46,7 @@ void lineage_free(struct lineage *lineage) {
 
 static struct lineage_row *find_row(const struct lineage *lineage, uint16_t table, int64_t key) {
     struct row_name name;
-    memset(&name, 0, sizeof name); /* the padding is part of the hash */
+    memset(&name, 0, sizeof name); /* uthash reads every byte of the key */
     name.key = key;
     name.table = table;
     struct lineage_row *row = NULL;
@@ -54,7 +54,7 @@ static struct lineage_row *find_row(const struct lineage *lineage, uint16_t tabl
     return row;
 }
 
-/* The place above the version of `writer`: 0 if there is none. */
+/* Returns the index after `writer`'s version, or 0 if the row has no such version. */
 static size_t place_above(const struct lineage_row *row, uint64_t writer) {
     size_t at = row->count;
     while (at > 0 && row->items[at - 1].writer != writer) {
@@ -67,15 +67,15 @@ void lineage_add(struct lineage *lineage, uint16_t table, int64_t key, uint64_t 
     struct lineage_row *row = find_row(lineage, table, key);
     if (row == NULL) {
         row = mem_new(1, sizeof *row);
-        row->name.key = key; /* the rest is zero, padding too */
+        row->name.key = key;
         row->name.table = table;
         HASH_ADD(hh, lineage->rows, name, sizeof row->name, row);
     }
-    vector_push(row, ((struct bequest){0}));
+    vector_push(row, ((struct lineage_version){0}));
     size_t above = under != 0 ? place_above(row, under) : 0;
     size_t at = above > 0 ? above - 1 : row->count - 1;
     memmove(row->items + at + 1, row->items + at, (row->count - 1 - at) * sizeof *row->items);
-    row->items[at] = (struct bequest){.writer = writer, .seq = seq};
+    row->items[at] = (struct lineage_version){.writer = writer, .seq = seq};
 }
 
 static bool committed_from(const struct lineage_row *row, size_t at, uint64_t seq) {

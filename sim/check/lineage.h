@@ -1,4 +1,5 @@
-/* lineage.h - which versions of each row had been superseded by when: what a history file implies and need not say. */
+/* lineage.h - records when each version of a row was superseded. The reader of history files uses it to detect reads
+ * of outdated versions. */
 #ifndef CCSIM_CHECK_LINEAGE_H
 #define CCSIM_CHECK_LINEAGE_H
 
@@ -10,12 +11,13 @@ struct lineage;
 struct lineage *lineage_new(void);
 void lineage_free(struct lineage *lineage);
 
-/* The attempt committed as number `seq`, leaving a version beneath that of `under`, or, if that is 0, the newest. */
+/* Adds a version that `writer` installed in commit number `seq`. It goes beneath `under`'s version, or on top if
+ * `under` is 0. */
 void lineage_add(struct lineage *lineage, uint16_t table, int64_t key, uint64_t writer, uint64_t under, uint64_t seq);
 
-/* Was the version of `writer` (0: of the loader) superseded by one that had been committed with number `seq`? */
+/* Whether a commit up to number `seq` superseded `writer`'s version. Writer 0 is the initial load. */
 bool lineage_superseded(const struct lineage *lineage, uint16_t table, int64_t key, uint64_t writer, uint64_t seq);
-/* The same of the version right beneath that of `under`. */
+/* Like lineage_superseded, for the version directly beneath `under`'s version. */
 bool lineage_superseded_beneath(const struct lineage *lineage, uint16_t table, int64_t key, uint64_t under,
                                 uint64_t seq);
 

@@ -15,7 +15,7 @@ static size_t hash(const char *name, size_t length) {
     return (size_t)(sum ^ sum >> 32);
 }
 
-/* Where the name is, or would be. */
+/* Returns the name's slot, or the free slot where it belongs. */
 static size_t slot_of(const struct names *names, const char *name, size_t length) {
     size_t mask = names->slot_count - 1, at = hash(name, length) & mask;
     for (; names->slots[at] != 0; at = (at + 1) & mask) {
@@ -37,7 +37,8 @@ static void grow(struct names *names) {
 }
 
 uint32_t names_find(const struct names *names, const char *name, size_t length) {
-    return names->slot_count == 0 ? NAMES_NONE : names->slots[slot_of(names, name, length)] - 1; /* 0 - 1: none */
+    /* free: 0 - 1 = NAMES_NONE */
+    return names->slot_count == 0 ? NAMES_NONE : names->slots[slot_of(names, name, length)] - 1;
 }
 
 uint32_t names_add(struct names *names, const char *name, size_t length) {

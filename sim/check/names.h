@@ -6,9 +6,9 @@
 #include <stdint.h>
 
 struct names {
-    char **items; /* by number */
+    char **items; /* the names, indexed by number */
     size_t count, capacity;
-    uint32_t *slots; /* number + 1, or 0: free; a power of two of them */
+    uint32_t *slots; /* each holds a number + 1, or 0 if free; slot_count is a power of two */
     size_t slot_count;
 };
 
@@ -16,7 +16,7 @@ struct names {
 
 /* The number of a name (`length` bytes), or NAMES_NONE. */
 uint32_t names_find(const struct names *names, const char *name, size_t length);
-/* The same; a new name gets the next number. */
+/* Returns the number of a name. A new name gets the next number. */
 uint32_t names_add(struct names *names, const char *name, size_t length);
 void names_free(struct names *names);
 

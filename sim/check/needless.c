@@ -1,16 +1,17 @@
-/* needless.c - refusals that no cycle demanded.
+/* needless.c - counts false positives: attempts that were aborted to prevent a cycle that would not have formed.
  *
- * A refused attempt is kept until everybody it overlapped has ended. Then it is put beside those that committed as if it
- * had committed at the instant it was refused: it read what it read, and its versions are the newest of their rows at
- * that instant. If no cycle leads through it the refusal was needless, a false positive.
- *   into it  wr and ww from the writers of what it read and would have replaced; rw from those who read a row that it
- *            would have changed, or scanned a range that it would have changed, on a snapshot older than its end
- *   out of it  rw to those who wrote over what it read. What others wrote later on rows of its own does not count: had it
- *            committed they would have built on that, or been refused.
- * Who began after its end is no overlap, but may be on the way round.
+ * A refused attempt is kept until all overlapping attempts have ended. It is then treated as if it had committed at
+ * the time of its abort, with its versions as the newest of their rows. If no cycle passes through it, the abort was
+ * unnecessary. Its edges are:
+ * - Incoming wr and ww edges from the writers of the versions that it read or would have replaced.
+ * - Incoming rw edges from transactions that read a row or range that it would have changed, if their snapshot is
+ *   older than the abort.
+ * - Outgoing rw edges to transactions that overwrote what it read. Rows that it wrote itself are excluded: after its
+ *   commit, later writers would have built on its version or been refused.
+ * A cycle may also pass through transactions that began after the abort.
  *
- * Nothing is linked: its edges are computed from both sides when it is judged. Until then it counts as running, so what
- * its edges lead to is not forgotten (graph.h), and memory stays bounded by concurrency. */
+ * The attempt's versions never enter the chains. Until it is judged, it counts as running, so the nodes that it
+ * reaches are not pruned (graph.h). Memory use depends only on the concurrency. */
 #include "sim/check/certifier.h"
 #include "sim/check/certifier_parts.h"
 
@@ -68,7 +69,7 @@ static bool is_built_on(const struct node *refused, const struct install *instal
     return false;
 }
 
-/* rw: would the refused one have changed what the node read? */
+/* Whether the refused attempt would have changed something that `node` read, which is an rw edge. */
 static bool is_overwritten(const struct graph *graph, const struct node *node, const struct node *refused) {
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct access *access = &node->accesses.items[i];

@@ -1,7 +1,7 @@
-/* predicate.c - the edges that scans make: which version of each row of its range a scan saw, visited or not.
+/* predicate.c - computes the edges of scans. They depend on which version of each row in its range a scan saw.
  *
- * A row that the scan visited is among its accesses, with the version it saw. A row it did not visit was absent for
- * everybody at the instant the scan passed its place: that is when the next visited key was read, or the scan ended. */
+ * A visited row is among the scan's accesses, with its version. An unvisited row was absent for all transactions
+ * when the scan passed its key. That moment is the read of the next visited key, or the end of the scan. */
 #include "sim/check/graph.h"
 
 static bool member(const struct scan *scan, int64_t key, int64_t value, bool absent) {
@@ -42,8 +42,8 @@ static size_t place_of(const struct node *node, const struct scan *scan, int64_t
 
 enum passing { PASSING_VISITED, PASSING_OLDER, PASSING_SEEN, PASSING_MISSED };
 
-/* What the version of the row was to the scan when it passed: what it saw, older or newer than that. A version that is
- * put beneath others later is older. */
+/* Classifies a version of an unvisited row: the scan saw it (SEEN), saw a newer one (OLDER), or saw an older one
+ * (MISSED). A version inserted later beneath the seen version is OLDER. */
 static enum passing passing_of(const struct node *node, const struct scan *scan, const struct install *install) {
     size_t place = place_of(node, scan, install->key);
     if (place < scan->to && node->accesses.items[place].key == install->key) {
@@ -55,11 +55,11 @@ static enum passing passing_of(const struct node *node, const struct scan *scan,
             return PASSING_OLDER;
         }
     }
-    /* There in time, and present: then it cannot be what was seen. */
+    /* The scan found no row, so it cannot have seen a version in which the row exists. */
     return install->writer->seq > passed || !install->after_absent ? PASSING_MISSED : PASSING_SEEN;
 }
 
-/* Of a visited row that did not match: the first later version that changes that. */
+/* For a visited row that did not match: visits the edge to the first later version that matches. */
 static bool edge_of_peek(const struct graph *graph, struct node *node, const struct scan *scan,
                          const struct access *access, void (*visit)(void *context, const struct edge *edge),
                          void *context) {
@@ -76,7 +76,8 @@ static bool edge_of_peek(const struct graph *graph, struct node *node, const str
     return true;
 }
 
-/* Of rows not visited: only what was installed since the scan began can have been missed. */
+/* Visits the rw edges for rows that the scan did not visit. It can have missed only versions installed since it
+ * began. */
 static bool edges_of_missed(const struct graph *graph, struct node *node, const struct scan *scan,
                             void (*visit)(void *context, const struct edge *edge), void *context) {
     bool any = false;
@@ -163,7 +164,8 @@ bool predicate_saw_leave(const struct node *node, const struct install *install)
     return false;
 }
 
-/* What the scan saw of the version's row: its own, or one above that on which the version would stand? */
+/* Whether the scan saw a version that would hide `install`: its own, an uncommitted one, or one newer than
+ * install->behind's. */
 static bool saw_newer(const struct graph *graph, const struct node *node, const struct scan *scan,
                       const struct install *install) {
     size_t place = place_of(node, scan, install->key);

@@ -1,5 +1,4 @@
-/* recording.c - writes what is reported to the certifier as a history file, one event a line; the form is described in
- * docs/history-format.md. */
+/* recording.c - writes the certifier's events to a history file, one per line (docs/history-format.md). */
 #include "sim/check/recording.h"
 
 #include <inttypes.h>

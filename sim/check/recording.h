@@ -1,4 +1,5 @@
-/* recording.h - history files: a run's history as text, one event a line (docs/history-format.md), and their judgement. */
+/* recording.h - writes and judges history files, which list the events of a run, one per line
+ * (docs/history-format.md). */
 #ifndef CCSIM_CHECK_RECORDING_H
 #define CCSIM_CHECK_RECORDING_H
 
@@ -9,14 +10,14 @@
 #include "sim/base/text.h"
 #include "sim/check/certifier.h"
 
-/* The first line of every history file: what begins with it is one. */
+/* The first line of a history file. It identifies the format. */
 extern const char recording_magic[];
 
-extern const char recording_sights[];           /* by enum certifier_sight */
-extern const char *const recording_operators[]; /* by enum condition_operator */
+extern const char recording_sights[];           /* the letter of each enum certifier_sight */
+extern const char *const recording_operators[]; /* the text of each enum condition_operator */
 
 struct recording_verdict {
-    enum certifier_level level; /* what the history was held to */
+    enum certifier_level level; /* the level against which the history was checked */
     struct certifier_counts counts;
     struct text witness;
     uint64_t attempts, aborts, unfinished;
@@ -31,8 +32,8 @@ void recording_skip_locked(struct certifier *certifier, const struct node *txn);
 enum { RECORDING_LINE_BYTES = 1024 };
 size_t recording_next_line(FILE *file, char line[RECORDING_LINE_BYTES], uint64_t *number);
 
-/* Judges the history that `file` holds, the magic line included. `level`: hold it to that, or to the level that the
- * file names (CERTIFIER_LEVELS). False, with `source:line: sentence` in *error, if it is no history. */
+/* Reads a history file from its first line and checks it against `level`. CERTIFIER_LEVELS selects the level that
+ * the file names. For an invalid file, returns false and adds "source:line: message" to *error. */
 bool certifier_judge_history(FILE *file, const char *source, enum certifier_level level,
                              struct recording_verdict *verdict, struct text *error);
 void recording_verdict_free(struct recording_verdict *verdict);

@@ -1,6 +1,7 @@
-/* recording_read.c - reads a history file line by line and reports it to a certifier, as the run itself did. That a read
- * is of a dead version is worked out here, from what was installed and committed before the reader began: the word in
- * the file can add to it, and its absence hides nothing. */
+/* recording_read.c - reads a history file and replays its events to a certifier.
+ *
+ * Reads of superseded versions are detected from the earlier commits (lineage.h), even if the file does not mark
+ * them `dead`. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -14,20 +15,20 @@
 
 enum { OPERATORS = CONDITION_GE + 1, TABLES_MAX = 65536 };
 
-/* A version to be left at the commit. */
+/* A version that the attempt installs if it commits. */
 struct leaving {
     int64_t key;
     uint64_t under;
     uint16_t table;
 };
 
-/* An attempt: under way, or rolled back (node NULL). */
+/* A running or aborted attempt. `node` is NULL after an abort. */
 struct attempt {
-    uint64_t id, begin_seq; /* commits before it began */
+    uint64_t id, begin_seq; /* begin_seq is the number of commits before the attempt began */
     VECTOR(struct leaving) leaves;
     struct node *node;
     uint32_t statement;
-    int64_t last_key; /* of the reads of this statement */
+    int64_t last_key; /* the key of the current statement's latest read */
     bool read_any, descends;
     bool passed_rows; /* the statement passed over rows, and no `q` line has accounted for them */
     bool left_out;    /* the attempt passed over rows that cannot be judged */
@@ -36,17 +37,17 @@ struct attempt {
 
 struct reader_state {
     struct certifier *certifier;
-    struct attempt *attempts; /* a hash */
+    struct attempt *attempts; /* a uthash table, keyed by id */
     struct lineage *lineage;
     uint64_t commits;
     struct recording_verdict *verdict;
-    bool level_asked; /* a level was asked for, and no excuse is taken */
+    bool level_asked; /* the caller chose the level, so an `excused` line is ignored */
     struct text *error;
     const char *source;
     uint64_t line, newest_id;
-    bool held_to_other; /* level than its own */
+    bool held_to_other; /* the caller's level differs from the level in the file */
     int64_t now_ns;
-    char *rest; /* of the line */
+    char *rest; /* the unread part of the line */
 };
 
 static bool bad(struct reader_state *state, const char *sentence) {
@@ -170,7 +171,7 @@ static bool take_level_name(struct reader_state *state, enum certifier_level *le
     return false;
 }
 
-/* A history that is held to another level than its own is held to that throughout. */
+/* Reads the level of one attempt. It is ignored if the caller has overridden the file's level. */
 static bool event_level(struct reader_state *state) {
     struct attempt *attempt = take_attempt(state);
     enum certifier_level level = CERTIFIER_SER, holds = CERTIFIER_SER;
@@ -222,7 +223,7 @@ static bool take_flags(struct reader_state *state, struct certifier_read *read) 
     return true;
 }
 
-/* Superseded by one that had been committed when the attempt began? */
+/* Whether the version read was superseded by a commit before the attempt began. */
 static bool is_dead(const struct reader_state *state, const struct attempt *attempt,
                     const struct certifier_read *read) {
     if (read->dirty || read->writer == attempt->id) {
@@ -327,7 +328,7 @@ static bool event_fail(struct reader_state *state) {
     }
     certifier_fail(state->certifier, attempt->node, statement);
     attempt->passed_rows = false;
-    attempt->descends = true; /* it has no scan any more */
+    attempt->descends = true; /* rejects a later `q` line for the failed statement */
     return take_end(state);
 }
 
@@ -418,7 +419,7 @@ static bool event_table(struct reader_state *state) {
     return take_end(state);
 }
 
-/* Held to another level than its own it has no excuse. */
+/* An `excused` line allows reads of aborted writes, unless the caller chose the level. */
 static bool event_excused(struct reader_state *state) {
     if (!state->level_asked) {
         certifier_excuse_aborted_reads(state->certifier);

@@ -92,7 +92,7 @@ static int by_id(const void *a, const void *b) {
                                  : (left->setting != NULL) - (right->setting != NULL);
 }
 
-/* The id that a row has by an id line or, x y z, by default. */
+/* Finds the row's id from an id line, or the default id of x, y or z. Returns false if it has neither. */
 static bool find_given(const struct schedule_parser *parser, const char *name, struct given_id *given) {
     uint32_t number = names_find(&parser->setting_names, name, strlen(name));
     *given = (struct given_id){.name = name};
@@ -105,7 +105,8 @@ static bool find_given(const struct schedule_parser *parser, const char *name, s
     return name[0] >= 'x' && name[0] <= 'z' && name[1] == '\0';
 }
 
-/* x y z have 1 2 3, rows of an id line what it says, the others 4, 5, ... in order of appearance, as far as free. */
+/* Assigns the row ids. An id line takes precedence. Otherwise x, y and z get 1, 2 and 3, and the other rows get the
+ * free ids from 4 upwards, in order of appearance. */
 static void give_ids(struct schedule_parser *parser, struct schedule *schedule) {
     VECTOR(struct given_id) givens = {0};
     struct given_id given;
@@ -167,7 +168,7 @@ static void make_predicates(struct schedule_parser *parser, struct schedule *sch
     }
 }
 
-/* Takes the strings over from a table of names and leaves that empty. */
+/* Empties a table of names and returns its strings, which the caller then owns. */
 static char **take_names(struct names *names, size_t *count) {
     char **items = names->items;
     *count = names->count;
@@ -243,7 +244,7 @@ static struct schedule_marks *marks_of(struct schedule_parser *parser, uint32_t 
     return &parser->marks.items[txn];
 }
 
-/* Goes back to the newest savepoint of that name; those after it are gone. */
+/* Resolves a rollback to the newest savepoint with the step's name, and discards later savepoints. */
 static void go_back(struct schedule_parser *parser, struct schedule_marks *marks, struct schedule_step *step) {
     for (size_t i = marks->count; i-- > 0;) {
         if (marks->items[i].name == step->savepoint) {
@@ -304,7 +305,7 @@ void schedule_read_steps(struct schedule_parser *parser) {
     }
 }
 
-/* What --init and --pred say; the texts cannot change it. */
+/* Reads --init and --pred. They override the header lines of the text. */
 static void read_arguments(struct schedule_parser *parser, const struct schedule_header *header) {
     const char *source = parser->source;
     parser->line = 1;

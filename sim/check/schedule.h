@@ -1,13 +1,13 @@
-/* schedule.h - written schedules: what `ccsim check` judges and `ccsim play` plays, parsed.
+/* schedule.h - parses the written schedules for `ccsim check` and `ccsim play`.
  *
- * A text holds lines: `# comment`, header lines (`init x=10 y=20`, `pred P: v>=10` or short `P: v>=10`, `id x=7`) and
- * schedules, one a line; a line that begins with a blank goes on with the schedule above it. A header line holds for
- * the schedules below it, until another `init` (or `pred` of the same name, `id` of the same row) replaces it.
+ * Each line of a text is a `# comment`, a header line (`init x=10 y=20`, `pred P: v>=10` or `P: v>=10`, `id x=7`) or
+ * a schedule. An indented line continues the schedule above it. A header line applies to the schedules below it
+ * until it is replaced: by another `init`, a `pred` of the same name, or an `id` of the same row.
  *
  * Textbook spellings, tables and files with one step on each line are read too (docs/SCHEDULES.md).
  *
- * Everything is numbered: rows, predicates, transactions and savepoint names are indices into the schedule's tables,
- * in order of first appearance. All mistakes of a text are collected; with any there are no schedules to use. */
+ * Steps refer to rows, predicates, transactions and savepoints by index, in order of first appearance. The parser
+ * collects all mistakes of a text. If there are any, the schedules must not be used. */
 #ifndef CCSIM_CHECK_SCHEDULE_H
 #define CCSIM_CHECK_SCHEDULE_H
 
@@ -18,7 +18,7 @@
 #include "sim/base/condition.h"
 #include "sim/base/memory.h"
 
-/* Bounds with a message. Constants and steps are bounded so that no sum of the former leaves int64_t. */
+/* Limits of the input. Constants and steps are limited so that no sum of constants overflows int64_t. */
 enum {
     SCHEDULE_STEPS_MAX = 1000000,
     SCHEDULE_NAME_MAX = 64,
@@ -47,33 +47,33 @@ enum schedule_kind {
 
 /* What a write or insert puts into its row. */
 enum schedule_form {
-    SCHEDULE_ANY,       /* w1(x): nothing is said about the value */
+    SCHEDULE_ANY,       /* w1(x): an unspecified value */
     SCHEDULE_CONSTANT,  /* w1(x,5): constant */
     SCHEDULE_ADD,       /* w1(x,+=5) w1(x,-=5): the row's current value + constant, in one statement */
-    SCHEDULE_LAST_READ, /* w1(x,$y+1): what this transaction last read of row `row`, + constant */
-    SCHEDULE_INSIDE,    /* w1(x,@y+1): what row `row` has, read inside the statement, + constant */
+    SCHEDULE_LAST_READ, /* w1(x,$y+1): the value of `row` that the transaction last read, + constant */
+    SCHEDULE_INSIDE,    /* w1(x,@y+1): the value of `row`, read within the statement, + constant */
 };
 
 struct schedule_value {
     enum schedule_form form;
-    uint32_t row; /* of SCHEDULE_LAST_READ and SCHEDULE_INSIDE, else SCHEDULE_NONE */
+    uint32_t row; /* set for SCHEDULE_LAST_READ and SCHEDULE_INSIDE, otherwise SCHEDULE_NONE */
     int64_t constant;
 };
 
 struct schedule_step {
     enum schedule_kind kind;
     uint32_t txn;                  /* index into txns */
-    uint32_t first_row, row_count; /* its rows: row_list[first_row ...]; 0 with a predicate, and where there are none */
-    uint32_t predicate;            /* or SCHEDULE_NONE */
-    struct schedule_value value;   /* of writes and inserts */
-    bool conditional;              /* if=: only where the current value is `expected` */
+    uint32_t first_row, row_count; /* the step's range in row_list; empty if the step has a predicate */
+    uint32_t predicate;            /* index into predicates, or SCHEDULE_NONE */
+    struct schedule_value value;   /* set for writes and inserts */
+    bool conditional;              /* if=: the step writes only if the current value is `expected` */
     int64_t expected;
     bool nowait, skip;                     /* u and s: NOWAIT, SKIP LOCKED */
     uint32_t limit;                        /* q, u, s with a predicate: LIMIT; 0: none */
-    bool read_only, deferrable, immediate; /* b; deferrable implies read_only */
-    uint8_t level;                         /* b: enum certifier_level + 1, what it asks for; 0: nothing is said */
-    uint32_t savepoint;                    /* p and f: index into savepoints, the names */
-    uint32_t target;                       /* f: the index of the p step that it goes back to */
+    bool read_only, deferrable, immediate; /* flags of a begin step; deferrable implies read_only */
+    uint8_t level;                         /* for a begin step: the requested enum certifier_level + 1, or 0 */
+    uint32_t savepoint;                    /* for p and f steps: index into savepoints */
+    uint32_t target;                       /* for an f step: the index of the p step that set its savepoint */
     const char *text;                      /* in the standard notation, `length` bytes, not terminated */
     uint32_t length;
     uint32_t line, column; /* from 1; a column is a byte */
@@ -82,13 +82,13 @@ struct schedule_step {
 struct schedule_row {
     char *name;
     int64_t id;
-    bool present; /* at the start; without `init` every row named is, with value 0 */
+    bool present; /* the row exists at the start; without `init`, all rows exist with value 0 */
     int64_t value;
 };
 
 struct schedule_predicate {
     char *name;
-    bool declared; /* else it matches every row */
+    bool declared; /* an undeclared predicate matches every row */
     struct condition condition;
 };
 
@@ -97,15 +97,15 @@ struct schedule {
     size_t row_count;
     struct schedule_predicate *predicates;
     size_t predicate_count;
-    int64_t *txns; /* the number of each: r12(x) is of transaction 12 */
+    int64_t *txns; /* the written number of each transaction: 12 for r12(x) */
     size_t txn_count;
     char **savepoints;
     size_t savepoint_count;
     uint32_t *row_list;
     struct schedule_step *steps;
     size_t step_count;
-    bool with_init; /* an init line or --init says which rows are there */
-    uint32_t line;  /* where it begins */
+    bool with_init; /* an init line or --init lists the initial rows */
+    uint32_t line;  /* the schedule's first line in the text */
 };
 
 struct schedule_mistake {
@@ -114,18 +114,18 @@ struct schedule_mistake {
     char *sentence;
 };
 
-/* What was read from one or several texts. {0} is the empty one. */
+/* The schedules, mistakes and warnings of one or more texts. {0} is an empty book. */
 struct schedule_book {
     struct schedule *schedules; /* in order; not to be used while there are mistakes */
     size_t count, capacity;
     struct schedule_mistake *mistakes;
     size_t mistake_count, mistake_capacity;
-    VECTOR(struct schedule_mistake) warnings; /* doubts about valid input; of each kind the first in a text */
+    VECTOR(struct schedule_mistake) warnings; /* at most one of each kind per text */
     char **texts;                             /* copies of what was parsed: the steps point into them */
     size_t text_count, text_capacity;
 };
 
-/* Header lines from the command line; they replace those of the texts (a predicate or a row by its name). */
+/* Header lines from the command line. They override the texts' init lines, and predicates of the same name. */
 struct schedule_header {
     const char *const *inits; /* "x=10,y=20" */
     size_t init_count;
@@ -133,18 +133,18 @@ struct schedule_header {
     size_t predicate_count;
 };
 
-/* Parses `size` bytes and adds the schedules, or the mistakes, to the book. `source` names the text in messages and
- * outlives the book; the text is copied. `header` may be NULL; its mistakes are told as those of `--init`, `--pred`. */
+/* Parses a copy of `size` bytes and adds the schedules or mistakes to the book. `source` names the text in messages
+ * and must outlive the book. `header` may be NULL. Its mistakes are reported with the source `--init` or `--pred`. */
 void schedule_parse(struct schedule_book *book, const char *source, const char *text, size_t size,
                     const struct schedule_header *header);
 void schedule_book_free(struct schedule_book *book);
 
-/* Adds a mistake; the step's place is where it stands. Beyond SCHEDULE_MISTAKES_MAX none are added. */
+/* Adds a mistake at the given position, unless the book already has SCHEDULE_MISTAKES_MAX mistakes. */
 void schedule_mistake(struct schedule_book *book, const char *source, uint32_t line, uint32_t column,
                       const char *format, ...) __attribute__((format(printf, 5, 6)));
 
-/* Does the text look like a schedule rather than like the name of a file: has it a bracket or a blank, is it empty, or
- * one word that begins as a step does: c1, r1, b1:ro? */
+/* Whether an argument is a schedule rather than a file name: it is empty, contains a bracket, semicolon or blank, or
+ * begins like a step (c1, b1:ro). */
 bool schedule_looks_like(const char *text);
 
 #endif

@@ -48,7 +48,7 @@ static bool end_of_header(struct schedule_parser *parser) {
     return parser->at == parser->end || *parser->at == '#';
 }
 
-/* `x=10`, into `settings` if it is new there. */
+/* Reads a pair such as `x=10`. `what` names the number in messages. */
 static bool read_setting(struct schedule_parser *parser, const char *what, struct schedule_setting *setting) {
     const char *start = parser->at;
     size_t length = schedule_name_length(parser);
@@ -144,7 +144,7 @@ static bool read_operator(struct schedule_parser *parser, struct condition *cond
     return schedule_fail(parser, parser->at, "expected a comparison: = != < <= > >=");
 }
 
-/* `v` or `id`, `% 3`, comparison, constant; or `true`. */
+/* Reads `true`, or a comparison such as `v >= 10` or `id % 3 = 0`. */
 static bool read_condition(struct schedule_parser *parser, struct condition *condition) {
     static const char *const subjects[] = {"v", "id", "true"};
     const char *start = parser->at;
@@ -184,7 +184,7 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
     return schedule_integer(parser, "the constant to compare with", &condition->constant);
 }
 
-/* Replaces the predicate of that name; what the command line fixed stays. */
+/* Adds a predicate or replaces the one with the same name. A predicate from the command line is never replaced. */
 static void declare(struct schedule_parser *parser, const struct schedule_predicate *predicate) {
     for (size_t i = 0; i < parser->declared.count; i++) {
         if (parser->declared.items[i].name == predicate->name) {

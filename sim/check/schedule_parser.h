@@ -1,5 +1,5 @@
-/* schedule_parser.h - what the files of the schedule parser share: the place being read, and the schedule in the
- * making. Private to schedule*.c. */
+/* schedule_parser.h - the state of the schedule parser: the position in the text, the header lines, and the current
+ * schedule. Private to schedule*.c. */
 #ifndef CCSIM_CHECK_SCHEDULE_PARSER_H
 #define CCSIM_CHECK_SCHEDULE_PARSER_H
 
@@ -52,7 +52,7 @@ struct schedule_setting {
     uint32_t line, column;
 };
 
-/* A savepoint that can be gone back to, and all of one transaction, oldest first. */
+/* A valid savepoint. schedule_marks lists the savepoints of one transaction, oldest first. */
 struct schedule_mark {
     uint32_t name, step;
 };
@@ -64,7 +64,7 @@ struct schedule_marks {
 struct schedule_parser {
     struct schedule_book *book;
     const char *source;
-    const char *line_start, *at, *end; /* of the current line */
+    const char *line_start, *at, *end; /* the current line and the read position in it */
     uint32_t line;
     int64_t implied_txn; /* for steps without a number: from the column, or from a `T1:` earlier in the line */
     bool joins_lines;    /* the text is read as having one step on each line */
@@ -72,14 +72,14 @@ struct schedule_parser {
     bool warned[SCHEDULE_WARNINGS];
 
     /* the header so far */
-    struct names setting_names; /* keeps the strings */
+    struct names setting_names; /* owns the names in inits, ids and declared */
     VECTOR(struct schedule_setting) inits;
-    VECTOR(struct schedule_setting) ids; /* by the number of the name; no name where none is given */
+    VECTOR(struct schedule_setting) ids; /* indexed like setting_names; `name` is NULL if no id is given */
     VECTOR(struct schedule_predicate) declared;
-    bool with_init, init_fixed; /* fixed: by the command line */
-    size_t declared_fixed;      /* so many of `declared` are the command line's */
+    bool with_init, init_fixed; /* init_fixed: --init overrides the init lines */
+    size_t declared_fixed;      /* the number of leading entries of `declared` that come from --pred */
 
-    /* the schedule in the making */
+    /* the schedule being read */
     bool open;
     bool follows;                /* only a line break separates it from the previous schedule */
     bool prefixed;               /* one of its steps has the form `T1:R(A)` */
@@ -90,10 +90,10 @@ struct schedule_parser {
     struct names rows, predicates, txns, savepoints;
     VECTOR(uint32_t) row_list;
     VECTOR(struct schedule_step) steps;
-    VECTOR(struct schedule_marks) marks; /* of each transaction */
+    VECTOR(struct schedule_marks) marks; /* the savepoints of each transaction */
 };
 
-/* A mistake at a place of the current line. */
+/* Reports a mistake at position `at` of the current line. */
 void schedule_note(struct schedule_parser *parser, const char *at, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 #define schedule_fail(...) (schedule_note(__VA_ARGS__), false)
@@ -110,13 +110,13 @@ static inline bool schedule_upper(char c) { return c >= 'A' && c <= 'Z'; }
 static inline bool schedule_letter(char c) { return schedule_upper(c) || (c >= 'a' && c <= 'z'); }
 static inline bool schedule_blank(char c) { return c == ' ' || c == '\t' || c == '\r'; }
 void schedule_skip_blanks(struct schedule_parser *parser);
-/* The length of the name at the place read: letters, digits and `_` that begin with a letter. */
+/* Returns the length of the name at parser->at, or 0. A name is a letter followed by letters, digits and `_`. */
 size_t schedule_name_length(const struct schedule_parser *parser);
 /* Reads [+-] digits; `what` names it in messages. */
 bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t *value);
 
-/* The whole line is a header line. */
-void schedule_init_line(struct schedule_parser *parser, bool add); /* add: to what there is, else in its place */
+/* Each of these functions reads the rest of a header line. */
+void schedule_init_line(struct schedule_parser *parser, bool add); /* `add` keeps the earlier initial values */
 void schedule_id_line(struct schedule_parser *parser);
 void schedule_predicate_line(struct schedule_parser *parser);
 

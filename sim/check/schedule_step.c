@@ -1,6 +1,5 @@
-/* schedule_step.c - the grammar of one step, `w12(x,+=5,if=3)`: read from left to right, each mistake told at the byte
- * where it shows. Blanks are allowed inside the brackets. Every name is entered as a row here; schedule_names.c
- * separates the predicates later. */
+/* schedule_step.c - parses one step, such as `w12(x,+=5,if=3)`. Each mistake is reported with its column. Blanks are
+ * allowed inside the brackets. Every name is entered as a row here; schedule_names.c separates the predicates later. */
 #include "sim/check/schedule_parser.h"
 
 #include <inttypes.h>
@@ -9,17 +8,17 @@
 
 #include "sim/base/text.h"
 
-/* What may stand in the brackets of a step, and behind them. */
+/* The parts that a kind of step accepts in and after its brackets. */
 enum {
-    ROWS = 1,       /* row names, */
-    ONE_ROW = 2,    /* one only, */
-    PREDICATE = 4,  /* or a predicate */
+    ROWS = 1,       /* names of rows */
+    ONE_ROW = 2,    /* at most one name */
+    PREDICATE = 4,  /* a predicate instead of rows */
     VALUE = 8,      /* a value */
     CONDITION = 16, /* +=, if= */
     PATIENCE = 32,  /* :nowait, :skip */
     LIMIT = 64,     /* :1, with a predicate */
     SAVEPOINT = 128,
-    FLAGS = 256 /* of begin */
+    FLAGS = 256 /* the flags of a begin step, such as :ro */
 };
 
 static const unsigned grammar[SCHEDULE_KINDS] = {
@@ -50,7 +49,7 @@ static bool at_char(const struct schedule_parser *parser, char c) {
     return parser->at < parser->end && *parser->at == c;
 }
 
-/* `c` and the blanks around it, if it stands here. */
+/* Skips blanks. If `c` follows, skips it and further blanks and returns true. */
 static bool take_char(struct schedule_parser *parser, char c) {
     schedule_skip_blanks(parser);
     if (!at_char(parser, c)) {
@@ -61,7 +60,7 @@ static bool take_char(struct schedule_parser *parser, char c) {
     return true;
 }
 
-/* Numbers the name that stands here; `what` is expected. */
+/* Reads a name and stores its number in *number. `what` describes the name in messages. */
 static bool take_name(struct schedule_parser *parser, const char *what, struct names *names, uint32_t *number) {
     size_t length = schedule_name_length(parser);
     if (length == 0) {
@@ -79,7 +78,7 @@ static bool take_row(struct schedule_parser *parser, uint32_t *row) {
     return take_name(parser, "a row", &parser->rows, row);
 }
 
-/* +N or -N behind `$y` and `@y`, if any. */
+/* Reads the optional +N or -N after `$y` or `@y`. */
 static bool take_sum(struct schedule_parser *parser, int64_t *constant) {
     schedule_skip_blanks(parser);
     return !(at_char(parser, '+') || at_char(parser, '-')) || schedule_integer(parser, "what is added", constant);
@@ -157,7 +156,7 @@ static bool take_condition(struct reading *reading) {
     return schedule_integer(parser, "the value that if= compares with", &reading->step->expected);
 }
 
-/* What follows the row of a write or insert: `,value`, `,if=value`, both or nothing. */
+/* Reads the optional `,value` and `,if=value` after the row of a write or insert. */
 static bool take_values(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
     bool more = take_char(parser, ',') || take_char(parser, '=');
@@ -287,7 +286,7 @@ static bool take_brackets(struct reading *reading, bool opened) {
     return true;
 }
 
-/* --- what follows: flags --- */
+/* --- flags after the brackets --- */
 
 static bool refuse_flag(struct reading *reading, const char *start) {
     static const char *const of_begin[] = {"ro", "deferrable", "immediate", "ru", "rc", "rr", "si", "ser"};
@@ -332,7 +331,7 @@ static bool take_limit(struct reading *reading) {
     return true;
 }
 
-/* The level of b1:rc, + 1; 0: it is none. */
+/* Returns the level that a flag such as the `rc` of b1:rc names, plus 1. Returns 0 for other flags. */
 static uint8_t level_of(const struct reading *reading, const char *start, size_t length) {
     static const char *const names[] = {"ru", "rc", "rr", "si", "ser"};
     for (size_t i = 0; (reading->takes & FLAGS) != 0 && i < sizeof names / sizeof names[0]; i++) {

@@ -1,9 +1,10 @@
-/* witness.c - the first fault of a run in words: the transactions of the cycle, the rows, the edges, the times. */
+/* witness.c - describes the first anomaly of a run: its transactions, edges, rows and times. */
 #include <inttypes.h>
 
 #include "sim/check/certifier_parts.h"
 
-/* The first broken promise is kept, and before there is one the first anomaly. */
+/* Whether a new anomaly replaces the witness, which is then cleared. The first broken promise takes precedence over
+ * the first anomaly. */
 static bool is_wanted(struct certifier *certifier, bool breaks) {
     if (certifier->witness_breaks || (!breaks && certifier->witness.length > 0)) {
         return false;
