@@ -170,7 +170,7 @@ static bool match_read(struct certifier *certifier, struct node *node, const str
         after->writer->held = true;
     }
     if (node->level == CERTIFIER_SI && seen != NULL && seen->writer->seq > node->snapshot_seq) {
-        found_nameless(certifier, node, access, "it read what was committed after its snapshot");
+        found_nameless(certifier, node, access, "a transaction read a version that was committed after its snapshot");
     }
     return after != NULL;
 }
@@ -202,7 +202,8 @@ static bool match_reads(struct certifier *certifier, struct node *node) {
 static void match_overwritten(struct certifier *certifier, struct node *node, const struct install *install) {
     if (install->older != NULL && install->older->writer->seq > node->snapshot_seq) {
         struct access replaced = {.key = install->key, .table = install->table, .writer = install->older->writer->id};
-        found_nameless(certifier, node, &replaced, "it overwrote what was committed after its snapshot");
+        found_nameless(certifier, node, &replaced,
+                       "a transaction overwrote a version that was committed after its snapshot");
     }
 }
 
@@ -228,7 +229,8 @@ static void match_dead(struct certifier *certifier, struct node *node) {
     for (size_t i = 0; i < node->accesses.count; i++) {
         const struct access *access = &node->accesses.items[i];
         if (access->dead && node->level >= CERTIFIER_RR) {
-            found_nameless(certifier, node, access, "it read a version that had been replaced before it began");
+            found_nameless(certifier, node, access,
+                           "a transaction read a version that had been replaced before it began");
         }
     }
 }
@@ -374,7 +376,7 @@ void certifier_abort(struct certifier *certifier, struct node *txn) {
         struct access first = {
             .key = txn->installs.items[0].key, .table = txn->installs.items[0].table, .writer = txn->id};
         txn->end_ns = *certifier->now_ns;
-        found_nameless(certifier, txn, &first, "it published what was then rolled back");
+        found_nameless(certifier, txn, &first, "a transaction published a version and was then rolled back");
     }
     if (txn->seen_dirty) {
         txn->seq = ++certifier->seq;

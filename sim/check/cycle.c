@@ -128,7 +128,7 @@ enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *
             return stages[i].name;
         }
     }
-    CHECK_MSG(false, "a cycle was found and is gone");
+    CHECK_MSG(false, "cycle_classify needs a cycle through the start node");
     return FLAW_COUNT;
 }
 

@@ -12,10 +12,10 @@ bool history_order(struct schedule_book *book, const char *source, const struct 
         bool begins = step->kind == SCHEDULE_BEGIN;
         if (*state == DONE) {
             schedule_mistake(book, source, step->line, step->column,
-                             "T%lld has committed: what follows needs another number", number);
+                             "T%lld has committed. Use another transaction number for later steps", number);
         } else if (*state == ROLLED_BACK && !begins) {
             schedule_mistake(book, source, step->line, step->column,
-                             "T%lld has been rolled back: to begin it anew write b%lld", number, number);
+                             "T%lld has been rolled back. To restart it, write b%lld", number, number);
         } else if (*state == RUNNING && begins) {
             schedule_mistake(book, source, step->line, step->column, "T%lld has begun already", number);
         } else if (*state != REPORTED) {

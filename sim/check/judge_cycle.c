@@ -191,10 +191,10 @@ static void add_edge_text(const struct judge_graph *graph, const struct judge_ed
     case JUDGE_RW: judge_say(history, out, "%T read %R (%S) before %T wrote it (%S)", a, a, a, b, b); break;
     default:
         if (edge->kind == JUDGE_PREDICATE_RW || history->ops[a].kind == HISTORY_SCAN) {
-            judge_say(history, out, "%T looked for %P (%S) before %T changed with %R what matches (%S)", a, a, a, b, b,
-                      b);
+            judge_say(history, out, "%T scanned %P (%S) before %T changed whether %R matches (%S)", a, a, a, b, b, b);
         } else if (history->ops[b].kind == HISTORY_SCAN) {
-            judge_say(history, out, "%T changed with %R what matches %P (%S) before %T looked (%S)", a, a, b, a, b, b);
+            judge_say(history, out, "%T changed whether %R matches %P (%S) before %T scanned it (%S)", a, a, b, a, b,
+                      b);
         } else {
             judge_say(history, out, "%T wrote %R (%S) before %T read it (%S)", a, a, a, b, b);
         }

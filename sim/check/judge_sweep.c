@@ -100,7 +100,7 @@ static void judge_source(struct sweep *sweep, uint32_t index) {
         bool whole = history->ops[write->gone].kind == HISTORY_END;
         deny(sweep, JUDGE_RECOVERABLE,
              whole ? "%T read %R from %T and committed, but %T was rolled back"
-                   : "%T read %R from %T and committed, but %T took that write back",
+                   : "%T read %R from %T and committed, but %T undid that write",
              index, index, op->seen, op->seen);
         judge_found(history, sweep->verdict, ANOMALY_G1A,
                     "%T committed after reading %R (%S) as written by %T (%S), a write that was rolled back", index,
@@ -142,8 +142,8 @@ static void judge_miss(struct sweep *sweep, uint32_t index) {
     judge_found(sweep->history, sweep->verdict, ANOMALY_P1,
                 "%T did not find %R (%S) while %T, which had changed it (%S), was unfinished", index, index, index,
                 op->seen, op->seen);
-    deny(sweep, JUDGE_STRICT, "%T did not find %R because of what %T had not yet committed (%S)", index, index,
-         op->seen, index);
+    deny(sweep, JUDGE_STRICT, "%T did not find %R because of an uncommitted write of %T (%S)", index, index, op->seen,
+         index);
     judge_source(sweep, index);
 }
 
@@ -172,8 +172,8 @@ static void judge_phantom(struct sweep *sweep, uint32_t index) {
             uint32_t scan = sweep->marks[scanner].first_read;
             judge_found(
                 history, sweep->verdict, ANOMALY_P3,
-                "%T changed %R (%S), a row that matches %P, while %T, which had looked for %P (%S), was unfinished",
-                index, index, index, scan, scan, scan, scan);
+                "%T changed %R (%S), a row that matches %P, while %T, which had scanned %P (%S), was unfinished", index,
+                index, index, scan, scan, scan, scan);
         }
     }
 }
@@ -197,8 +197,7 @@ static void judge_write(struct sweep *sweep, uint32_t index) {
         judge_found(sweep->history, sweep->verdict, ANOMALY_P2,
                     "%T wrote %R (%S) while %T, which had read it (%S), was unfinished", index, index, index, read,
                     read);
-        deny(sweep, JUDGE_RIGOROUS, "%T wrote %R, which %T had read and was unfinished (%S)", index, index, read,
-             index);
+        deny(sweep, JUDGE_RIGOROUS, "%T wrote %R, which the unfinished %T had read (%S)", index, index, read, index);
     }
     judge_phantom(sweep, index);
     if (mark->writes++ == 0) {
@@ -283,16 +282,16 @@ static void imply(struct verdict *verdict) {
     struct text *reasons = verdict->reasons;
     if (verdict->properties[JUDGE_STRICT] == JUDGE_NO && verdict->properties[JUDGE_RIGOROUS] != JUDGE_NO) {
         verdict->properties[JUDGE_RIGOROUS] = JUDGE_NO;
-        text_add(&reasons[JUDGE_RIGOROUS], "it is not even strict");
+        text_add(&reasons[JUDGE_RIGOROUS], "the schedule is not strict");
     }
     static const struct {
         enum judge_property property;
         const char *sentence;
     } kept[] = {
-        {JUDGE_RECOVERABLE, "nobody committed before those whose writes it had read"},
-        {JUDGE_CASCADELESS, "nobody read what was not committed"},
-        {JUDGE_STRICT, "nobody read or overwrote what was not committed"},
-        {JUDGE_RIGOROUS, "nobody read or overwrote what an unfinished transaction wrote, nor wrote what one had read"},
+        {JUDGE_RECOVERABLE, "no transaction committed before a writer that it had read from"},
+        {JUDGE_CASCADELESS, "no transaction read uncommitted data"},
+        {JUDGE_STRICT, "no transaction read or overwrote uncommitted data"},
+        {JUDGE_RIGOROUS, "the schedule is strict, and no row was written before its other readers had ended"},
     };
     for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++) {
         if (verdict->properties[kept[i].property] == JUDGE_YES) {

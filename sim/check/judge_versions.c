@@ -270,7 +270,7 @@ static void set(struct versions *versions, enum judge_property property, bool go
 }
 
 static void judge_dirty_reads(struct versions *versions) {
-    set(versions, JUDGE_RECOVERABLE, true, "who committed saw only what had been committed before");
+    set(versions, JUDGE_RECOVERABLE, true, "no transaction committed before a writer that it had read from");
     set(versions, JUDGE_CASCADELESS, true, "every read saw a committed version");
     for (uint32_t i = 0; i < versions->input->op_count; i++) {
         const struct versions_op *op = op_at(versions, i);
@@ -301,7 +301,7 @@ static void judge_dirty_reads(struct versions *versions) {
         }
         text_free(&words);
     }
-    const char *one = "a notion of single versions: here readers and writers of a row have versions of their own";
+    const char *one = "defined only for one version of each row, but this history has several";
     text_add(&versions->verdict->reasons[JUDGE_STRICT], "%s", one);
     text_add(&versions->verdict->reasons[JUDGE_RIGOROUS], "%s", one);
     versions->verdict->properties[JUDGE_STRICT] = versions->verdict->properties[JUDGE_RIGOROUS] = JUDGE_OPEN;
@@ -459,7 +459,7 @@ static void judge_view_of(struct versions *versions) {
     }
     if (versions->graph.node_count > JUDGE_VIEW_MAX) {
         verdict->properties[JUDGE_VIEW_SERIALIZABLE] = JUDGE_OPEN;
-        text_add(reason, "not looked at with more than %d transactions", JUDGE_VIEW_MAX);
+        text_add(reason, "more than %d transactions committed, too many to try all orders", JUDGE_VIEW_MAX);
         return;
     }
     struct view view = {.versions = versions};

@@ -157,7 +157,7 @@ static bool place(struct view *view, unsigned placed, uint32_t *order, size_t de
 }
 
 static void say_order(const struct view *view, const uint32_t *order, struct text *out) {
-    text_add(out, view->count > 1 ? "in the serial order" : "nothing but");
+    text_add(out, view->count > 1 ? "in the serial order" : "only");
     for (size_t i = 0; i < view->count; i++) {
         for (uint32_t life = 0; life < view->history->life_count; life++) {
             if (view->member_of[life] == order[i]) {
@@ -166,7 +166,7 @@ static void say_order(const struct view *view, const uint32_t *order, struct tex
             }
         }
     }
-    text_add(out, view->count > 1 ? " every read is from the same transaction and every row last written by the same"
+    text_add(out, view->count > 1 ? ", every read sees the same writer and every row has the same last writer"
                                   : " committed");
 }
 
@@ -176,10 +176,7 @@ static void search_orders(struct view *view, struct verdict *verdict) {
     bool found = view->possible && place(view, 0, order, 0);
     verdict->properties[JUDGE_VIEW_SERIALIZABLE] = found ? JUDGE_YES : JUDGE_NO;
     if (!found) {
-        text_add(
-            reason,
-            "in no serial order of the committed transactions is every read from the same transaction and every row last "
-            "written by the same");
+        text_add(reason, "no serial order has the same reads and the same last writes");
     } else if (view->count == 0) {
         text_add(reason, "nothing committed");
     } else {
@@ -193,8 +190,7 @@ void judge_view(const struct history *history, struct verdict *verdict) {
     if (verdict->committed > JUDGE_VIEW_MAX) {
         verdict->properties[JUDGE_VIEW_SERIALIZABLE] = JUDGE_OPEN;
         text_add(&verdict->reasons[JUDGE_VIEW_SERIALIZABLE],
-                 "not looked for: more than %d transactions committed, and the search is over all their orders",
-                 JUDGE_VIEW_MAX);
+                 "more than %d transactions committed, too many to try all orders", JUDGE_VIEW_MAX);
         return;
     }
     view.member_of = mem_new(history->life_count, sizeof *view.member_of);

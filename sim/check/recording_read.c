@@ -76,7 +76,7 @@ static bool take_number(struct reader_state *state, uint64_t *value, uint64_t mo
         return false;
     }
     *value = (uint64_t)integer;
-    return (integer >= 0 && *value <= most) || bad(state, "a number is out of its bounds");
+    return (integer >= 0 && *value <= most) || bad(state, "a number is out of range");
 }
 
 static bool take_small(struct reader_state *state, uint32_t *value) {
@@ -98,11 +98,11 @@ static bool take_image(struct reader_state *state, int64_t *value, bool *absent)
     *absent = strcmp(word, "-") == 0;
     *value = 0;
     return *absent || (word[0] != '\0' && text_parse_integer(word, value)) ||
-           bad(state, "a value is missing: a number, or -");
+           bad(state, "a value is missing. Write a number, or - for an absent row");
 }
 
 static bool take_end(struct reader_state *state) {
-    return next_word(state)[0] == '\0' || bad(state, "the line goes on after its end");
+    return next_word(state)[0] == '\0' || bad(state, "the line has too many fields");
 }
 
 /* ---- Attempts ---- */
@@ -120,7 +120,7 @@ static struct attempt *take_attempt(struct reader_state *state) {
     }
     struct attempt *attempt = find_attempt(state, id);
     if (attempt == NULL || attempt->node == NULL) {
-        bad(state, "that transaction is not under way");
+        bad(state, "the transaction has not begun or has already ended");
         return NULL;
     }
     return attempt;
@@ -149,7 +149,7 @@ static bool event_begin(struct reader_state *state) {
         return false;
     }
     if (id <= state->newest_id) {
-        return bad(state, "transactions are numbered in the order of their beginning, from 1");
+        return bad(state, "the transaction number is too low. Use rising numbers, from 1");
     }
     struct attempt *attempt = mem_new(1, sizeof *attempt);
     attempt->id = state->newest_id = id;
@@ -179,7 +179,7 @@ static bool event_level(struct reader_state *state) {
         return false;
     }
     if (attempt->statement > 0 || !take_level_name(state, &level) || !take_level_name(state, &holds)) {
-        return bad(state, "`l' comes before the first statement, with two of RU RC RR SI SER");
+        return bad(state, "`l' must precede the first statement and name two of RU RC RR SI SER");
     }
     if (!state->held_to_other && level != state->verdict->level) {
         certifier_level(state->certifier, attempt->node, level, holds);
@@ -194,7 +194,7 @@ static bool event_statement(struct reader_state *state) {
         return false;
     }
     if (statement <= attempt->statement) {
-        return bad(state, "a transaction's statements are numbered in their order, from 1");
+        return bad(state, "the statement number is too low. Use rising numbers in each transaction, from 1");
     }
     attempt->statement = statement;
     attempt->left_out |= attempt->passed_rows;
@@ -217,7 +217,7 @@ static bool take_flags(struct reader_state *state, struct certifier_read *read) 
         } else if (strcmp(word, "kept") == 0) {
             read->kept = true;
         } else {
-            return bad(state, "a read is dirty, dead, kept or anew, or nothing of these");
+            return bad(state, "invalid flag of a read. Use dirty, dead, kept or (with writer 0) anew");
         }
     }
     return true;
@@ -245,10 +245,10 @@ static bool event_read(struct reader_state *state, enum certifier_sight sight) {
     }
     const struct attempt *writer = find_attempt(state, read.writer);
     if (writer != NULL && writer->node == NULL) {
-        return bad(state, "what it reads was rolled back before");
+        return bad(state, "the version was rolled back before this read");
     }
     if (sight != SIGHT_OWN_VERSION && read.writer == attempt->id) {
-        return bad(state, "reads of own versions are not part of a history");
+        return bad(state, "the transaction reads its own version. Remove the line, or use `o' in a scan");
     }
     read.dirty = writer != NULL && writer != attempt;
     read.dead |= is_dead(state, attempt, &read);
@@ -268,7 +268,7 @@ static bool take_condition(struct reader_state *state, struct condition *conditi
         at++;
     }
     if (at == OPERATORS) {
-        return bad(state, "the condition is none of true = != < <= > >=");
+        return bad(state, "unknown operator. Use one of true = != < <= > >=");
     }
     condition->operator=(enum condition_operator) at;
     return take_integer(state, &condition->modulus) && take_integer(state, &condition->constant);
@@ -358,7 +358,7 @@ static bool event_install(struct reader_state *state) {
         return false;
     }
     if (install.behind == attempt->id || install.under == attempt->id) {
-        return bad(state, "a transaction leaves one version of a row, and not behind its own");
+        return bad(state, "the version has a neighbour from the same transaction. Install each row only once");
     }
     certifier_install(state->certifier, attempt->node, &install);
     vector_push(&attempt->leaves,
@@ -457,7 +457,7 @@ static bool take_event(struct reader_state *state, const char *word) {
             return event_read(state, (enum certifier_sight)(sight - recording_sights));
         }
     }
-    return bad(state, "no event of a history begins so (docs/history-format.md)");
+    return bad(state, "unknown event. See docs/history-format.md");
 }
 
 /* ---- The file ---- */
@@ -471,14 +471,16 @@ static bool next_line(struct reader_state *state, FILE *file, char *line) {
 
 static bool take_level(struct reader_state *state, enum certifier_level *level) {
     bool named = strcmp(next_word(state), "level") == 0;
-    return named && take_level_name(state, level) ? take_end(state)
-                                                  : bad(state, "the second line is `level' and one of RU RC RR SI SER");
+    return named && take_level_name(state, level)
+               ? take_end(state)
+               : bad(state, "the second line must be `level' and one of RU RC RR SI SER");
 }
 
 static bool take_header(struct reader_state *state, FILE *file, char *line, enum certifier_level *level) {
     if (!next_line(state, file, line) || strcmp(line, recording_magic) != 0) {
-        return state->error->length == 0 ? bad(state, "this is no history: it does not begin with `ccsim-history 1'")
-                                         : false;
+        return state->error->length == 0
+                   ? bad(state, "this is not a history file: it does not begin with `ccsim-history 1'")
+                   : false;
     }
     if (!next_line(state, file, line)) {
         return state->error->length == 0 ? bad(state, "the history ends after its first line") : false;

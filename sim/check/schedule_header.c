@@ -34,7 +34,7 @@ bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t 
     for (; at < parser->end && schedule_digit(*at); at++) {
         sum = sum * 10 + (*at - '0');
         if (sum > SCHEDULE_CONSTANT_MAX) {
-            return schedule_fail(parser, start, "%s lies between -%" PRId64 " and %" PRId64, what,
+            return schedule_fail(parser, start, "%s must be between -%" PRId64 " and %" PRId64, what,
                                  SCHEDULE_CONSTANT_MAX, SCHEDULE_CONSTANT_MAX);
         }
     }
@@ -173,7 +173,7 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
             return false;
         }
         if (condition->modulus < 1) {
-            return schedule_fail(parser, start, "the divisor is at least 1");
+            return schedule_fail(parser, start, "the divisor must be at least 1");
         }
         schedule_skip_blanks(parser);
     }

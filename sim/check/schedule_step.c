@@ -81,7 +81,7 @@ static bool take_row(struct schedule_parser *parser, uint32_t *row) {
 /* Reads the optional +N or -N after `$y` or `@y`. */
 static bool take_sum(struct schedule_parser *parser, int64_t *constant) {
     schedule_skip_blanks(parser);
-    return !(at_char(parser, '+') || at_char(parser, '-')) || schedule_integer(parser, "what is added", constant);
+    return !(at_char(parser, '+') || at_char(parser, '-')) || schedule_integer(parser, "the amount to add", constant);
 }
 
 static bool take_reference(struct schedule_parser *parser, enum schedule_form form, struct schedule_value *value) {
@@ -99,7 +99,7 @@ static bool take_change(struct reading *reading, struct schedule_value *value) {
     parser->at += 2;
     value->form = SCHEDULE_ADD;
     schedule_skip_blanks(parser);
-    bool good = schedule_integer(parser, "what is added", &value->constant);
+    bool good = schedule_integer(parser, "the amount to add", &value->constant);
     value->constant *= sign;
     return good;
 }
@@ -126,9 +126,10 @@ static bool take_value(struct reading *reading, struct schedule_value *value) {
     size_t length = schedule_name_length(parser);
     if (length > 0) {
         int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
-        return schedule_fail(parser, parser->at,
-                             "expected a value; what was last read of %.*s is $%.*s, what it has now @%.*s", shown,
-                             parser->at, shown, parser->at, shown, parser->at);
+        return schedule_fail(
+            parser, parser->at,
+            "expected a value, but %.*s is a name. Write $%.*s for the value last read, or @%.*s for the current value",
+            shown, parser->at, shown, parser->at, shown, parser->at);
     }
     value->form = SCHEDULE_CONSTANT;
     return schedule_integer(parser, "a value", &value->constant);
@@ -198,7 +199,7 @@ static bool take_rows(struct reading *reading) {
             return false;
         }
         if (is_listed(reading, row)) {
-            return schedule_fail(parser, start, "%s stands here twice", parser->rows.items[row]);
+            return schedule_fail(parser, start, "%s is listed twice", parser->rows.items[row]);
         }
         if (reading->step->row_count == ROWS_OF_STEP_MAX) {
             return schedule_fail(parser, start, "a step has at most %d rows", ROWS_OF_STEP_MAX);
@@ -222,8 +223,8 @@ static bool take_object(struct reading *reading) {
         return schedule_fail(parser, parser->at, "expected a predicate, in upper case");
     }
     int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
-    return schedule_fail(parser, parser->at, "%.*s is a row, and q asks with a predicate; did you mean r%s(%.*s)?",
-                         shown, parser->at, parser->txns.items[reading->step->txn], shown, parser->at);
+    return schedule_fail(parser, parser->at, "%.*s is a row, and q needs a predicate; did you mean r%s(%.*s)?", shown,
+                         parser->at, parser->txns.items[reading->step->txn], shown, parser->at);
 }
 
 /* Takes the row of `r1x`. It has one letter, so that `r1xw1x` is not taken for a read of the row xw1x. */
@@ -302,9 +303,9 @@ static bool refuse_flag(struct reading *reading, const char *start) {
     text_suggestion(suggestion, sizeof suggestion, text_string(&word), begin ? of_begin : of_locks,
                     begin ? sizeof of_begin / sizeof of_begin[0] : 2);
     if ((reading->takes & (FLAGS | PATIENCE)) == 0) {
-        schedule_note(parser, start, "`%s' is no limit, a number", text_string(&word));
+        schedule_note(parser, start, "`%s' is not a valid limit. Write a number", text_string(&word));
     } else {
-        schedule_note(parser, start, "`%s' is none of %s%s", text_string(&word),
+        schedule_note(parser, start, "`%s' is not one of %s%s", text_string(&word),
                       begin ? "ro, deferrable, immediate, ru, rc, rr, si, ser" : "nowait, skip or a limit", suggestion);
     }
     text_free(&word);
@@ -316,7 +317,7 @@ static bool take_limit(struct reading *reading) {
     const char *start = parser->at;
     int64_t limit = 0;
     if (reading->step->row_count > 1 || !schedule_upper(*schedule_after_blanks(reading->inside, parser->end))) {
-        return schedule_fail(parser, start, "a limit needs a predicate: which rows are asked for by name is plain");
+        return schedule_fail(parser, start, "a limit needs a predicate, but this step names rows. Remove the limit");
     }
     if (reading->step->limit > 0) {
         return schedule_fail(parser, start, "there is a limit already");
@@ -325,7 +326,7 @@ static bool take_limit(struct reading *reading) {
         return false;
     }
     if (limit < 1 || limit > SCHEDULE_NUMBER_MAX) {
-        return schedule_fail(parser, start, "a limit is a number from 1 to %d", SCHEDULE_NUMBER_MAX);
+        return schedule_fail(parser, start, "a limit must be a number from 1 to %d", SCHEDULE_NUMBER_MAX);
     }
     reading->step->limit = (uint32_t)limit;
     return true;
@@ -362,7 +363,7 @@ static bool take_flag(struct reading *reading) {
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
         if ((reading->takes & flags[i].needs) != 0 && schedule_word_is(start, start + length, flags[i].name)) {
             if (*flags[i].flag) {
-                return schedule_fail(parser, start, "%s stands here already", flags[i].name);
+                return schedule_fail(parser, start, "%s is given twice", flags[i].name);
             }
             *flags[i].flag = true;
             parser->at += length;
@@ -394,7 +395,7 @@ static bool take_flags(struct reading *reading) {
         }
         if (step->immediate && (step->read_only || step->deferrable)) {
             return schedule_fail(parser, start,
-                                 "immediate is for a transaction that writes, ro and deferrable for one that does not");
+                                 "immediate announces writes, so it cannot be combined with ro or deferrable");
         }
     }
     step->read_only = step->read_only || step->deferrable;
@@ -418,7 +419,7 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
     if (*at <= ' ' || *at > '~') {
         return schedule_fail(parser, at, "no step begins with this byte, 0x%02x", (unsigned)(unsigned char)*at);
     }
-    return schedule_fail(parser, at, "`%.*s' begins no step: a step begins with one of b r w u s q i d p f c a",
+    return schedule_fail(parser, at, "`%.*s' is not a step. A step begins with one of b r w u s q i d p f c a",
                          length > 0 ? length : 1, at);
 }
 

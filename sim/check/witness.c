@@ -42,10 +42,10 @@ static void add_span(struct certifier *certifier, const struct node *node) {
 static void add_edge(struct certifier *certifier, const struct edge *edge) {
     static const char *const arrows[] = {
         [EDGE_WW] = "ww", [EDGE_WR] = "wr", [EDGE_RW] = "rw", [EDGE_RW_PREDICATE] = "rw"};
-    static const char *const verbs[] = {[EDGE_WW] = "wrote over its version of",
-                                        [EDGE_WR] = "read what it left of",
-                                        [EDGE_RW] = "wrote over what it had read of",
-                                        [EDGE_RW_PREDICATE] = "changed the range it had read, by"};
+    static const char *const verbs[] = {[EDGE_WW] = "overwrote its version of",
+                                        [EDGE_WR] = "read its version of",
+                                        [EDGE_RW] = "overwrote the version it read of",
+                                        [EDGE_RW_PREDICATE] = "changed the range it read by writing"};
     text_add(&certifier->witness, "\n  T%" PRIu64 " -%s-> T%" PRIu64 ": T%" PRIu64 " %s ", edge->from->id,
              arrows[edge->kind], edge->to->id, edge->to->id, verbs[edge->kind]);
     add_row(certifier, edge->table, edge->key);
@@ -77,7 +77,7 @@ void witness_read(struct certifier *certifier, const struct node *reader, const 
         return;
     }
     struct text *text = &certifier->witness;
-    text_add(text, "%s\n  T%" PRIu64 " met T%" PRIu64 "'s version of ", what, reader->id, access->writer);
+    text_add(text, "%s\n  T%" PRIu64 " accessed T%" PRIu64 "'s version of ", what, reader->id, access->writer);
     add_row(certifier, access->table, access->key);
     add_span(certifier, reader);
 }

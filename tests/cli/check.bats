@@ -56,9 +56,9 @@ phenomena() {
 
 @test "view-serializability speaks of transactions, not of single writes" {
     "$ccsim" check 'w1(x) r2(x) w1(x) c1 c2' >out
-    unwrapped | grep -F 'view-serializable yes in the serial order T1 T2 every read is from the same transaction'
+    unwrapped | grep -F 'view-serializable yes in the serial order T1 T2, every read sees the same writer'
     "$ccsim" check 'r1(x) r2(x) w1(x) w2(x)' >out
-    unwrapped | grep -F 'view-serializable no in no serial order of the committed transactions is every read from'
+    unwrapped | grep -F 'view-serializable no no serial order has the same reads and the same last writes'
     "$ccsim" help view-serializable >out
     unwrapped | grep -F 'others are only through blind writes'
 }
@@ -163,16 +163,16 @@ END
     printf '# fine\nr1(x) w2(x;5)\ninit x\nq1(y)\n' >bad.txt
     says 2 'bad.txt:2:11: expected `,'\'' or `)'\''
 bad.txt:3:7: expected `='\'' and the value of x
-bad.txt:4:4: y is a row, and q asks with a predicate; did you mean r1(y)?' bad.txt
-    says 2 'schedule:1:7: `k'\'' begins no step: a step begins with one of b r w u s q i d p f c a' 'r1(x) k1(x)'
+bad.txt:4:4: y is a row, and q needs a predicate; did you mean r1(y)?' bad.txt
+    says 2 'schedule:1:7: `k'\'' is not a step. A step begins with one of b r w u s q i d p f c a' 'r1(x) k1(x)'
     says 2 '--pred:1:3: expected v (the value), id or true' --pred P:w=1 'q1(P)'
     says 2 '--init:1:3: expected a value, a whole number' --init x=y 'r1(x)'
     says 2 '-:1:1: there is no schedule here' -
 }
 
 @test "the order of begins and ends" {
-    says 2 'schedule:1:10: T1 has committed: what follows needs another number' 'r1(x) c1 r1(x)'
-    says 2 'schedule:1:10: T1 has been rolled back: to begin it anew write b1' 'r1(x) a1 r1(x) c1 w2(y) a2 b2 c2'
+    says 2 'schedule:1:10: T1 has committed. Use another transaction number for later steps' 'r1(x) c1 r1(x)'
+    says 2 'schedule:1:10: T1 has been rolled back. To restart it, write b1' 'r1(x) a1 r1(x) c1 w2(y) a2 b2 c2'
     says 2 'schedule:1:7: T1 has begun already' 'r1(x) b1 c1'
     "$ccsim" check 'w1(x) a1 b1 w1(x) c1' | grep -Fx '1 committed, 1 rolled back'
 }
@@ -190,7 +190,7 @@ Try `ccsim check --help'\'' for more information.' --json --dot c1
     says 2 'b1.txt: cannot be opened: No such file or directory' b1.txt
     says 2 'schedule:1:1: there is no schedule here' ''
     says 2 'schedule:1:3: expected `('\'' after r1' r1
-    says 2 'schedule:1:4: `foo'\'' is none of ro, deferrable, immediate, ru, rc, rr, si, ser' b1:foo
+    says 2 'schedule:1:4: `foo'\'' is not one of ro, deferrable, immediate, ru, rc, rr, si, ser' b1:foo
     mkdir folder
     says 2 'folder: cannot be read: Is a directory' folder
     head -c 4096 /dev/zero >zeros

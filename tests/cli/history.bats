@@ -79,7 +79,7 @@ column() { awk -F, -v name="$1" 'NR == 1 { for (i = 1; i <= NF; i++) if ($i == n
     printf 'ccsim-history 1\nlevel SER\nb 1\nc 2\n' >bad.txt
     run "$ccsim" check bad.txt
     [ "$status" -eq 2 ]
-    [ "$output" = "bad.txt:4: that transaction is not under way" ]
+    [ "$output" = "bad.txt:4: the transaction has not begun or has already ended" ]
 }
 
 # history READS...: T1 writes rows 7 and 8 and commits, then T2 begins, reads and commits
@@ -90,7 +90,7 @@ history() { printf '%s\n' 'ccsim-history 1' 'level SER' 'b 1' 's 1 1' 'i 1 0 7 0
     history 'r 2 1 0 7 1 1' 'r 2 1 0 8 0 0' >stale.txt
     run "$ccsim" check stale.txt
     [ "$status" -eq 1 ]
-    [[ "$output" == *"it read a version that had been replaced before it began"* ]]
+    [[ "$output" == *"a transaction read a version that had been replaced before it began"* ]]
     history 'r 2 1 0 7 1 1' 'r 2 1 0 8 0 0 dead' >told.txt
     run diff <("$ccsim" check told.txt) <("$ccsim" check stale.txt)
     [ "$status" -eq 0 ]

@@ -97,57 +97,57 @@ static const struct sample samples[] = {
     /* x and y are rows 1 and 2. Two writes of each in opposite orders. */
     {"b 1;b 2;s 1 1;s 2 1;t 5000000;i 1 0 1 0 0 1 0 1;i 1 0 2 0 0 2 0 1;c 1;i 2 0 1 1 0 1 1 2;i 2 0 2 0 1 2 0 2;c 2",
      NAMED(FLAW_G0), FROM_RU,
-     "G0: transactions overwrote each other in a circle; T2 closed it\n"
-     "  T2 -ww-> T1: T1 wrote over its version of t 2\n"
-     "  T1 -ww-> T2: T2 wrote over its version of t 1\n"
+     "G0: transactions overwrote each other in a cycle; T2 closed it\n"
+     "  T2 -ww-> T1: T1 overwrote its version of t 2\n"
+     "  T1 -ww-> T2: T2 overwrote its version of t 1\n"
      "  T2 began at 0 ms and committed at 5 ms\n"
      "  T1 began at 0 ms and committed at 5 ms"},
     {"b 1;b 2;s 1 1;s 2 1;r 2 1 0 1 1 1;c 2;a 1", NAMED(FLAW_G1A), FROM_RC,
-     "G1a: a committed transaction read what was rolled back\n"
-     "  T2 met T1's version of t 1\n"
+     "G1a: a committed transaction read a write that was rolled back\n"
+     "  T2 accessed T1's version of t 1\n"
      "  T2 began at 0 ms and committed at 0 ms"},
     {"b 1;b 2;s 1 1;s 2 1;r 2 1 0 1 1 1;a 1;c 2", NAMED(FLAW_G1A), FROM_RC, NULL},
     {"b 1;b 2;s 1 1;s 2 1;r 2 1 0 1 1 1;s 1 2;i 1 0 1 0 0 2 0 5;c 1;c 2", NAMED(FLAW_G1B), FROM_RC,
      "G1b: a committed transaction read a version that its writer replaced\n"
-     "  T2 met T1's version of t 1\n"
+     "  T2 accessed T1's version of t 1\n"
      "  T2 began at 0 ms and committed at 0 ms"},
     {"b 1;b 2;s 1 1;s 2 1;r 2 1 0 1 1 1;c 2;i 1 0 1 0 0 2 0 5;c 1", NAMED(FLAW_G1B), FROM_RC, NULL},
     {"b 1;b 2;s 1 1;s 2 1;r 2 1 0 1 1 1;r 1 1 0 2 2 1;i 1 0 1 0 0 1 0 5;c 1;i 2 0 2 0 0 1 0 5;c 2", NAMED(FLAW_G1C),
      FROM_RC,
-     "G1c: transactions overwrote or read each other's writes in a circle; T2 closed it\n"
-     "  T2 -wr-> T1: T1 read what it left of t 2\n"
-     "  T1 -wr-> T2: T2 read what it left of t 1\n"
+     "G1c: transactions overwrote or read each other's writes in a cycle; T2 closed it\n"
+     "  T2 -wr-> T1: T1 read its version of t 2\n"
+     "  T1 -wr-> T2: T2 read its version of t 1\n"
      "  T2 began at 0 ms and committed at 0 ms\n"
      "  T1 began at 0 ms and committed at 0 ms"},
     /* read skew: x before, y after */
     {"b 1;b 2;s 1 1;s 2 1;r 1 1 0 1 0 0;i 2 0 1 0 0 1 0 5;i 2 0 2 0 0 1 0 5;c 2;s 1 2;r 1 2 0 2 2 1;c 1",
      NAMED(FLAW_G_SINGLE), FROM_RR,
-     "G-single: a circle in which one transaction read what the next one overwrote; T1 closed it\n"
-     "  T1 -rw-> T2: T2 wrote over what it had read of t 1\n"
-     "  T2 -wr-> T1: T1 read what it left of t 2\n"
+     "G-single: a cycle in which one transaction read what the next one overwrote; T1 closed it\n"
+     "  T1 -rw-> T2: T2 overwrote the version it read of t 1\n"
+     "  T2 -wr-> T1: T1 read its version of t 2\n"
      "  T1 began at 0 ms and committed at 0 ms\n"
      "  T2 began at 0 ms and committed at 0 ms"},
     {"b 1;b 2;s 1 1;s 2 1;r 1 1 0 1 0 0;r 2 1 0 1 0 0;i 2 0 1 0 0 1 0 1;c 2;i 1 0 1 2 0 1 1 1;c 1",
      NAMED(FLAW_G_SINGLE) | NAMED(FLAW_LOST_UPDATE), FROM_RR,
-     "G-single: a circle in which one transaction read what the next one overwrote (lost_update); T1 closed it\n"
-     "  T1 -rw-> T2: T2 wrote over what it had read of t 1\n"
-     "  T2 -ww-> T1: T1 wrote over its version of t 1\n"
+     "G-single: a cycle in which one transaction read what the next one overwrote (lost_update); T1 closed it\n"
+     "  T1 -rw-> T2: T2 overwrote the version it read of t 1\n"
+     "  T2 -ww-> T1: T1 overwrote its version of t 1\n"
      "  T1 began at 0 ms and committed at 0 ms\n"
      "  T2 began at 0 ms and committed at 0 ms"},
     {"b 1;b 2;s 1 1;s 2 1;r 1 1 0 1 0 0;r 2 1 0 2 0 0;i 1 0 2 0 0 1 0 1;c 1;i 2 0 1 0 0 1 0 1;c 2",
      NAMED(FLAW_G2_ITEM) | NAMED(FLAW_WRITE_SKEW), FROM_SER | 1u << CERTIFIER_RR,
-     "G2-item: a circle in which several transactions read rows that others overwrote (write_skew); T2 closed it\n"
-     "  T2 -rw-> T1: T1 wrote over what it had read of t 2\n"
-     "  T1 -rw-> T2: T2 wrote over what it had read of t 1\n"
+     "G2-item: a cycle in which several transactions read rows that others overwrote (write_skew); T2 closed it\n"
+     "  T2 -rw-> T1: T1 overwrote the version it read of t 2\n"
+     "  T1 -rw-> T2: T2 overwrote the version it read of t 1\n"
      "  T2 began at 0 ms and committed at 0 ms\n"
      "  T1 began at 0 ms and committed at 0 ms"},
     /* both sum a range and insert into it: each misses the other's row */
     {"b 1;b 2;s 1 1;r 1 1 0 1 0 0;q 1 1 0 0 9 v true 0 0;s 2 1;r 2 1 0 1 0 0;q 2 1 0 0 9 v true 0 0;"
      "i 1 0 5 0 0 1 - 7;c 1;i 2 0 6 0 0 1 - 7;c 2",
      NAMED(FLAW_G2) | NAMED(FLAW_PHANTOM), FROM_SER,
-     "G2: a circle in which several transactions read rows or ranges that others changed (phantom); T2 closed it\n"
-     "  T2 -rw-> T1: T1 changed the range it had read, by t 5\n"
-     "  T1 -rw-> T2: T2 changed the range it had read, by t 6\n"
+     "G2: a cycle in which several transactions read rows or ranges that others changed (phantom); T2 closed it\n"
+     "  T2 -rw-> T1: T1 changed the range it read by writing t 5\n"
+     "  T1 -rw-> T2: T2 changed the range it read by writing t 6\n"
      "  T2 began at 0 ms and committed at 0 ms\n"
      "  T1 began at 0 ms and committed at 0 ms"},
     /* the same where T1 had left both ranges empty, so that nobody has read a row */
@@ -164,7 +164,7 @@ static const struct sample samples[] = {
      "r 3 1 0 2 2 1;c 3;i 1 0 1 0 0 1 0 -11;c 1",
      NAMED(FLAW_G2_ITEM), FROM_SER | 1u << CERTIFIER_RR, NULL},
     {"b 1;s 1 1;r 1 1 0 1 0 0 dead;c 1", 0, FROM_RR,
-     "it read a version that had been replaced before it began\n  T1 met T0's version of t 1\n"
+     "a transaction read a version that had been replaced before it began\n  T1 accessed T0's version of t 1\n"
      "  T1 began at 0 ms and committed at 0 ms"},
     /* not wrong at all */
     {"b 1;b 2;s 1 1;i 1 0 1 0 0 1 0 1;c 1;s 2 1;i 2 0 1 1 0 1 1 2;c 2;b 3;s 3 1;r 3 1 0 1 2 1;c 3", 0, 0, ""},
@@ -407,23 +407,23 @@ static void refuses_what_is_no_history(void **state) {
     static const struct {
         const char *text, *message;
     } cases[] = {
-        {"", "h:0: this is no history"},
-        {"r1(x) c1\n", "h:1: this is no history"},
+        {"", "h:0: this is not a history file"},
+        {"r1(x) c1\n", "h:1: this is not a history file"},
         {"ccsim-history 1\n", "ends after its first line"},
         {"ccsim-history 1\nlevel SERIAL\n", "h:2: the second line"},
         {"ccsim-history 1\nlevel SER\nz 1\n", "h:3: no event"},
-        {"ccsim-history 1\nlevel SER\nb 0\n", "h:3: transactions are numbered"},
-        {"ccsim-history 1\nlevel SER\nb 2\nb 1\n", "h:4: transactions are numbered"},
-        {"ccsim-history 1\nlevel SER\nc 1\n", "h:3: that transaction is not under way"},
+        {"ccsim-history 1\nlevel SER\nb 0\n", "h:3: the transaction number is too low"},
+        {"ccsim-history 1\nlevel SER\nb 2\nb 1\n", "h:4: the transaction number is too low"},
+        {"ccsim-history 1\nlevel SER\nc 1\n", "h:3: the transaction has not begun or has already ended"},
         {"ccsim-history 1\nlevel SER\nb 1\nr 1 1 0 1 0 0\n", "h:4: that is not the transaction's current statement"},
         {"ccsim-history 1\nlevel SER\nb 1\ns 1 1\nr 1 1 0 1 5 0\n", "h:5: the writer has not begun"},
         {"ccsim-history 1\nlevel SER\nb 1\ns 1 1\nr 1 1 0 1 0 0 blue\n", "dirty, dead, kept or anew"},
-        {"ccsim-history 1\nlevel SER\nb 1\ns 1 1\nr 1 1 99999 1 0 0\n", "out of its bounds"},
+        {"ccsim-history 1\nlevel SER\nb 1\ns 1 1\nr 1 1 99999 1 0 0\n", "out of range"},
         {"ccsim-history 1\nlevel SER\nb 1\nb 2\na 1\ns 2 1\nr 2 1 0 1 1 0\n", "rolled back before"},
         {"ccsim-history 1\nlevel SER\nb 1\ns 1 1\nr 1 1 0 3 0 0\nr 1 1 0 2 0 0\nq 1 1 0 0 9 v true 0 0\n", "ascending"},
         {"ccsim-history 1\nlevel SER\nb 1\ns 1 1\nq 1 1 0 0 9 v ~ 0 0\n", "none of true"},
         {"ccsim-history 1\nlevel SER\nt 5\nt 4\n", "time runs backwards"},
-        {"ccsim-history 1\nlevel SER\nb 1 1\n", "goes on after its end"},
+        {"ccsim-history 1\nlevel SER\nb 1 1\n", "has too many fields"},
         {"ccsim-history 1\nlevel SER\nb 99999999999999999999\n", "a whole number is missing or too large"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
