@@ -1,12 +1,12 @@
-/* player.c - the schedule player's harness: gives the steps, resumes who was freed, and notes what came out. See
- * player.h.
+/* player.c - the player's main loop: issues each step, resumes the unblocked transactions, and records the outcomes
+ * (player.h).
  *
- * The walker pauses where it would in a timed run: at a wait, or when the program holds. Wakes and dooms are lists
- * here instead of events; only timers are in the agenda, and nobody asks for them before no step can be given.
+ * The walker pauses as in a timed run: at a wait, or at STEP_HOLD. Wake-ups and aborts are handled directly after
+ * each step, not as events. The agenda holds only timers, which fire when no further step can run.
  *
  * Invariants
- *  1. A live transaction has a step under way exactly while its actor waits, or inside a call.
- *  2. Once a step has been followed up, only transactions that wait have steps put off. */
+ *  1. Outside a call of the walker, a live transaction has a current step exactly while it waits.
+ *  2. After settle(), only waiting transactions have postponed steps. */
 #include "sim/exec/player.h"
 
 #include <inttypes.h>
@@ -30,13 +30,13 @@ static void note(struct player *player, enum play_event_kind kind, uint32_t step
     vector_push(&player->play->events, event);
 }
 
-/* ---- What came out of a step ---- */
+/* ---- Outcomes of steps ---- */
 
 static enum schedule_kind kind_of(const struct player *player, uint32_t step) {
     return step < player->schedule->step_count ? player->schedule->steps[step].kind : SCHEDULE_COMMIT;
 }
 
-/* The step under way is over, one way or another. */
+/* Ends the transaction's current step with the given outcome. */
 static struct play_step *close_step(struct player *player, uint32_t number, enum play_outcome outcome) {
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[txn->current];
@@ -66,7 +66,7 @@ static void take_rows(struct player *player, uint32_t number, struct play_step *
     for (int64_t i = 0; i < reply->count; i++) {
         struct play_row row = {.row = player_row(player, reply->rows[i].key), .value = reply->rows[i].value};
         vector_push(&step->rows, row);
-        if (player->is_looked_at[row.row]) {
+        if (player->is_referenced[row.row]) {
             remember_read(&player->txns[number], row);
         }
     }
@@ -96,7 +96,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
     }
 }
 
-/* As if it had not been given; its value, if it chose one, stays. */
+/* Resets a step so that it can run again. It keeps its any_value. */
 static void reset_step(struct player *player, uint32_t index) {
     struct play_step *step = &player->play->steps[index];
     step->outcome = PLAY_WAIT;
@@ -137,7 +137,7 @@ void player_sent_back(struct player *player, uint32_t number, uint32_t index) {
     for (uint32_t i = txn->first_step; i < index; i++) {
         const struct play_step *step = &player->play->steps[i];
         for (size_t k = 0; k < step->rows.count && player->play->step_txns[i] == number; k++) {
-            if (player->is_looked_at[step->rows.items[k].row]) {
+            if (player->is_referenced[step->rows.items[k].row]) {
                 remember_read(txn, step->rows.items[k]);
             }
         }
@@ -158,7 +158,7 @@ void player_committed(struct player *player, uint32_t number) {
 static void note_abort(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     enum reason reason = (enum reason)txn->actor->txn.reason;
-    agenda_cancel(&player->world.agenda, txn->actor->txn.slot); /* it restarts when the schedule says so */
+    agenda_cancel(&player->world.agenda, txn->actor->txn.slot); /* only a `b` step restarts it */
     if (txn->current != PLAY_NONE) {
         close_step(player, number, PLAY_ABORT)->reason = (uint8_t)reason;
     } else {
@@ -187,8 +187,8 @@ static void note_wait(struct player *player, uint32_t number) {
     note(player, step->ran_after != PLAY_NONE ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
 }
 
-/* The walker has paused: where does the transaction stand now? */
-static void look_at(struct player *player, uint32_t number) {
+/* Records whether the transaction waits, was aborted or rolled back. Call it after the walker pauses. */
+static void note_state(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     struct actor *actor = txn->actor;
     if (txn->state != PLAYER_LIVE) {
@@ -207,7 +207,7 @@ static void look_at(struct player *player, uint32_t number) {
     }
 }
 
-/* ---- Giving a step ---- */
+/* ---- Running a step ---- */
 
 static void begin(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
@@ -227,12 +227,12 @@ static bool is_skipped(const struct player *player, uint32_t number, uint32_t in
     return state == PLAYER_OVER || (state == PLAYER_DEAD && kind_of(player, index) != SCHEDULE_BEGIN);
 }
 
-/* A `b` of one that has begun says nothing new. */
+/* Whether the step is a `b` of a running transaction, which has no effect. */
 static bool is_idle_begin(const struct player *player, uint32_t number, uint32_t index) {
     return player->txns[number].state == PLAYER_LIVE && kind_of(player, index) == SCHEDULE_BEGIN;
 }
 
-static bool goes_back_nowhere(const struct player *player, uint32_t index) {
+static bool lacks_savepoint(const struct player *player, uint32_t index) {
     return kind_of(player, index) == SCHEDULE_ROLLBACK_TO && player->marks[player->schedule->steps[index].target] == 0;
 }
 
@@ -240,7 +240,7 @@ static void run_step(struct player *player, uint32_t index, bool late) {
     uint32_t number = player->play->step_txns[index];
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[index];
-    if (is_skipped(player, number, index) || goes_back_nowhere(player, index)) {
+    if (is_skipped(player, number, index) || lacks_savepoint(player, index)) {
         step->outcome = PLAY_SKIP;
         note(player, PLAY_DONE, index, number);
         return;
@@ -256,10 +256,10 @@ static void run_step(struct player *player, uint32_t index, bool late) {
     }
     txn->given = kind_of(player, index) == SCHEDULE_BEGIN ? PLAY_NONE : index;
     walker_run(&player->world, txn->actor);
-    look_at(player, number);
+    note_state(player, number);
 }
 
-/* ---- What a step sets free ---- */
+/* ---- Resuming unblocked transactions ---- */
 
 static struct actor *first_woken(const struct player *player) {
     for (struct txn *txn = player->world.cc.waiting_first; txn != NULL; txn = txn->wait_next) {
@@ -270,7 +270,8 @@ static struct actor *first_woken(const struct player *player) {
     return NULL;
 }
 
-/* Whom a step frees may end in the same instant: those are told by number. */
+/* Sorts the ends from index `first` up to `count` by transaction number. Simultaneous ends are reported in this
+ * order. */
 static void sort_ends(struct player *player, size_t first, size_t count) {
     const int64_t *numbers = player->schedule->txns;
     struct play_end *ends = player->play->ends.items;
@@ -283,7 +284,8 @@ static void sort_ends(struct player *player, size_t first, size_t count) {
     }
 }
 
-/* Aborts are due at once; then the waiting calls that were woken, in the order they began to wait. */
+/* Aborts the doomed transactions first. Then resumes the woken transactions, in the order in which they began to
+ * wait. */
 static void resume_all(struct player *player) {
     size_t first_end = player->play->ends.count;
     for (size_t aborted = 0;;) {
@@ -299,7 +301,7 @@ static void resume_all(struct player *player) {
             return;
         }
         walker_run(&player->world, actor);
-        look_at(player, player_number(actor));
+        note_state(player, player_number(actor));
     }
 }
 
@@ -308,7 +310,7 @@ static bool is_waiting(const struct player *player, uint32_t number) {
     return txn->state == PLAYER_LIVE && txn->current != PLAY_NONE;
 }
 
-/* Runs the first step put off whose transaction waits no more. */
+/* Runs the first postponed step whose transaction no longer waits. Returns false if there is none. */
 static bool run_one_put_off(struct player *player) {
     for (size_t i = 0; i < player->put_off.count; i++) {
         uint32_t index = player->put_off.items[i], number = player->play->step_txns[index];
@@ -324,7 +326,7 @@ static bool run_one_put_off(struct player *player) {
     return false;
 }
 
-/* So are aborts that follow each other, when the later one came of a step that was put off. */
+/* Sorts each run of consecutive aborts by transaction number, including aborts that postponed steps caused. */
 static void sort_aborts(struct player *player, size_t first) {
     const struct play_end *ends = player->play->ends.items;
     size_t count = player->play->ends.count;
@@ -348,7 +350,7 @@ static void settle(struct player *player) {
 
 /* ---- Timers ---- */
 
-/* Has anybody a step left that could be given now? */
+/* Whether a transaction that does not wait still has a step to run. */
 static bool can_go_on(const struct player *player) {
     for (size_t i = 0; i < player->schedule->txn_count; i++) {
         const struct player_txn *txn = &player->txns[i];
@@ -380,7 +382,7 @@ static bool fire_timer(struct player *player) {
     for (struct txn *txn = world->cc.waiting_first; txn != NULL && only_itself; txn = txn->wait_next) {
         only_itself = actor_of(txn)->wait_event != EVENT_TIMER;
     }
-    return !only_itself; /* a periodic search that finds nothing will not find anything later either */
+    return !only_itself; /* a periodic deadlock search that found nothing would repeat forever */
 }
 
 static void let_time_pass(struct player *player) {
@@ -411,7 +413,7 @@ static void give(struct player *player, uint32_t index) {
     }
 }
 
-/* The certifier numbers attempts in the order of their begin: T1 becomes the transaction's own number. */
+/* Copies the certifier's witness, and replaces its attempt ids with the schedule's transaction numbers. */
 static void add_witness(const struct player *player, const char *at, struct text *out) {
     for (char *rest; *at != '\0'; at = rest) {
         rest = (char *)(uintptr_t)at + 1;

@@ -8,9 +8,9 @@
 struct account {
     struct player *player;
     struct text *ran;
-    uint32_t count;    /* steps in it */
-    bool *begun;       /* of transactions */
-    bool *was_aborted; /* the next step begins anew */
+    uint32_t count;    /* the number of steps in `ran` */
+    bool *begun;       /* for each transaction: it is running */
+    bool *was_aborted; /* for each transaction: its next step needs a `b` before it */
     bool any_end;
 };
 
@@ -20,11 +20,11 @@ static const char *row_name(const struct account *account, uint32_t row) {
     return account->player->schedule->rows[row].name;
 }
 
-/* ---- Writing it down ---- */
+/* ---- Appending steps ---- */
 
 static void separate(struct account *account) { text_add(account->ran, "%s", account->count++ > 0 ? " " : ""); }
 
-/* A transaction that was aborted needs its `b` to live again. */
+/* Marks the transaction as running. After an abort, appends the `b` step that restarts it. */
 static void live(struct account *account, uint32_t txn) {
     if (account->was_aborted[txn]) {
         separate(account);
@@ -34,7 +34,7 @@ static void live(struct account *account, uint32_t txn) {
     account->begun[txn] = true;
 }
 
-/* The step as written, without flags: they have had their effect. */
+/* Appends the step as written, but without flags such as :nowait. */
 static void add_written(struct account *account, uint32_t step) {
     const struct schedule_step *written = &account->player->schedule->steps[step];
     size_t length = written->length;
@@ -59,7 +59,7 @@ static void add_end(struct account *account, uint32_t txn, bool committed) {
     account->any_end = true;
 }
 
-/* Without any end a schedule counts as committed: here it is not. */
+/* A schedule without any commit or rollback would count as committed. Appends rollbacks to prevent that. */
 static void close_account(struct account *account) {
     for (uint32_t i = 0; i < account->player->schedule->txn_count && !account->any_end; i++) {
         if (account->begun[i]) {
@@ -69,9 +69,10 @@ static void close_account(struct account *account) {
     }
 }
 
-/* ---- Step by step, where writes are in place ---- */
+/* ---- From the events, for algorithms that write in place ---- */
 
-/* A write that found no row to change has only read, if it looked at the row at all: w1(x,5) and d1(x) do not. */
+/* Appends a write that changed no row as a read. Blind writes such as w1(x,5) and d1(x) read nothing and are
+ * omitted. */
 static void add_idle_write(struct account *account, uint32_t index, uint32_t txn) {
     const struct schedule *schedule = account->player->schedule;
     const struct schedule_step *written = &schedule->steps[index];
@@ -86,7 +87,7 @@ static void add_idle_write(struct account *account, uint32_t index, uint32_t txn
     }
 }
 
-/* Any value is the one that was written. */
+/* Appends a write that was given without a value, with the value that the player chose. */
 static void add_any_write(struct account *account, uint32_t index) {
     const struct schedule_step *written = &account->player->schedule->steps[index];
     size_t head = 0; /* up to the end of the row or predicate */
@@ -115,7 +116,7 @@ static void add_statement(struct account *account, uint32_t index, uint32_t txn)
         add_written(account, index);
         return;
     }
-    for (size_t i = 0; i < step->rows.count; i++) { /* what was left out is as if it had not been asked for */
+    for (size_t i = 0; i < step->rows.count; i++) { /* a partial step reads only the rows that it returned */
         add_read(account, txn, step->rows.items[i].row);
     }
 }
@@ -151,14 +152,14 @@ static void add_event(struct account *account, const struct play_event *event) {
         add_good_step(account, event->step, event->txn);
     } else if (step->outcome == PLAY_ABORT) {
         add_end(account, event->txn, false);
-    } else if (step->outcome == PLAY_ERROR && step->reason == REASON_DUPLICATE) { /* it has read what is there */
+    } else if (step->outcome == PLAY_ERROR && step->reason == REASON_DUPLICATE) { /* counts as a read */
         const struct schedule *schedule = account->player->schedule;
         live(account, event->txn);
         add_read(account, event->txn, schedule->row_list[schedule->steps[event->step].first_row]);
     }
 }
 
-/* ---- By what was read, and installed at the commit, where writes are private ---- */
+/* ---- From the trace, for algorithms with private writes ---- */
 
 static void add_install(struct account *account, const struct trace_event *event, bool *present) {
     uint32_t txn = account->player->lives.items[event->life].txn;
@@ -166,8 +167,8 @@ static void add_install(struct account *account, const struct trace_event *event
     live(account, txn);
     separate(account);
     text_add(account->ran, "%c%" PRId64 "(%s", letter, number_at(account, txn), row_name(account, event->row));
-    bool told = event->value <= SCHEDULE_CONSTANT_MAX && event->value >= -SCHEDULE_CONSTANT_MAX;
-    if (!event->absent && told) {
+    bool fits = event->value <= SCHEDULE_CONSTANT_MAX && event->value >= -SCHEDULE_CONSTANT_MAX;
+    if (!event->absent && fits) {
         text_add(account->ran, ",%" PRId64, event->value);
     }
     text_add(account->ran, ")");

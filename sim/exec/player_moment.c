@@ -1,4 +1,4 @@
-/* player_moment.c - who waits for whom at a moment, the lock table after a step, and the rows in the end. */
+/* player_moment.c - records the blockers of a waiting transaction, the lock table after a step, and the final rows. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -55,7 +55,7 @@ static void show_lock(void *context, const struct lock *lock) {
     vector_push(&view->player->play->locks, shown);
 }
 
-/* What contains the rows, coarsest first, each once. */
+/* Records the locks on the database, the table and each page, in this order. */
 static void note_granules(struct player *player, struct lock_view *view) {
     for (view->level = 3; view->level > 0; view->level--) {
         const struct record *last = NULL;
@@ -96,7 +96,7 @@ void player_moment(struct player *player) {
     moment->lock_count = play->locks.count - moment->first_lock;
 }
 
-/* ---- The end ---- */
+/* ---- The final rows ---- */
 
 void player_final(struct player *player) {
     struct play *play = player->play;

@@ -1,11 +1,11 @@
-/* player_open.c - sets the player up, with the harness it plays in, and takes it down. */
+/* player_open.c - creates and frees the player and its harness. */
 #include <stdlib.h>
 
 #include "sim/base/check.h"
 #include "sim/exec/player_parts.h"
 #include "sim/exec/waits.h"
 
-/* ---- The harness: wakes and dooms are noted, and followed after the step ---- */
+/* ---- The harness: records wake-ups and aborts, which player.c handles after the step ---- */
 
 static void harness_wake(void *context, struct txn *txn) {
     struct player *player = context;
@@ -14,7 +14,7 @@ static void harness_wake(void *context, struct txn *txn) {
         return;
     }
     actor->wait_event = EVENT_WAKE;
-    agenda_cancel(&player->world.agenda, txn->slot); /* its timer; a wait that goes on sets it again */
+    agenda_cancel(&player->world.agenda, txn->slot); /* cancels the timer; it is set again if the wait continues */
 }
 
 static bool harness_doom(void *context, struct txn *txn, int reason) {
@@ -100,13 +100,13 @@ static void sort_rows(struct player *player) {
 static void open_rows(struct player *player) {
     const struct schedule *schedule = player->schedule;
     sort_rows(player);
-    player->is_looked_at = mem_new(schedule->row_count, sizeof *player->is_looked_at);
+    player->is_referenced = mem_new(schedule->row_count, sizeof *player->is_referenced);
     size_t listed = 0;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
         listed = step->first_row + step->row_count > listed ? step->first_row + step->row_count : listed;
         if (step->value.form == SCHEDULE_LAST_READ) {
-            player->is_looked_at[step->value.row] = true;
+            player->is_referenced[step->value.row] = true;
         }
     }
     player->keys = mem_new(listed, sizeof *player->keys);
@@ -115,7 +115,8 @@ static void open_rows(struct player *player) {
     }
 }
 
-/* The written steps and, if no transaction has an end, a commit for each, in the order of their last steps. */
+/* Lists the written steps. If the schedule has no commit or rollback, appends a commit for each transaction, in the
+ * order of their last steps. */
 static void open_steps(struct player *player) {
     const struct schedule *schedule = player->schedule;
     struct play *play = player->play;
@@ -152,7 +153,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
                 spec_set(spec, "cost.cpu_access=0 restart.delay=1s", &error);
     CHECK(good);
     spec->run.workload = &player_workload;
-    spec->run.certify = true; /* the verdict is passed besides, on the whole schedule */
+    spec->run.certify = true; /* the certifier runs in addition to player_judge */
     spec->run.workload_options = &player;
     spec->run.algorithm = &player->ops;
     spec->run.algorithm_options = options != NULL ? options : spec->algorithm_options;
@@ -169,8 +170,8 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     open_steps(player);
     world_init(&player->world, &spec->run, &player->result);
     spec->run.workload_options = spec->workload_options;
-    player->world.cc.vacuum_period_ns = 0;         /* no time passes: no vacuum comes */
-    player->world.traffic.follows_at_once = false; /* what follows is written */
+    player->world.cc.vacuum_period_ns = 0;         /* a play has no periodic vacuum */
+    player->world.traffic.follows_at_once = false; /* only the schedule starts transactions */
     player->world.waits.on_lost_wake = player_lost_wake;
     player->world.harness.world = player;
     player->world.harness.wake = harness_wake;
@@ -191,7 +192,7 @@ void player_close(struct player *player, struct spec *spec) {
     mem_free(player->extras);
     mem_free(player->marks);
     mem_free(player->by_id);
-    mem_free(player->is_looked_at);
+    mem_free(player->is_referenced);
     mem_free(player->keys);
     vector_free(&player->trace);
     vector_free(&player->lives);

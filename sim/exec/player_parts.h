@@ -8,13 +8,14 @@
 #include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 
-/* What a row looked like to one who read it, or was left as by one who committed. TRACE_REREAD: to one who waited and
- * then read it again, which is the read that counts. TRACE_CAVEAT: the step left rows out of the judgement. */
+/* The trace lists the reads, writes, installed versions and ends of all attempts. TRACE_OWN is a read of the
+ * attempt's own version. TRACE_REREAD is a read that does not count, because the row was read again after a wait.
+ * TRACE_CAVEAT marks a step whose rows are not all judged. */
 enum trace_kind { TRACE_READ, TRACE_OWN, TRACE_WRITE, TRACE_INSTALL, TRACE_END, TRACE_REREAD, TRACE_CAVEAT };
 struct trace_event {
     enum trace_kind kind;
     uint32_t life, step, row;
-    uint32_t other; /* the life that wrote what was read, or what it stands behind; PLAY_NONE: the loader */
+    uint32_t other; /* the attempt that wrote the version read or overwritten; PLAY_NONE: the initial load */
     uint32_t statement;
     uint32_t written_in; /* the statement that wrote the version; 0 for a read of a committed version */
     enum caveat_kind caveat;
@@ -31,68 +32,68 @@ struct trace_life {
 enum player_state {
     PLAYER_UNBEGUN,
     PLAYER_LIVE,
-    PLAYER_DEAD, /* aborted: until it begins anew */
+    PLAYER_DEAD, /* aborted; a `b` step restarts it */
     PLAYER_OVER
 };
 
 struct player_txn {
     enum player_state state;
-    struct actor *actor;                /* while live or dead */
-    uint32_t given;                     /* the step to hand out next, or PLAY_NONE */
-    uint32_t current;                   /* the step under way, or PLAY_NONE */
-    uint32_t first_step;                /* with which its present attempt began */
-    uint32_t last_step;                 /* of the schedule */
-    uint32_t last_begin;                /* its last b, or PLAY_NONE */
-    uint32_t any_writes;                /* writes of any value so far */
-    VECTOR(struct play_row) last_reads; /* of rows that some $ names */
+    struct actor *actor;                /* valid in PLAYER_LIVE and PLAYER_DEAD */
+    uint32_t given;                     /* the step that the program returns next, or PLAY_NONE */
+    uint32_t current;                   /* the step that runs or waits, or PLAY_NONE */
+    uint32_t first_step;                /* the first step of the current attempt */
+    uint32_t last_step;                 /* the transaction's last step in the schedule */
+    uint32_t last_begin;                /* the transaction's last `b` step, or PLAY_NONE */
+    uint32_t any_writes;                /* the number of its writes without a value so far */
+    VECTOR(struct play_row) last_reads; /* the last value read from each row that a $ refers to */
     unsigned attempts;
-    size_t trace_from;  /* where its present statement begins in the trace */
-    size_t writes_from; /* and in its list of writes */
+    size_t trace_from;  /* the index in the trace at which the current statement begins */
+    size_t writes_from; /* the index in txn->writes at which the current statement begins */
 };
 
 struct player {
-    struct world world; /* first: the harness hands the world back */
+    struct world world; /* must come first: harness.world points to both the world and the player */
     struct run_result result;
     const struct schedule *schedule;
     struct play *play;
     struct player_txn *txns;
-    uint32_t now;                  /* the step given last */
-    VECTOR(uint32_t) put_off;      /* steps, in written order */
-    VECTOR(struct actor *) doomed; /* whose abort is due */
+    uint32_t now;                  /* the most recently issued step */
+    VECTOR(uint32_t) put_off;      /* the postponed steps, in written order */
+    VECTOR(struct actor *) doomed; /* the transactions that must be aborted or rolled back next */
     uint32_t *by_id;               /* the schedule's rows in order of their ids */
-    bool *is_looked_at;            /* of each row: some $ names it */
-    uint32_t *marks; /* of each savepoint step: the first statement undone by going back to it; 0: not set */
+    bool *is_referenced;           /* for each row: whether a $ refers to it */
+    uint32_t *marks; /* for each savepoint step: the first statement that a rollback to it undoes; 0: not set */
     struct table *table;
     /* for the verdict */
-    struct cc_ops ops;                                  /* the algorithm's, watched */
-    void (*publishing)(void *context, struct txn *txn); /* the certifier's */
+    struct cc_ops ops;                                  /* the algorithm, wrapped by player_watch */
+    void (*publishing)(void *context, struct txn *txn); /* the certifier's hook, called by player_publishing */
     VECTOR(struct trace_event) trace;
-    VECTOR(struct trace_life) lives; /* by the serial number of the attempt, from 1 */
-    /* the step being handed out */
-    struct step_extra *extras; /* of each transaction */
-    int64_t *keys;             /* of the schedule's row list */
+    VECTOR(struct trace_life) lives; /* the attempts, indexed by serial number - 1 */
+    /* storage for the steps that the programs return */
+    struct step_extra *extras; /* indexed by transaction */
+    int64_t *keys;             /* the key of each entry in schedule->row_list */
 };
 
-/* The program of a transaction hands out the step that is given to it and holds otherwise. */
+/* Each program of this workload returns the step that the player issued to it, or STEP_HOLD if there is none. */
 extern const struct workload_ops player_workload;
 
 /* player_open.c */
 void player_open(struct player *player, struct spec *spec, const void *options);
 void player_close(struct player *player, struct spec *spec);
-/* The transaction of an actor. */
+/* Returns the index of the actor's transaction in schedule->txns. */
 static inline uint32_t player_number(const struct actor *actor) { return (uint32_t)actor->number - 1; }
-/* The row of that id. */
+/* Returns the index in schedule->rows of the row with this id. */
 uint32_t player_row(const struct player *player, int64_t id);
 
-/* player_moment.c: whom a waiting transaction waits for; what stands where now; the rows at the end. */
+/* player_moment.c: records a waiter's blockers, the current lock table, and the final rows. */
 void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out);
 void player_moment(struct player *player);
 void player_final(struct player *player);
 
-/* player_wakes.c: world.waits.on_lost_wake. Notes the first one in play->lost_wake. */
+/* player_wakes.c: the handler for world.waits.on_lost_wake. Describes the first lost wake-up in play->lost_wake. */
 void player_lost_wake(struct world *world, const struct actor *actor);
 
-/* player_trace.c: the algorithm's functions with a watcher before each. */
+/* player_trace.c: wraps the functions in player->ops so that they fill the trace. */
 void player_watch(struct player *player);
 void player_publishing(void *context, struct txn *txn);
 /* Drops what the attempt read from step `first` on. Returns whether anything was dropped. */
@@ -104,9 +105,9 @@ void player_account(struct player *player);
 /* player_verdict.c: fills play->ran and play->verdict. */
 void player_judge(struct player *player);
 
-/* The step that the transaction had in hand is over. */
+/* Records the result of the transaction's current step. */
 void player_step_over(struct player *player, uint32_t number, const struct reply *reply);
-/* The steps of the transaction from `index` on are put off, to be done again. */
+/* After a partial rollback: postpones the transaction's steps from `index` on, so that they run again. */
 void player_sent_back(struct player *player, uint32_t number, uint32_t index);
 void player_committed(struct player *player, uint32_t number);
 

@@ -1,8 +1,8 @@
-/* player_trace.c - watches an algorithm at work, for the verdict: which version each read saw, which rows a scan
- * passed, which versions were installed and where.
+/* player_trace.c - records the input of the verdict: the version that each read saw, the rows that each scan passed,
+ * and the order of the installed versions.
  *
- * The player's world runs a copy of the algorithm's table in which these functions stand before the algorithm's own:
- * timed runs know nothing of it. A read counts here exactly if it counts for the certifier (report.h). */
+ * The functions here wrap the algorithm's functions in the player's copy of cc_ops, so timed runs are not affected.
+ * A read counts here exactly if it counts for the certifier (report.h). */
 #include "sim/exec/player_parts.h"
 
 static struct player *player_of(const struct cc *cc) { return cc->harness->world; }
@@ -11,8 +11,8 @@ static struct player_txn *txn_of(struct player *player, const struct txn *txn) {
     return &player->txns[actor_seen(txn)->number - 1];
 }
 
-/* Attempts are numbered from 1 by the upper bits of their ids; 0 is the loader. */
-static uint32_t life_of(uint64_t id) { return id == 0 ? PLAY_NONE : (uint32_t)(id >> 24) - 1; }
+/* Converts an attempt's id to its index in player->lives. Id 0, the initial load, becomes PLAY_NONE. */
+static uint32_t life_of(uint64_t id) { return id == 0 ? PLAY_NONE : (uint32_t)(id >> STORE_SLOT_BITS) - 1; }
 
 static bool is_by_key(const struct txn *txn) {
     const struct actor *actor = actor_seen(txn);
@@ -26,7 +26,7 @@ static void push(struct player *player, const struct txn *txn, struct trace_even
     vector_push(&player->trace, event);
 }
 
-/* ---- Whose version is it? ---- */
+/* ---- Finding the writer of a version ---- */
 
 /* The life whose version of the row was the newest before event `end`, or before the life `before` installed its own.
  * That need not be the last one installed: a version can be put beneath another. */
@@ -44,9 +44,9 @@ static uint32_t newest_before(const struct player *player, uint32_t row, size_t 
     return newest;
 }
 
-/* The store forgets rows that are absent for everybody. When one of them is met again, what stands there is the
- * loader's, but means the state in which the row was forgotten: what the version above it, other than `but`, was put
- * on, or the last. */
+/* Returns the life that wrote `version`. The store purges deleted rows and recreates them with an absent version of
+ * writer 0, so the real writer of such a version comes from the trace. It is the writer before the next committed
+ * version (ignoring `but`), or else the latest writer. */
 static uint32_t writer_of(const struct player *player, uint32_t row, const struct record *record,
                           const struct version *version, const struct version *but) {
     if (version->writer != 0 || !version->absent) {
@@ -78,7 +78,7 @@ static struct trace_event seen_as(const struct player *player, const struct txn 
                                 .value = version->value};
 }
 
-/* What the present statement saw of the row as its target, or NULL. A read as the source of a value stays as it is. */
+/* Returns the current statement's read of the row, or NULL. Ignores the read of y in w1(x,@y). */
 static struct trace_event *find_seen(struct player *player, const struct txn *txn, uint32_t row) {
     for (size_t i = player->trace.count; i-- > txn_of(player, txn)->trace_from;) {
         struct trace_event *event = &player->trace.items[i];
@@ -99,7 +99,8 @@ static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row
     return status;
 }
 
-/* After a wait the version that is changed or locked may be newer than the one seen: then it is what was read, now. */
+/* After a wait, the claimed version may be newer than the version read. A read of the claimed version then replaces
+ * the earlier read. */
 static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base) {
     struct player *player = player_of(cc);
@@ -210,7 +211,7 @@ static uint32_t deleter_of(struct player *player, const struct txn *txn, uint32_
     return newest_before(player, row, i, PLAY_NONE);
 }
 
-/* Rows that a scan did not visit were absent for everybody. */
+/* Adds a read of an absent version for each row in the scan's range that the scan did not visit. */
 static void add_unvisited(struct player *player, struct txn *txn) {
     const struct step *step = &actor_seen(txn)->step;
     if (!step->scan) {
@@ -273,7 +274,7 @@ static void watch_commit(struct cc *cc, struct txn *txn) {
 /* Notes the row's new version and the version that it follows. */
 static void note_install(struct player *player, const struct txn *txn, const struct row *row) {
     const struct version *behind = row->own->older;
-    while (behind->stamp == 0 || behind->writer == txn->id) { /* one put beneath that may yet be rolled back */
+    while (behind->stamp == 0 || behind->writer == txn->id) { /* skips own and uncommitted versions */
         behind = behind->older;
     }
     uint32_t number = player_row(player, row->key);
@@ -288,7 +289,7 @@ static void note_install(struct player *player, const struct txn *txn, const str
     player->trace.items[player->trace.count - 1].other = writer_of(player, number, row->record, behind, row->own);
 }
 
-/* Comes inside the algorithm's commit. */
+/* The algorithm's commit calls this through the harness when it publishes the versions. */
 void player_publishing(void *context, struct txn *txn) {
     struct player *player = context;
     player->publishing(context, txn);
@@ -309,7 +310,7 @@ static void watch_abort(struct cc *cc, struct txn *txn) {
 static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
     struct player *player = player_of(cc);
     struct player_txn *program = txn_of(player, txn);
-    if (life_of(txn->id) == player->lives.count) { /* else it waited to begin */
+    if (life_of(txn->id) == player->lives.count) { /* false if begin is repeated after a wait */
         struct trace_life life = {.txn = (uint32_t)(program - player->txns), .attempt = ++program->attempts};
         vector_push(&player->lives, life);
     }

@@ -131,8 +131,8 @@ static bool take_from_order(struct play *play) {
     return true;
 }
 
-/* Between the events, both of one statement: did another one write a row that the statement had read? `first` is the
- * statement's first event. */
+/* Whether another transaction wrote a row that a statement had read, between the statement's events `before` and
+ * `after`. `first` is the statement's first event. */
 static bool is_overtaken(const struct player *player, size_t first, size_t before, size_t after) {
     const struct trace_event *trace = player->trace.items;
     for (size_t i = before + 1; i < after; i++) {
@@ -148,7 +148,7 @@ static bool is_overtaken(const struct player *player, size_t first, size_t befor
 /* Was a row that a step had read changed before the step was over? */
 static bool has_overtaken_step(const struct player *player) {
     struct span {
-        size_t first, last; /* events of the life's latest statement, from 1 */
+        size_t first, last; /* 1 + the indices of the first and last event of the life's latest statement */
     } *spans = mem_new(player->lives.count, sizeof *spans);
     bool found = false;
     for (size_t i = 0; i < player->trace.count && !found; i++) {

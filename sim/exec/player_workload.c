@@ -1,8 +1,8 @@
-/* player_workload.c - the programs of a played schedule: each hands out the written step it was given and holds in
- * between. A written step becomes a statement here: its rows as keys or a scan, its value as far as the program
- * knows it.
+/* player_workload.c - the workload of a played schedule. It converts each written step to a statement. Between
+ * steps, a program returns STEP_HOLD.
  *
- * A predicate on ids is a range of keys, as an index on the key would serve it; any other scans the whole table. */
+ * A predicate that bounds the id scans a range of keys, as with an index. Every other predicate scans the whole
+ * table. */
 #include "sim/base/check.h"
 #include "sim/exec/player_parts.h"
 
@@ -10,8 +10,8 @@ struct player_arguments {
     uint32_t txn;
 };
 struct player_registers {
-    bool in_hand;  /* a step was handed out: */
-    uint32_t step; /* this one */
+    bool in_hand;  /* the walker is executing a step of this program */
+    uint32_t step; /* the index of the step that the program returned last */
 };
 
 static struct player *player_of(const void *state) { return *(struct player *const *)state; }
@@ -53,7 +53,7 @@ static void set_value(struct player *player, uint32_t number, const struct sched
     step->operand = value->constant;
     switch (value->form) {
     case SCHEDULE_ANY:
-        if (player->play->steps[txn->current].any_value == 0) { /* else it was done before, and undone */
+        if (player->play->steps[txn->current].any_value == 0) { /* a repeated step keeps its value */
             player->play->steps[txn->current].any_value = 100 * player->schedule->txns[number] + ++txn->any_writes;
         }
         step->operand = player->play->steps[txn->current].any_value;
@@ -124,7 +124,7 @@ static const struct {
 
 /* ---- The lock point: looking ahead in the schedule ---- */
 
-/* Modes by strength: 0 nothing, then those of a read, of FOR UPDATE, of a write. */
+/* Returns the strength of the lock that the step needs on the row. 0: none, 1: read, 2: FOR UPDATE, 3: write. */
 static int mode_of(const struct schedule *schedule, const struct schedule_step *step, uint32_t row) {
     static const int modes[SCHEDULE_KINDS] = {
         [SCHEDULE_READ] = 1,  [SCHEDULE_SHARE_LOCK] = 1, [SCHEDULE_UPDATE_LOCK] = 2,
@@ -136,8 +136,8 @@ static int mode_of(const struct schedule *schedule, const struct schedule_step *
     return mode;
 }
 
-/* The strongest mode in which the attempt holds the row after step `last`, so far as that is certain: what it may have
- * skipped, and what was locked since a savepoint that it rolled back to, is not. */
+/* Returns the strongest mode in which the attempt certainly holds the row after step `last`. Steps with SKIP LOCKED
+ * and steps before a rollback to a savepoint do not count. */
 static int held_mode(const struct player *player, uint32_t number, uint32_t last, uint32_t row) {
     const struct schedule *schedule = player->schedule;
     int mode = 0;
@@ -212,7 +212,7 @@ static void set_step(struct player *player, uint32_t number, uint32_t index, str
     }
     const struct schedule_step *written = &player->schedule->steps[index];
     *step = (struct step){.kind = forms[written->kind].kind, .locking = forms[written->kind].locking};
-    if (step->kind == STEP_ROLLBACK_TO) { /* one place serves all savepoints: marks says where each goes back to */
+    if (step->kind == STEP_ROLLBACK_TO) { /* all savepoints share slot 0; player->marks has their values */
         player->txns[number].actor->savepoints[0] = player->marks[written->target];
     }
     if (step->kind > STEP_INSERT) {
@@ -268,7 +268,7 @@ static void restored(void *state, const void *arguments, void *memory, struct st
     *step = (struct step){.kind = STEP_HOLD};
 }
 
-/* One that is written `b1:ro` and writes all the same is not taken at its word. */
+/* The declaration `b1:ro` is ignored if the transaction has a write step. */
 static enum declaration declares(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
     uint32_t number = ((const struct player_arguments *)arguments)->txn;
@@ -279,7 +279,7 @@ static enum declaration declares(const void *state, const void *arguments) {
     return player->schedule->steps[current].deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
 }
 
-/* What an algorithm cannot run counts as not asked for: play_cannot_run tells. */
+/* A level that the algorithm does not support falls back to its default. play_cannot_run detects such requests. */
 static int isolation(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
     uint32_t current = player->txns[((const struct player_arguments *)arguments)->txn].current;
@@ -297,7 +297,7 @@ const struct schedule_step *play_cannot_run(const struct schedule *schedule, con
     return NULL;
 }
 
-/* Rows named by the steps that are left; a predicate counts as all of them. */
+/* Counts the rows that the transaction's remaining steps access. A predicate counts as all rows. */
 static uint64_t remaining(const void *state, const void *arguments, const void *registers) {
     (void)registers;
     const struct player *player = player_of(state);
@@ -314,7 +314,7 @@ static uint64_t remaining(const void *state, const void *arguments, const void *
     return count;
 }
 
-/* Where the transaction that begins with step `from` ends. */
+/* Returns the index after the commit or rollback of the transaction that begins at step `from`, or step_count. */
 static size_t end_of(const struct schedule *schedule, size_t from) {
     size_t end = from;
     for (bool over = false; end < schedule->step_count && !over; end++) {
@@ -354,7 +354,7 @@ static void plan_step(const struct player *player, const struct schedule_step *w
     }
 }
 
-/* Looks ahead in the written schedule. */
+/* Lists the transaction's future accesses from the written schedule. */
 static size_t footprint(const void *state, const void *arguments, struct planned *out, size_t most) {
     const struct player *player = player_of(state);
     const struct schedule *schedule = player->schedule;

@@ -60,7 +60,7 @@ phenomena() {
     "$ccsim" check 'r1(x) r2(x) w1(x) w2(x)' >out
     unwrapped | grep -F 'view-serializable no no serial order has the same reads and the same last writes'
     "$ccsim" help view-serializable >out
-    unwrapped | grep -F 'others are only through blind writes'
+    unwrapped | grep -F 'can be so only with blind writes'
 }
 
 @test "the verdict as JSON has the fields that scripts rely on" {
@@ -180,11 +180,11 @@ bad.txt:4:4: y is a row, and q needs a predicate; did you mean r1(y)?' bad.txt
 @test "bad usage" {
     says 2 'ccsim check: no schedule given
 Try `ccsim check --help'\'' for more information.'
-    says 2 'ccsim check: one schedule or file at a time: put the steps of a schedule into quotes
+    says 2 'ccsim check: more than one schedule or file given. Put the steps of a schedule in quotes
 Try `ccsim check --help'\'' for more information.' 'r1(x)' 'w2(x)'
-    says 2 'ccsim check: --require: `sre'\'' is none of ru, rc, rr, si, ser; did you mean ser?
+    says 2 'ccsim check: --require: `sre'\'' is not one of ru, rc, rr, si, ser; did you mean ser?
 Try `ccsim check --help'\'' for more information.' --require sre c1
-    says 2 'ccsim check: --json or --dot, not both
+    says 2 'ccsim check: use --json or --dot, not both
 Try `ccsim check --help'\'' for more information.' --json --dot c1
     says 2 'nowhere.txt: cannot be opened: No such file or directory' nowhere.txt
     says 2 'b1.txt: cannot be opened: No such file or directory' b1.txt

@@ -35,7 +35,7 @@ column() { awk -F, -v name="$1" 'NR == 1 { for (i = 1; i <= NF; i++) if ($i == n
 @test "a run that breaks it is told with a witness, and its history says the same" {
     run "$ccsim" run h.ini --set experiment.algorithm=none --history h.txt -o out --quiet
     [ "$status" -eq 1 ]
-    [[ "$output" == *"the algorithm promises SER, and that is broken: G"*"-rw-> T"*"counters 1"*"replay: ccsim run"* ]]
+    [[ "$output" == *"the algorithm promises SER, but the run violates it: G"*"-rw-> T"*"counters 1"*"replay: ccsim run"* ]]
     run "$ccsim" check h.txt --json
     [ "$status" -eq 1 ]
     [ "$(jq -r .anomalies <<<"$output")" = "$(column anomalies)" ]
@@ -49,7 +49,7 @@ column() { awk -F, -v name="$1" 'NR == 1 { for (i = 1; i <= NF; i++) if ($i == n
 @test "the history is of one run, and of a certified one" {
     run "$ccsim" run h.ini --set system.terminals='2 4' --history h.txt -o out --quiet
     [ "$status" -eq 2 ]
-    [[ "$output" == "ccsim: --history is for one run, and here are 2: pick one with --only"* ]]
+    [[ "$output" == "ccsim: --history is for one run, but the experiment has 2: pick one with --only"* ]]
     run "$ccsim" run h.ini --set experiment.certify=no --history h.txt -o out --quiet
     [ "$status" -eq 2 ]
     [ "$output" = "ccsim: --history needs certify = yes" ]

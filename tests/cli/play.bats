@@ -131,10 +131,10 @@ TABLE
     refused 'no schedule given'
     refused 'one schedule at a time' 'r1(x)' 'r2(x)'
     refused "there is no algorithm \`2lp'; did you mean 2pl?" 'r1(x)' --algorithm 2lp
-    refused "--algorithm: \`,' names none" 'r1(x)' --algorithm ','
+    refused "--algorithm: \`,' names no algorithm" 'r1(x)' --algorithm ','
     refused 'nosuch.txt' nosuch.txt
     refused "there is no option \`--jason'; did you mean --json?" 'r1(x)' --jason
-    refused '--json or --dot, not both' 'r1(x)' --json --dot
+    refused 'use --json or --dot, not both' 'r1(x)' --json --dot
     mkdir folder
     refused 'folder' folder
 }

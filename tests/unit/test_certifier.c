@@ -411,7 +411,7 @@ static void refuses_what_is_no_history(void **state) {
         {"r1(x) c1\n", "h:1: this is not a history file"},
         {"ccsim-history 1\n", "ends after its first line"},
         {"ccsim-history 1\nlevel SERIAL\n", "h:2: the second line"},
-        {"ccsim-history 1\nlevel SER\nz 1\n", "h:3: no event"},
+        {"ccsim-history 1\nlevel SER\nz 1\n", "h:3: unknown event"},
         {"ccsim-history 1\nlevel SER\nb 0\n", "h:3: the transaction number is too low"},
         {"ccsim-history 1\nlevel SER\nb 2\nb 1\n", "h:4: the transaction number is too low"},
         {"ccsim-history 1\nlevel SER\nc 1\n", "h:3: the transaction has not begun or has already ended"},
