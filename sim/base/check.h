@@ -1,8 +1,8 @@
 /* check.h - assertions that are always on.
  *
- * A failed CHECK is a bug of the program, never a mistake of its user: it prints the expression, the simulated time
- * and the command that replays the run, and aborts. State what must hold wherever it can be stated; a CHECK that costs
- * more than constant time belongs behind CHECK_SLOW, which only test runs switch on (check_slow_enable). */
+ * A failed CHECK is a bug in ccsim, never a user's mistake. It prints the expression, the simulated time and the
+ * command that replays the run, and aborts. Use CHECK_SLOW for a check that takes more than constant time. Only test
+ * runs turn those on. */
 #ifndef CCSIM_BASE_CHECK_H
 #define CCSIM_BASE_CHECK_H
 
@@ -15,12 +15,12 @@
 #define CHECK_SLOW(condition) \
     (!check_slow || (condition) ? (void)0 : check_failed(#condition, __FILE__, __LINE__, NULL))
 
-extern bool check_slow; /* are the costly checks on? Off unless check_slow_enable() was called. */
+extern bool check_slow; /* whether CHECK_SLOW is on; set by check_slow_enable */
 
 void check_slow_enable(void);
 
-/* What a failed CHECK tells besides the expression: the clock of the run (may be NULL) and the command that replays
- * it (copied, cut at 4,095 bytes; may be NULL). Set at the start of each run. */
+/* Sets the clock and the replay command that a failed CHECK prints. Either may be NULL. At most 4,095 bytes of the
+ * command are copied. Call it at the start of each run. */
 void check_context(const int64_t *now_ns, const char *replay_command);
 
 /* Prints and aborts. `format` may be NULL. */

@@ -1,7 +1,7 @@
-/* condition.h - a test on a row as (id, value): what WHERE clauses and predicates are made of. `v%3=0`, `v>=10`,
- * `id<=2`,
- * `true`. A condition is a value of its own, compared and copied, so that the one who scans and the one who judges can
- * evaluate the same one. An absent row satisfies no condition but CONDITION_ABSENT. */
+/* condition.h - a test on the id or value of a row, as in a WHERE clause: `v%3=0`, `v>=10`, `id<=2`, `true`.
+ *
+ * A condition is plain data, so a scan and the certifier can evaluate the same one. An absent row satisfies no
+ * condition; the caller must check that. */
 #ifndef CCSIM_BASE_CONDITION_H
 #define CCSIM_BASE_CONDITION_H
 
@@ -20,8 +20,8 @@ enum condition_operator {
 
 struct condition {
     enum condition_operator operator;
-    bool of_id;      /* test the id, else the value */
-    int64_t modulus; /* > 0: test the remainder (never negative), else the thing itself */
+    bool of_id;      /* true: test the id; false: test the value */
+    int64_t modulus; /* if > 0, test the non-negative remainder of a division by this */
     int64_t constant;
 };
 

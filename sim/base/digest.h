@@ -1,4 +1,4 @@
-/* digest.h - a running 64-bit hash: equal sequences give equal digests; another order or value, practically never. */
+/* digest.h - a running 64-bit hash of a sequence of numbers. It depends on their values and their order. */
 #ifndef CCSIM_BASE_DIGEST_H
 #define CCSIM_BASE_DIGEST_H
 

@@ -1,11 +1,11 @@
-/* distribution.c - durations that may be random. What a draw needs is worked out when the distribution is made. */
+/* distribution.c - random durations. The constructors precompute the parameters that a draw needs. */
 #include "sim/base/distribution.h"
 
 #include <math.h>
 
 #include "sim/base/check.h"
 
-/* A mean of nothing is the constant 0, whatever it is called, so that distribution_is_zero knows it. */
+/* The other constructors also return this constant if their mean is 0, so that distribution_is_zero is true. */
 struct distribution distribution_constant(int64_t value_ns) {
     CHECK(value_ns >= 0);
     return (struct distribution){

@@ -24,7 +24,7 @@ struct distribution {
     int64_t mean_ns;         /* also the value of a constant; erlang: of the sum of all stages */
     int64_t low_ns, high_ns; /* uniform: both ends included */
     double mu, sigma;        /* lognormal: of the logarithm of nanoseconds */
-    double mean;             /* mean_ns as a number, which an exponential draw multiplies by */
+    double mean;             /* mean_ns as a double, for exponential draws */
 };
 
 struct distribution distribution_constant(int64_t value_ns);
@@ -35,13 +35,13 @@ struct distribution distribution_lognormal(int64_t mean_ns, double cv);
 
 static inline bool distribution_is_zero(const struct distribution *d) { return !d->takes_time; }
 
-/* Draws end at 2^60 ns, 36 years: sums of a few stay clear of the end of time. */
+/* Rounds a draw and caps it at 2^60 ns (36 years), so that the sum of a few draws cannot overflow. */
 static inline int64_t distribution_rounded(double ns) {
     static const double longest = 0x1p60;
     return (int64_t)((__builtin_expect(ns < longest, 1) ? ns : longest) + 0.5);
 }
 
-/* One duration; a constant draws nothing from the stream. Rounded to the nearest nanosecond. */
+/* Draws a duration, rounded to the nearest nanosecond. A constant does not advance the stream. */
 int64_t distribution_draw_any(const struct distribution *d, struct stream *stream);
 ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct stream *stream) {
     if (d->kind == DISTRIBUTION_EXPONENTIAL) {
@@ -51,7 +51,7 @@ ALWAYS_INLINE int64_t distribution_draw(const struct distribution *d, struct str
     return d->kind == DISTRIBUTION_CONSTANT ? d->mean_ns : distribution_draw_any(d, stream);
 }
 
-/* Its coefficient of variation squared (variance / mean^2); 0 for a mean of 0. */
+/* The squared coefficient of variation (variance / mean^2), or 0 if the mean is 0. */
 double distribution_cv2(const struct distribution *d);
 
 #endif

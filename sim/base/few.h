@@ -1,7 +1,7 @@
-/* few.h - a few numbers, all different, in the order in which they came.
+/* few.h - a small set of numbers, in order of insertion.
  *
- * Nearly all that come are new. A filter of 64 bits says so at once: each number sets the bit that its last digits
- * name, and only one whose bit is set already is looked for among the others. */
+ * Duplicates are rare, so a 64-bit filter avoids most searches. Each number sets bit (number % 64). The set is
+ * searched only if that bit was already set. */
 #ifndef CCSIM_BASE_FEW_H
 #define CCSIM_BASE_FEW_H
 
@@ -12,14 +12,14 @@ struct few {
     uint64_t count, filter; /* start at 0 */
 };
 
-/* Is the number surely not one of those noted before? Notes it. */
+/* Adds the number to the filter. True: the number is certainly new. False: it may be a duplicate. */
 static inline bool few_is_new(struct few *few, uint64_t number) {
     uint64_t bit = UINT64_C(1) << (number % 64), before = few->filter;
     few->filter = before | bit;
     return __builtin_expect((before & bit) == 0, 1);
 }
 
-/* Puts the number behind those in `numbers`, whose count grows, if it is not one of them; returns whether it did. */
+/* Appends the number to `numbers`. Returns false if it is already there. */
 static inline bool few_add(struct few *few, uint64_t *numbers, uint64_t number) {
     if (!few_is_new(few, number)) {
         for (uint64_t i = 0; i < few->count; i++) {

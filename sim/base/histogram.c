@@ -1,5 +1,5 @@
-/* histogram.c - a value of e binary digits, e > 11, is counted in the block of 2^(e-1) .. 2^e - 1 under its leading 11
- * digits; smaller ones under themselves, in block 0 (below 1,024) or 1. */
+/* histogram.c - each power of two has a block of bins, and the leading 11 bits of a value select its bin. Values
+ * below 2,048 have a bin each, in blocks 0 and 1. */
 #include "sim/base/histogram.h"
 
 #include <stddef.h>
@@ -27,7 +27,7 @@ void histogram_free(struct histogram *histogram) {
     *histogram = (struct histogram){0};
 }
 
-/* The first of its block; apart, so that the others keep nothing for it. */
+/* Allocates a block for its first value. Not inlined, so that histogram_record saves no registers. */
 static __attribute__((cold, noinline)) void record_first(struct histogram *histogram, int block, int64_t value_ns) {
     histogram->counts[block] = mem_new(BINS, sizeof *histogram->counts[block]);
     histogram_record(histogram, value_ns);
@@ -58,7 +58,7 @@ static int64_t bin_middle(int block, int bin) {
     return (BINS + (int64_t)bin) * width + (width - 1) / 2;
 }
 
-/* The smallest rank that is at least quantile * count; a product a rounding error above a whole number counts as it. */
+/* Returns quantile * count, rounded up. An excess that is only a rounding error is ignored. */
 static uint64_t rank_of(double quantile, uint64_t count) {
     double exact = quantile * (double)count;
     uint64_t rank = (uint64_t)exact;
@@ -87,7 +87,7 @@ int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile
     return -1;
 }
 
-/* Bins of a block are 64 to a step from the second block on: edges fall between bins. */
+/* The number of values in the first `bins` bins of a block. `counts` may be NULL. */
 static uint64_t block_below(const uint64_t *counts, int64_t bins) {
     uint64_t sum = 0;
     for (int64_t bin = 0; counts != NULL && bin < bins; bin++) {

@@ -1,5 +1,5 @@
-/* inline.h - for small functions that every event runs through, and for hints to fetch ahead: inline whatever the compiler
- * thinks. (A function that only fetches ahead has no effect that it knows of: calls that are not inlined would go.) */
+/* inline.h - forced inlining, for small functions on the path of every event and for functions that only prefetch.
+ * The compiler sees no effect in a prefetch function and would delete calls that are not inlined. */
 #ifndef CCSIM_BASE_INLINE_H
 #define CCSIM_BASE_INLINE_H
 

@@ -57,8 +57,8 @@ void *mem_vector_grow(void *items, size_t *capacity, size_t size) {
 
 static size_t whole_pages(size_t bytes) { return (bytes + HUGE_PAGE - 1) / HUGE_PAGE * HUGE_PAGE; }
 
-/* One huge page more than is needed is mapped, and what lies before and behind the whole ones goes back. The huge pages
- * are a wish only: where there are none, nothing changes. */
+/* Aligns the block to a huge page by mapping one extra page and unmapping both ends. A system without huge pages
+ * uses normal ones. */
 static void *map_pages(size_t bytes) {
     char *block = mmap(NULL, bytes + HUGE_PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     or_die(block == MAP_FAILED ? NULL : block, bytes);
@@ -91,8 +91,8 @@ void pool_init(struct pool *pool, size_t object_size) {
     CHECK(pool->size >= sizeof(void *) && pool->size * SLAB_FIRST < HUGE_PAGE - SLAB_HEADER);
 }
 
-/* Slabs grow up to one huge page, header included, so that no object spills into a page of its own. The header is
- * the link, padded so that objects keep malloc's alignment. */
+/* Slabs grow until they fill one huge page, including the header. The header links the slabs and is padded to keep
+ * the objects aligned. */
 static char *new_slab(struct pool *pool) {
     size_t largest = (HUGE_PAGE - SLAB_HEADER) / pool->size;
     size_t bytes = SLAB_HEADER + pool->slab_count * pool->size;

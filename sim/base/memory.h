@@ -1,15 +1,16 @@
-/* memory.h - the only place that calls malloc.
+/* memory.h - all allocation of memory. There are four kinds.
  *
- * Four ways to hold memory, and no other:
- *   blocks  mem_new, mem_resize, mem_free: for what lives as long as a run or a config; zeroed; never NULL.
- *   tables  mem_map, mem_unmap: large blocks that are met at random, on huge pages, so that a cache miss is not a walk
- *           of the page tables besides.
- *   pool    objects of one size with a free list: for what comes and goes with every transaction. Grows by slabs,
- *           reuses last in, first out (the warm object), gives nothing back before pool_free.
- *   vector  VECTOR(type): a growable array that keeps its capacity when emptied, so that it allocates only while a
- *           run is still meeting its largest transaction.
- * Objects of a pool and items of a vector that are whole cache lines begin at one.
- * Out of memory ends the process with a message and exit code 3: nothing in a simulator can go on without it. */
+ * Blocks (mem_new) hold data that lives as long as a run or a config.
+ *
+ * Mapped blocks (mem_map) hold large tables with random access. They use huge pages to avoid TLB misses.
+ *
+ * A pool holds objects of one size that transactions allocate and free. It reuses the object freed last, which is
+ * probably still cached. It grows by slabs and returns memory only in pool_free.
+ *
+ * A vector is a growable array. It keeps its capacity when it is emptied, so it soon stops allocating.
+ *
+ * Objects of pools and vectors are aligned to a cache line if their size is a multiple of one. No allocation returns
+ * NULL: if memory runs out, the process prints a message and exits with code 3. */
 #ifndef CCSIM_BASE_MEMORY_H
 #define CCSIM_BASE_MEMORY_H
 
@@ -21,14 +22,14 @@
 
 enum { MEMORY_LINE = 64 }; /* bytes of a cache line */
 
-/* A hint: what a pointer leads to will be written or read soon. NULL has no page, which the processor finds out anew each
- * time, at the price of a cache miss: so then `at_hand` is touched, anything that is in the cache. */
+/* Prefetches `pointer`. Prefetching NULL costs a page table walk, so in that case it prefetches `at_hand`, which can
+ * be any cached address. */
 ALWAYS_INLINE void mem_expect(const void *pointer, const void *at_hand) {
     __builtin_prefetch(pointer != NULL ? pointer : at_hand, 1);
 }
 
 void *mem_new(size_t count, size_t size);                 /* zeroed; untouched pages of large blocks cost no memory */
-void *mem_resize(void *block, size_t count, size_t size); /* like realloc: what is new is not zeroed */
+void *mem_resize(void *block, size_t count, size_t size); /* like realloc: added bytes are not zeroed */
 void mem_free(void *block);                               /* NULL is allowed */
 char *mem_string(const char *text);                       /* a copy, to be freed with mem_free */
 
@@ -38,16 +39,16 @@ void mem_unmap(void *block, size_t count, size_t size);
 struct pool {
     size_t size;       /* bytes of one object, a multiple of 8, at least 8 */
     size_t slab_count; /* objects of the next slab */
-    void *free_list;   /* first word of a free object: the next one */
-    char *next, *end;  /* the part of the newest slab never handed out yet */
-    void *slabs;       /* first word of a slab: the one before it */
+    void *free_list;   /* free objects, linked by their first words */
+    char *next, *end;  /* the unused part of the newest slab */
+    void *slabs;       /* all slabs, newest first, linked by their first words */
 };
 
 void pool_init(struct pool *pool, size_t object_size);
 void pool_free(struct pool *pool);
 void *pool_grow(struct pool *pool); /* the slow path of pool_get */
 
-/* An object with arbitrary content. */
+/* Returns an uninitialised object. */
 static inline void *pool_get(struct pool *pool) {
     void *object = pool->free_list;
     if (object != NULL) {
@@ -58,7 +59,7 @@ static inline void *pool_get(struct pool *pool) {
     return pool_grow(pool);
 }
 
-/* Is there an object that was put back? */
+/* Whether the free list has an object, so that pool_get needs no function call. */
 static inline bool pool_has_used(const struct pool *pool) { return pool->free_list != NULL; }
 
 static inline void pool_put(struct pool *pool, void *object) {
@@ -66,13 +67,13 @@ static inline void pool_put(struct pool *pool, void *object) {
     pool->free_list = object;
 }
 
-/* Puts back several at once, linked by their first words from `first` to `last`. */
+/* Frees a list of objects, linked by their first words from `first` to `last`. */
 static inline void pool_put_chain(struct pool *pool, void *first, void *last) {
     *(void **)last = pool->free_list;
     pool->free_list = first;
 }
 
-/* struct { struct lock **items; size_t count, capacity; } waiting = {0};  VECTOR(struct lock *) waiting = {0}; */
+/* Declares a growable array. Example: VECTOR(struct lock *) waiting = {0}; */
 #define VECTOR(type)            \
     struct {                    \
         type *items;            \
@@ -88,7 +89,7 @@ static inline void pool_put_chain(struct pool *pool, void *first, void *last) {
         (vector)->items[(vector)->count++] = (value);                                                         \
     } while (0)
 
-/* Appends an item with arbitrary content and gives its address, to be filled in its place. */
+/* Appends an uninitialised item and returns its address. */
 #define vector_add(vector)                                                                                          \
     ((vector)->count == (vector)->capacity                                                                          \
          ? (void)((vector)->items = mem_vector_grow((vector)->items, &(vector)->capacity, sizeof *(vector)->items)) \
@@ -102,7 +103,7 @@ static inline void pool_put_chain(struct pool *pool, void *first, void *last) {
         (vector)->count = (vector)->capacity = 0; \
     } while (0)
 
-/* Room for more; where there are no items yet (NULL), for more than `capacity`, whatever that is. */
+/* Enlarges the array and updates *capacity. If `items` is NULL, allocates a new array larger than *capacity. */
 void *mem_vector_grow(void *items, size_t *capacity, size_t size);
 
 #endif

@@ -1,5 +1,5 @@
-/* option.c - from a table's row and a text to a field of a struct. option_value.c reads the values; here are the
- * bounds, the profile of rates, and what tables tell about themselves. */
+/* option.c - parses the text of an option into its field, checks its bounds, and describes its type. option_value.c
+ * parses the single values. */
 #include "sim/base/option.h"
 
 #include <inttypes.h>
@@ -21,7 +21,7 @@ static void add_bound(const struct option *option, double bound, struct text *ou
     }
 }
 
-/* Bounds are only there if one of them is not 0; one below the lower bound leaves the upper side open. */
+/* An option has no bounds if min and max are both 0. If max < min, it has only a lower bound. */
 static bool is_bounded(const struct option *option) {
     return option->min < 0 || option->min > 0 || option->max < 0 || option->max > 0;
 }
@@ -61,8 +61,8 @@ static bool parse_bool(const char *text, void *field, struct text *error) {
     return true;
 }
 
-/* The word that stands for a value of its own, a count without limit or a duration that is found by itself; or NULL. */
-static const char *word_for_itself(const struct option *option) {
+/* The special word that the option accepts (`never`, `unlimited` or `auto`), or NULL. */
+static const char *special_word(const struct option *option) {
     if ((option->flags & OPTION_MAY_BE_NEVER) != 0) {
         return "never";
     }
@@ -72,10 +72,10 @@ static const char *word_for_itself(const struct option *option) {
     return (option->flags & OPTION_MAY_BE_UNLIMITED) != 0 ? "unlimited" : NULL;
 }
 
-/* Negative numbers meet the bounds first: they say more than "is negative". */
+/* Checks the bounds before the sign, because a message with the bounds helps more than "is negative". */
 static bool parse_count(const struct option *option, const char *text, void *field, struct text *error) {
     int64_t value;
-    const char *no_limit = word_for_itself(option);
+    const char *no_limit = special_word(option);
     if (no_limit != NULL && strcmp(text, no_limit) == 0) {
         *(int64_t *)field = OPTION_UNLIMITED;
         return true;
@@ -94,7 +94,7 @@ static bool parse_count(const struct option *option, const char *text, void *fie
     return true;
 }
 
-/* Bounds are those of a duration that comes first among the arguments. */
+/* The option's bounds apply to the first argument, if that is a duration. */
 static bool parse_call(const struct option *option, const char *text, void *field, struct text *error) {
     struct option_call call;
     if (!option_value_call(text, option->choices, &call, error)) {
@@ -128,7 +128,7 @@ static bool parse_size(const struct option *option, const char *text, void *fiel
 
 static bool parse_duration(const struct option *option, const char *text, void *field, struct text *error) {
     int64_t value;
-    const char *word = word_for_itself(option);
+    const char *word = special_word(option);
     if (word != NULL && strcmp(text, word) == 0) {
         *(int64_t *)field = OPTION_AUTO;
         return true;
@@ -160,7 +160,7 @@ static bool parse_text(const char *text, void *field, struct text *error) {
         text_add(error, "the text has %zu bytes, more than %d", length, OPTION_TEXT_SIZE - 1);
         return false;
     }
-    memset(field, 0, OPTION_TEXT_SIZE); /* equal texts are equal structs */
+    memset(field, 0, OPTION_TEXT_SIZE); /* so that equal texts give equal bytes */
     memcpy(field, text, length);
     return true;
 }
@@ -193,7 +193,7 @@ static bool parse_profile_part(char *text, struct option_profile *profile, struc
     return true;
 }
 
-/* `copy` is the caller's, for cutting. */
+/* Modifies `copy`. */
 static bool parse_profile_parts(char *copy, struct option_profile *profile, struct text *error) {
     bool some = false;
     for (char *next = copy; next != NULL;) {
@@ -305,7 +305,8 @@ const struct option *option_find(const struct option_table *table, const char *n
     return NULL;
 }
 
-/* A plain duration is a number of milliseconds where a distribution may stand, too: so a sweep over it can be drawn. */
+/* Adds a constant duration as a number of milliseconds, so that a sweep over it can be plotted. Returns false for
+ * any other text. */
 static bool add_milliseconds(const char *text, struct text *out) {
     char buffer[32];
     int64_t ns;
@@ -327,7 +328,7 @@ static void column_trimmed(const struct option *option, const char *text, struct
         if (add_milliseconds(text, out)) {
             return;
         }
-        CHECK(option->type != OPTION_DURATION || word_for_itself(option) != NULL);
+        CHECK(option->type != OPTION_DURATION || special_word(option) != NULL);
         break;
     case OPTION_SHARE:
         CHECK(text_parse_share(text, &share));
@@ -338,11 +339,11 @@ static void column_trimmed(const struct option *option, const char *text, struct
         text_add(out, "%" PRId64, bytes);
         return;
     case OPTION_COUNT: {
-        const char *no_limit = word_for_itself(option);
+        const char *no_limit = special_word(option);
         text_add(out, "%s", no_limit != NULL && strcmp(text, no_limit) == 0 ? "inf" : text);
         return;
     }
-    case OPTION_PROFILE: /* a rate that stays the same is a number: per second */
+    case OPTION_PROFILE: /* a constant rate becomes a number per second */
         text_add(out, "%s", text_parse_rate(text, &share) ? text_number(buffer, share) : text);
         return;
     default: break;
@@ -372,6 +373,6 @@ void option_type_name(const struct option *option, struct text *out) {
         option_value_choices(option->choices, " | ", out);
         return;
     }
-    const char *no_limit = word_for_itself(option);
+    const char *no_limit = special_word(option);
     text_add(out, "%s%s%s", names[option->type], no_limit != NULL ? " or " : "", no_limit != NULL ? no_limit : "");
 }

@@ -1,9 +1,8 @@
-/* option.h - what a user can set, declared once.
+/* option.h - the declaration of options.
  *
- * A module lists its options in one table: name, type, where the value goes, the default as a user would type it,
- * bounds, choices, help. From the table come the parser, `ccsim help`, docs/OPTIONS.md, the effective configuration in
- * the manifest and the fuzzing dictionary. An option's struct is plain data; options_default fills it from the
- * defaults' own text, so a default can never disagree with its documentation. */
+ * A module lists its options in one table: name, type, field, default, bounds, choices and help. The parser, `ccsim
+ * help`, docs/OPTIONS.md, the manifest and the fuzzing dictionary all use this table. Defaults are written as a user
+ * would type them and are parsed, so they always agree with the documentation. */
 #ifndef CCSIM_BASE_OPTION_H
 #define CCSIM_BASE_OPTION_H
 
@@ -67,7 +66,7 @@ enum option_flag {
     OPTION_REQUIRED = 2,         /* no default: `fallback` is an example for the documentation */
     OPTION_MAY_BE_NEVER = 8,     /* COUNT accepts `never`: OPTION_UNLIMITED */
     OPTION_MAY_BE_AUTO = 16,     /* DURATION accepts `auto`: OPTION_AUTO */
-    OPTION_OPTIONAL = 4,         /* no default and may be missing; the struct's zero says so */
+    OPTION_OPTIONAL = 4,         /* no default; the field stays zero if the option is not set */
     /* For every option that is newer than version 0.1.0. Its default must leave all outcomes as they were. The option
      * is then part of a run's key only where it has another value, so results that were stored without it stay valid. */
     OPTION_ADDED = 32
@@ -76,10 +75,9 @@ enum option_flag {
 struct option {
     const char *name;
     enum option_type type;
-    size_t offset;        /* of the value in the options' struct */
-    const char *fallback; /* the default as typed */
-    double min, max;      /* bounds of COUNT, NUMBER, SIZE; of DURATION and DISTRIBUTION's mean in seconds. Both 0: none
-                                   but that durations and counts are not negative */
+    size_t offset;              /* of the value in the options' struct */
+    const char *fallback;       /* the default as typed */
+    double min, max;            /* bounds; in seconds for a DURATION or the mean of a DISTRIBUTION. Both 0: none */
     const char *const *choices; /* NULL-terminated, for CHOICE and CALL */
     unsigned flags;
     const char *help; /* one sentence, its first letter lower-case unless a name */
@@ -107,8 +105,8 @@ bool option_parse(const struct option *option, const char *text, void *values, s
  * Values of OPTION_TEXT stay unchanged. option_parse accepts every spelling. Free the result with mem_free. */
 char *option_spelling(const struct option *option, const char *text);
 
-/* How a column of a result file spells a value typed as `text`: durations in ms, shares as fractions, sizes in bytes,
- * `unlimited` as inf, all else as typed. `text` must parse. */
+/* Adds the value `text` as result files show it: durations in ms, shares as fractions, sizes in bytes, `unlimited`
+ * as inf, and everything else as typed. `text` must be valid. */
 void option_column(const struct option *option, const char *text, struct text *out);
 
 /* Returns `digest` (digest.h) with the name and value of every option added, except options with OPTION_ADDED that have
@@ -126,7 +124,7 @@ const struct option *option_find(const struct option_table *table, const char *n
  * period(duration)". */
 void option_type_name(const struct option *option, struct text *out);
 
-/* "1 .. 1000000", "1us or more"; nothing if there are none. */
+/* Adds the option's bounds, if it has any: "1 .. 1000000", "1us or more". */
 void option_bounds(const struct option *option, struct text *out);
 
 #endif

@@ -1,4 +1,4 @@
-/* option_value.c - reading single values, and saying what is wrong with those that cannot be read. */
+/* option_value.c - parses single values and explains invalid ones. */
 #include "sim/base/option_value.h"
 
 #include <ctype.h>
@@ -12,7 +12,7 @@
 #define RATE_UNITS     "/s, /ms, /min"
 enum { ROOM = 8, STAGES_MAX = 1000, CV_MAX = 1000, SUGGESTION_SIZE = 192 };
 
-/* Adds the message and is false, for `return mistake(...)`. */
+/* Adds the message and returns false. */
 static bool mistake(struct text *error, const char *text, const char *what) {
     text_add(error, "`%s` %s", text, what);
     return false;
@@ -167,7 +167,7 @@ const char *const option_distribution_forms[] = {"duration",
                                                  NULL};
 enum distribution_form { FORM_CONSTANT, FORM_EXPONENTIAL, FORM_UNIFORM, FORM_ERLANG, FORM_LOGNORMAL };
 
-/* A choice cut into its name and the words that declare its arguments. */
+/* A choice such as "period(duration)", split into its name and its argument types. */
 struct form {
     char text[128];
     char *name;
@@ -205,7 +205,7 @@ static void add_names(const char *const *choices, struct form *forms, const char
     }
 }
 
-/* "`lrg` is none of wait, period(duration); did you mean ..?" */
+/* Reports an unknown choice, lists the valid ones and suggests the nearest. Returns false. */
 static bool none_of(const char *text, const char *name, const char *const *choices, struct text *error) {
     enum { NAMES_MAX = 32 };
     struct form forms[NAMES_MAX];
@@ -276,7 +276,7 @@ static bool read_arguments(const char *text, const char *choice, const struct fo
     return ok;
 }
 
-/* A value for a bare choice, if `text` looks like one: `*found` says so. */
+/* Parses `text` as a value of the choice `duration` or `distribution`. Sets *found if such a choice applies. */
 static bool read_bare(const char *text, const char *name, const char *const *choices, struct option_call *call,
                       bool *found, struct text *error) {
     struct form form;
@@ -296,7 +296,7 @@ static bool read_bare(const char *text, const char *name, const char *const *cho
     return false;
 }
 
-/* `copy` is the caller's, for cutting. */
+/* Modifies `copy`. */
 static bool read_call(const char *text, char *copy, const char *const *choices, struct option_call *call,
                       struct text *error) {
     char *name, *arguments[ROOM];

@@ -1,6 +1,5 @@
-/* option_value.h - single values as a user types them: the parts of option_parse that need no table. Each function
- * returns false and adds to `error` one sentence without a full stop that quotes the mistake; else it sets the value.
- * Blanks around a value do not matter. */
+/* option_value.h - parsers for single values as a user types them. Blanks around a value are ignored. For an invalid
+ * value, each parser returns false and adds to `error` one sentence, without a full stop, that quotes the value. */
 #ifndef CCSIM_BASE_OPTION_VALUE_H
 #define CCSIM_BASE_OPTION_VALUE_H
 
@@ -11,7 +10,7 @@
 #include "sim/base/option.h"
 #include "sim/base/text.h"
 
-/* No duration is longer, 31 years: sums of several fit 64 bits of nanoseconds. */
+/* The longest duration, about 31 years. The sum of several still fits into 64 bits of nanoseconds. */
 #define OPTION_DURATION_MAX_NS INT64_C(1000000000000000000)
 
 bool option_value_count(const char *text, int64_t *value, struct text *error); /* 0 .. OPTION_UNLIMITED - 1 */
@@ -25,7 +24,7 @@ bool option_value_distribution(const char *text, struct distribution *value, str
 /* The forms of a distribution, as choices with arguments. NULL-terminated. */
 extern const char *const option_distribution_forms[];
 
-/* The index of the choice that `text` is. */
+/* Sets *value to the index of `text` in `choices`. */
 bool option_value_choice(const char *text, const char *const *choices, int *value, struct text *error);
 
 /* One of `choices` with its arguments, see struct option_call. A choice that is the bare word `distribution`, or
@@ -35,7 +34,7 @@ bool option_value_call(const char *text, const char *const *choices, struct opti
 /* "wait, period(duration)": the choices with `separator` between them. */
 void option_value_choices(const char *const *choices, const char *separator, struct text *out);
 
-/* A duration as one would type it: in the largest unit that needs no decimals; in seconds if all do. */
+/* Adds a duration in the largest unit that gives a whole number, or in seconds if no unit does. */
 void option_value_duration_text(double seconds, struct text *out);
 
 #endif

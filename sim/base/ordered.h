@@ -1,28 +1,29 @@
-/* ordered.h - a few numbers, all different, in order of size.
+/* ordered.h - a small sorted set of numbers, by linear probing sort.
  *
- * There are 64 places. A number comes with the one that is its by right, which is higher the larger the number, and where
- * that is taken it goes behind the smaller ones there and moves the larger ones on. So the taken places hold ascending
- * numbers, and whether a number is there already shows on the way. Where the numbers spread evenly, hardly any meets another
- * (Gonnet and Munro, "The analysis of linear probing sort by the use of a new mathematical transform", 1984). */
+ * The array has 64 places. Each number has a home place that grows with its value. If that place is taken, the
+ * number is inserted after the smaller numbers, and the larger ones move right. So the array stays sorted, and an
+ * insert finds duplicates. Evenly spread numbers rarely collide (Gonnet and Munro, "The analysis of linear probing
+ * sort by the use of a new mathematical transform", 1984). */
 #ifndef CCSIM_BASE_ORDERED_H
 #define CCSIM_BASE_ORDERED_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* So many numbers; the places behind those by right are for who is moved on. */
-enum { ORDERED_MOST = 16, ORDERED_PLACES = 64, ORDERED_BY_RIGHT = ORDERED_PLACES - ORDERED_MOST + 1 };
+/* The set holds at most ORDERED_MOST numbers. The first ORDERED_HOMES places are home places. The rest take the
+ * overflow. */
+enum { ORDERED_MOST = 16, ORDERED_PLACES = 64, ORDERED_HOMES = ORDERED_PLACES - ORDERED_MOST + 1 };
 
 struct ordered {
     uint64_t taken; /* a bit for each place; starts at 0 */
     uint32_t numbers[ORDERED_PLACES];
 };
 
-/* What a number of 0 .. bound-1, where bound < 2^32, is multiplied by to give its place times 2^32. */
-static inline uint64_t ordered_scale(uint64_t bound) { return ((uint64_t)ORDERED_BY_RIGHT << 32) / bound; }
+/* The factor with which ordered_place maps the numbers 0 .. bound-1 to their home places. Needs bound < 2^32. */
+static inline uint64_t ordered_scale(uint64_t bound) { return ((uint64_t)ORDERED_HOMES << 32) / bound; }
 static inline uint64_t ordered_place(uint64_t scale, uint64_t number) { return number * scale >> 32; }
 
-/* Where the place is taken: returns what is taken then, as before if the number is there already. */
+/* Inserts a number whose home place is taken. Returns the new `taken`, which is unchanged for a duplicate. */
 static inline uint64_t ordered_push_in(uint32_t *numbers, uint64_t taken, uint64_t place, uint32_t number) {
     for (; (taken >> place & 1) != 0 && numbers[place] <= number; place++) {
         if (numbers[place] == number) {
@@ -38,7 +39,7 @@ static inline uint64_t ordered_push_in(uint32_t *numbers, uint64_t taken, uint64
     return taken | UINT64_C(1) << place;
 }
 
-/* Adds the number, if it is not there; returns whether it did. */
+/* Adds the number. Returns false if it is already in the set. */
 static inline bool ordered_add(struct ordered *few, uint64_t place, uint32_t number) {
     uint64_t taken = few->taken;
     if ((taken >> place & 1) == 0) {
@@ -50,7 +51,7 @@ static inline bool ordered_add(struct ordered *few, uint64_t place, uint32_t num
     return few->taken != taken;
 }
 
-/* Takes the smallest away; there is one. */
+/* Removes and returns the smallest number. The set must not be empty. */
 static inline uint32_t ordered_take(struct ordered *few) {
     uint32_t number = few->numbers[__builtin_ctzll(few->taken)];
     few->taken &= few->taken - 1;

@@ -14,7 +14,7 @@
 
 static const uint64_t GOLDEN = UINT64_C(0x9e3779b97f4a7c15);
 
-/* Each word of the key passes the mixer before the next joins, so that no two words can trade places. */
+/* Mixes after each word of the key, so that swapping two words changes the result. */
 uint64_t stream_family(const struct stream_key *key) {
     uint64_t hash = random_mix(key->seed + GOLDEN);
     hash = random_mix((hash ^ key->replication) + GOLDEN);
@@ -34,8 +34,8 @@ void stream_open(struct stream *stream, const struct stream_key *key) {
     stream_open_one(stream, stream_family(key), key->number);
 }
 
-/* Right of the part of a layer that is wholly under the curve: in layer 0 the tail, which is the same curve moved by r;
- * else the corner that the curve cuts. */
+/* The slow path of the ziggurat, for a point that may lie above the curve. In layer 0 it draws from the tail, which
+ * is a shifted exponential distribution. In other layers it tests the point against the curve. */
 double random_exponential_edge(struct stream *stream, unsigned layer, uint64_t position) {
     static const double tail = 7.69711747013104972;
     if (layer == 0) {
@@ -75,7 +75,7 @@ static int by_value(const void *a, const void *b) {
     return (x > y) - (x < y);
 }
 
-/* Sorts and drops what is there twice; returns how many are left. */
+/* Sorts the numbers, removes duplicates and returns the new count. */
 static uint64_t sort_unique(uint64_t *numbers, uint64_t count) {
     qsort(numbers, count, sizeof *numbers, by_value);
     uint64_t kept = 0;
@@ -87,7 +87,7 @@ static uint64_t sort_unique(uint64_t *numbers, uint64_t count) {
     return kept;
 }
 
-/* The stream works on a copy, which stays in registers. */
+/* Uses a local copy of the stream, which the compiler can keep in registers. */
 static void draw_few(struct stream *stream, uint64_t bound, uint64_t *out, uint64_t count) {
     struct stream local = *stream;
     struct few few = {0};
@@ -97,7 +97,7 @@ static void draw_few(struct stream *stream, uint64_t bound, uint64_t *out, uint6
     *stream = local;
 }
 
-/* More than half of all numbers, or more than a few. */
+/* The cases of stream_distinct for which stream_repeats is false. */
 static __attribute__((noinline)) void draw_many(struct stream *stream, uint64_t bound, uint64_t *out, uint64_t count) {
     uint64_t taken = 0;
     if (count > bound / 2) {
@@ -116,9 +116,9 @@ static __attribute__((noinline)) void draw_many(struct stream *stream, uint64_t 
     shuffle(stream, out, count);
 }
 
-/* Three ways, none of which needs memory. More than half of all numbers: walk over them, taking each with the chance
- * that makes every set equally likely (Knuth's algorithm S), then shuffle. A few: draw again what is there already.
- * Many: the same with repeats found by sorting, which loses the order, and a shuffle to give it back. */
+/* Uses one of three methods, none of which needs extra memory. For more than half of all numbers, it uses selection
+ * sampling (Knuth's algorithm S) and shuffles. For a few numbers, it redraws each duplicate. Otherwise it finds
+ * duplicates by sorting, redraws them and shuffles. */
 void stream_distinct(struct stream *stream, uint64_t bound, uint64_t *out, uint64_t count) {
     CHECK(count <= bound);
     if (stream_repeats(bound, count)) {
@@ -128,7 +128,7 @@ void stream_distinct(struct stream *stream, uint64_t bound, uint64_t *out, uint6
     }
 }
 
-/* The upper part of each split has so few digits that a multiple of it by a whole number is exact. */
+/* Each constant is split in two. The high part has few digits, so its product with an exponent is exact. */
 static const double LN2_HIGH = 0x1.62e42fefa0000p-1, LN2_LOW = 0x1.cf79abc9e3b3ap-40;
 static const double LN2_16TH_HIGH = 0x1.62e42fefa0000p-5, LN2_16TH_LOW = 0x1.cf79abc9e3b3ap-44;
 static const double SIXTEEN_BY_LN2 = 0x1.71547652b82fep+4;
@@ -186,7 +186,7 @@ static inline double exp_split(double x, int64_t *k) {
     return base + base * series;
 }
 
-/* Where 2^k, or the result, may leave the range of one exponent; it is applied in two halves. */
+/* exact_exp near overflow or underflow. 2^k may not fit into a double, so it is applied as two factors. */
 static double exp_edge(double x) {
     CHECK(x == x);
     if (x > 709.782712893384) {

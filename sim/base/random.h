@@ -1,10 +1,11 @@
-/* random.h - random streams, and the draws that reach simulated time or keys.
+/* random.h - streams of random numbers.
  *
- * A stream is xoshiro256** seeded through splitmix64 from a *key*: (seed, replication, purpose, owner, number). Streams
- * with different keys are independent for every practical purpose, so a feature that draws more, or less, never
- * shifts what another feature draws: that is what makes random numbers common to all algorithms.
- * No draw uses libm, whose last bit differs between processors; with -ffp-contract=off every result is the same
- * everywhere. Blackman and Vigna, "Scrambled linear pseudorandom number generators" (2021). */
+ * A stream is xoshiro256**, seeded through splitmix64 from a key: (seed, replication, purpose, owner, number).
+ * Streams with different keys are practically independent. So extra draws for one purpose never change the draws for
+ * another, and all algorithms get the same transactions (common random numbers).
+ *
+ * No draw uses libm, whose last bit differs between processors. With -ffp-contract=off, results are the same on
+ * every machine. Blackman and Vigna, "Scrambled linear pseudorandom number generators" (2021). */
 #ifndef CCSIM_BASE_RANDOM_H
 #define CCSIM_BASE_RANDOM_H
 
@@ -13,7 +14,7 @@
 
 #include "sim/base/inline.h"
 
-/* Whose draws a stream serves. The numbers are part of the meaning of a seed: append only. */
+/* What a stream is used for. Results depend on these numbers, so only append new ones. */
 enum stream_purpose {
     STREAM_PROGRAM = 1, /* arguments of a terminal's n-th transaction (terminal 0: arrivals) */
     STREAM_THINK = 2,   /* think times and the first start of a terminal */
@@ -36,14 +37,14 @@ struct stream {
 
 void stream_open(struct stream *stream, const struct stream_key *key);
 
-/* The same in two steps: what all words of a key but the number come to, which the streams of an owner's purpose have in
- * common, and the stream of that number. */
+/* stream_open in two steps, for opening many streams that differ only in `number`. stream_family hashes the rest of
+ * the key once. */
 uint64_t stream_family(const struct stream_key *key);
 void stream_open_one(struct stream *stream, uint64_t family, uint64_t number);
 
 static inline uint64_t random_rotate(uint64_t x, int k) { return (x << k) | (x >> (64 - k)); }
 
-/* 64 uniform bits. Inline whatever the compiler thinks, and so is the exponential: a call costs as much as the draw. */
+/* Returns 64 uniform bits. Always inlined, because a call would cost as much as the draw. */
 ALWAYS_INLINE uint64_t stream_bits(struct stream *stream) {
     uint64_t *s = stream->state;
     uint64_t result = random_rotate(s[1] * 5, 7) * 9;
@@ -66,7 +67,7 @@ __extension__ typedef unsigned __int128 random_wide;
 static inline uint64_t stream_below(struct stream *stream, uint64_t bound) {
     random_wide product = (random_wide)stream_bits(stream) * bound;
     if (__builtin_expect((uint64_t)product < bound, 0)) {
-        uint64_t threshold = (0 - bound) % bound; /* 2^64 mod bound: so many low halves would count twice */
+        uint64_t threshold = (0 - bound) % bound; /* 2^64 mod bound; smaller low halves would cause bias */
         while ((uint64_t)product < threshold) {
             product = (random_wide)stream_bits(stream) * bound;
         }
@@ -74,16 +75,16 @@ static inline uint64_t stream_below(struct stream *stream, uint64_t bound) {
     return (uint64_t)(product >> 64);
 }
 
-/* The layers of the ziggurat under exp(-x), see random_table.c. A 53-bit integer below `accept` lies, times `width`,
- * under the curve at any height of the layer. */
+/* The layers of the ziggurat under exp(-x); see random_table.c. If a 53-bit draw is below `accept`, then draw *
+ * width is certainly under the curve. */
 enum { RANDOM_LAYERS = 256 };
 struct random_layer {
     uint64_t accept;
     double width;
 };
 extern const struct random_layer random_layers[RANDOM_LAYERS];
-extern const double random_heights[RANDOM_LAYERS + 1]; /* of the curve at each layer's right end; the last is the top */
-double random_exponential_edge(struct stream *stream, unsigned layer, uint64_t position); /* the other 1.1% of draws */
+extern const double random_heights[RANDOM_LAYERS + 1]; /* exp(-x) at each layer's right end; the last is 1 */
+double random_exponential_edge(struct stream *stream, unsigned layer, uint64_t position); /* the rare slow path */
 
 /* Exponential with mean 1 (ziggurat, Marsaglia and Tsang 2000): 8 bits choose the layer, 53 others the place in it. */
 ALWAYS_INLINE double stream_exponential(struct stream *stream) {
@@ -104,10 +105,10 @@ double stream_normal(struct stream *stream);
  * Time O(count^2) for small counts, O(count log count) for large ones; never proportional to bound. */
 void stream_distinct(struct stream *stream, uint64_t bound, uint64_t *out, uint64_t count);
 
-/* Does it draw so many with stream_below, one after another, and again what is there already? */
+/* Whether stream_distinct simply calls stream_below for each number and redraws duplicates. */
 static inline bool stream_repeats(uint64_t bound, uint64_t count) { return count <= 64 && count <= bound / 2; }
 
-/* A good 64-bit mixer (splitmix64's finaliser): hashing where no order may be seen. */
+/* A 64-bit hash function: the finaliser of splitmix64. */
 static inline uint64_t random_mix(uint64_t x) {
     x = (x ^ (x >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
     x = (x ^ (x >> 27)) * UINT64_C(0x94d049bb133111eb);

@@ -4,8 +4,8 @@
  * v = (r + 1) f(r) is the area of every layer; r is the number for which x[256] = 0. Layer i > 0 is the rectangle
  * [0, x[i]] x [f(x[i]), f(x[i+1])]; layer 0 is [0, r] x [0, f(r)] and the tail beyond r, as if it were x[0] wide.
  * random_layers[i] = { floor(2^53 x[i+1] / x[i]), x[i] / 2^53 }, random_heights[i] = f(x[i]) (entry 0 is not used),
- * worked out with 50 digits; the unit test derives them again. Constants rather than a computation at start, so that a
- * draw need not ask whether they are there and no library has a say in them.
+ * computed with 50 digits. The unit test derives them again. As constants they need no initialisation and do not
+ * depend on a maths library.
  * Marsaglia and Tsang, "The ziggurat method for generating random variables" (2000). */
 #include "sim/base/random.h"
 

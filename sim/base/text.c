@@ -1,5 +1,5 @@
-/* text.c - strings. Numbers are read and written by the rules of the C locale whatever locale the process has set: a
- * decimal comma in a result file or a config would be another language. */
+/* text.c - strings. Numbers are always read and written in the C locale, so that configs and result files mean the
+ * same on every machine. */
 #include "sim/base/text.h"
 
 #include <ctype.h>
@@ -18,7 +18,7 @@
 
 #define BLANKS " \t\r\n"
 
-/* Room for `count` more bytes and the terminator. */
+/* Makes room for `count` more bytes and the terminator. */
 static void reserve(struct text *text, size_t count) {
     size_t needed = text->length + count + 1;
     if (needed > text->capacity) {
@@ -77,7 +77,7 @@ void text_free(struct text *text) {
 
 const char *text_string(const struct text *text) { return text->bytes != NULL ? text->bytes : ""; }
 
-/* Whatever stands where the C locale has its point, be it one byte or several, becomes a point. */
+/* Replaces the locale's decimal separator, which may have several bytes, by a point. */
 static void point_only(char *number) {
     char *to = number;
     for (const char *from = number; *from != '\0'; from++) {
@@ -104,7 +104,7 @@ char *text_number(char *buffer, double value) {
         return buffer;
     }
     double size = fabs(value);
-    if (size >= 1e-5 && size < 1e-4) { /* where %g takes an exponent; the first of nine digits is the fifth decimal */
+    if (size >= 1e-5 && size < 1e-4) { /* %g would use an exponent; 13 decimals give 9 significant digits */
         snprintf(buffer, SIZE, "%.13f", value);
         drop_trailing_zeros(buffer);
     } else {
@@ -156,7 +156,7 @@ bool text_parse_number(const char *text, double *value) {
     return true;
 }
 
-/* Digits are taken exactly; a form with an exponent (1e6) if it is a whole number that a double holds exactly. */
+/* Plain digits are parsed exactly. A form such as 1e6 must be a whole number that a double holds exactly. */
 bool text_parse_integer(const char *text, int64_t *value) {
     const char *start = skip_blanks(text);
     const char *digits = start + (*start == '+' || *start == '-');
@@ -184,7 +184,7 @@ struct unit {
     double factor;
 };
 
-/* The number before the unit and the unit's factor; false if the unit is none of `units`, "" standing for no unit. */
+/* Parses a number and its unit. Returns false if the unit is not in `units`, where "" allows a bare number. */
 static bool parse_with_unit(const char *text, const struct unit *units, size_t count, double *number, double *factor) {
     const char *rest = scan_number(skip_blanks(text), number);
     if (rest == NULL) {
@@ -204,7 +204,7 @@ static bool parse_with_unit(const char *text, const struct unit *units, size_t c
 }
 #define UNITS(array) (array), sizeof(array) / sizeof(array)[0]
 
-/* To the nearest nanosecond; what is not nothing but would round to it is refused. */
+/* Rounds to the nearest nanosecond. Rejects a nonzero duration that would round to 0. */
 bool text_parse_duration(const char *text, int64_t *value_ns) {
     static const struct unit units[] = {{"ns", 1},     {"us", 1e3},   {"ms", 1e6}, {"s", 1e9},
                                         {"min", 60e9}, {"h", 3600e9}, {"", 0}};
@@ -263,7 +263,7 @@ char *text_trim(char *text) {
     return text;
 }
 
-/* Where the argument that begins at `text` ends: at a comma or bracket outside of any brackets of its own; or NULL. */
+/* Returns the comma or closing bracket that ends the argument at `text`, or NULL. Skips nested brackets. */
 static char *argument_end(char *text) {
     int depth = 0;
     for (char *p = text; *p != '\0'; p++) {
@@ -312,8 +312,9 @@ static size_t smallest(size_t a, size_t b, size_t c) {
 
 static bool same_letter(char a, char b) { return tolower((unsigned char)a) == tolower((unsigned char)b); }
 
-/* How many letters must be put in, taken out, changed or swapped with their neighbour (no part edited twice); `b` has
- * at most WORD_LENGTH_MAX of them. Three rows of the usual table: a swap looks back to the row before the last. */
+/* The edit distance, counting insertions, deletions, substitutions and swaps of neighbours (optimal string
+ * alignment). `b` has at most WORD_LENGTH_MAX letters. Keeps three rows of the table, because a swap looks two rows
+ * back. */
 static size_t distance(const char *a, const char *b) {
     size_t rows[3][WORD_LENGTH_MAX + 1];
     size_t width = strlen(b);
@@ -337,7 +338,7 @@ static size_t distance(const char *a, const char *b) {
     return last[width];
 }
 
-/* Near enough: a third of the longer word's letters, rounded, may be wrong. */
+/* Accepts a distance of up to a third of the longer word's length, rounded. */
 const char *text_nearest(const char *word, const char *const *candidates, size_t count) {
     const char *nearest = NULL;
     size_t best = SIZE_MAX, length = strlen(word);

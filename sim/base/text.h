@@ -1,4 +1,5 @@
-/* text.h - strings: a growing buffer, numbers as the result files spell them, units, and the nearest valid name. */
+/* text.h - strings: a growing buffer, formatting and parsing of numbers with units, and suggestions for misspelt
+ * names. */
 #ifndef CCSIM_BASE_TEXT_H
 #define CCSIM_BASE_TEXT_H
 
@@ -14,7 +15,7 @@ struct text {
 
 void text_add(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void text_add_bytes(struct text *text, const char *bytes, size_t count);
-/* Adds a word as a shell takes it: in single quotes if it needs them. */
+/* Adds one word of a shell command, in single quotes if necessary. */
 void text_add_shell_word(struct text *text, const char *word);
 void text_clear(struct text *text);
 void text_free(struct text *text);
@@ -24,9 +25,9 @@ const char *text_string(const struct text *text); /* "" if nothing was added */
  * 1e9, "inf" for infinity and "" for not-a-number; `buffer` holds at least 32 bytes and is returned. */
 char *text_number(char *buffer, double value);
 
-/* Parse the whole of `text` (blanks around it allowed); false if it is not such a thing. Durations need a unit (ns us
- * ms s min h), except 0; shares are `35%` or 0.35; sizes take B, KiB, MiB, GiB or none; rates `500/s` (also /ms, /min).
- * Numbers are decimal, with an optional exponent. A value that does not fit is false too. */
+/* These functions parse all of `text`, ignoring blanks around it. They return false if it is invalid or out of
+ * range. Numbers are decimal, with an optional exponent. Durations other than 0 need a unit (ns, us, ms, s, min, h).
+ * Shares are `35%` or 0.35. Sizes may have B, KiB, MiB or GiB. Rates need /s, /ms or /min. */
 bool text_parse_integer(const char *text, int64_t *value);
 bool text_parse_number(const char *text, double *value);
 bool text_parse_duration(const char *text, int64_t *value_ns);
@@ -34,7 +35,7 @@ bool text_parse_share(const char *text, double *value);
 bool text_parse_size(const char *text, int64_t *bytes);
 bool text_parse_rate(const char *text, double *per_second);
 
-/* `digest` (digest.h), with the string and its end added. */
+/* Adds the string and an end marker to `digest` (digest.h), and returns the result. */
 uint64_t text_digest(uint64_t digest, const char *text);
 
 /* Splits `name(a, b)` in place into its name and arguments (blanks trimmed); plain `name` has none. Returns the number
@@ -44,11 +45,11 @@ int text_split_call(char *text, char **name, char **arguments, int room);
 /* Trims blanks at both ends in place and returns the first non-blank. */
 char *text_trim(char *text);
 
-/* The candidate nearest to `word` by edit distance (transpositions count one; upper and lower case alike), the first of
- * several; NULL if none is near enough to be meant: more than a third of the letters differ. */
+/* Returns the first candidate with the smallest edit distance to `word`, ignoring case. Returns NULL if more than a
+ * third of the letters differ in every candidate. */
 const char *text_nearest(const char *word, const char *const *candidates, size_t count);
 
-/* "; did you mean NAME?" or "" - the tail of every message about an unknown name. The result lives in `buffer`. */
+/* Writes "; did you mean NAME?" or "" to `buffer` and returns it. Messages about an unknown name end with this text. */
 const char *text_suggestion(char *buffer, size_t size, const char *word, const char *const *candidates, size_t count);
 
 #endif

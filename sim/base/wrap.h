@@ -1,5 +1,5 @@
-/* wrap.h - sums of values of rows. Values are the user's: where they are absurd their sums wrap around, as machines do,
- * the same with every compiler. */
+/* wrap.h - arithmetic modulo 2^64 for the values of rows. Users choose these values, so an overflow must give the
+ * same result with every compiler. */
 #ifndef CCSIM_BASE_WRAP_H
 #define CCSIM_BASE_WRAP_H
 

@@ -1,19 +1,17 @@
-/* zipf.c - rejection-inversion: Hormann and Derflinger, "Rejection-inversion to generate variates from monotone
- * discrete distributions" (1996).
+/* zipf.c - draws by rejection-inversion: Hormann and Derflinger, "Rejection-inversion to generate variates from
+ * monotone discrete distributions" (1996). In this file ranks count from 1.
  *
- * Let h(x) = x^-theta and H its integral from 1. A uniform point of H's range, carried back through H, gives an x
- * distributed as the continuous h; rounded to k it is taken if it falls into a part of k's interval that weighs exactly
- * h(k). Since h is convex, H(k+1/2) - H(k-1/2) is at least h(k), so there is such a part, and few points miss it. Ranks
- * count from 1 inside this file.
+ * Let h(x) = x^-theta, and let H be its integral from 1. For a uniform u in the range of H, x = H^-1(u) has a
+ * density proportional to h. x is rounded to the rank k, which is accepted if u >= H(k+1/2) - h(k). Since h is
+ * convex, H(k+1/2) - H(k-1/2) >= h(k), so k gets exactly the weight h(k). Few draws are rejected.
  *
- * With q = 1 - theta, H(x) = (x^q - 1) / q, which is log x for q = 0 and loses all digits near it. Both H and its
- * inverse therefore go through expm1(t)/t and log1p(t)/t, which are smooth at 0; theta = 1 is no special case. Kahan's
- * device gives both: the error of rounding w = 1 + t cancels in log(w) / (w - 1).
+ * With q = 1 - theta, H(x) = (x^q - 1) / q, which loses all precision near q = 0. So H and its inverse use
+ * expm1(t)/t and log1p(t)/t, which are smooth at 0. Both are computed by Kahan's method: the rounding error of w = 1
+ * + t cancels in log(w) / (w - 1).
  *
- * Nearly every draw does without all that. The range is cut into equal parts, in each of which a cubic polynomial comes
- * close to x; how close is known from the fourth derivative. Where the nearest whole number, and that it is taken, are
- * certain for all that is so close, they are what the computation above would give. The rest is left to it, so that
- * the parts decide what a draw costs, but never what it is. */
+ * Most draws take a shortcut. The range of H is cut into equal parts, and in each part a cubic polynomial
+ * approximates x with a known error bound. If that error cannot change the rank or its acceptance, the exact
+ * computation is skipped. So the shortcut never changes a result. */
 #include "sim/base/zipf.h"
 
 #include <math.h>
@@ -40,7 +38,7 @@ static double integral(double theta, double x) {
     return log_x * expm1_by((1 - theta) * log_x);
 }
 
-/* Infinite where u is as far as H goes for theta > 1, or beyond: the far end of the range may round to there. */
+/* The inverse of H. For theta > 1, H is bounded. Returns infinity if rounding has put u at or beyond that bound. */
 static inline double integral_inverse(double theta, double u) {
     double t = (1 - theta) * u;
     return t <= -1 ? HUGE_VAL : exact_exp(u * log1p_by(t));
@@ -48,14 +46,14 @@ static inline double integral_inverse(double theta, double u) {
 
 static double smaller(double a, double b) { return a < b ? a : b; }
 
-/* Does the point of H's range that was rounded to this rank fall into the part that weighs h(rank)? */
+/* The acceptance test for a point u that was rounded to `rank`. */
 static bool is_within(const struct zipf *zipf, double u, double rank) {
     return u >= integral(zipf->theta, rank + 0.5) - weight(zipf->theta, rank);
 }
 
 static double point_of(const struct zipf *zipf, double unit) { return zipf->last + unit * zipf->range; }
 
-/* The rank from 1 of the point that these 53 bits choose, or 0 if it misses. */
+/* Maps 53 random bits to a rank from 1. Returns 0 if the draw is rejected. */
 static __attribute__((noinline)) uint64_t exact_rank(const struct zipf *zipf, uint64_t whole) {
     double u = point_of(zipf, (double)whole * 0x1p-53);
     double x = smaller(integral_inverse(zipf->theta, u), (double)(int64_t)zipf->n);
@@ -65,17 +63,17 @@ static __attribute__((noinline)) uint64_t exact_rank(const struct zipf *zipf, ui
     return rank - x <= zipf->sure || is_within(zipf, u, rank) ? (uint64_t)k : 0;
 }
 
-/* ---- The parts ---- */
+/* ---- The polynomial shortcut ---- */
 
-/* A part is chosen by the upper bits of a draw's 53, the place in it by these. */
+/* The high bits of a 53-bit draw select the part. The low PLACE_BITS bits are the position in it. */
 enum { PLACE_BITS = 53 - ZIPF_PART_BITS };
 #define PLACES (UINT64_C(1) << PLACE_BITS)
 
-/* How far from x the polynomial may be. With x' = x^theta the fourth derivative is
- * theta (2 theta - 1) (3 theta - 2) x^(4 theta - 3), greatest at one end. A cubic through four points, each a third of
- * the part from the next, misses by at most that times third^4 / 24. What rounding does to u, here and in exact_rank,
- * is below 2^-50 of what it is made of, and x' times that in x; the logarithm and the polynomial lose less than 1e-11
- * of x. All that is doubled. */
+/* An error bound for a part's polynomial: twice the sum of three errors. (1) Interpolation through four points at
+ * distance `third` is off by at most third^4 / 24 times the fourth derivative. Since x' = x^theta, that derivative
+ * is theta (2 theta - 1) (3 theta - 2) x^(4 theta - 3), and largest at an end of the part. (2) Rounding changes u by
+ * less than 2^-50 of its terms, and x by x' times that. (3) The logarithm and the polynomial lose less than 1e-11 of
+ * x. */
 static double part_error(const struct zipf *zipf, double far, double near) {
     double theta = zipf->theta, third = zipf->range / ZIPF_PARTS / 3;
     double power = 3 - 4 * theta, constant = theta * (2 * theta - 1) * (3 * theta - 2);
@@ -84,8 +82,8 @@ static double part_error(const struct zipf *zipf, double far, double near) {
     return 2 * (steepest * third * third * third * third / 24 + rounding * weight(-theta, far) + 1e-11 * far);
 }
 
-/* From the far end of the part to the near one. Where the polynomial is of no use, and where x runs away, as it does at
- * the far end of a steep skew, no number is certain. */
+/* Fits the polynomial of a part, from high ranks to low ones. If x grows too steeply for a good fit, `certain` is
+ * negative, and all draws in the part use exact_rank. */
 static struct zipf_part make_part(const struct zipf *zipf, int number) {
     struct zipf_part part = {.certain = -1};
     double x[4];
@@ -100,9 +98,9 @@ static struct zipf_part make_part(const struct zipf *zipf, int number) {
     if (!(certain > 0)) {
         return part;
     }
-    /* the differences of the four, first, second and third */
+    /* forward differences of the four points */
     double first = x[1] - x[0], second = x[2] - x[1] - first, third = x[3] - x[2] - (x[2] - x[1]) - second;
-    double scale = 3.0 / (double)PLACES; /* differences of thirds, by places */
+    double scale = 3.0 / (double)PLACES; /* converts a position to thirds of the part */
     part.term[0] = x[0];
     part.term[1] = (first - second / 2 + third / 3) * scale;
     part.term[2] = (second - third) / 2 * scale * scale;
@@ -117,7 +115,7 @@ static void make_parts(struct zipf *zipf) {
     }
 }
 
-/* The rank that exact_rank would give, if it is certain. */
+/* Computes the rank with the polynomial. Returns false if the result might differ from exact_rank. */
 static inline bool find_rank(const struct zipf *zipf, uint64_t whole, uint64_t *rank) {
     const struct zipf_part *part = &zipf->parts[whole >> PLACE_BITS];
     double place = (double)(int64_t)(whole % PLACES);
@@ -127,7 +125,7 @@ static inline bool find_rank(const struct zipf *zipf, uint64_t whole, uint64_t *
     return fabs((double)k - x) <= part->certain;
 }
 
-/* From 0; theta > 0. */
+/* Draws a rank counted from 0. Needs theta > 0. */
 static inline uint64_t draw_skewed(const struct zipf *zipf, struct stream *stream) {
     for (;;) {
         uint64_t whole = stream_bits(stream) >> 11, rank;
@@ -165,14 +163,14 @@ void zipf_init(struct zipf *zipf, uint64_t n, double theta) {
 
 enum { FEW = 16, SLOTS = 2 * ZIPF_DISTINCT_MAX, UNLUCKY_DRAWS_MAX = 1000 };
 
-/* Where skew has left next to no weight, so that this many draws in a row gave nothing new, the most wanted rank left is
- * taken, which is what an endless search would nearly always find. */
+/* Whether UNLUCKY_DRAWS_MAX draws in a row were duplicates, which happens with extreme skew. The caller then takes
+ * the most likely remaining rank, which further draws would nearly always find. */
 static inline bool is_hopeless(int *unlucky, bool found) {
     *unlucky = found ? 0 : *unlucky + 1;
     return __builtin_expect(*unlucky == UNLUCKY_DRAWS_MAX, 0);
 }
 
-/* theta > 0 */
+/* Draws a few distinct ranks. Needs theta > 0. */
 static void draw_few(const struct zipf *zipf, struct stream *stream, uint64_t *ranks, size_t count) {
     struct stream local = *stream; /* stays in registers */
     struct few few = {0};

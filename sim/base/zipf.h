@@ -1,5 +1,5 @@
-/* zipf.h - Zipf's distribution over 0 .. n-1: the chance of k is proportional to 1 / (k+1)^theta, so 0 is the most
- * wanted. Exact for every theta from 0 (uniform) through 1 and beyond, in constant time and memory whatever n. */
+/* zipf.h - the Zipf distribution over 0 .. n-1. The probability of k is proportional to 1 / (k+1)^theta, so 0 is the
+ * most likely rank, and theta = 0 is uniform. Draws are exact. Time and memory do not depend on n. */
 #ifndef CCSIM_BASE_ZIPF_H
 #define CCSIM_BASE_ZIPF_H
 
@@ -8,8 +8,8 @@
 
 #include "sim/base/random.h"
 
-/* One of the equal parts of the range: a polynomial through the points in it, and how far from its whole number such a
- * point may be for the number to be certain. */
+/* A polynomial that approximates the rank in one part of the range (zipf.c). Its result is used if it is within
+ * `certain` of a whole number. */
 enum { ZIPF_PART_BITS = 7, ZIPF_PARTS = 1 << ZIPF_PART_BITS };
 struct zipf_part {
     double term[4];
@@ -19,8 +19,8 @@ struct zipf_part {
 struct zipf {
     uint64_t n;
     double theta;
-    double last, range; /* the integral that is inverted: its value at the far end, and from there to the near one */
-    double sure;        /* a point at most so far left of its whole number is accepted unseen */
+    double last, range;                 /* the integral H at the highest rank, and the span from there to the lowest */
+    double sure;                        /* a point at most this far below its rank needs no acceptance test */
     struct zipf_part parts[ZIPF_PARTS]; /* set if theta is not 0 */
 };
 
@@ -30,8 +30,7 @@ void zipf_init(struct zipf *zipf, uint64_t n, double theta);
 
 uint64_t zipf_draw(const struct zipf *zipf, struct stream *stream);
 
-/* `count` different ranks, in the order drawn: one taken already is drawn again, which is drawing by the weights of
- * those left. count <= n, count <= ZIPF_DISTINCT_MAX. */
+/* Draws `count` distinct ranks by redrawing duplicates. Needs count <= n and count <= ZIPF_DISTINCT_MAX. */
 enum { ZIPF_DISTINCT_MAX = 512 };
 void zipf_distinct(const struct zipf *zipf, struct stream *stream, uint64_t *ranks, size_t count);
 

@@ -1,4 +1,3 @@
-/* report.c - see the header. */
 #include "sim/exec/report.h"
 
 #include "sim/base/check.h"
@@ -7,29 +6,28 @@
 _Static_assert((int)LEVEL_RU == (int)CERTIFIER_RU && (int)LEVEL_RC == (int)CERTIFIER_RC &&
                    (int)LEVEL_RR == (int)CERTIFIER_RR && (int)LEVEL_SI == (int)CERTIFIER_SI &&
                    (int)LEVEL_SER == (int)CERTIFIER_SER,
-               "a promise is what the certifier holds the run to");
+               "store and certifier number the levels alike");
 
-static uint64_t committed_writer_above(const struct row *row, const struct version *version) {
-    const struct version *above = store_committed_above(row->record, version);
-    return above != NULL ? report_serial(above->writer) : 0;
+static uint64_t writer_or_none(const struct row *row, const struct version *version) {
+    return version != NULL ? report_writer(row, version) : 0;
 }
 
-/* What the attempt itself overwrote goes. Another's uncommitted version may stand beneath, put there late or overwritten:
- * it is reported when it commits. */
-static const struct version *version_behind(const struct world *world, const struct version *own) {
-    const struct version *behind = own->older;
+/* Returns the version that a write replaces, starting the search at `behind`. Skips the attempt's own earlier
+ * versions. Also skips uncommitted versions of other attempts, which are reported when they commit. */
+static const struct version *version_behind(const struct world *world, const struct txn *txn,
+                                            const struct version *behind) {
     bool ordered = (world->ops->flags & (CC_KEEPS_VERSIONS | CC_SKIPS_OBSOLETE | CC_SHOWS_DIRTY)) != 0;
-    while (behind->writer == own->writer || (ordered && behind->stamp == 0)) {
+    while (behind->writer == txn->id || (ordered && behind->stamp == 0)) {
         behind = behind->older;
     }
     return behind;
 }
 
-/* What the attempt would put above the newest committed version. */
+/* Reports a write that an aborted attempt would have committed, for the check for false positives. */
 static void would_install(struct world *world, struct actor *actor, const struct row *row, const struct version *behind,
                           int64_t value, bool absent) {
     struct certifier_install install = {.key = row->key,
-                                        .behind = report_serial(behind->writer),
+                                        .behind = report_writer(row, behind),
                                         .before = behind->value,
                                         .after = value,
                                         .table = (uint16_t)row->table->index,
@@ -38,24 +36,22 @@ static void would_install(struct world *world, struct actor *actor, const struct
     certifier_would_install(world->certifier, actor->reported, &install);
 }
 
-static void install(struct world *world, struct actor *actor, const struct row *row) {
-    const struct version *own = row->own;
-    CHECK(own != NULL);
-    const struct version *behind = version_behind(world, own);
+static void install(struct world *world, struct actor *actor, const struct row *row, const struct write *write) {
+    const struct version *behind = version_behind(world, &actor->txn, write_base(&world->store, row, write));
     struct certifier_install install = {.key = row->key,
-                                        .behind = report_serial(behind->writer),
-                                        .under = committed_writer_above(row, own),
+                                        .behind = report_writer(row, behind),
+                                        .under = writer_or_none(row, write_committed_above(row, write)),
                                         .before = behind->value,
-                                        .after = own->value,
-                                        .number = own->statement,
+                                        .after = write_value(write),
+                                        .number = write->statement & VERSION_STATEMENT_MOST,
                                         .table = (uint16_t)row->table->index,
                                         .before_absent = behind->absent,
-                                        .after_absent = own->absent};
+                                        .after_absent = write_deletes(write)};
     certifier_install(world->certifier, actor->reported, &install);
 }
 
-/* Notes the first writes, as far as they are updates of what was read first, in that order: mostly that is all. How many
- * they are. */
+/* The usual case, for speed: the i-th write updates the row of the i-th read. Records such writes in the access
+ * list, up to the first one that does not fit, and returns their number. */
 static size_t note_updates(struct store *store, const struct txn *txn, struct access_list *list) {
     const struct write *writes = txn->writes.items;
     const struct row *rows = txn->rows.items;
@@ -63,16 +59,10 @@ static size_t note_updates(struct store *store, const struct txn *txn, struct ac
     size_t count = !list->is_noted ? 0 : txn->writes.count < list->count ? txn->writes.count : list->count, i = 0;
     for (; i < count; i++) {
         const struct row *row = &rows[writes[i].row];
-        const struct version *own = writes[i].version;
-        bool is_noted = own == NULL;
-        const struct version *behind = is_noted ? store_see(store, row->table, row->key, row->record) : own->older;
-        if (!is_noted && (row->record->newest != own || behind->stamp == 0 || behind->absent || own->absent)) {
-            break;
-        }
-        int64_t after = is_noted ? writes[i].after : own->value;
-        uint32_t number = is_noted ? writes[i].statement : (uint32_t)own->statement;
-        if (!access_replace(&accesses[i], (uint16_t)row->table->index, row->key, report_serial(behind->writer),
-                            behind->value, after, number)) {
+        const struct version *behind = write_base(store, row, &writes[i]);
+        if (!write_is_simple_update(row, &writes[i], behind) ||
+            !access_replace(&accesses[i], (uint16_t)row->table->index, row->key, report_writer(row, behind),
+                            behind->value, write_value(&writes[i]), writes[i].statement & VERSION_STATEMENT_MOST)) {
             break;
         }
     }
@@ -83,14 +73,11 @@ static void publishing(void *context, struct txn *txn) {
     struct world *world = context;
     struct actor *actor = actor_of(txn);
     size_t noted = note_updates(&world->store, txn, access_list_of(actor->reported));
-    if (noted < txn->writes.count && txn->has_notes) {
-        txn_write_notes(txn, &world->store);
-    }
     for (size_t i = noted; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
-        if (row->own == write->version) { /* else it was written again */
-            install(world, actor, row);
+        if (write_is_last(row, write)) {
+            install(world, actor, row, write);
         }
     }
 }
@@ -139,7 +126,7 @@ void report_close(struct world *world) {
 }
 
 void report_begin_now(struct world *world, struct actor *actor) {
-    actor->reported = certifier_begin(world->certifier, report_serial(actor->txn.id));
+    actor->reported = certifier_begin(world->certifier, attempt_serial(actor->txn.id));
     actor->begin_stamp = world->store.stamp;
     if (actor->txn.level != world->ops->level) {
         certifier_level(world->certifier, actor->reported, (enum certifier_level)actor->txn.level,
@@ -152,7 +139,7 @@ void report_statement_now(struct world *world, struct actor *actor) {
     certifier_statement(world->certifier, actor->reported, actor->txn.statement);
 }
 
-/* Was the version superseded by one that had been committed when the attempt began? */
+/* Whether a commit had already superseded `seen` when the attempt began. */
 static bool is_dead(const struct actor *actor, const struct row *row, const struct version *seen) {
     const struct version *above = store_committed_above(row->record, seen);
     return above != NULL && above->stamp <= actor->begin_stamp;
@@ -165,8 +152,8 @@ static void report_version(struct world *world, struct actor *actor, const struc
         return;
     }
     struct certifier_read read = {.key = row->key,
-                                  .writer = report_serial(seen->writer),
-                                  .number = (uint32_t)seen->statement,
+                                  .writer = report_writer(row, seen),
+                                  .number = store_origin(row->table, row->record, seen).statement,
                                   .table = (uint16_t)row->table->index,
                                   .sight = (uint8_t)(own ? SIGHT_OWN_VERSION : sight),
                                   .dirty = !own && seen->stamp == 0,
@@ -174,7 +161,7 @@ static void report_version(struct world *world, struct actor *actor, const struc
                                   .kept = actor->step.kind == STEP_INSERT && !seen->absent};
     if (seen->writer == 0 && seen->absent) {
         read.anew = true;
-        read.under = committed_writer_above(row, seen);
+        read.under = writer_or_none(row, store_committed_above(row->record, seen));
     }
     certifier_read(world->certifier, actor->reported, actor->txn.statement, &read);
 }
@@ -187,7 +174,7 @@ static __attribute__((noinline)) void read_slowly(struct world *world, struct ac
     report_version(world, actor, row, seen, there ? SIGHT_ROW : actor->step.scan ? SIGHT_NO_MATCH : SIGHT_NO_ROW);
 }
 
-/* Mostly a wanted row is there in its newest version, which is committed, hence another's: then it is but that. */
+/* The usual case has a shorter report: the row is wanted, and `seen` is its newest version and committed. */
 void report_read_now(struct world *world, struct actor *actor, const struct row *row, const struct version *seen,
                      bool wanted) {
     if (row->record->newest != seen || seen->stamp == 0 || seen->absent || !wanted) {
@@ -195,7 +182,7 @@ void report_read_now(struct world *world, struct actor *actor, const struct row 
         return;
     }
     certifier_read_row(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key,
-                       report_serial(seen->writer), seen->statement);
+                       report_writer(row, seen), store_origin(row->table, row->record, seen).statement);
 }
 
 void report_refused_read_now(struct world *world, struct actor *actor, const struct row *row,
@@ -203,7 +190,7 @@ void report_refused_read_now(struct world *world, struct actor *actor, const str
     report_version(world, actor, row, seen, seen->absent ? SIGHT_NO_ROW : SIGHT_ROW);
 }
 
-/* One that it had written before is told of at its end. */
+/* If the attempt has already written the row, report_abort_now reports that write. */
 void report_refused_change_now(struct world *world, struct actor *actor, const struct row *row,
                                const struct version *base, int64_t value, bool absent) {
     if (row->own == NULL) {

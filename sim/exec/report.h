@@ -1,15 +1,17 @@
-/* report.h - reports the history of a run to its certifier, if it has one: what the walker and the store do, one line
- * each. Private to exec. */
+/* report.h - reports the reads, writes, commits and aborts of a run to the certifier. Private to exec.
+ *
+ * The inline functions do nothing if the run is not certified. Otherwise they call the function of the same name
+ * with the suffix _now. */
 #ifndef CCSIM_EXEC_REPORT_H
 #define CCSIM_EXEC_REPORT_H
 
 #include "sim/check/access.h"
 #include "sim/exec/world.h"
 
-/* The certifier of a run that wants one, and the way the store reports installs. After the workload has loaded. */
+/* Creates the certifier if the run is certified. Call it after the workload has loaded its tables. */
 void report_open(struct world *world);
-void report_measure(struct world *world); /* the end of the warm-up: what came before is not counted */
-void report_close(struct world *world);   /* into the result */
+void report_measure(struct world *world); /* ends the warm-up: earlier anomalies are not counted */
+void report_close(struct world *world);   /* copies the certifier's counts into the result */
 
 void report_begin_now(struct world *world, struct actor *actor);
 void report_statement_now(struct world *world, struct actor *actor);
@@ -28,8 +30,10 @@ void report_back_now(struct world *world, struct actor *actor, uint32_t mark);
 void report_commit_now(struct world *world, struct actor *actor);
 void report_abort_now(struct world *world, struct actor *actor);
 
-/* The certifier knows attempts by their serial numbers: the slot in an id says nothing. */
-static inline uint64_t report_serial(uint64_t id) { return id >> STORE_SLOT_BITS; }
+/* The writer of a version as the certifier knows it: by its serial number. */
+static inline uint64_t report_writer(const struct row *row, const struct version *version) {
+    return store_origin(row->table, row->record, version).serial;
+}
 
 static inline void report_begin(struct world *world, struct actor *actor) {
     if (world->certifier != NULL) {
@@ -37,22 +41,23 @@ static inline void report_begin(struct world *world, struct actor *actor) {
     }
 }
 
-/* `plain`: on one row by key, with no condition. */
+/* `plain`: the statement accesses one row by key and has no condition. */
 ALWAYS_INLINE void report_statement(struct world *world, struct actor *actor, bool plain) {
     if (world->certifier != NULL && !(plain && access_list_of(actor->reported)->is_noted)) {
         report_statement_now(world, actor);
     }
 }
 
-/* Mostly a plain statement sees the row's newest version, which is there and committed, hence another's. */
+/* The usual case, for speed: appends a read of the newest committed version directly to the attempt's access list
+ * (check/access.h). Returns false if the read needs a full report. */
 ALWAYS_INLINE bool report_noted(struct world *world, struct actor *actor, const struct row *row,
                                 const struct version *seen) {
-    bool is_usual = seen == &world->store.seen || (row->record->newest == seen && seen->stamp != 0 && !seen->absent);
-    return is_usual && access_note(access_list_of(actor->reported), actor->txn.statement, (uint16_t)row->table->index,
-                                   row->key, report_serial(seen->writer));
+    return store_is_current(&world->store, row->record, seen) &&
+           access_note(access_list_of(actor->reported), actor->txn.statement, (uint16_t)row->table->index, row->key,
+                       report_writer(row, seen));
 }
 
-/* A version that read or claim handed back; does the statement want the row? */
+/* Reports a version that read or claim returned. `wanted`: the row satisfies the statement's conditions. */
 ALWAYS_INLINE void report_read(struct world *world, struct actor *actor, const struct row *row,
                                const struct version *seen, bool wanted, bool plain) {
     if (world->certifier != NULL && !(plain && report_noted(world, actor, row, seen))) {
@@ -60,12 +65,13 @@ ALWAYS_INLINE void report_read(struct world *world, struct actor *actor, const s
     }
 }
 
-/* Is the attempt that has just been refused one to be judged: would it have closed a cycle? */
+/* Whether the certifier checks if the attempt's abort was a false positive, that is, would have closed no cycle. */
 static inline bool report_judges(const struct world *world, const struct actor *actor) {
     return world->certifier != NULL && (actor->txn.reason == REASON_SSI_PIVOT || actor->txn.reason == REASON_EXCLUSION);
 }
 
-/* It was refused as it was about to read `seen`, or to replace `base`: that counts as done. */
+/* The algorithm aborted the attempt when it was about to read `seen`. The check for false positives includes this
+ * read. */
 static inline void report_refused_read(struct world *world, struct actor *actor, const struct row *row,
                                        const struct version *seen) {
     if (report_judges(world, actor) && seen != NULL) {
@@ -73,8 +79,8 @@ static inline void report_refused_read(struct world *world, struct actor *actor,
     }
 }
 
-/* What was read last was only how the row was found: a claim left it out, or hands back a newer version. (Of its own version, read
- * by key, nothing was told.) */
+/* Withdraws the last read, because the claim skipped the row or returned a newer version. A read of the attempt's
+ * own version by key was never reported. */
 static inline void report_unread(struct world *world, struct actor *actor) {
     if (world->certifier != NULL && (actor->seen_writer != actor->txn.id || actor->step.scan)) {
         certifier_unread(world->certifier, actor->reported);
@@ -95,7 +101,7 @@ static inline void report_skip(struct world *world, struct actor *actor, const s
     }
 }
 
-/* The statement is over; if it was a scan that left nothing out, that is told. */
+/* Call it at the end of a statement. Reports the range of a scan that skipped no row and did not reach its limit. */
 static inline void report_scan(struct world *world, struct actor *actor) {
     if (world->certifier != NULL && actor->step.scan) {
         report_scan_now(world, actor);

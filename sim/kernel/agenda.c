@@ -1,7 +1,7 @@
-/* agenda.c - the tournament over slots. See agenda.h for the idea and the invariants.
+/* agenda.c - the tournament tree of events. agenda.h explains the hole, the line and the invariants.
  *
- * The hole keeps its key as if it were pending, so that the tree below the root is consistent at all times: the next event
- * scheduled replaces it, unless that has a leaf already; else it is removed before anything else changes. */
+ * The hole keeps its old key, so the tree below the root is always consistent. An event of a slot without a leaf
+ * fills the hole. Every other change removes the hole first. */
 #include "sim/kernel/agenda.h"
 
 #include <string.h>
@@ -12,8 +12,8 @@
 enum { ARITY = AGENDA_ARITY, NODE = AGENDA_NODE, BLIND_BITS = 6, CACHE_LINE = 64 };
 _Static_assert(ARITY *NODE == CACHE_LINE, "siblings fill a cache line");
 
-/* The same for a leaf that need not be the winner's: stops where a match ends as before. Many matches end as before, so
- * a test at each of the first levels would be mispredicted, which costs more than to climb them. */
+/* Like agenda_replay, but stops at an ancestor that does not change. The lowest levels are not tested, because a
+ * mispredicted branch costs more than recomputing them. */
 static void replace_any(struct agenda *agenda, uint32_t at, agenda_key key) {
     agenda_key *node = agenda->node;
     uint32_t watched = at >> BLIND_BITS, root = agenda->root;
@@ -28,12 +28,12 @@ static void replace_any(struct agenda *agenda, uint32_t at, agenda_key key) {
     } while (at != root);
 }
 
-/* The place of the i-th leaf. */
+/* The byte offset of the i-th leaf. */
 static inline uint32_t leaf_at(const struct agenda *agenda, uint32_t i) { return (agenda->width + i) * NODE; }
 
 static void dissolve_line(struct agenda *agenda);
 
-/* A new leaf on the right. Where the root moves up, what was beside it is empty but for this leaf. */
+/* Adds a leaf on the right. If the tree is full, the root moves up one level. */
 static void add_leaf(struct agenda *agenda, uint32_t slot, agenda_key key) {
     if (agenda->used == agenda->span && agenda->aside != 0) {
         dissolve_line(agenda);
@@ -47,7 +47,7 @@ static void add_leaf(struct agenda *agenda, uint32_t slot, agenda_key key) {
     agenda_replay(agenda, leaf, key);
 }
 
-/* The last leaf moves into the place of the one that goes. */
+/* Moves the last leaf into the place of the removed one. */
 static void remove_leaf(struct agenda *agenda, uint32_t leaf) {
     uint32_t last = leaf_at(agenda, --agenda->used);
     agenda_key moved = *agenda_at(agenda->node, last);
@@ -62,14 +62,13 @@ static void remove_leaf(struct agenda *agenda, uint32_t leaf) {
     }
 }
 
-/* The best of all children of a node. */
+/* The smallest key among the children of a node. */
 static inline agenda_key best_below(agenda_key *node, uint32_t at) {
     uint32_t first = at * ARITY;
     return agenda_min(*agenda_at(node, first), agenda_rival(node, first));
 }
 
-/* The hole goes: nobody fills it. */
-static void settle(struct agenda *agenda) {
+static void remove_hole(struct agenda *agenda) {
     if (agenda->hole != 0) {
         *agenda_at(agenda->node, agenda->root) = best_below(agenda->node, agenda->root);
         remove_leaf(agenda, agenda->hole);
@@ -77,7 +76,7 @@ static void settle(struct agenda *agenda) {
     }
 }
 
-/* ---- The line of those whose events come at the present instant ---- */
+/* ---- The line: events at the present instant ---- */
 
 enum { ASIDE = (ARITY - 1) * NODE }; /* from the root to the last of its siblings, which are empty */
 
@@ -87,14 +86,15 @@ static void close_line(struct agenda *agenda) {
     agenda->aside = agenda->first = agenda->last = 0;
 }
 
-/* The first of the line plays against all who are not in it. */
+/* Puts the first event of the line into the tree and recomputes the root. */
 static void play_first(struct agenda *agenda) {
     agenda_key first = agenda->line[agenda->first];
     *agenda_at(agenda->node, agenda->aside) = first;
     *agenda_at(agenda->node, agenda->root) = agenda_min(first, *agenda_at(agenda->node, agenda->aside - ASIDE));
 }
 
-/* Can the event stand in line? All there come before it, and the root has a node above it. */
+/* Whether the event can join the line. A new line needs a node above the root. An existing line must have room and
+ * stay sorted. */
 static bool fits_line(const struct agenda *agenda, agenda_key key) {
     if (agenda->aside == 0) {
         return agenda->root != NODE;
@@ -126,7 +126,7 @@ void agenda_leave_line(struct agenda *agenda, uint32_t slot) {
     }
 }
 
-/* Who stands in line gets a leaf like all others. */
+/* Gives every event in the line an ordinary leaf. */
 static void dissolve_line(struct agenda *agenda) {
     uint32_t first = agenda->first, last = agenda->last;
     close_line(agenda);
@@ -137,17 +137,17 @@ static void dissolve_line(struct agenda *agenda) {
     }
 }
 
-/* ---- Room ---- */
+/* ---- Memory ---- */
 
 void agenda_init(struct agenda *agenda, uint32_t slots) {
     *agenda = (struct agenda){.next = AGENDA_ORDINARY};
     agenda_reserve(agenda, slots > 1 ? slots : 1);
 }
 
-/* Whole families of siblings: what `count` neighbours on one level take. */
+/* The number of groups of siblings that `count` adjacent nodes need. */
 static uint32_t families(uint32_t count) { return (count + ARITY - 1) / ARITY; }
 
-/* Nodes that are allocated; with what it takes to begin at a cache line. */
+/* The number of nodes to allocate, including padding for alignment to a cache line. */
 static size_t extent(uint32_t width, uint32_t room) { return (size_t)width + ARITY * families(room) + ARITY - 1; }
 
 void agenda_free(struct agenda *agenda) {
@@ -156,8 +156,8 @@ void agenda_free(struct agenda *agenda) {
     *agenda = (struct agenda){.next = AGENDA_ORDINARY};
 }
 
-/* The nodes anew, for `room` leaves of which `width` is the first: each level goes only as far to the right as there are
- * leaves below it. What was the tree stands at the left, at the same distance from its leaves. */
+/* Moves the tree into a new array for `room` leaves, in which the first leaf has the number `width`. Initialises
+ * only the nodes that these leaves need. */
 static void rebuild(struct agenda *agenda, uint32_t width, uint32_t room) {
     void *block = mem_map(extent(width, room), NODE);
     agenda_key *node = (agenda_key *)(((uintptr_t)block + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE);
@@ -191,12 +191,12 @@ void agenda_reserve(struct agenda *agenda, uint32_t slots) {
     if (slots <= agenda->slots) {
         return;
     }
-    uint32_t room = slots > 2 * agenda->slots ? slots : 2 * agenda->slots; /* just what is asked for, then doubling */
+    uint32_t room = slots > 2 * agenda->slots ? slots : 2 * agenda->slots; /* at least doubles */
     uint32_t width = agenda->width > 0 ? agenda->width : ARITY;
     while (width < room) {
         width *= ARITY;
     }
-    settle(agenda);
+    remove_hole(agenda);
     if (agenda->aside != 0) {
         dissolve_line(agenda);
     }
@@ -206,7 +206,6 @@ void agenda_reserve(struct agenda *agenda, uint32_t slots) {
     agenda->slots = room;
 }
 
-/* The hole is the winner's leaf. */
 static inline void fill_hole(struct agenda *agenda, uint32_t slot, agenda_key key) {
     uint32_t hole = agenda->hole;
     agenda->leaf[slot] = hole;
@@ -214,9 +213,9 @@ static inline void fill_hole(struct agenda *agenda, uint32_t slot, agenda_key ke
     agenda_replay(agenda, hole, key);
 }
 
-/* The slot has an event pending. Out of the way, as below. */
-static __attribute__((noinline)) void put_anew(struct agenda *agenda, uint32_t slot, agenda_key key) {
-    settle(agenda);
+/* Replaces the pending event of a slot. This is rare, so it is not inlined. */
+static __attribute__((noinline)) void reschedule(struct agenda *agenda, uint32_t slot, agenda_key key) {
+    remove_hole(agenda);
     if ((agenda->leaf[slot] & AGENDA_LINED) != 0) {
         agenda_leave_line(agenda, slot);
         add_leaf(agenda, slot, key);
@@ -227,7 +226,7 @@ static __attribute__((noinline)) void put_anew(struct agenda *agenda, uint32_t s
 
 ALWAYS_INLINE void put(struct agenda *agenda, uint32_t slot, agenda_key key) {
     if (agenda->leaf[slot] != 0) {
-        put_anew(agenda, slot, key);
+        reschedule(agenda, slot, key);
     } else if (agenda->hole != 0) {
         fill_hole(agenda, slot, key);
     } else {
@@ -249,7 +248,7 @@ static void grow(struct agenda *agenda, uint32_t slot) {
     agenda_reserve(agenda, slot + 1);
 }
 
-/* Out of the way, so that those for whom there is room need not save a register for it. */
+/* Not inlined, so that the usual path of agenda_schedule saves no registers. */
 static __attribute__((noinline)) void grow_and_schedule(struct agenda *agenda, uint32_t slot, int64_t time_ns) {
     grow(agenda, slot);
     agenda_schedule(agenda, slot, time_ns);
@@ -283,7 +282,7 @@ bool agenda_pending(const struct agenda *agenda, uint32_t slot) {
 }
 
 void agenda_cancel(struct agenda *agenda, uint32_t slot) {
-    settle(agenda); /* the hole must not be the leaf that moves: its slot has none */
+    remove_hole(agenda); /* remove_leaf must not move the hole, which belongs to no slot */
     if (!agenda_pending(agenda, slot)) {
         return;
     }
@@ -297,7 +296,7 @@ void agenda_cancel(struct agenda *agenda, uint32_t slot) {
 
 __attribute__((noinline)) uint32_t agenda_rest(struct agenda *agenda) {
     if (agenda->hole != 0) {
-        settle(agenda);
+        remove_hole(agenda);
         return agenda_come(agenda);
     }
     if (agenda->end_ns != 0 && agenda_any(agenda)) {
@@ -316,7 +315,7 @@ uint32_t agenda_pop(struct agenda *agenda, int64_t limit_ns) {
     return slot;
 }
 
-/* The best of those whom the winner beat. */
+/* The second earliest event is the smallest sibling on the path of the earliest one. */
 uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot) {
     CHECK(agenda_pending(agenda, slot));
     agenda_key next = AGENDA_EMPTY;

@@ -1,138 +1,133 @@
-/* agenda.h - the event queue: simulated time in integer nanoseconds, one pending event a slot.
+/* agenda.h - the event queue. Simulated time is in integer nanoseconds.
  *
- * Everything that can have an event pending (a transaction, an arrival process, a periodic timer) owns a fixed *slot*,
- * and has at most one event at a time. So the queue is a tournament of four: a complete tree whose leaves are the keys
- * of the pending events and whose every inner node is the smallest of its four children; the root is the next event.
- * A key is (time, order, slot) in 128 bits, so the key is the event, ties included: events of one instant
- * happen in the order they were scheduled, urgent ones before all others.
+ * Each source of events (a transaction, an arrival process, a timer) owns a slot. A slot has at most one pending
+ * event. Events of the same instant happen in the order in which they were scheduled, but urgent ones first.
  *
- * Four children are one cache line, and who is the best of three rivals does not depend on who comes from below: a
- * match of four is half as long a chain of comparisons as the two matches of two that it stands for, and touches half
- * the lines.
+ * An event is a 128-bit key. The high half is the time. The low half is, from the top: one bit that is 0 for urgent
+ * events, 39 bits for the order of scheduling, and 24 bits for the slot. No two keys are equal.
  *
- * Slots have no leaf of their own: pending events fill the leaves from the left without a gap, and the root is the
- * node just above all of them, so a climb is as long as the logarithm of what is pending, not of what there is.
- * The event that comes next stays in its leaf until it is handed over to another slot or taken out. The leaf of one that is
- * taken out, the *hole*, stays in place until something is scheduled or another event is asked for: the next slot that
- * has no event pending fills it. So the hold operation, one event for another, be it of the same slot or not, costs one
- * climb from leaf to root, without a branch that depends on the keys.
+ * The queue is a tournament tree. The leaves are the pending events, each inner node is the smallest of its four
+ * children, and the root is the next event. Four children fill one cache line. Compared with a binary tree, this
+ * halves the chain of dependent comparisons and the cache lines touched. Events fill the leaves from the left, so
+ * the height depends on the number of pending events, not on the number of slots.
  *
- * Who is woken has its event at the present instant, and others with it. These stand in a *line*, in the order in which
- * they were scheduled, so that only the first of them need play: its leaf lies just beside the root, which moves up to the
- * node above both as long as there is a line.
+ * The hole is the leaf of the event that was just taken out. The next event scheduled reuses it. So replacing one
+ * event by another costs one climb from leaf to root, with no branch that depends on the keys.
  *
- * A key's low half is, from the top: one bit that is 0 for urgent events, 39 bits of the order of scheduling, 24 bits of
- * slot. No two events share a key, and the winner's key tells its slot.
+ * The line is a FIFO queue of events at the present instant, such as wake-ups. Only its first event is in the tree,
+ * as a sibling of the root. While the line exists, their parent acts as the root.
  *
  * Invariants
- *  1. The clock never goes back: schedule takes a time >= now.
- *  2. node[i] = min(node[4i] .. node[4i + 3]) for every inner node from the root down (but see 5), where the hole still
- *     holds its old key.
- *  3. An unused leaf's key is all ones, which is later than any event; leaves `width` .. `width + used - 1` are used.
- *  4. Of the used leaves each but the hole holds the key of the slot whose `leaf` it is.
- *  5. Where there is a hole the root is later than any event: so who asks what comes next need not ask for a hole first. */
+ *  1. The clock never goes back.
+ *  2. node[i] = min(node[4i] .. node[4i + 3]) from the root down, except as in 5. The hole keeps its old key.
+ *  3. Leaves width .. width + used - 1 are in use. The others hold AGENDA_EMPTY, which is later than any event.
+ *  4. Each leaf in use, except the hole, holds the key of a slot, and leaf[slot] is its offset.
+ *  5. While there is a hole, the root is AGENDA_EMPTY. So agenda_come needs no separate test for a hole. */
 #ifndef CCSIM_KERNEL_AGENDA_H
 #define CCSIM_KERNEL_AGENDA_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "sim/base/attempt_id.h"
 #include "sim/base/check.h"
 #include "sim/base/inline.h"
 
 __extension__ typedef unsigned __int128 agenda_key;
 
-enum { AGENDA_LINE = 64 }; /* more than that are like all others */
+enum { AGENDA_LINE = 64 }; /* capacity of the line; further events get ordinary leaves */
 
 struct agenda {
     agenda_key *node; /* numbered from 1 at the top, level by level; siblings share a cache line */
-    void *block;      /* that `node` lies in */
-    uint32_t *leaf;   /* place of each slot's key in `node`, in bytes, or AGENDA_LINED in `line`; 0: nothing pending */
-    uint32_t slots;   /* that there is room for */
+    void *block;      /* the allocation that contains `node` */
+    uint32_t *leaf;   /* by slot: byte offset of its key in `node`, or in `line` + AGENDA_LINED; 0: none */
+    uint32_t slots;   /* capacity */
     uint32_t width;   /* number of the first leaf, a power of four */
-    uint32_t used;    /* leaves, from the left */
+    uint32_t used;    /* number of leaves in use */
     uint32_t span;    /* leaves below the root */
-    uint32_t root;    /* place of the lowest inner node above all pending events, in bytes: the next one */
-    uint32_t hole;    /* place of the leaf of an event that was taken out, in bytes; 0: none, or it was filled */
-    uint64_t next;    /* low half of the key of the next event scheduled, its slot aside */
+    uint32_t root;    /* byte offset of the lowest inner node above all pending events */
+    uint32_t hole;    /* byte offset of the hole; 0: none */
+    uint64_t next;    /* low half of the next key, without the slot */
     int64_t now_ns;
-    uint64_t end_ns;      /* what is pending then or later does not come */
-    uint64_t handled;     /* events that came */
-    uint32_t aside;       /* place of the leaf beside the root, in bytes: the first of the line; 0: there is no line */
-    uint32_t first, last; /* in the line, from there to before there */
-    agenda_key line[AGENDA_LINE]; /* in order; AGENDA_EMPTY: it went before its turn */
+    uint64_t end_ns;              /* events at this time or later are not returned */
+    uint64_t handled;             /* number of events returned so far */
+    uint32_t aside;               /* byte offset of the node for the line's first event; 0: no line */
+    uint32_t first, last;         /* the line is line[first] .. line[last - 1] */
+    agenda_key line[AGENDA_LINE]; /* AGENDA_EMPTY: the event was removed */
 };
 
 #define AGENDA_NONE      UINT32_MAX
-#define AGENDA_SLOTS_MAX (1u << 24)
+#define AGENDA_SLOTS_MAX (1u << ATTEMPT_SLOT_BITS)
 
-/* An agenda at time 0 with room for `slots` slots, all pending; it grows when a larger slot is used. */
+/* Creates an empty agenda at time 0 with room for `slots` slots. It grows when a larger slot is used. */
 void agenda_init(struct agenda *agenda, uint32_t slots);
 void agenda_free(struct agenda *agenda);
 void agenda_reserve(struct agenda *agenda, uint32_t slots);
 
-/* Schedules the slot's event at `time_ns` >= now, in place of the one it may have pending. */
+/* Schedules the slot's event at `time_ns` >= now. Replaces a pending event of the slot. */
 void agenda_schedule(struct agenda *agenda, uint32_t slot, int64_t time_ns);
-/* The same at the present instant; the event that comes is to be taken out or scheduled anew, not handed over. */
+/* Schedules the slot's event at the present instant. agenda_hand_over must not be used on such an event. */
 void agenda_schedule_now(struct agenda *agenda, uint32_t slot);
-/* Likewise, before everything that is scheduled but not urgent. */
+/* Like agenda_schedule_now, but the event happens before all events that are not urgent. */
 void agenda_schedule_urgent(struct agenda *agenda, uint32_t slot);
-void agenda_cancel(struct agenda *agenda, uint32_t slot); /* no event pending: nothing happens */
+void agenda_cancel(struct agenda *agenda, uint32_t slot); /* does nothing if no event is pending */
 bool agenda_pending(const struct agenda *agenda, uint32_t slot);
 
-/* The earliest event's slot, and its time in now_ns. The event stays pending: it must be handed over or taken out, or its
- * slot scheduled anew. AGENDA_NONE if it lies after `limit_ns`: then the clock stands at the limit. AGENDA_NONE also if no
- * event is pending at all: then the clock stays where it is. */
+/* Advances the clock to the earliest event and returns its slot. The event stays pending: the caller must take it
+ * out, hand it over or schedule the slot again. If the event is later than `limit_ns`, advances the clock to the
+ * limit and returns AGENDA_NONE. If no event is pending, returns AGENDA_NONE and leaves the clock alone. */
 static inline uint32_t agenda_next(struct agenda *agenda, int64_t limit_ns);
-/* The same in two pieces, for who asks for one event after the other. */
+/* agenda_next in two steps, for loops: set the limit once, then call agenda_come for each event. */
 static inline void agenda_limit(struct agenda *agenda, int64_t limit_ns);
 static inline uint32_t agenda_come(struct agenda *agenda);
-/* Nothing comes any more before another limit is set, and the clock stands still. */
+/* Stops the clock: agenda_come returns AGENDA_NONE until a new limit is set. */
 static inline void agenda_stop(struct agenda *agenda);
-/* The event of `slot` that came goes: like agenda_cancel, but whoever is scheduled next takes its place. */
+/* Removes the event that agenda_next has just returned. Faster than agenda_cancel, because it leaves a hole. */
 static inline void agenda_take_out(struct agenda *agenda, uint32_t slot);
-/* The pending event of `from` goes, and `to`, with nothing pending and room reserved, has one at `time_ns` >= now. */
+/* Replaces the pending event of `from` by an event of `to` at `time_ns` >= now. The slot `to` must be reserved and
+ * have no pending event. */
 static inline void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32_t to, int64_t time_ns);
 /* agenda_next and agenda_take_out. */
 uint32_t agenda_pop(struct agenda *agenda, int64_t limit_ns);
 
-/* After agenda_next, whose slot it is: the slot whose event comes then unless an earlier one is scheduled, or AGENDA_NONE. */
+/* Returns the slot of the second earliest event, or AGENDA_NONE. `slot` is the result of agenda_next. */
 uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot);
-/* Where many events are pending the tree has some dozens of parts, and the first event of each comes soon. The part in which the
- * slot's event stands, if at least AGENDA_PARTS leaves are spanned; and the slot whose event is the first in a part, or
- * AGENDA_NONE. Once the tree has changed its size, a part is another or none: so this is good for hints only. */
+/* For prefetching. A tree that spans at least AGENDA_PARTS leaves has that number of subtrees, called parts. The
+ * first event of each part is likely to happen soon. agenda_part returns the part that holds a slot's event.
+ * agenda_first_of returns the slot of a part's first event, or AGENDA_NONE. Parts change when the tree is resized,
+ * so the result is only a hint. */
 static inline uint32_t agenda_part(const struct agenda *agenda, uint32_t slot);
 static inline uint32_t agenda_first_of(const struct agenda *agenda, uint32_t part);
 
-/* Is anything pending at all? To be asked after agenda_next found nothing. */
+/* Whether any event is pending. Valid only after agenda_next returned AGENDA_NONE. */
 static inline bool agenda_any(const struct agenda *agenda);
 
-/* ---- The tree; what every event does is inline ---- */
+/* ---- The tree: the operations of every event are inline ---- */
 
-enum { AGENDA_ARITY = 4, AGENDA_SLOT_BITS = 24, AGENDA_NODE = sizeof(agenda_key) };
+enum { AGENDA_ARITY = 4, AGENDA_SLOT_BITS = ATTEMPT_SLOT_BITS, AGENDA_NODE = sizeof(agenda_key) };
 enum { AGENDA_PARTS = AGENDA_ARITY * AGENDA_ARITY * AGENDA_ARITY };
-enum { AGENDA_LINED = 1 }; /* added to a place in the line; all places are multiples of AGENDA_NODE */
+enum { AGENDA_LINED = 1 }; /* marks an offset into the line; offsets are multiples of AGENDA_NODE */
 #define AGENDA_EMPTY     (~(agenda_key)0)
 #define AGENDA_ORDINARY  (UINT64_C(1) << 63)
 #define AGENDA_NEXT_STEP (UINT64_C(1) << AGENDA_SLOT_BITS)
 
-/* Who wins is as good as random, so this must not be a branch: gcc makes conditional moves of it. */
+/* The outcome is unpredictable, so this must not become a branch. gcc uses conditional moves. */
 static inline agenda_key agenda_min(agenda_key a, agenda_key b) { return a < b ? a : b; }
 
-/* Places are in bytes, so that a sibling is one XOR away and needs no scaling. */
+/* Nodes are addressed by byte offsets, so one XOR gives the address of a sibling. */
 static inline agenda_key *agenda_at(agenda_key *node, uint32_t at) {
     void *place = (char *)node + at;
     return place;
 }
 static inline uint32_t agenda_parent(uint32_t at) { return at / AGENDA_ARITY & ~(uint32_t)(AGENDA_NODE - 1); }
 
-/* The best of a node's siblings. */
+/* The smallest key among the three siblings of a node. */
 static inline agenda_key agenda_rival(agenda_key *node, uint32_t at) {
     return agenda_min(agenda_min(*agenda_at(node, at ^ 1 * AGENDA_NODE), *agenda_at(node, at ^ 2 * AGENDA_NODE)),
                       *agenda_at(node, at ^ 3 * AGENDA_NODE));
 }
 
-/* Puts `key` into the leaf `at`, as a rule the winner's, and plays its matches again up to the root. */
+/* Puts `key` into the leaf `at` and recomputes its ancestors up to the root. */
 ALWAYS_INLINE void agenda_replay(struct agenda *agenda, uint32_t at, agenda_key key) {
     agenda_key *node = agenda->node;
     uint32_t root = agenda->root;
@@ -150,14 +145,14 @@ ALWAYS_INLINE agenda_key agenda_key_of(int64_t time_ns, uint64_t low) {
     return (agenda_key)(uint64_t)time_ns << 64 | low;
 }
 
-/* The low half of the key of what is scheduled next. */
+/* Returns the low half of the key for a new event. */
 ALWAYS_INLINE uint64_t agenda_low(struct agenda *agenda, uint32_t slot) {
     uint64_t next = agenda->next;
-    CHECK(!__builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next)); /* else there is no order left */
+    CHECK(!__builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next)); /* 39 bits are used up */
     return next | slot;
 }
 
-uint32_t agenda_rest(struct agenda *agenda); /* nothing seems to come before the end */
+uint32_t agenda_rest(struct agenda *agenda); /* slow path of agenda_come: a hole, or no event before the limit */
 
 static inline void agenda_limit(struct agenda *agenda, int64_t limit_ns) { agenda->end_ns = (uint64_t)limit_ns + 1; }
 static inline void agenda_stop(struct agenda *agenda) { agenda->end_ns = 0; }
@@ -202,7 +197,7 @@ ALWAYS_INLINE void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32
     agenda_replay(agenda, at, agenda_key_of(time_ns, agenda_low(agenda, to)));
 }
 
-/* A node three levels below that which spans all leaves. */
+/* A part is a node three levels below the root. */
 static inline uint32_t agenda_part(const struct agenda *agenda, uint32_t slot) {
     CHECK_SLOW(agenda->span >= AGENDA_PARTS);
     unsigned height = (unsigned)__builtin_ctz(agenda->span) - (unsigned)__builtin_ctz(AGENDA_PARTS);

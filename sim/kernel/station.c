@@ -1,9 +1,8 @@
-/* station.c - k servers and one FIFO queue. See station.h for the idea and the invariants.
+/* station.c - k servers with one FIFO queue. station.h states the invariants.
  *
- * An integral of a number present is the sum, over all who were present, of the time from start to end: with those
- * present counted up to now, number x now - (the sum of all starts - the sum of all ends). So a change costs one addition
- * and an instant at which one goes and another comes costs nothing. All is modulo 2^128 and the integral is less (a
- * number and an instant have 63 bits each), so it is exact. */
+ * The integral over time of the number of jobs present is: number x now - (sum of arrival times - sum of departure
+ * times). So an arrival or departure costs one addition, and replacing one job by another costs nothing. The
+ * arithmetic is modulo 2^128. The result is exact, because a number and a time have only 63 bits each. */
 #include "sim/kernel/station.h"
 
 #include "sim/base/memory.h"
@@ -27,7 +26,7 @@ void station_free(struct station *station) {
     station->line = NULL;
 }
 
-/* As if `number` had been present from time 0 to now. */
+/* The integral if `number` jobs had been present since time 0. */
 static station_area present(const struct station *station, int64_t number) {
     return (station_area)number * (uint64_t)station->agenda->now_ns;
 }
@@ -43,7 +42,8 @@ void station_settle(struct station *station) {
         present(station, station_queued(station)) - (area_of(station->queue_in) - area_of(station->queue_out));
 }
 
-/* What those in service have got is what the servers did without what others got. */
+/* served_ns restarts at minus the service that running jobs have already received. They add their whole service when
+ * they finish. */
 void station_reset(struct station *station) {
     station_settle(station);
     station->served_ns -= (int64_t)station->busy_ns;
@@ -56,7 +56,7 @@ void station_reset(struct station *station) {
 
 /* ---- The queue ---- */
 
-/* A ring anew for those who are there, without the gaps; twice as large if they fill half of it. */
+/* Copies the queue to a new ring without the gaps. Doubles the size if the jobs fill half of the ring. */
 static void widen(struct station *station) {
     uint64_t places = station->mask + 1;
     places = (uint64_t)station_queued(station) * 2 >= places ? places * 2 : places;
@@ -77,7 +77,7 @@ static void widen(struct station *station) {
     station->tail = INT64_MIN + count;
 }
 
-/* All servers are busy: the barrier moves to the end of the ring, which is at least as far as half of it. */
+/* Moves the barrier to the end of the free part of the ring. Call it only while all servers are busy. */
 static void make_room(struct station *station) {
     if ((uint64_t)(station->tail - station->head) * 2 > station->mask) {
         widen(station);

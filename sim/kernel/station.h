@@ -1,18 +1,18 @@
-/* station.h - k servers and one FIFO queue: CPUs, a disk, a log device, a latch. Unlimited servers make a pure delay.
+/* station.h - k servers with one FIFO queue: CPUs, a disk, a log device or a latch. With unlimited servers, a
+ * station is a pure delay.
  *
- * A job is a slot of the agenda: while it is served the slot's event is the end of its service. A job is at one
- * station at a time; its place is a `struct station_job` inside whatever owns the slot.
+ * A job belongs to a slot of the agenda and is at one station at a time. While the job is served, the slot's event
+ * is the end of its service.
  *
- * The queue is a ring of pointers to its jobs, so that who comes next can be fetched before it comes: a list that goes
- * through the jobs tells only one at a time.
+ * The queue is a ring of pointers rather than a linked list, so that the next few jobs can be prefetched.
  *
  * Invariants
- *  1. A server is idle only if nobody queues.
- *  2. busy_ns is the sum over time of the busy servers, exactly: so the utilization law holds exactly when the
- *     pieces of services under way are counted.
- *  3. Places in the queue are numbered from INT64_MIN, so that a place is negative, which no instant is. The job at place
- *     head .. tail - 1 is line[place & mask]; NULL there is a gap: it left before its turn. All other places are NULL.
- *  4. Who finds `tail` before the barrier may queue without another look: all servers are busy, and there is room. */
+ *  1. A server is idle only if the queue is empty.
+ *  2. busy_ns is the exact integral of the number of busy servers. So the utilization law holds exactly if unfinished
+ *     services are counted.
+ *  3. Places in the queue count up from INT64_MIN, so the sign distinguishes a place from a time. The job at a place
+ *     in head .. tail - 1 is line[place & mask]. NULL there is a gap: the job left early. All other entries are NULL.
+ *  4. If tail < barrier, all servers are busy and the ring has room. A new job then queues without further tests. */
 #ifndef CCSIM_KERNEL_STATION_H
 #define CCSIM_KERNEL_STATION_H
 
@@ -27,7 +27,7 @@
 
 __extension__ typedef unsigned __int128 station_area; /* number x nanoseconds, wide enough for any run */
 
-/* The same modulo 2^128, in two halves: what adds to it needs only one addition with carry. */
+/* A sum modulo 2^128, in two halves so that adding to it is one addition with carry. */
 struct station_sum {
     uint64_t low, high;
 };
@@ -35,25 +35,26 @@ struct station_sum {
 struct station_job {
     struct station *at; /* the station where it queues or is served; NULL: none */
     uint32_t slot;
-    int64_t service_ns; /* wanted */
-    int64_t end_ns;     /* of service; while it queues: its place */
+    int64_t service_ns; /* the service time requested */
+    int64_t end_ns;     /* end of the service; while the job queues: its place in the queue */
 };
 
 struct station {
     struct agenda *agenda;
     int64_t servers;           /* or STATION_UNLIMITED */
     int64_t busy;              /* servers at work */
-    struct station_job **line; /* who queues: a ring */
-    uint64_t mask;             /* places - 1, a power of two - 1 */
+    struct station_job **line; /* the queue: a ring */
+    uint64_t mask;             /* size of the ring - 1; the size is a power of two */
     int64_t head, tail;
     int64_t barrier;
     int64_t gaps;
-    /* Sums of the instants at which somebody came into the queue, left it, came to a server, left it; see station.c. */
+    /* Sums of the times at which jobs entered and left the queue and the servers. station.c derives the integrals
+     * from them. */
     struct station_sum queue_in, queue_out, busy_in, busy_out;
     station_area busy_ns;  /* integral of busy from the last reset to the last station_settle */
-    station_area queue_ns; /* integral of queued, likewise */
-    int64_t served_ns;     /* service that those got who ended or left, without what anybody had at the last reset */
-    int64_t reset_ns;      /* when that was */
+    station_area queue_ns; /* integral of the queue length over the same time */
+    int64_t served_ns;     /* service since the last reset of the jobs that finished or left */
+    int64_t reset_ns;      /* time of the last reset */
 };
 
 void station_init(struct station *station, struct agenda *agenda, int64_t servers);
@@ -62,40 +63,40 @@ void station_free(struct station *station);
 /* Joins the queue, or starts at once. The agenda must have room for its slot. */
 void station_join(struct station *station, struct station_job *job, int64_t service_ns);
 
-/* The event of the job's slot has come (agenda_next) and was not taken out: its service is over. Frees its server, starts
- * the next. Returns the service it got, which is all that it wanted. */
+/* Ends the job's service, starts the next job and returns the service time. Call it when agenda_next has returned
+ * the job's slot, without taking the event out. */
 int64_t station_finish(struct station_job *job);
 
-/* Leaves queue or server before the end (a doomed transaction); returns the service it got.
- * A job that is nowhere is left alone, and 0 is returned. */
+/* Removes a job early from its queue or server, for example at an abort. Returns the service time that it received,
+ * or 0 if it is at no station. */
 int64_t station_leave(struct station_job *job);
 
-/* Service that a job has got so far where it is. */
+/* The service time that the job has received so far at its present station. */
 int64_t station_got_ns(const struct station_job *job);
 
-/* Starts the statistics anew at the present instant (the end of the warm-up). */
+/* Resets the statistics, at the end of the warm-up. */
 void station_reset(struct station *station);
 
 /* Brings busy_ns and queue_ns up to the present instant. */
 void station_settle(struct station *station);
 
-/* Of a job at a station: is it served, or does it queue? */
+/* Whether a job at a station is being served rather than waiting. */
 static inline bool station_serves(const struct station_job *job) { return job->end_ns >= 0; }
 
 static inline int64_t station_queued(const struct station *station) {
     return station->tail - station->head - station->gaps;
 }
 
-/* ---- What every service does, inline: station_join and station_finish for who knows station and agenda ---- */
+/* ---- Inline forms of station_join and station_finish, for the main loop ---- */
 
 void station_join_slowly(struct station *station, struct station_job *job); /* at the barrier */
-struct station_job *station_pass_gaps(struct station *station);             /* who comes behind them, or NULL */
+struct station_job *station_pass_gaps(struct station *station);             /* returns the first job, or NULL */
 
 static inline struct station_job **station_place(const struct station *station, int64_t place) {
     return &station->line[(uint64_t)place & station->mask];
 }
 
-/* Who will be served next, or NULL. */
+/* The job that will be served next, or NULL. */
 ALWAYS_INLINE struct station_job *station_first(struct station *station) {
     struct station_job *first = *station_place(station, station->head);
     return first != NULL || station->gaps == 0 ? first : station_pass_gaps(station);
@@ -125,12 +126,12 @@ ALWAYS_INLINE void station_join_at(struct station *station, struct agenda *agend
     }
 }
 
-/* When a service that starts now ends. Past the end of time it wraps, and the agenda finds it in the past. */
+/* The end of a service that starts now. An overflow gives a time in the past, which fails the agenda's check. */
 static inline int64_t station_end_ns(const struct station_job *job, int64_t now_ns) {
     return (int64_t)((uint64_t)now_ns + (uint64_t)job->service_ns);
 }
 
-/* The first of the queue leaves it, to follow somebody at a server; NULL: nobody queues. */
+/* Removes and returns the first job of the queue, or NULL. */
 ALWAYS_INLINE struct station_job *station_take_first(struct station *station, int64_t now_ns) {
     struct station_job *first = station_first(station);
     if (first != NULL) {
@@ -140,8 +141,8 @@ ALWAYS_INLINE struct station_job *station_take_first(struct station *station, in
     return first;
 }
 
-/* The job leaves its server, and `next`, whom station_take_first gave, follows it: then the number of the busy stays. Its
- * event becomes that of its follower; without one, `remove` removes it. */
+/* Passes the job's server to `next`, the result of station_take_first. If `next` is NULL, the server becomes idle
+ * and `remove` removes the job's event. */
 ALWAYS_INLINE void station_hand_over(struct station *station, struct agenda *agenda, struct station_job *job,
                                      int64_t got_ns, struct station_job *next,
                                      void (*remove)(struct agenda *, uint32_t)) {

@@ -10,7 +10,7 @@ static inline uint32_t index_place(const struct txn *txn, const struct table *ta
     return (uint32_t)(hash >> 32) & (txn->row_index_size - 1);
 }
 
-/* ---- The index: row number + 1 at the hash, 0 where free ---- */
+/* ---- The hash index of rows: an entry is the row number + 1, or 0 if it is free ---- */
 
 static void index_add(struct txn *txn, uint32_t number) {
     const struct row *row = &txn->rows.items[number];
@@ -36,7 +36,7 @@ static void index_rebuild(struct txn *txn) {
     }
 }
 
-/* Among the rows from number `from` to before `to`. */
+/* Searches the rows with the numbers from .. to - 1. */
 static inline struct row *search_some(struct txn *txn, uint32_t from, uint32_t to, const struct table *table,
                                       int64_t key) {
     for (uint32_t i = from; i < to; i++) {
@@ -49,7 +49,7 @@ static inline struct row *search_some(struct txn *txn, uint32_t from, uint32_t t
     return NULL;
 }
 
-/* Who comes back to its rows does so in their order, as a rule: the search goes on from where the last one ended. */
+/* Programs usually revisit their rows in the same order, so the search starts at the row found last. */
 static struct row *search_few(struct txn *txn, const struct table *table, int64_t key) {
     uint32_t count = txn->rows.count, first = txn->found < count ? txn->found : 0;
     struct row *row = search_some(txn, first, count, table, key);
@@ -116,21 +116,17 @@ void txn_write_notes(struct txn *txn, struct store *store) {
 void txn_undo(struct txn *txn, struct store *store, uint32_t mark, bool private_writes) {
     for (; txn->writes.count > 0; txn->writes.count--) {
         struct write *write = &txn->writes.items[txn->writes.count - 1];
-        bool is_noted = write->version == NULL;
-        if ((is_noted ? write->statement & 0x7fffff : write->version->statement) < (mark & 0x7fffff)) {
+        if (write->statement < mark) {
             break;
         }
         struct row *row = &txn->rows.items[write->row];
         CHECK(row->own == write->version);
-        if (!is_noted) {
+        if (write->version != NULL) {
             row->own = write->before;
             drop_version(store, row, write->version, private_writes);
         }
     }
 }
-
-/* Is it the last one of its row? */
-static inline bool is_last(const struct row *row, const struct write *write) { return row->own == write->version; }
 
 static void report(struct txn *txn, const struct store *store) {
     if (store->harness->publishing != NULL) {
@@ -138,12 +134,12 @@ static void report(struct txn *txn, const struct store *store) {
     }
 }
 
-/* Private versions get their places, those that the attempt overwrote itself have none. */
+/* Links the last private version of each row into its record, and frees the earlier ones. */
 static void link_private(struct txn *txn, struct store *store) {
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
-        if (is_last(row, write)) {
+        if (write_is_last(row, write)) {
             store_link(store, row->record, row->own, store_newest(store, row->table, row->key, row->record));
         } else {
             drop_version(store, row, write->version, true);
@@ -151,7 +147,7 @@ static void link_private(struct txn *txn, struct store *store) {
     }
 }
 
-/* What linked versions replace lies anywhere, and so do the locks, which go next. */
+/* Prefetches the versions that the commit replaces and the locks that it releases. */
 static void expect_replaced(const struct txn *txn) {
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
@@ -166,7 +162,7 @@ static void drop_overwritten(const struct txn *txn, struct store *store) {
     for (size_t i = txn->writes.count; i-- > 0;) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
-        if (write->version != NULL && !is_last(row, write)) {
+        if (write->version != NULL && !write_is_last(row, write)) {
             drop_version(store, row, write->version, false);
         }
     }
@@ -183,7 +179,7 @@ static void publish_each(struct txn *txn, struct store *store, bool private_writ
     for (size_t i = 0; i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
         const struct row *row = &txn->rows.items[write->row];
-        if (is_last(row, write)) {
+        if (write_is_last(row, write)) {
             store_install(store, row->table, row->key, row->record, row->own, stamp);
         } else if (!dropped) {
             drop_overwritten(txn, store);
@@ -192,7 +188,7 @@ static void publish_each(struct txn *txn, struct store *store, bool private_writ
     }
 }
 
-/* The usual case, for speed: linked versions, or noted ones, and of each row only the newest is kept. */
+/* The usual case, for speed: the writes are not private, and the store keeps no old versions. */
 static void publish_alone(const struct txn *txn, struct store *store, uint64_t stamp) {
     const struct write *write = txn->writes.items, *end = write + txn->writes.count;
     const struct row *rows = txn->rows.items;
@@ -201,7 +197,7 @@ static void publish_alone(const struct txn *txn, struct store *store, uint64_t s
         const struct row *row = &rows[write->row];
         if (write->version == NULL) {
             store_settle(store, row->table, row->record, txn->id, write->statement, write->after);
-        } else if (is_last(row, write)) {
+        } else if (write_is_last(row, write)) {
             store_install_alone(store, row->table, row->key, row->record, write->version, stamp);
         } else if (!dropped) {
             drop_overwritten(txn, store);
@@ -210,7 +206,7 @@ static void publish_alone(const struct txn *txn, struct store *store, uint64_t s
     }
 }
 
-/* Only the last version of each row is installed; the attempt's earlier ones, which come before it, leave the chain. */
+/* Only the attempt's last version of each row is committed. Its earlier versions are freed. */
 void txn_publish(struct txn *txn, struct store *store, bool private_writes) {
     if (txn->writes.count == 0) {
         return;
@@ -255,7 +251,7 @@ void txn_settle(struct txn *txn, struct txn_few *few) {
     txn->rows.capacity = txn->writes.capacity = TXN_FEW;
 }
 
-/* Room for twice as many; where they lie in `few`, they leave it. */
+/* Doubles the capacity of an array. An array that is still in `few` is copied to the heap. */
 static void *grow(void *items, const void *few, uint32_t *capacity, size_t size) {
     size_t room = *capacity;
     bool leaves = items == few && few != NULL;

@@ -1,8 +1,8 @@
-/* footprint.h - a footprint: what a transaction will access, known before its first step.
+/* footprint.h - the accesses that a transaction declares before its first statement.
  *
- * It has one item for each row that is named by its key, with the strongest thing that will be done there, and one for
- * each range that is scanned. Items stand in order of table and key; at the same key ranges stand first. Ranges
- * may overlap, and hold rows that are named besides. */
+ * A footprint has one item for each row accessed by key, with the strongest use of that row, and one item for each
+ * scanned range. Items are sorted by table and key, ranges first at equal keys. Ranges may overlap each other and
+ * the single rows. */
 #ifndef CCSIM_STORE_FOOTPRINT_H
 #define CCSIM_STORE_FOOTPRINT_H
 
@@ -14,17 +14,17 @@
 
 struct table;
 
-/* From weak to strong. LOCK: FOR UPDATE; FOR SHARE is READ. WRITE: of a row that is there, INSERT: perhaps of a new
- * one. */
+/* Weakest first. READ includes FOR SHARE, and LOCK is FOR UPDATE. WRITE changes an existing row. INSERT may create a
+ * row. */
 enum planned_use { PLANNED_READ, PLANNED_LOCK, PLANNED_WRITE, PLANNED_INSERT };
 
 struct planned {
     struct table *table;
     int64_t key;
     enum planned_use use;
-    bool scan;    /* a range from `key` on: what is not there counts too; the following hold of one only */
-    int64_t last; /* key */
-    struct condition condition; /* on which of its rows */
+    bool scan;                  /* the item is the range key .. last, including its absent keys */
+    int64_t last;               /* scans only */
+    struct condition condition; /* scans only: the rows that match */
 };
 
 struct footprint {
@@ -32,10 +32,10 @@ struct footprint {
     size_t count, capacity;
 };
 
-/* In the place of a number of items: the program cannot tell. */
+/* Returned in place of a number of items if the program does not know its accesses in advance. */
 #define PLAN_UNKNOWN ((size_t)-1)
 
-/* Adds an access, in any order; what finds no room is only counted. */
+/* Adds an access, in any order. If the array is full, only the count grows. */
 static inline void footprint_add(struct footprint *plan, struct planned item) {
     if (plan->count < plan->capacity) {
         plan->items[plan->count] = item;
@@ -43,7 +43,7 @@ static inline void footprint_add(struct footprint *plan, struct planned item) {
     plan->count++;
 }
 static inline void footprint_add_row(struct footprint *plan, struct table *table, int64_t key, enum planned_use use) {
-    if (plan->count < plan->capacity) { /* in its place: no copy */
+    if (plan->count < plan->capacity) { /* filled in place to avoid a copy */
         struct planned *item = &plan->items[plan->count];
         item->table = table;
         item->key = key;
@@ -53,7 +53,7 @@ static inline void footprint_add_row(struct footprint *plan, struct table *table
     plan->count++;
 }
 
-/* Puts what was added in order, one item a row and a range. */
+/* Sorts the items and merges those for the same row or range. */
 void footprint_arrange(struct footprint *plan);
 
 #endif

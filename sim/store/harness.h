@@ -1,5 +1,6 @@
-/* harness.h - the one way from the mechanisms back to what drives them: a table of callbacks that exec fills, for a run
- * with time and for the schedule player alike. They schedule or note; none of them calls back. */
+/* harness.h - the callbacks through which algorithms and the store reach exec. Exec provides them both for timed
+ * runs and for the schedule player. No callback calls the algorithm: it only answers, records, or schedules an
+ * event. */
 #ifndef CCSIM_STORE_HARNESS_H
 #define CCSIM_STORE_HARNESS_H
 
@@ -15,7 +16,7 @@ struct footprint;
 /* The timers that belong to no transaction. */
 enum timer { TIMER_DEADLOCK, TIMER_VACUUM, TIMER_COUNT };
 
-/* What a row is, or would be, to those who read it. */
+/* The state of a row as a reader sees it. */
 struct image {
     int64_t value;
     bool absent;
@@ -23,37 +24,35 @@ struct image {
 
 struct harness {
     void *world; /* first argument of every callback */
-    /* The transaction's wait is over: its call is repeated as an event of this instant. */
+    /* Ends the transaction's wait. The call that waited is repeated in a later event of the same instant. */
     void (*wake)(void *world, struct txn *txn);
-    /* The transaction must end: it leaves its queue or server now and aborts as the next event of this instant.
-     * False if it is sealed or ended: then nothing happens. `reason` is an enum reason. */
+    /* Makes the transaction abort in an urgent event of the same instant. It leaves its CPU or disk at once. Returns
+     * false and does nothing if the transaction is sealed or has ended. `reason` is an enum reason. */
     bool (*doom)(void *world, struct txn *txn, int reason);
-    /* The transaction, which waits or is about to, goes back to where it began statement `mark`: it leaves its queue as the
-     * next event of this instant (cc_ops.back) and does that statement again. */
+    /* Rolls a transaction that waits, or is about to wait, back to the start of statement `mark`. cc_ops.back is
+     * called in the next event, and then the statement runs again. */
     void (*back)(void *world, struct txn *txn, uint32_t mark);
-    /* Calls the algorithm's timer(txn, tag) after `delay_ns`, unless the wait that is about to begin ends before. With
-     * txn NULL it is a timer of the algorithm's own, of which there is one for each tag (enum timer); setting it again
-     * moves it. TIMER_VACUUM is a call of versions_vacuum instead. */
+    /* Calls the algorithm's timer(txn, tag) after `delay_ns`, unless the transaction's next wait has ended by then.
+     * If `txn` is NULL, sets or moves the one global timer for `tag` (enum timer). TIMER_VACUUM calls
+     * versions_vacuum instead. */
     void (*timer)(void *world, struct txn *txn, int64_t delay_ns, int tag);
     /* The live attempt of that id, or NULL if it has ended. */
     struct txn *(*find)(void *world, uint64_t id);
-    /* How many rows the program still means to access; what it cannot tell counts as many. */
+    /* The number of rows that the program will still access; a large number if that is unknown. */
     uint64_t (*remaining)(void *world, const struct txn *txn);
-    /* The footprint of the transaction, arranged (store/footprint.h); NULL: the program cannot tell. It holds until the
-     * next call. */
+    /* The transaction's sorted footprint (store/footprint.h), or NULL if it is unknown. Valid until the next call. */
     const struct footprint *(*plan_uses)(void *world, const struct txn *txn);
-    /* Will it use the row again in a later statement? Asked only once it has taken its last new lock. */
+    /* Whether a later statement will use the row. Call it only after the transaction has taken its last new lock. */
     bool (*uses_again)(void *world, const struct txn *txn, const struct row *row);
-    /* The image that the change the transaction is claiming would give the row, if it replaces `base`. */
+    /* The state that the row will have if the current statement changes `base`. */
     struct image (*change_result)(void *world, const struct txn *txn, const struct row *row,
                                   const struct version *base);
-    /* The simulated time; where there is none, always 0. */
+    /* The simulated time. Always 0 in the schedule player. */
     int64_t (*now)(void *world);
-    /* A deadlock was found: these wait for each other in a circle, each for the one before it. NULL: nobody wants to
-     * know. */
+    /* Reports a deadlock. Each transaction of `cycle` waits for the previous one. The callback may be NULL. */
     void (*deadlock)(void *world, struct txn *const *cycle, size_t count);
-    /* What the attempt wrote, linked in its place, is about to be committed: of each row its newest version, beneath which
-     * others of its own may yet stand. NULL: nobody wants to know. */
+    /* Reports that the attempt's writes are linked and about to be committed. Versions that the attempt itself
+     * overwrote may still be in the chains. The callback may be NULL. */
     void (*publishing)(void *world, struct txn *txn);
 };
 

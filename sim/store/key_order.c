@@ -38,7 +38,7 @@ void key_order_free(struct key_order *order) {
     mem_free(order);
 }
 
-/* The links that stand before the first node with a key >= `key`, one a level. */
+/* Finds, on each level, the link to the first node with a key >= `key`. */
 static void find_links(struct key_order *order, int64_t key, struct key_node **links[LEVELS]) {
     struct key_node **row = order->first;
     for (int level = LEVELS - 1; level >= 0; level--) {

@@ -5,7 +5,7 @@
 #include "sim/base/text.h"
 
 enum level { LEVEL_RU, LEVEL_RC, LEVEL_RR, LEVEL_SI, LEVEL_SER, LEVEL_COUNT };
-enum { LEVEL_OWN = -1 }; /* asks for what the algorithm gives */
+enum { LEVEL_OWN = -1 }; /* requests the algorithm's default level */
 
 /* "RU", "RC", ... */
 extern const char *const level_names[LEVEL_COUNT];

@@ -1,4 +1,5 @@
-/* reason.h - why the system ends an attempt. Every reason has a name (a column aborts_<name>) and a sentence. */
+/* reason.h - the reasons for which an attempt is aborted. Each has a name, used in the column aborts_<name>, and a
+ * help text. */
 #ifndef CCSIM_STORE_REASON_H
 #define CCSIM_STORE_REASON_H
 
@@ -16,7 +17,7 @@ enum reason {
     REASON_CASCADE,
     REASON_BUSY,
     REASON_DEPTH,     /* wait-depth limit */
-    REASON_DUPLICATE, /* a statement met a key that exists, and its program tries again */
+    REASON_DUPLICATE, /* an insert found its key in use, and the program retries */
     REASON_EXCLUSION, /* serial safety net */
     REASON_COUNT
 };

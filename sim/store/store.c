@@ -6,15 +6,15 @@
 #include "sim/base/wrap.h"
 #include "sim/store/key_order.h"
 
-/* What the commit with `stamp` left behind: the versions beneath `version`, or an absent newest one. */
+/* Garbage left by the commit with `stamp`: the versions below `version`, or the record of a deleted row. */
 struct dead {
     struct table *table;
     int64_t key;
-    struct version *version; /* stays until this entry is dealt with, see remove_first; NULL: nothing is beneath it */
+    struct version *version; /* valid until remove_first takes this entry; NULL: no versions to free */
     uint64_t stamp;
 };
 
-/* At the end of a record's tail in a heap. */
+/* In a heap, the last bytes of a record's tail: store.h, invariant 6. */
 struct heap_mark {
     uint64_t places;
 };
@@ -51,7 +51,6 @@ void table_init(const struct store *store, struct table *table, int64_t first_ke
 void table_free(struct table *table) {
     mem_unmap(table->dense, (size_t)table->rows, table->stride);
     mem_free(table->end);
-    mem_free(table->initial_values);
     key_order_free(table->sparse);
 }
 
@@ -59,14 +58,6 @@ void store_become_heap(struct store *store) {
     CHECK(store->table_count == 0 && !store->is_heap);
     store->is_heap = true;
     store->record_tail += sizeof(struct heap_mark);
-}
-
-void store_settle_records(struct store *store, bool signs) {
-    CHECK(store->table_count == 0 && !store->is_heap && !store->keeps_versions);
-    store->settles = true;
-    store->signs = signs;
-    store->record_tail += signs ? sizeof(int64_t) : 0;
-    store->seen = (struct version){.word = version_word(STORE_STAMP_LOADER, 0, false)};
 }
 
 void store_free(struct store *store) {
@@ -102,7 +93,7 @@ bool store_is_far(const struct store *store) {
     return bytes > (size_t)512 << 10;
 }
 
-/* ---- Places in a heap ---- */
+/* ---- Space in a heap ---- */
 
 static uint64_t *places_of(const struct store *store, struct record *record) {
     char *end = (char *)record_tail(record) + store->record_tail;
@@ -161,7 +152,7 @@ static bool only_absent(const struct record *record) {
            (!record_is_settled(record) && newest->absent && newest->stamp != 0 && newest->older == NULL);
 }
 
-/* Forgets a sparse record of which nothing is left: no attempt, no image, nothing the algorithm remembers. */
+/* Frees a sparse record if it is not pinned, its row is absent and the algorithm's tail is zero. */
 static void forget_if_empty(struct store *store, struct table *table, struct key_node *node) {
     static const char zeros[64];
     CHECK(store->record_tail <= sizeof zeros);
@@ -182,13 +173,12 @@ void store_release_sparse(struct store *store, struct table *table, int64_t key,
     struct key_node *node = key_order_find(table->sparse, key);
     CHECK(node != NULL && node->record == record && node->pins > 0);
     node->pins--;
-    /* A tombstone that somebody may still have to see goes in store_purge. */
+    /* A running transaction may still need a recent tombstone. store_purge frees it later. */
     if (record->newest == NULL || !store->keeps_tombstones || record->newest->stamp <= store->purged) {
         forget_if_empty(store, table, node);
     }
 }
 
-/* Does the record stand between two gaps? */
 static bool bounds_gap(const struct table *table, const struct record *record, bool dense,
                        bool (*bounds)(const struct record *)) {
     if (record->newest == NULL ? dense && !table->initially_absent : !only_absent(record)) {
@@ -224,8 +214,7 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
 
 struct version *store_touch(struct store *store, struct table *table, int64_t key, struct record *record) {
     if (record_is_settled(record)) {
-        const struct version *seen = store_see(store, table, key, record);
-        record->newest = store_new_version(store, seen->writer, (uint32_t)seen->statement, seen->value, false);
+        record->newest = store_new_version(store, 0, 0, record_value(record), false);
         record->newest->stamp = STORE_STAMP_LOADER;
     } else if (record->newest == NULL) {
         bool absent = !table_is_dense(table, key) || table->initially_absent;
@@ -235,35 +224,6 @@ struct version *store_touch(struct store *store, struct table *table, int64_t ke
         take_place(store, record, version);
     }
     return record->newest;
-}
-
-/* ---- Settled records ---- */
-
-/* A row that nobody has touched settles as it is first looked at. */
-struct version *store_see_unsettled(struct store *store, struct table *table, int64_t key, struct record *record) {
-    int64_t value = table->initial_value;
-    if (record->newest != NULL || !store->settles || !table_is_dense(table, key) || table->initially_absent ||
-        !settled_fits(table, value)) {
-        return store_newest(store, table, key, record);
-    }
-    settled_put(table, record, 0, 0, value);
-    return store_see(store, table, key, record);
-}
-
-/* A version stands there, and goes; or a value is too large, and needs one. */
-void store_settle_slowly(struct store *store, struct table *table, struct record *record, uint64_t writer,
-                         uint32_t statement, int64_t value) {
-    struct version *version = store_newest(store, table, table->first_key, record);
-    CHECK(store->settles && version->stamp != 0 && version->older == NULL && !version->absent);
-    table_add_to_sum(table, version->value, value);
-    if (settled_fits(table, value)) {
-        pool_put(&store->versions, version);
-        settled_put(table, record, writer, statement, value);
-    } else {
-        version->value = value;
-        version->writer = writer;
-        version->word = version_word(store->stamp, statement, false);
-    }
 }
 
 struct version *store_committed(struct store *store, struct table *table, int64_t key, struct record *record) {
@@ -308,8 +268,8 @@ static void unlink_version(struct record *record, struct version *version) {
 
 static bool is_committed(const struct version *version) { return version == NULL || version->stamp != 0; }
 
-/* In a store without old versions: frees what the newest committed version has superseded. What stands next to an
- * uncommitted version stays until that is gone too: that one will be installed between its neighbours. */
+/* Frees the versions that the newest committed one has superseded, in a store that keeps no old versions. The
+ * neighbours of an uncommitted version stay, because its commit needs them. */
 static void collapse(struct store *store, struct record *record) {
     struct version *above = record->newest;
     while (above->stamp == 0) {
@@ -351,7 +311,7 @@ static void note_dead(struct store *store, struct dead entry) {
         size_t old = store->dead.capacity;
         size_t capacity = old == 0 ? 64 : old * 2;
         store->dead.items = mem_resize(store->dead.items, capacity, sizeof *store->dead.items);
-        /* the part that had wrapped round moves behind the rest */
+        /* Move the wrapped part of the ring to the end of the other part. */
         memcpy(store->dead.items + old, store->dead.items, store->dead.first * sizeof *store->dead.items);
         store->dead.capacity = capacity;
     }
@@ -368,7 +328,7 @@ void store_install_slowly(struct store *store, struct table *table, int64_t key,
     CHECK(version->stamp == 0 && version->older != NULL);
     struct version *above = store_committed_above(record, version);
     version->stamp = stamp & STORE_STAMP_MOST;
-    if (above != NULL && !store->keeps_versions) { /* obsolete at once: one above it was committed first */
+    if (above != NULL && !store->keeps_versions) { /* obsolete: a newer version committed first */
         collapse(store, record);
         return;
     }
@@ -389,7 +349,7 @@ void store_install_slowly(struct store *store, struct table *table, int64_t key,
     }
 }
 
-/* The record of an entry's key if it is still there; *node: its node if the key is sparse. */
+/* Returns the record of an entry, or NULL if it was freed. Sets *node if the key is sparse. */
 static struct record *find_again(const struct dead *entry, struct key_node **node) {
     *node = NULL;
     if (table_is_dense(entry->table, entry->key)) {
@@ -399,7 +359,7 @@ static struct record *find_again(const struct dead *entry, struct key_node **nod
     return *node != NULL ? (*node)->record : NULL;
 }
 
-/* Frees what stands below a version that every snapshot can see. */
+/* Frees the versions below `version`, which every snapshot can see. */
 static void trim(struct store *store, struct record *record, struct version *version) {
     struct version *garbage = version->older;
     version->older = NULL;
@@ -414,10 +374,11 @@ static void trim(struct store *store, struct record *record, struct version *ver
     }
 }
 
-/* The first entry of the ring, which no snapshot is older than. Entries come in order of commit, so that a version which
- * superseded others goes after its own entry: with that of a version above it, committed later. One committed beneath a
- * committed one goes earlier, with that one's entry; its own has nothing to free. So nothing is searched for: a hot row
- * whose thousands of versions are all still needed but the oldest costs no more than any other. */
+/* Frees the garbage of the oldest entry of store->dead. No snapshot may be older than that entry.
+ *
+ * The entry points to its version, so even a long chain needs no search. The pointer is still valid: entries are in
+ * commit order, and only the entry of a later commit frees that version. A version that was committed below a
+ * committed one may be freed earlier, so its entry has no pointer. */
 static void remove_first(struct store *store) {
     struct dead entry = store->dead.items[store->dead.first];
     store->dead.first = (store->dead.first + 1) & (store->dead.capacity - 1);
@@ -427,7 +388,7 @@ static void remove_first(struct store *store) {
     if (entry.version != NULL) {
         trim(store, record, entry.version);
     }
-    if (node != NULL && record->newest != NULL) { /* else an earlier entry of the same key ended it */
+    if (node != NULL && record->newest != NULL) { /* an earlier entry may have freed the record */
         forget_if_empty(store, entry.table, node);
     }
 }
@@ -455,7 +416,7 @@ void store_vacuum(struct store *store) {
         struct dead place = store->debris.items[i];
         struct key_node *node;
         struct record *record = find_again(&place, &node);
-        CHECK(record != NULL && *places_of(store, record) > 0); /* a taken place keeps its record */
+        CHECK(record != NULL && *places_of(store, record) > 0); /* occupied space keeps a record alive */
         --*places_of(store, record);
         store->extra_versions--;
         store->removed++;

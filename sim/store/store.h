@@ -1,27 +1,26 @@
-/* store.h - simulated data: tables of records, each a chain of versions.
+/* store.h - the simulated data: operations on tables, records and versions. layout.h defines their structs.
  *
- * A row is (id, value): a 64-bit key and a 64-bit value. A table's *dense* keys, first_key .. first_key + rows - 1,
- * live in one array that starts as untouched zero pages: a table of 10^8 rows costs nothing until its rows are used.
- * Other keys are *sparse*: a skip list holds their records in order. A record is the head of its chain, newest version
- * first, followed by the algorithm's private tail (zero when the algorithm has nothing to remember: an absent, unpinned
- * sparse record with a zero tail is forgotten).
+ * A row is a 64-bit key and a 64-bit value. Its record points to a chain of versions, newest first; "above" means
+ * nearer to the newest. The record is followed by a tail: bytes for the algorithm, zero while it remembers nothing.
+ *
+ * The keys first_key .. first_key + rows - 1 of a table are dense. Their records form one array of zero pages, so a
+ * table of 10^8 rows costs no memory until it is used. All other keys are sparse, and a skip list holds their records.
+ * A sparse record is freed when its row is absent, its tail is zero and no attempt has pinned it.
+ *
+ * A store can be a heap, as in PostgreSQL: dead versions then occupy space and slow readers down until a vacuum.
  *
  * Invariants
- *  1. A record with no version at all has its table's initial image, committed before time began.
- *  2. stamp 0 means uncommitted; committed stamps grow from older to newer along every chain (what was put or
- *     committed beneath a committed one excepted); the loader's stamp is 1.
- *  3. Uncommitted versions stand above all committed ones (timestamp ordering with Thomas's rule or several versions
- *     excepted, and algorithms that commit over what may be undone); the last of a chain is committed. Where old versions
- *     are not kept, those next to an uncommitted one are, as long as it is there.
- *  4. committed_sum is the sum of the newest committed values of the present rows: audits cost no scan.
- *  5. A version that nobody can see any more is freed: at once in single-version stores, else when no snapshot is as
- *     old as what superseded it (store_purge). In a heap it is dead from then on, and so is every linked version that
- *     was taken back; dead ones stay, as places that are passed, until store_vacuum.
- *  6. In a heap each record's tail ends with the number of versions that take up place there: those of its chain in
- *     which the row is present, and those taken back.
- *  7. Where records settle, a dense one whose row is there in a single version, which is committed, may hold that itself: its
- *     value in place of the pointer or, where they are signed, who wrote it there and the value at the end of the tail. So a
- *     row is one place in memory, not two. It gets a version again when somebody asks for one. */
+ *  1. A record that was never accessed has no version. Its row has the table's initial state.
+ *  2. An uncommitted version has stamp 0, and initial data has stamp 1. Along a chain, newer committed versions have
+ *     larger stamps, except for a version that was committed below an already committed one.
+ *  3. The oldest version of a chain is committed. Uncommitted versions are above all committed ones, except with
+ *     Thomas's write rule, multiversion timestamp ordering, and algorithms that commit over uncommitted data. The
+ *     neighbours of an uncommitted version stay even in a store that keeps no old versions.
+ *  4. committed_sum is the sum of the newest committed values of a table, so an audit needs no scan.
+ *  5. A superseded version is freed at once, unless the store keeps versions. Then store_purge frees it when no
+ *     snapshot can see it. In a heap it becomes dead instead, as does a linked version that is rolled back.
+ *  6. In a heap, a record's tail ends with the number of its versions that occupy space: those in which the row
+ *     exists, whether they are in the chain or were rolled back. */
 #ifndef CCSIM_STORE_STORE_H
 #define CCSIM_STORE_STORE_H
 
@@ -32,124 +31,41 @@
 
 #include "sim/base/inline.h"
 #include "sim/base/memory.h"
-#include "sim/store/harness.h"
+#include "sim/store/layout.h"
+#include "sim/store/settled.h"
 
-/* An attempt's id is its number, and below that so many bits of its slot. */
-enum { STORE_SLOT_BITS = 24 };
-
-#define STORE_STAMP_LOADER UINT64_C(1)
-#define STORE_STAMP_MOST   ((UINT64_C(1) << 40) - 1)
-
-/* As small as can be, since every row that is touched has one: half a cache line. What stands above a version is found
- * from the newest down, near which those stand that are asked for. */
-struct version {
-    struct version *older;
-    int64_t value;   /* 0 if absent */
-    uint64_t writer; /* id of the attempt that wrote it; 0: the loader */
-    union {
-        struct {
-            uint64_t stamp : 40;     /* commit order; 0: uncommitted */
-            uint64_t statement : 23; /* number of the statement that wrote it (cut to 23 bits) */
-            uint64_t absent : 1;     /* the row does not exist in this version */
-        };
-        uint64_t word; /* all three, to be written at once: version_word() */
-    };
-};
-_Static_assert(sizeof(struct version) == 32, "two to a cache line");
-
-/* Bit-fields are laid from the lowest bit up; store_init checks it. */
-#define VERSION_ABSENT (UINT64_C(1) << 63)
-static inline uint64_t version_word(uint64_t stamp, uint32_t statement, bool absent) {
-    return (stamp & STORE_STAMP_MOST) | (uint64_t)statement << 41 >> 1 | (absent ? VERSION_ABSENT : 0);
-}
-
-struct record {
-    union {
-        struct version *newest; /* NULL: untouched, the table's initial image */
-        uint64_t settled;       /* odd: the record is settled, invariant 7 */
-    };
-    /* the algorithm's tail follows: record_tail() */
-};
-
-struct table {
-    const char *name;
-    int index; /* position in the store */
-    int64_t first_key, rows;
-    int64_t initial_value;
-    bool initially_absent;
-    bool signs;    /* of the store */
-    size_t stride; /* bytes of a dense record with its tail, */
-    size_t reach;  /* from a version's first byte to its last, with its tail */
-    char *dense;
-    struct key_order *sparse;
-    struct record *end;    /* stands behind the last key: the owner of the last gap */
-    int64_t committed_sum; /* invariant 4 */
-    int64_t committed_rows;
-    int64_t *initial_values; /* NULL, or one a dense row (small tables, such as a schedule's) */
-    /* Keys vacant_from .. vacant_to - 1 hold no row, unless `refilled`. Scans skip them: exec/vacancy.h. */
-    int64_t vacant_from, vacant_to;
-    bool refilled;
-};
-
-enum { STORE_TABLES_MAX = 64 };
-
-struct store {
-    struct table tables[STORE_TABLES_MAX];
-    int table_count;
-    size_t record_tail;    /* bytes of the algorithm's tail */
-    bool keeps_versions;   /* superseded versions stay until store_purge */
-    bool keeps_tombstones; /* so do absent newest versions */
-    bool is_heap;          /* dead versions stay until store_vacuum */
-    bool settles, signs;   /* invariant 7 */
-    struct version seen;   /* what store_see showed last of a settled record */
-    uint64_t stamp;        /* of the latest commit */
-    uint64_t purged;       /* every snapshot in use, or yet to come, is at least as new as this stamp */
-    size_t version_tail;   /* bytes of the algorithm's tail behind each version */
-    struct pool versions;
-    uint64_t
-        extra_versions; /* stored beyond the newest committed one of each row: the gauge of the multiversion ones */
-    struct {
-        struct dead *items;
-        size_t first, count, capacity; /* a ring */
-    } dead;                            /* superseded versions in commit order */
-    size_t retired;                    /* of them, in a heap: the first so many are needed by nobody */
-    VECTOR(struct dead) debris;        /* in a heap: places of versions that were taken back */
-    uint64_t removed;                  /* versions freed by store_purge and store_vacuum so far */
-    const struct harness *harness;
-};
+enum { STORE_SLOT_BITS = ATTEMPT_SLOT_BITS };
+static inline int64_t settled_value(const struct table *t, const struct record *r) { return (void)t, record_value(r); }
 
 void store_init(struct store *store, size_t record_tail, const struct harness *harness);
 void store_free(struct store *store);
 
-/* Gives every version a tail of the algorithm's, zero at first; before the first version is made. */
+/* Gives every version a zeroed tail for the algorithm. Call it before the first version is created. */
 void store_widen_versions(struct store *store, size_t version_tail);
 
-/* Dead versions stay until store_vacuum; before the first table is made. */
+/* Makes the store a heap: dead versions stay until store_vacuum. Call it before the first table is added. */
 void store_become_heap(struct store *store);
 
-/* Records settle, where old versions are not kept; before the first table is made. `signs`: somebody wants to know who wrote
- * what; else versions that come of settled records name the loader. */
-void store_settle_records(struct store *store, bool signs);
-
-/* A table of dense keys first_key .. first_key + rows - 1, all with `initial_value` (or absent). The name must
- * outlive it. */
+/* Adds a table with the dense keys first_key .. first_key + rows - 1. All rows start with `initial_value`, or
+ * absent. `name` must outlive the store. */
 struct table *store_add_table(struct store *store, const char *name, int64_t first_key, int64_t rows,
                               int64_t initial_value, bool absent);
-/* A table beside those of the store, of absent rows: for records that carry nothing but an algorithm's tail. */
+/* Creates a table of absent rows that the store does not list. Its records only carry an algorithm's tail, such as
+ * the lock on a page. */
 void table_init(const struct store *store, struct table *table, int64_t first_key, int64_t rows);
 void table_free(struct table *table);
-/* Gives one row an initial value of its own, or makes it absent; before the run only. */
+/* Sets the initial state of one row. Call it before the run. */
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent);
 
-static inline bool record_is_settled(const struct record *record) { return (record->settled & 1) != 0; }
-/* NULL: it is untouched, or settled. */
+/* Returns the newest version without creating one, or NULL if the record has none. */
 static inline struct version *record_newest(const struct record *record) {
     return record_is_settled(record) ? NULL : record->newest;
 }
 static inline void *record_tail(struct record *record) { return record + 1; }
 static inline void *version_tail(struct version *version) { return version + 1; }
 
-/* The record of a key; a sparse key not met before gets one (absent), pinned until record_unpin. */
+/* store_record returns the record of a key. A new sparse key gets a record with an absent row. The record of a
+ * sparse key is pinned until store_release. */
 struct record *store_record_sparse(struct store *store, struct table *table, int64_t key);
 static inline bool table_is_dense(const struct table *table, int64_t key) {
     return (uint64_t)key - (uint64_t)table->first_key < (uint64_t)table->rows;
@@ -161,13 +77,12 @@ static inline struct record *store_record(struct store *store, struct table *tab
     return table_is_dense(table, key) ? store_dense_record(table, key) : store_record_sparse(store, table, key);
 }
 
-/* Do the rows, each with a version, not stay in a second-level cache? Those that do need no hints. */
+/* Whether the data is too large for a second-level cache, so that prefetching pays. */
 bool store_is_far(const struct store *store);
 
-/* Hints that cost nothing if they are wrong: a record will be used soon (it may lie across two cache lines); a record
- * hinted at before will be used next. (Inline whatever the compiler thinks: a function that only fetches ahead has no
- * effect that it knows of, and its calls would go.) */
-ALWAYS_INLINE void store_expect_dense(const struct table *table, uint64_t place) { /* counted from 0 */
+/* Prefetching. store_expect fetches a record, which may span two cache lines. store_expect_next fetches the newest
+ * version of a record that was prefetched earlier. A wrong hint is harmless. `place` is key - first_key. */
+ALWAYS_INLINE void store_expect_dense(const struct table *table, uint64_t place) {
     const char *record = table->dense + place * table->stride;
     __builtin_prefetch(record, 1);
     __builtin_prefetch(record + table->stride - 1, 1);
@@ -189,8 +104,8 @@ ALWAYS_INLINE void store_expect_next(const struct table *table, int64_t key) {
     }
 }
 
-/* Each store_record of a sparse key must be matched by one store_release. Forgets the record if nothing is left of
- * it. */
+/* Unpins a record, and frees a sparse record that holds no information. Each store_record of a sparse key needs one
+ * store_release. */
 void store_release_sparse(struct store *store, struct table *table, int64_t key, struct record *record);
 static inline void store_release(struct store *store, struct table *table, int64_t key, struct record *record) {
     if (!table_is_dense(table, key)) {
@@ -198,61 +113,18 @@ static inline void store_release(struct store *store, struct table *table, int64
     }
 }
 
-/* The first record with key >= `key` that bounds a gap: present in some version, uncommitted ones included, or for
- * which `is_bound` says so (may be NULL). Sets *found; returns table->end, *found = INT64_MAX, if there is none. Does
- * not pin. */
+/* Returns the first record with a key >= `key` that bounds a gap, and puts its key into *found. A record bounds a
+ * gap unless its only state is a committed absent row. Even then it does if `is_bound` (may be NULL) returns true.
+ * If there is no such record, the result is table->end with the key INT64_MAX. Does not pin the record. */
 struct record *store_next(struct store *store, struct table *table, int64_t key,
                           bool (*is_bound)(const struct record *), int64_t *found);
 
-/* The newest version, committed or not; makes an untouched record's first one. */
+/* store_newest returns the newest version, committed or not. If the record has no version, store_touch creates it. */
 struct version *store_touch(struct store *store, struct table *table, int64_t key, struct record *record);
 static inline struct version *store_newest(struct store *store, struct table *table, int64_t key,
                                            struct record *record) {
     struct version *newest = record_newest(record);
     return newest != NULL ? newest : store_touch(store, table, key, record);
-}
-
-/* The word of a settled record is odd. Unsigned, a value of 63 bits stands above the lowest one. Signed, it has from the top the
- * number of the attempt that wrote the version, which is what its id has above its slot, then 23 bits of its statement; the
- * value stands at the end of the tail. */
-enum { SETTLED_STATEMENT_MOST = (1 << 23) - 1 };
-
-static inline uint64_t settled_by(uint64_t writer, uint32_t statement) {
-    return writer >> STORE_SLOT_BITS << STORE_SLOT_BITS | (statement & SETTLED_STATEMENT_MOST) << 1 | 1;
-}
-static inline int64_t *settled_place(const struct table *table, const struct record *record) {
-    return (int64_t *)(void *)((char *)(uintptr_t)record + table->stride - sizeof(int64_t));
-}
-static inline int64_t settled_value(const struct table *table, const struct record *record) {
-    return table->signs ? *settled_place(table, record) : (int64_t)record->settled >> 1;
-}
-static inline bool settled_fits(const struct table *table, int64_t value) {
-    return table->signs || (uint64_t)value + (UINT64_C(1) << 62) < UINT64_C(1) << 63;
-}
-static inline void settled_put(const struct table *table, struct record *record, uint64_t writer, uint32_t statement,
-                               int64_t value) {
-    if (table->signs) {
-        *settled_place(table, record) = value;
-        record->settled = settled_by(writer, statement);
-    } else {
-        record->settled = (uint64_t)value << 1 | 1;
-    }
-}
-
-/* The newest version to look at, not to keep: of a settled record it is one that lasts until the next call. */
-struct version *store_see_unsettled(struct store *store, struct table *table, int64_t key, struct record *record);
-static inline struct version *store_see(struct store *store, struct table *table, int64_t key, struct record *record) {
-    if (!record_is_settled(record)) {
-        return store_see_unsettled(store, table, key, record);
-    }
-    struct version *seen = &store->seen;
-    seen->value = settled_value(table, record);
-    if (table->signs) {
-        uint64_t settled = record->settled;
-        seen->writer = settled >> STORE_SLOT_BITS << STORE_SLOT_BITS;
-        seen->word = version_word(STORE_STAMP_LOADER, (uint32_t)(settled >> 1) & SETTLED_STATEMENT_MOST, false);
-    }
-    return seen;
 }
 
 /* The newest committed version. */
@@ -277,8 +149,8 @@ static inline struct version *store_new_version(struct store *store, uint64_t wr
     return version;
 }
 
-/* The version just above this one in its record's chain, or the nearest committed one above; NULL: there is none, or it is
- * linked nowhere. Takes time for each that stands above. */
+/* Return the next newer version, or the next newer committed version. NULL: there is none, or `version` is not
+ * linked. The time is linear in the number of newer versions. */
 struct version *store_above(const struct record *record, const struct version *version);
 struct version *store_committed_above(const struct record *record, const struct version *version);
 
@@ -294,22 +166,17 @@ static inline void store_link(struct store *store, struct record *record, struct
     record->newest = version;
 }
 
-/* Unlinks and frees a linked version that was never committed; in a heap its place stays taken. */
+/* Unlinks and frees an uncommitted version. In a heap its space stays occupied until store_vacuum. */
 void store_discard(struct store *store, struct table *table, int64_t key, struct record *record,
                    struct version *version);
 
-/* Commits one version that is linked with `stamp` (at most STORE_STAMP_MOST); what it supersedes goes, or is kept for
- * snapshots. */
+/* store_install commits a linked version with `stamp` (at most STORE_STAMP_MOST). The superseded version is freed,
+ * or kept for snapshots. store_install_slowly handles the general case. */
 void store_install_slowly(struct store *store, struct table *table, int64_t key, struct record *record,
                           struct version *version, uint64_t stamp);
 
-/* Sums are modulo 2^64: on the way to a sum that fits they may not. */
-static inline void table_add_to_sum(struct table *table, int64_t before, int64_t after) {
-    table->committed_sum = (int64_t)((uint64_t)table->committed_sum + (uint64_t)after - (uint64_t)before);
-}
-
-/* The same where old versions are not kept. Mostly the only uncommitted version takes the place of the only committed one
- * (what is alone below it is: invariant 3). */
+/* store_install for a store that keeps no old versions. The usual case is inline: the chain consists of `version`
+ * and one older version, which is committed (invariant 3). */
 static inline void store_install_alone(struct store *store, struct table *table, int64_t key, struct record *record,
                                        struct version *version, uint64_t stamp) {
     struct version *superseded = version->older;
@@ -327,18 +194,6 @@ static inline void store_install_alone(struct store *store, struct table *table,
     }
     pool_put(&store->versions, superseded);
 }
-/* Where records settle: the only version of a dense record, committed and there, gives way to a new one that is, too. */
-void store_settle_slowly(struct store *store, struct table *table, struct record *record, uint64_t writer,
-                         uint32_t statement, int64_t value);
-static inline void store_settle(struct store *store, struct table *table, struct record *record, uint64_t writer,
-                                uint32_t statement, int64_t value) {
-    if (!record_is_settled(record) || !settled_fits(table, value)) {
-        store_settle_slowly(store, table, record, writer, statement, value);
-        return;
-    }
-    table_add_to_sum(table, settled_value(table, record), value);
-    settled_put(table, record, writer, statement, value);
-}
 static inline void store_install(struct store *store, struct table *table, int64_t key, struct record *record,
                                  struct version *version, uint64_t stamp) {
     if (store->keeps_versions) {
@@ -348,23 +203,24 @@ static inline void store_install(struct store *store, struct table *table, int64
     }
 }
 
-/* Does a committed version stand above this one, in a store that keeps no old versions? Then it is of no use. */
+/* Whether no transaction can ever read `version`: a committed version is above it, and the store keeps no old
+ * versions. */
 bool store_is_obsolete(const struct store *store, const struct record *record, const struct version *version);
 
-/* No snapshot needs what was superseded at or before `oldest`, the stamp of the oldest snapshot in use: frees it, or in
- * a heap leaves it to store_vacuum. */
+/* Frees the versions that were superseded at or before `oldest`, the stamp of the oldest snapshot in use. In a heap
+ * they only become dead and wait for store_vacuum. */
 void store_purge(struct store *store, uint64_t oldest);
 
-/* Frees all that is dead in a heap. */
+/* Frees all dead versions of a heap. */
 void store_vacuum(struct store *store);
 
-/* Versions needed by nobody that take up place nevertheless. */
+/* The number of dead versions that still occupy space in a heap. */
 static inline uint64_t store_dead(const struct store *store) { return store->retired + store->debris.count; }
-/* Is anything stored beyond the newest committed versions, needed or not? */
+/* Whether store_purge or store_vacuum has anything to free, now or later. */
 static inline bool store_has_old(const struct store *store) { return store->dead.count + store->debris.count > 0; }
 
-/* Places in the heap that are passed on the way to `found`, a version of that record: all the others. Not in a heap:
- * 0. */
+/* The number of other versions of the record, dead ones included, that a reader of `found` passes in a heap. 0 if
+ * the store is not a heap. */
 uint32_t store_bloat(const struct store *store, struct record *record, const struct version *found);
 
 #endif

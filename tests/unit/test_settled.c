@@ -1,12 +1,10 @@
-/* test_settled.c - settled records against a plain array: whatever is done to rows, with versions or without, shows the same
- * values, writers, sums and neighbours. */
+/* test_settled.c - compares settled records with a plain array, and checks what algorithms see in whole runs. */
 #include "sim/store/store.h"
 
 #include <string.h>
 
 #include "sim/base/random.h"
 #include "tests/support/harness.h"
-#include "workloads/program.h"
 
 enum { ROWS = 6, FIRST_KEY = 3, STEPS = 20000 };
 
@@ -40,8 +38,9 @@ static void compare_seen(struct fixture *f, int i, const struct version *seen) {
     assert_int_equal(seen->absent, naive->absent);
     assert_true(seen->stamp != 0 && seen->value == (naive->absent ? 0 : naive->value));
     if (f->signs) {
-        assert_int_equal(seen->writer >> STORE_SLOT_BITS, naive->writer);
-        assert_true(naive->writer == 0 || seen->statement == naive->statement);
+        struct version_origin origin = store_origin(f->table, record_at(f, i), seen);
+        assert_int_equal(origin.serial, naive->writer);
+        assert_true(origin.statement == naive->statement);
     }
 }
 
@@ -53,7 +52,7 @@ static void compare(struct fixture *f) {
         const struct naive *naive = &f->rows[i];
         sum += naive->absent ? 0 : (uint64_t)naive->value;
         there += !naive->absent;
-        assert_int_equal(committed_value(f->table, record_at(f, i), FIRST_KEY + i, &value), !naive->absent);
+        assert_int_equal(store_committed_value(f->table, record_at(f, i), FIRST_KEY + i, &value), !naive->absent);
         assert_true(naive->absent || value == naive->value);
         store_next(&f->store, f->table, FIRST_KEY + i, NULL, &found);
         assert_int_equal(found == FIRST_KEY + i, !naive->absent);
@@ -67,7 +66,7 @@ static void write_version(struct fixture *f, int i, struct naive after, bool com
     struct record *record = record_at(f, i);
     struct version *base = store_newest(&f->store, f->table, FIRST_KEY + i, record);
     compare_seen(f, i, base);
-    uint64_t id = after.writer << STORE_SLOT_BITS | 5;
+    uint64_t id = attempt_id(after.writer, 5);
     struct version *version = store_new_version(&f->store, id, after.statement, after.value, after.absent);
     store_link(&f->store, record, version, base);
     if (commits) {
@@ -87,8 +86,7 @@ static void step(struct fixture *f) {
     uint64_t drawn = stream_below(&f->stream, 10);
     if (drawn < 6 && !f->rows[i].absent) {
         ++f->store.stamp;
-        store_settle(&f->store, f->table, record_at(f, i), after.writer << STORE_SLOT_BITS | 5, after.statement,
-                     after.value);
+        store_settle(&f->store, f->table, record_at(f, i), attempt_id(after.writer, 5), after.statement, after.value);
         f->rows[i] = after;
     } else if (drawn < 9) {
         after.absent = stream_below(&f->stream, 4) == 0;

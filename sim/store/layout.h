@@ -1,0 +1,97 @@
+/* layout.h - the structs of the simulated data. store.h explains them and states their invariants. */
+#ifndef CCSIM_STORE_LAYOUT_H
+#define CCSIM_STORE_LAYOUT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "sim/base/memory.h"
+#include "sim/store/harness.h"
+
+#define STORE_STAMP_LOADER     UINT64_C(1)
+#define VERSION_STATEMENT_MOST ((1u << 23) - 1)
+#define STORE_STAMP_MOST       ((UINT64_C(1) << 40) - 1)
+
+/* One state of a row. It fills only half a cache line, because every accessed row has one. There is no link to the
+ * next newer version: store_above searches from the newest one, which is usually close. */
+struct version {
+    struct version *older;
+    int64_t value;   /* 0 if absent */
+    uint64_t writer; /* id of the attempt that wrote it; 0: initial data */
+    union {
+        struct {
+            uint64_t stamp : 40;     /* commit order; 0: uncommitted */
+            uint64_t statement : 23; /* number of the statement that wrote it (cut to 23 bits) */
+            uint64_t absent : 1;     /* the row does not exist in this version */
+        };
+        uint64_t word; /* the three fields above, to set them at once: version_word */
+    };
+};
+_Static_assert(sizeof(struct version) == 32, "two to a cache line");
+
+/* Packs version.word. Assumes that bit-fields start at the lowest bit, which store_init checks. */
+#define VERSION_ABSENT (UINT64_C(1) << 63)
+static inline uint64_t version_word(uint64_t stamp, uint32_t statement, bool absent) {
+    return (stamp & STORE_STAMP_MOST) | (uint64_t)statement << 41 >> 1 | (absent ? VERSION_ABSENT : 0);
+}
+
+struct record {
+    union {
+        struct version *newest; /* NULL: never accessed; the row has the table's initial state */
+        uint64_t settled;       /* private to the store: settled.h */
+    };
+    /* the algorithm's tail follows: record_tail() */
+};
+
+struct table {
+    const char *name;
+    int index; /* position in the store */
+    int64_t first_key, rows;
+    int64_t initial_value;
+    bool initially_absent;
+    bool signs;    /* copy of store.signs */
+    size_t stride; /* bytes of a record with its tail */
+    size_t reach;  /* offset of the last byte of a version's tail, for prefetching */
+    char *dense;
+    struct key_order *sparse;
+    struct record *end;    /* a record after the last key, which bounds the last gap */
+    int64_t committed_sum; /* store.h, invariant 4 */
+    int64_t committed_rows;
+    /* Keys vacant_from .. vacant_to - 1 hold no row, unless `refilled`. Scans skip them: exec/vacancy.h. */
+    int64_t vacant_from, vacant_to;
+    bool refilled;
+};
+
+enum { STORE_TABLES_MAX = 64 };
+
+struct store {
+    struct table tables[STORE_TABLES_MAX];
+    int table_count;
+    size_t record_tail;    /* bytes of the algorithm's tail */
+    bool keeps_versions;   /* superseded versions stay until store_purge */
+    bool keeps_tombstones; /* the version that deleted a row stays until store_purge */
+    bool is_heap;          /* dead versions stay until store_vacuum */
+    bool settles, signs;   /* set by store_settle_records */
+    struct version seen;   /* the temporary version that store_see returns for a settled record */
+    uint64_t stamp;        /* of the latest commit */
+    uint64_t purged;       /* no present or future snapshot is older than this stamp */
+    size_t version_tail;   /* bytes of the algorithm's tail after each version */
+    struct pool versions;
+    uint64_t extra_versions; /* versions stored besides each row's newest committed one */
+    struct {
+        struct dead *items;
+        size_t first, count, capacity; /* a ring */
+    } dead;                            /* superseded versions in commit order */
+    size_t retired;                    /* heap only: number of entries at the front of `dead` that await vacuum */
+    VECTOR(struct dead) debris;        /* heap only: space left by versions that were rolled back */
+    uint64_t removed;                  /* versions freed by store_purge and store_vacuum so far */
+    const struct harness *harness;
+};
+
+/* Adds modulo 2^64, because an intermediate sum may overflow even if the final sum fits. */
+static inline void table_add_to_sum(struct table *table, int64_t before, int64_t after) {
+    table->committed_sum = (int64_t)((uint64_t)table->committed_sum + (uint64_t)after - (uint64_t)before);
+}
+
+#endif
