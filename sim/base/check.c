@@ -18,7 +18,7 @@ void check_context(const int64_t *now_ns, const char *replay_command) {
 }
 
 void check_failed(const char *expression, const char *file, int line, const char *format, ...) {
-    fprintf(stderr, "%s:%d: this must hold and does not: %s\n", file, line, expression);
+    fprintf(stderr, "%s:%d: internal check failed: %s\n", file, line, expression);
     if (format != NULL) {
         va_list arguments;
         va_start(arguments, format);

@@ -184,7 +184,7 @@ static bool parse_profile_part(char *text, struct option_profile *profile, struc
         return false;
     }
     if (*duration != '\0' && duration_ns == 0) {
-        text_add(error, "`%s %s` lasts no time", rate, duration);
+        text_add(error, "`%s %s` has a duration of 0. Use a longer one", rate, duration);
         return false;
     }
     profile->part[profile->count].per_second = per_second;
@@ -206,13 +206,13 @@ static bool parse_profile_parts(char *copy, struct option_profile *profile, stru
             return false;
         }
         if (next != NULL && profile->part[profile->count - 1].duration_ns == 0) {
-            text_add(error, "`%s` needs a duration, for another rate follows (500/s 10s, 100/s)", text_trim(part));
+            text_add(error, "`%s` needs a duration, because another rate follows (500/s 10s, 100/s)", text_trim(part));
             return false;
         }
         some = some || profile->part[profile->count - 1].per_second > 0;
     }
     if (!some) {
-        text_add(error, "a rate of 0 lets nothing arrive");
+        text_add(error, "no transaction arrives at a rate of 0. Set a higher rate");
     }
     return some;
 }

@@ -303,7 +303,7 @@ static bool read_call(const char *text, char *copy, const char *const *choices, 
     struct form form;
     int count = text_split_call(copy, &name, arguments, ROOM);
     if (count < 0) {
-        return mistake(error, text, "is not written name or name(argument, ...)");
+        return mistake(error, text, "does not have the form name or name(argument, ...)");
     }
     int choice = form_find(choices, name, &form);
     if (choice >= 0) {
@@ -336,7 +336,7 @@ bool option_value_distribution(const char *text, struct distribution *value, str
     case FORM_EXPONENTIAL: *value = distribution_exponential(call.integer[0]); break;
     case FORM_UNIFORM:
         if (call.integer[0] > call.integer[1]) {
-            return mistake(error, text, "ends before it begins");
+            return mistake(error, text, "has its upper bound below its lower bound");
         }
         *value = distribution_uniform(call.integer[0], call.integer[1]);
         break;
