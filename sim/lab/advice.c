@@ -1,5 +1,5 @@
-/* advice.c - see the header. Significance first (an interval must exclude what is harmless), then size: what is certain
- * but tiny is nobody's problem. */
+/* advice.c - decides on the warnings and prints them. An effect gets a warning only if it is both statistically
+ * significant and large enough to matter. */
 #include "sim/lab/advice.h"
 
 #include <inttypes.h>
@@ -12,9 +12,9 @@
 #include "sim/base/terminal.h"
 #include "sim/lab/metrics.h"
 
-#define WIDE_SHARE      0.1  /* of the mean: where no precision was asked for */
-#define DRIFT_SHARE     0.05 /* between the halves */
-#define SATURATED_SHARE 0.02 /* of what arrives */
+#define WIDE_SHARE      0.1  /* the precision to expect if none is set */
+#define DRIFT_SHARE     0.05 /* tolerated difference between the two halves of a run */
+#define SATURATED_SHARE 0.02 /* tolerated growth of the backlog, as a share of the arrivals */
 enum { SATURATED_BACKLOG = 10 };
 
 bool advice_is_precise(double mean, double half_width, double precision) {
@@ -93,7 +93,8 @@ static void look_at_width(struct advice *advice, const struct experiment_facts *
     }
 }
 
-/* The relative error of a half is sqrt(2) that of the whole, and of the difference of two twice that of the whole. */
+/* A single replication has no interval for the drift. It is estimated as twice the relative error of the throughput:
+ * sqrt(2) for taking a half, and sqrt(2) for taking a difference. */
 static bool look_at_drift(struct advice *advice, size_t point, const struct looked_at *row, size_t replications) {
     struct estimate drift = estimate_of(row, metric_number("drift"));
     struct estimate throughput = estimate_of(row, metric_number("throughput_tps"));
@@ -121,7 +122,7 @@ void advice_look(struct advice *advice, const struct experiment_facts *facts, si
     open_row(&row, summary_row);
     size_t replications = (size_t)strtoull(row.cells[CELL_REPLICATIONS], NULL, 10);
     look_at_width(advice, facts, point, &row, replications);
-    if (!look_at_drift(advice, point, &row, replications)) { /* else it may be filling up still */
+    if (!look_at_drift(advice, point, &row, replications)) { /* a drifting system may still be filling up */
         look_at_backlog(advice, point, &row, replications);
     }
     if (batches != NULL && batches->count > 0 && batches->lag1 > 2 / sqrt((double)batches->count)) {

@@ -1,5 +1,5 @@
-/* advice.h - what a result is not good for, and what to do about it: warnings over all points of an experiment, each kind
- * once, with the worst of its points. */
+/* advice.h - warnings about unreliable results. Each kind of warning is printed once for the whole experiment and
+ * names its worst point. */
 #ifndef CCSIM_LAB_ADVICE_H
 #define CCSIM_LAB_ADVICE_H
 
@@ -15,8 +15,8 @@ enum advice_kind {
     ADVICE_ONE_TERMINAL, /* one terminal made nearly all commits */
     ADVICE_WIDE,         /* an interval is wider than was asked for, or than a tenth of the mean */
     ADVICE_UNSETTLED,    /* a pilot did not find the end of the warm-up; worst: the longest pilot, in seconds */
-    ADVICE_DRIFT,        /* the second half of the time is unlike the first */
-    ADVICE_SATURATED,    /* an open system gets more than it does */
+    ADVICE_DRIFT,        /* the two halves of the measured time differ */
+    ADVICE_SATURATED,    /* an open system cannot keep up with its arrivals */
     ADVICE_CORRELATED,   /* batches are too short to be independent */
     ADVICE_KINDS
 };
@@ -24,14 +24,14 @@ enum advice_kind {
 struct advice {
     struct {
         size_t points, worst_point;
-        double worst;                 /* what makes it the worst: the larger */
-        double remedy;                /* of the worst: how many replications, or arrivals per second */
-        size_t replications;          /* of the worst */
+        double worst;                 /* severity at the worst point; larger is worse */
+        double remedy;                /* at the worst point: replications needed, or arrivals per second */
+        size_t replications;          /* at the worst point */
         struct starvation starvation; /* of the worst, for the first two kinds */
     } kinds[ADVICE_KINDS];
 };
 
-/* Looks at a row of summary.csv; `batches`: NULL unless the intervals come from them. */
+/* Notes the warnings for a row of summary.csv. `batches` is NULL unless the intervals come from batches. */
 void advice_look(struct advice *advice, const struct experiment_facts *facts, size_t point, const char *summary_row,
                  const struct table_batches *batches);
 /* Judges whether the point or one of its runs starves. If so, notes a warning and adds the fact and its reason to `sentence`. */
@@ -46,7 +46,7 @@ void advice_print(const struct advice *advice, const struct experiment *experime
 /* Is half the width of the interval small enough for a relative precision? A half-width of g / (1 + g) of the estimated
  * mean is one of at most g of the true one, if the interval covers it (Law, Simulation Modeling and Analysis, 9.4). */
 bool advice_is_precise(double mean, double half_width, double precision);
-/* How many replications it would take, as far as so many can tell; infinity if the mean is 0. */
+/* Estimates the number of replications needed to reach `precision`. Returns infinity if the mean is 0. */
 double advice_replications(double mean, double half_width, size_t replications, double precision);
 
 #endif

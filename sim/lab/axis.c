@@ -1,4 +1,4 @@
-/* axis.c - see axis.h.
+/* axis.c - parses lists and ranges of values.
  *
  * A number of a range is a decimal: digits x 10^-places, with its unit apart. Sums are exact; products are, too, up to
  * 17 digits, and rounded to 17 beyond. */
@@ -69,7 +69,7 @@ static struct decimal decimal_shorten(struct decimal d) {
     return d;
 }
 
-/* Reads `-12.50`; *end is behind it. False: no number, or one with too many digits. */
+/* Parses a number such as `-12.50` and sets *end after it. Returns false if there is none or it has too many digits. */
 static bool decimal_parse(const char *text, struct decimal *out, const char **end) {
     bool negative = *text == '-';
     const char *at = text + (negative ? 1 : 0);
@@ -105,7 +105,7 @@ static bool decimal_widen(struct decimal *d, int places) {
     return true;
 }
 
-/* Rounded to 17 digits and places, half up; false if whole digits would have to go. */
+/* Multiplies and rounds half up to 17 digits. Returns false if the integer part does not fit. */
 static bool decimal_multiply(struct decimal a, struct decimal b, struct decimal *out) {
     wide digits = (wide)a.digits * b.digits;
     int places = a.places + b.places;
@@ -120,7 +120,7 @@ static bool decimal_multiply(struct decimal a, struct decimal b, struct decimal 
     return true;
 }
 
-/* -1, 0, 1 as a is below, at, above b. */
+/* Returns -1 if a < b, 0 if a = b, and 1 if a > b. */
 static int decimal_compare(struct decimal a, struct decimal b) {
     wide left = a.digits, right = b.digits;
     for (int places = a.places; places < b.places; places++) {
@@ -172,10 +172,10 @@ static bool quantity_parse(const char *text, struct quantity *out, struct text *
     return true;
 }
 
-/* Zero needs no unit: it takes the others'. */
+/* A zero without a unit fits any unit. */
 static bool is_bare_zero(const struct quantity *q) { return q->number.digits == 0 && q->unit->family == FAMILY_PLAIN; }
 
-/* The smallest unit among the quantities; NULL: they do not go together. */
+/* Returns the smallest unit among the quantities, or NULL if they are incompatible. */
 static const struct unit *common_unit(const struct quantity *quantities, size_t count) {
     const struct unit *unit = NULL;
     for (size_t i = 0; i < count; i++) {
@@ -191,7 +191,7 @@ static const struct unit *common_unit(const struct quantity *quantities, size_t 
     return unit != NULL ? unit : &units[0];
 }
 
-/* Counts the quantity in another unit of its family, which is not larger. */
+/* Converts the quantity to an equal or smaller unit of its family. */
 static bool quantity_convert(struct quantity *q, const struct unit *unit) {
     if (is_bare_zero(q)) {
         return true;
@@ -207,7 +207,7 @@ static bool too_many_digits(struct text *error, const char *text) {
     return false;
 }
 
-/* What must hold between the three numbers. */
+/* Checks that the range is not empty and that its step moves towards its end. */
 static bool range_check(const struct range *range, const char *text, struct text *error) {
     if (decimal_compare(range->from, range->to) > 0) {
         text_add(error, "the range `%s` is empty: it begins above its end", text);
@@ -266,7 +266,7 @@ static void keep_decimal(struct axis_values *values, struct decimal number, cons
     keep(values, shown);
 }
 
-/* from, from + step, ..: the count is known at once, however many there are. */
+/* Expands FROM..TO +STEP. Values beyond AXIS_VALUES_MAX are only counted. */
 static bool expand_sum(const struct range *range, const char *text, struct axis_values *values, struct text *error) {
     struct decimal from = range->from, to = range->to, step = range->step;
     int places = from.places > step.places ? from.places : step.places;
@@ -284,7 +284,7 @@ static bool expand_sum(const struct range *range, const char *text, struct axis_
     return true;
 }
 
-/* from, from x factor, .. */
+/* Expands FROM..TO *FACTOR. */
 static bool expand_product(const struct range *range, const char *text, struct axis_values *values,
                            struct text *error) {
     struct decimal number = range->from;

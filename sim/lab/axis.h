@@ -21,7 +21,7 @@ struct axis_values {
     uint64_t total;         /* of all values, if the range were written out */
 };
 
-/* Fills the zeroed `values`; false with a sentence in `error` if `text` is no list of values. */
+/* Fills the zeroed `values`. Returns false with a message if `text` is not a list of values. */
 bool axis_parse(const char *text, struct axis_values *values, struct text *error);
 void axis_free(struct axis_values *values);
 

@@ -1,4 +1,4 @@
-/* caption.c - see the header. */
+/* caption.c - */
 #include "sim/lab/caption.h"
 
 #include <math.h>

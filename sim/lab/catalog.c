@@ -1,4 +1,4 @@
-/* catalog.c - see catalog.h. The fixed sections are one table; the rest comes from the registries. */
+/* catalog.c - the fixed sections are one table; the rest comes from the registries. */
 #include "sim/lab/catalog.h"
 
 #include <string.h>
@@ -8,51 +8,51 @@
 #include "sim/exec/settings.h"
 #include "sim/lab/experiment.h"
 
-#define SECONDS_MAX 1e8 /* three years; nanoseconds in 63 bits reach far beyond */
+#define SECONDS_MAX 1e8 /* three years, which fits easily in 63 bits of nanoseconds */
 
 static const struct option experiment_rows[] = {
     {"title", OPTION_TEXT, offsetof(struct experiment_settings, title), "The hot row, locking against optimistic", 0, 0,
-     NULL, OPTION_OPTIONAL, "what the experiment is about, in a few words: the heading of its figures"},
+     NULL, OPTION_OPTIONAL, "short title of the experiment, used as the heading of its figures"},
     {"algorithm", OPTION_TEXT, offsetof(struct experiment_settings, algorithm), "2pl", 0, 0, NULL, OPTION_REQUIRED,
-     "the algorithm of concurrency control, or several: then it is the outermost axis, unless [sweep] has it"},
+     "the concurrency control algorithm, or a list of algorithms. A list is the outermost axis. To choose another position, put the list in [sweep]"},
     {"seed", OPTION_COUNT, offsetof(struct experiment_settings, seed), "1", 0, 0, NULL, 0,
-     "where all randomness comes from: the same seed, the same results"},
+     "seed of all random numbers. The same seed gives the same results"},
     {"replications", OPTION_COUNT, offsetof(struct experiment_settings, replications), "5", 1, 1e6, NULL, 0,
-     "independent runs of each point, with the same transactions for every algorithm"},
+     "number of independent runs of each point. Within a replication, all algorithms get the same transactions"},
     {"precision", OPTION_SHARE, offsetof(struct experiment_settings, precision), "0%", 0, 0, NULL, 0,
-     "with 2%: replications are added to each point until the 95% interval says that the mean is no further off than that; "
+     "wanted precision of the mean, such as 2%. Each point gets more replications until its 95% confidence interval is narrow enough. 0%: the number of replications is fixed"
      "0%: as many as replications says"},
     {"precision_of", OPTION_TEXT, offsetof(struct experiment_settings, precision_of), "throughput_tps", 0, 0, NULL, 0,
-     "the metric that is meant"},
+     "the metric whose mean must reach `precision`"},
     {"replications_max", OPTION_COUNT, offsetof(struct experiment_settings, replications_max), "100", 2, 1e6, NULL, 0,
-     "where adding replications ends, precise or not"},
+     "largest number of replications of a point if `precision` is set"},
     {"batches", OPTION_COUNT, offsetof(struct experiment_settings, batches), "0", 0, 1000, NULL, 0,
-     "with replications = 1: so many parts (20 to 30 serve well) of the one run give the confidence intervals, and are "
+     "number of parts into which a single run is divided (replications = 1). The parts give the confidence intervals and are written to batches.csv. 20 to 30 are a good choice. 0: none"
      "written to batches.csv; 0: none"},
     {"warmup", OPTION_DURATION, offsetof(struct experiment_settings, warmup_ns), "20s", 0, SECONDS_MAX, NULL,
      OPTION_MAY_BE_AUTO,
-     "simulated time before anything is counted; auto: for each point what MSER-5 finds in pilot runs"},
+     "simulated time before the measurement starts. auto: pilot runs find the warm-up of each point (MSER-5 rule)"},
     {"duration", OPTION_DURATION, offsetof(struct experiment_settings, duration_ns), "100s", 1e-6, SECONDS_MAX, NULL, 0,
-     "simulated time that is counted, after the warm-up"},
+     "simulated time that is measured, after the warm-up"},
     {"compare", OPTION_TEXT, offsetof(struct experiment_settings, compare), "2pl", 0, 0, NULL, OPTION_OPTIONAL,
      "the algorithm that the others are compared with, replication by replication, in compare.csv"},
     {"certify", OPTION_BOOL, offsetof(struct experiment_settings, certify), "yes", 0, 0, NULL, 0,
-     "hold every run to what its algorithm promises"},
+     "check that every run keeps the isolation level that its algorithm promises"},
     {"series", OPTION_DURATION, offsetof(struct experiment_settings, series_ns), "0", 0, SECONDS_MAX, NULL, 0,
-     "write series.csv too: the metrics of each piece of the measured time, so long; 0: do not"},
+     "length of the time intervals in series.csv, which shows how the metrics change during a run. 0: the file is not written"},
     {"histograms", OPTION_BOOL, offsetof(struct experiment_settings, histograms), "no", 0, 0, NULL, 0,
-     "write histograms.csv too: how many transactions had which response time and wait"},
+     "write histograms.csv, which holds the distributions of the response time and the wait time"},
 };
 
 static const struct option workload_head_rows[] = {
     {"name", OPTION_TEXT, offsetof(struct named_settings, name), "hot_row", 0, 0, NULL, OPTION_REQUIRED,
-     "the workload; its own options stand beside. Or several: then each has its options in [workload NAME], and they are "
+     "name of the workload, whose options go in the same section. A list of workloads is the outermost axis, and each has its options in [workload NAME]"
      "the outermost axis"},
 };
 
 static const struct option variant_head_rows[] = {
     {"type", OPTION_TEXT, offsetof(struct named_settings, name), "2pl", 0, 0, NULL, OPTION_REQUIRED,
-     "the algorithm that this is a variant of; what its own section says holds here too"},
+     "the algorithm on which the variant is based. The variant inherits the settings of that algorithm's section"},
 };
 
 const char *const figure_sources[] = {"summary", "series", "histograms", NULL};
@@ -62,30 +62,30 @@ static const char *const kind_choices[] = {"curves", "map", NULL};
 
 static const struct option figure_rows[] = {
     {"title", OPTION_TEXT, offsetof(struct figure_settings, title), "Throughput", 0, 0, NULL, OPTION_OPTIONAL,
-     "the heading, by default the experiment's title; {section.key} stands for the value of that key"},
+     "heading of the figure, by default the experiment's title; {section.key} stands for the value of that key"},
     {"source", OPTION_CHOICE, offsetof(struct figure_settings, source), "summary", 0, 0, figure_sources, 0,
-     "summary: means; series: over the time, where series is not 0; histograms: what share took at most so long, where "
+     "the data to draw. summary: the means. series: a metric over time (needs experiment.series). histograms: a cumulative distribution (needs experiment.histograms = yes)"
      "histograms = yes"},
     {"x", OPTION_TEXT, offsetof(struct figure_settings, x), "system.terminals", 0, 0, NULL, OPTION_OPTIONAL,
-     "the column along the abscissa: an axis of the sweep, or a metric; of a series always time_s; of histograms, response "
+     "column on the x axis: an axis of the sweep or a metric. For a series it is time_s. For histograms it is response or wait"
      "or wait"},
     {"y", OPTION_TEXT, offsetof(struct figure_settings, y), "throughput_tps", 0, 0, NULL, OPTION_OPTIONAL,
-     "the metric that is drawn, with its confidence interval; of histograms none; of a map, the axis of the sweep along the "
+     "metric on the y axis, drawn with its confidence interval. For a map it is an axis of the sweep. Histograms take no y"
      "ordinate"},
     {"kind", OPTION_CHOICE, offsetof(struct figure_settings, kind), "curves", 0, 0, kind_choices, 0,
-     "curves, or a map: a cell for each pair of x and y, with the group that is best there and by how much"},
+     "kind of figure. curves: y against x. map: a cell for each pair of x and y shows the best group and its lead"},
     {"value", OPTION_TEXT, offsetof(struct figure_settings, value), "throughput_tps", 0, 0, NULL, 0,
-     "of a map: the metric by which the best is found"},
+     "metric by which a map (kind = map) ranks the groups"},
     {"lowest", OPTION_BOOL, offsetof(struct figure_settings, lowest), "no", 0, 0, NULL, 0,
-     "of a map: the lowest value is the best"},
+     "whether the lowest value wins in a map (kind = map), as for response times"},
     {"group", OPTION_TEXT, offsetof(struct figure_settings, group), "algorithm", 0, 0, NULL, OPTION_OPTIONAL,
-     "one curve for each value of this axis"},
+     "axis of the sweep whose values each get a curve. In a map, its values compete for each cell"},
     {"log", OPTION_CHOICE, offsetof(struct figure_settings, log), "none", 0, 0, log_choices, 0,
      "which axes are logarithmic"},
     {"x_label", OPTION_TEXT, offsetof(struct figure_settings, x_label), "terminals", 0, 0, NULL, OPTION_OPTIONAL,
-     "what is written at the abscissa"},
+     "label of the x axis"},
     {"y_label", OPTION_TEXT, offsetof(struct figure_settings, y_label), "commits/s", 0, 0, NULL, OPTION_OPTIONAL,
-     "what is written at the ordinate"},
+     "label of the y axis"},
 };
 
 #define TABLE(rows, type) \
@@ -98,11 +98,11 @@ const struct option_table figure_options = TABLE(figure_rows, struct figure_sett
 const struct catalog_section catalog_sections[] = {
     {"experiment", AREA_EXPERIMENT, &experiment_options, "what is run, how long and how often"},
     {"system", AREA_SYSTEM, &system_options, "terminals or arrivals, and the hardware"},
-    {"cost", AREA_COST, &cost_options, "the price list: what each piece of work costs"},
-    {"restart", AREA_RESTART, &restart_options, "what follows an abort by the system"},
+    {"cost", AREA_COST, &cost_options, "the simulated time that each kind of work takes"},
+    {"restart", AREA_RESTART, &restart_options, "how a transaction restarts after the system has aborted it"},
     {"workload", AREA_WORKLOAD, &workload_head_options, "what the application does"},
     {"sweep", AREA_SWEEP, NULL,
-     "the axes: full keys with lists or ranges of values, the first the outermost; zip = KEY KEY steps axes together"},
+     "the axes of the experiment: full keys, each with a list or a range of values. The first axis is the outermost. zip = KEY KEY makes axes advance together"},
 };
 const size_t catalog_section_count = sizeof catalog_sections / sizeof catalog_sections[0];
 
@@ -115,7 +115,7 @@ const struct catalog_section *catalog_section_of(enum area area) {
     return NULL;
 }
 
-/* What follows `word` and a blank, or NULL. */
+/* Returns NAME if the header has the form `word NAME`, else NULL. */
 static const char *named_after(const char *header, const char *word) {
     size_t length = strlen(word);
     if (strncmp(header, word, length) != 0 || header[length] != ' ') {

@@ -32,7 +32,7 @@ struct experiment_settings {
     bool histograms;
 };
 
-/* What [workload] and [algorithm NAME] have besides the options of the one they name. */
+/* The key that selects an implementation: `name` in [workload], `type` in [algorithm NAME]. */
 struct named_settings {
     char name[OPTION_TEXT_SIZE];
 };
@@ -41,7 +41,7 @@ struct named_settings {
 struct figure_settings {
     char title[OPTION_TEXT_SIZE], x[OPTION_TEXT_SIZE], y[OPTION_TEXT_SIZE], group[OPTION_TEXT_SIZE];
     int kind;                     /* enum figure_kind */
-    char value[OPTION_TEXT_SIZE]; /* of a map */
+    char value[OPTION_TEXT_SIZE]; /* the metric that ranks the groups of a map */
     bool lowest;
     int log;    /* enum figure_log */
     int source; /* enum figure_source */
@@ -65,7 +65,7 @@ enum area {
     AREA_UNKNOWN
 };
 
-/* The sections with fixed names, in the order of the manual; [workload] has its head's options here. */
+/* The sections with fixed names, in the order of the manual. For [workload], only the option `name` is listed. */
 struct catalog_section {
     const char *name;
     enum area area;
@@ -79,15 +79,17 @@ const struct catalog_section *catalog_section_of(enum area area);
 /* Which kind of section a header names; *name: what follows "figure " or "algorithm ", else NULL. */
 enum area catalog_area(const char *header, const char **name);
 
-/* The workload with sections of that kind (`table NAME`), and what it says of them; NULL: none has. */
+/* Returns the workload that defines this kind of section, such as `table NAME`, and sets *section. NULL if none
+ * does. */
 const struct workload_ops *catalog_program(const char *header, const struct workload_section **section);
 
-/* The options of a config's section. [workload]'s are those of `workload`, its head apart (NULL: none yet). */
+/* Returns the options of a section. For [workload], these are the options of `workload` (may be NULL), without
+ * `name`. */
 const struct option_table *catalog_options(enum area area, const struct cc_ops *algorithm,
                                            const struct workload_ops *workload);
 
-/* Names to suggest from. Grow the list with catalog_add_*, free it with vector_free; the strings of catalog_add_keys
- * live until then in `own`, freed by catalog_names_free. */
+/* Candidates for "did you mean". Fill the list with catalog_add_* and free it with catalog_names_free. `own` holds
+ * the strings that the list has allocated. */
 struct catalog_names {
     const char **items;
     size_t count, capacity;

@@ -1,9 +1,9 @@
-/* drawing.c - decides how a figure looks and writes its gnuplot script.
+/* drawing.c - lays out a figure and writes its gnuplot script.
  *
- * A curve is a set of rows that agree in the group and in every other axis that varies, the figure's x apart: so a
- * sweep over more axes than the figure shows gives more curves, never a zigzag through unrelated points. Colours are
- * those of Okabe and Ito (Color Universal Design, 2008) without the yellow, which a projector swallows; point and dash
- * types differ as well, for print and for eyes to which the colours do not. */
+ * A curve consists of the rows that agree in every varying axis except x. A sweep with more axes than the figure
+ * shows therefore gives more curves, and unrelated points are never joined. The colours are those of Okabe and Ito
+ * (Color Universal Design, 2008) without yellow, which is hard to see on a projector. Point and dash types differ
+ * too, for print and for colour-blind readers. */
 #include "sim/lab/drawing.h"
 
 #include <math.h>
@@ -28,7 +28,7 @@ struct drawing {
     const struct drawing_data *data;
     size_t x, y, ci;
     size_t axes_end;     /* columns before it are the algorithm, the workload and the axes */
-    size_t metric;       /* of histograms: the column that names what is counted; else the data's width */
+    size_t metric;       /* the column `metric` of histograms.csv; data->width for other sources */
     VECTOR(size_t) keys; /* columns whose values tell curves apart; the group first */
     VECTOR(struct curve) curves;
     VECTOR(size_t) x_rows; /* rows in which a value of x first appears */
@@ -53,7 +53,7 @@ bool drawing_varies(const struct drawing_data *data, size_t column) {
     return false;
 }
 
-/* The group, even if it has one value only, then the other axes that vary. */
+/* Chooses the columns that distinguish curves: the group, then the other axes that vary. */
 static void keys_choose(struct drawing *drawing) {
     const struct drawing_data *data = drawing->data;
     size_t group = drawing->figure->group != NULL ? drawing_column(data, drawing->figure->group) : data->width;
@@ -62,7 +62,7 @@ static void keys_choose(struct drawing *drawing) {
     }
     bool x_is_axis = drawing->x < drawing->axes_end, is_summary = drawing->figure->source == FIGURE_SUMMARY;
     for (size_t i = 0; i < drawing->axes_end && i < data->width; i++) {
-        /* along a metric as x, one axis must run within a curve: the innermost */
+        /* If x is a metric, the innermost axis varies along each curve. */
         bool runs = x_is_axis ? i == drawing->x : is_summary && i + 1 == drawing->axes_end;
         if (i != group && !runs && drawing_varies(data, i)) {
             vector_push(&drawing->keys, i);
@@ -80,7 +80,7 @@ static bool same_curve(const struct drawing *drawing, size_t row, size_t other) 
     return true;
 }
 
-/* Histograms of other things stand in the file as well. */
+/* histograms.csv has rows for several metrics, and a figure draws only one metric. */
 static bool is_drawn(const struct drawing *drawing, size_t row) {
     return drawing->metric == drawing->data->width ||
            strcmp(drawing_cell(drawing->data, row, drawing->metric), drawing->figure->x) == 0;
@@ -100,8 +100,7 @@ static void curves_find(struct drawing *drawing) {
     }
 }
 
-/* Keeps the rows in which a value of x first appears. Of a series or a histogram there may be many, all numbers, and
- * nobody needs them. */
+/* Records the row if its x value is new. Series and histograms are skipped: they have many x values, all numeric. */
 static void x_row_note(struct drawing *drawing, size_t row) {
     const char *cell = drawing_cell(drawing->data, row, drawing->x);
     size_t i = drawing->figure->source == FIGURE_SUMMARY ? 0 : SIZE_MAX;
@@ -195,8 +194,8 @@ static int log_base_of_x(const struct drawing *drawing) {
     return drawing->x_rows.count > 0 ? 2 : 10;
 }
 
-/* Tick labels in plain digits: at the powers of the base, thinned out if there are many; with few decades also at 2
- * and 5, and at every digit within less than one. */
+/* Sets a logarithmic axis with ticks at the powers of the base, thinned out if there are many. A range of few
+ * decades also gets ticks at 2 and 5, and a range below one decade at every digit. */
 static void add_log_tics(struct text *out, const char *axis, int base, double low, double high) {
     static const int digits[] = {1, 2, 5, 3, 4, 6, 7, 8, 9};
     int digit_count = base != 10 || high / low > 200 ? 1 : high / low > 8 ? 3 : 9;
@@ -284,8 +283,8 @@ static void add_settings(const struct drawing *drawing, struct text *out) {
     add_y_axis(drawing, out);
 }
 
-/* Does the column say what it says in `row`? gnuplot's strcol ends a quoted cell at its first comma: where there is one, the
- * lines that say the same are named by their numbers. */
+/* Adds a gnuplot condition that selects the rows whose `column` equals that of `row`. gnuplot's strcol cuts a quoted
+ * cell at its first comma, so such rows are selected by number. */
 static void add_same(const struct drawing_data *data, size_t column, size_t row, struct text *out) {
     const char *cell = drawing_cell(data, row, column);
     if (strpbrk(cell, ",\"") == NULL) {
@@ -337,7 +336,7 @@ static void add_condition(const struct drawing *drawing, size_t row, struct text
     }
 }
 
-/* A series is averaged where replications meet at one time; histograms are added up and made shares of all. */
+/* Adds the plot style. Series are averaged over the replications. Histograms become cumulative shares. */
 static void add_style(const struct drawing *drawing, struct text *out) {
     static const char *const smooth[] = {NULL, " smooth unique with lines", " smooth cnormal with lines"};
     bool lines = drawing->x_is_number;
@@ -350,8 +349,8 @@ static void add_style(const struct drawing *drawing, struct text *out) {
     }
 }
 
-/* Is it 0 wherever it is anything? A logarithmic axis has no place for it. */
-static bool is_nought(const struct drawing *drawing, const struct curve *curve) {
+/* Returns true if all defined values of the curve are 0. A logarithmic axis cannot show such a curve. */
+static bool is_all_zero(const struct drawing *drawing, const struct curve *curve) {
     bool is_known = false;
     for (size_t r = 1; r < drawing->data->rows; r++) {
         double y = table_value(drawing_cell(drawing->data, r, drawing->y));
@@ -365,9 +364,10 @@ static bool is_nought(const struct drawing *drawing, const struct curve *curve) 
     return is_known;
 }
 
-/* Why a name of the legend has no curve is said beside it. */
+/* Adds the legend entry. "(0)" marks a curve that is invisible on a logarithmic axis, "*" a misleading one. */
 static void add_title(const struct drawing *drawing, const struct curve *curve, struct text *out) {
-    bool is_missing = drawing->figure->source == FIGURE_SUMMARY && drawing->figure->log_y && is_nought(drawing, curve);
+    bool is_missing =
+        drawing->figure->source == FIGURE_SUMMARY && drawing->figure->log_y && is_all_zero(drawing, curve);
     struct text title = {0};
     bool is_marked = drawing->figure->source != FIGURE_SUMMARY && drawing_misleads(drawing->data, curve->row);
     text_add(&title, "%s%s%s", text_string(&curve->label), is_missing ? " (0)" : "", is_marked ? " *" : "");
@@ -415,7 +415,8 @@ static void add_curves(const struct drawing *drawing, struct text *out) {
         text_add(out, "%s '%s.csv' using (in_%zu(0) ? x_of(0) + %s : NaN):(y_of(0))", i > 0 ? ", \\\n    " : "",
                  figure_sources[drawing->figure->source], i + 1, text_number(number, x_offset(drawing, i, count)));
         add_style(drawing, out);
-        double under = count > 1 ? 1 - (double)i / (double)(count - 1) : 0; /* shows around what covers it */
+        /* earlier curves are wider, to stay visible under later ones */
+        double under = count > 1 ? 1 - (double)i / (double)(count - 1) : 0;
         text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %zu", drawing_colours[i % DRAWING_COLOURS],
                  2.5 + 2.5 * under, i % DASH_TYPES + 1);
         if (drawing->figure->source == FIGURE_SUMMARY) {

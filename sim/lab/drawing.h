@@ -8,7 +8,7 @@
 #include "sim/base/text.h"
 #include "sim/lab/experiment.h"
 
-/* The content of the figure's source, summary.csv for example, taken apart, and the notes on it. */
+/* The cells of the figure's CSV file, and the notes to print with them. */
 struct drawing_data {
     char **cells; /* row after row, the header first */
     size_t width, rows;
@@ -16,8 +16,8 @@ struct drawing_data {
     const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
 };
 
-/* Adds the script; false, with a sentence, if the figure names a column that is not there. It reads the source in the
- * directory gnuplot runs in; picture_head says what it draws. */
+/* Adds the script, which reads the CSV file from gnuplot's working directory. Returns false with a message if the
+ * figure does not fit the file's columns. */
 bool drawing_script(const struct figure *figure, const struct drawing_data *data, struct text *script,
                     struct text *error);
 
@@ -35,9 +35,9 @@ static inline bool drawing_misleads(const struct drawing_data *data, size_t row)
 /* data->width if there is no such column. */
 size_t drawing_column(const struct drawing_data *data, const char *name);
 bool drawing_varies(const struct drawing_data *data, size_t column);
-/* Files say inf where people say unlimited. */
+/* Returns the value for display: "inf" becomes "unlimited". */
 const char *drawing_shown(const char *value);
-/* Adds a string as gnuplot's single quotes hold it. */
+/* Adds `words` as a single-quoted gnuplot string. */
 void drawing_add_quoted(struct text *out, const char *words);
 /* Adds the name of a curve from these columns of one of its rows: "2pl, cpus 4". */
 void drawing_add_label(const struct drawing_data *data, const size_t *columns, size_t count, size_t row,
@@ -47,10 +47,11 @@ void drawing_add_title(const char *title, const char *changes, struct text *out)
 void drawing_add_caption(const char *caption, struct text *out);
 /* Adds the plot command of a figure without values. */
 void drawing_add_empty_plot(struct text *out);
-/* Output, title, labels, frame. */
+/* Adds the commands that set the output, the title, the labels and the frame. */
 void drawing_head(const struct figure *figure, const struct drawing_data *data, const char *title, struct text *out);
 
-/* drawing_map.c: a map, all of whose columns are there. False, with a sentence, if an axis is left open. */
+/* Adds the script of a map, whose columns must exist. Returns false with a message if an axis varies that the map
+ * does not show. */
 bool drawing_map(const struct figure *figure, const struct drawing_data *data, struct text *script, struct text *error);
 
 #endif

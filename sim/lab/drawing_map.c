@@ -1,9 +1,8 @@
-/* drawing_map.c - a map: for each pair of values of two axes, which group is best by a metric, and how far ahead.
+/* drawing_map.c - draws a map that shows the best group for each pair of values of two axes.
  *
- * A cell has the winner's colour and name, and by how much it beats the second best; where the intervals of the two leave
- * open which is the better (their difference is less than the root of the sum of the squared half-widths), it says so
- * instead. Values stand in the order of the sweep at equal distances. The cells are worked out here and stand in the
- * script as a data block. */
+ * A cell has the winner's colour and name, and its lead over the second best. It shows a tie if their difference is
+ * less than the root of the sum of their squared half-widths. Axis values are evenly spaced, in the order of the
+ * sweep. The cells are computed here and stored in the script as a data block. */
 #include <math.h>
 #include <string.h>
 
@@ -19,7 +18,7 @@ struct map {
     bool *wins;                            /* by group: does it win anywhere? */
 };
 
-/* The first of `rows` whose cell says the same; one more if there is none. */
+/* Returns the index of the first of `rows` that equals `row` in `column`, or `count` if none does. */
 static size_t place_of(const struct map *map, const size_t *rows, size_t count, size_t column, size_t row) {
     size_t place = 0;
     while (place < count &&
@@ -43,7 +42,7 @@ static void values_find(struct map *map) {
     }
 }
 
-/* Another axis that varies would put several rows of a group into one cell. */
+/* Checks that only x, y and the group vary. Otherwise a cell would have several rows for one group. */
 static bool is_closed(const struct map *map, struct text *error) {
     size_t axes = drawing_column(map->data, "replications");
     for (size_t i = 0; i < axes && i < map->data->width; i++) {
@@ -87,7 +86,7 @@ static bool is_tie(const struct map *map, size_t best, size_t second) {
     return apart == 0 || (!isnan(ours) && !isnan(theirs) && apart < sqrt(ours * ours + theirs * theirs));
 }
 
-/* "+12%", or "= occ". */
+/* Adds the winner's lead, such as "+12%", or a tie, such as "= occ". */
 static void add_lead(const struct map *map, size_t best, size_t second, struct text *out) {
     if (second == 0) {
         text_add(out, " ");

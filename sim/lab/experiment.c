@@ -1,4 +1,4 @@
-/* experiment.c - makes a plan, part by part (plan.h), and tells what is in it. */
+/* experiment.c - builds an experiment from its parts (plan.h) and answers queries about it. */
 #include "sim/lab/experiment.h"
 
 #include <inttypes.h>
@@ -9,7 +9,7 @@
 #include "sim/lab/metrics.h"
 #include "sim/lab/plan.h"
 
-/* The first file's name without directories and ending. */
+/* Returns the file name without its directory and extension. */
 static char *stem_of(const char *path) {
     if (strcmp(path, "-") == 0) {
         return mem_string("stdin");
@@ -95,7 +95,7 @@ void experiment_free(struct experiment *experiment) {
     mem_free(experiment);
 }
 
-/* Of all plans together; the rest is the same in each. */
+/* Fills plan->facts. The points are summed over all workloads; the other facts are the same for each. */
 static void state_facts(struct experiment *plan) {
     size_t points = plan->points;
     for (size_t i = 0; i < plan->others.count; i++) {

@@ -15,13 +15,13 @@
 #include "sim/base/text.h"
 #include "sim/exec/run.h"
 
-struct experiment; /* opaque: what the files said */
+struct experiment; /* defined in plan.h */
 
-/* Where its numbers come from. */
+/* The file from which a figure is drawn. */
 enum figure_source {
     FIGURE_SUMMARY,    /* summary.csv: a mean against an axis or another mean, with its interval */
     FIGURE_SERIES,     /* series.csv: a metric against time_s, averaged over the replications */
-    FIGURE_HISTOGRAMS, /* histograms.csv: which share of all transactions took at most so long */
+    FIGURE_HISTOGRAMS, /* histograms.csv: the cumulative distribution of a time */
     FIGURE_SOURCES
 };
 extern const char *const figure_sources[]; /* their names, NULL-terminated */
@@ -33,27 +33,27 @@ struct figure {
     char *name, *title; /* title: the experiment's unless given */
     enum figure_source source;
     char *x, *y, *group; /* column names of the source; but x of a histogram is its metric. group may be NULL */
-    char *value;         /* of a map, of which y is an axis: the metric; else NULL */
+    char *value;         /* the metric that ranks the groups of a map; NULL for curves */
     bool lowest;         /* is the lowest value the best? */
     bool log_x, log_y;
-    char *x_label, *y_label; /* NULL: from the option's or metric's help */
+    char *x_label, *y_label; /* NULL: derived from the column's name and unit */
 };
 
 struct experiment_facts {
     const char *title, *stem; /* stem of the first config's name: the results folder */
     uint64_t seed;
-    int64_t replications;      /* of each point; to begin with, where a precision is asked for */
-    int64_t replications_most; /* the same otherwise */
+    int64_t replications;      /* per point; the initial number if `precision` is set */
+    int64_t replications_most; /* upper limit; equals `replications` without a precision */
     double precision;          /* relative half-width; 0: none is asked for */
     size_t precision_metric;   /* its number in metrics_all */
     int64_t batches;           /* 0: none */
-    int64_t warmup_ns;         /* or OPTION_AUTO: a pilot tells, which is known by replication 0 */
+    int64_t warmup_ns;         /* or OPTION_AUTO: pilot runs find it (pilot.h) */
     int64_t duration_ns;
-    const char *compare; /* the algorithm that the others are compared with; NULL: none, or none that takes part */
+    const char *compare; /* baseline algorithm of compare.csv; NULL if it is unset or does not run */
     bool certify;
-    bool histograms;  /* those of single runs are wanted */
+    bool histograms;  /* write histograms.csv */
     size_t points;    /* after --only */
-    size_t workloads; /* of which each has its share of the points, one after the other */
+    size_t workloads; /* the points of each workload are consecutive */
     size_t axes;      /* columns between `workload` and `replication`, `algorithm` not among them */
     const struct figure *figures;
     size_t figure_count;
@@ -62,7 +62,7 @@ struct experiment_facts {
 struct experiment_request {
     const char *const *files; /* "-": standard input */
     size_t file_count;
-    const char *text;        /* not NULL: what the only file says, which is not looked for then */
+    const char *text;        /* if not NULL, the content of the only file, which is then not opened */
     const char *const *sets; /* "KEY=VALUE" */
     size_t set_count;
     const char *const *onlys;
@@ -73,7 +73,7 @@ struct experiment_request {
 };
 enum { EXPERIMENT_POINTS_MAX = 1000000 }; /* points x replications; more is refused with the count */
 
-/* NULL with all messages, one a line, in `errors`. */
+/* Returns NULL if the input has mistakes. `errors` then has one line for each. */
 struct experiment *experiment_load(const struct experiment_request *request, struct text *errors);
 void experiment_free(struct experiment *experiment);
 const struct experiment_facts *experiment_facts(const struct experiment *experiment);
@@ -84,8 +84,8 @@ const char *experiment_workload(const struct experiment *experiment, size_t numb
 /* The key of axis number `axis` as a column name ("system.terminals"). */
 const char *experiment_axis(const struct experiment *experiment, size_t axis);
 
-/* A point's run specification (replication 1; the caller sets replication and replay) and what its columns say. The
- * options structs belong to the point: free with point_free. */
+/* A point of the grid with the specification of its runs. The caller sets spec.replication and spec.replay. Free it
+ * with point_free. */
 struct point {
     size_t number;
     struct run_spec spec;
@@ -96,20 +96,20 @@ struct point {
 void experiment_point(const struct experiment *experiment, size_t number, struct point *point);
 void point_free(struct point *point);
 
-/* The point that differs in the algorithm alone, which is the one that the others are compared with (there must be one).
- * False if the point is itself one of that algorithm. */
+/* Sets *base to the point with the same settings and the baseline algorithm. facts.compare must be set. Returns
+ * false if the point is its own baseline. */
 bool experiment_compared_to(const struct experiment *experiment, size_t number, size_t *base);
 
-/* What identifies a run among all that this build of the program can make: everything its outcome depends on, and
- * nothing else. A point keeps its key when the grid around it changes. */
+/* Returns a digest of all settings on which the run's outcome depends. A run keeps its key when the rest of the grid
+ * changes. */
 uint64_t experiment_run_key(const struct experiment *experiment, size_t number, uint64_t replication);
 
 /* The effective configuration as INI, every option with its value: for the manifest and --dry-run. */
 void experiment_echo(const struct experiment *experiment, struct text *out);
 
-/* The number of the point as --only arguments that select it alone, for replay commands: ` --only a=b --only c=d`. */
+/* Adds the arguments that select only this point in a replay command: ` --only a=b --only c=d`. */
 void experiment_select(const struct experiment *experiment, size_t number, struct text *out);
-/* The same for people: ` a=b c=d`. */
+/* Adds the point's axis values for a message: ` a=b c=d`. */
 void experiment_tell(const struct experiment *experiment, size_t number, struct text *out);
 
 #endif

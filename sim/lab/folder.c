@@ -1,4 +1,4 @@
-/* folder.c - see the header. */
+/* folder.c - */
 #include "sim/lab/folder.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* font.c - see the header. */
+/* font.c - */
 #include "sim/lab/font.h"
 
 #include <stdio.h>

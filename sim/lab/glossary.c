@@ -1,4 +1,4 @@
-/* glossary.c - see the header. */
+/* glossary.c - */
 #include "sim/lab/glossary.h"
 
 const struct glossary_term glossary_terms[] = {

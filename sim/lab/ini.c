@@ -1,9 +1,8 @@
-/* ini.c - see ini.h.
+/* ini.c - reads INI files with libinih and reports mistakes by line.
  *
- * Invariants: libinih calls the handler inside the library's loop, after our reader gave it the line and before it asks
- * for the next one; so `line` is always the number of the line that the handler is called for, and a line that should
- * have brought a call and did not is known for wrong when the next one is asked for. A line that is wrong in itself is
- * handed on as an empty one. */
+ * libinih calls our handler for a line before it asks our reader for the next line. So `line` is always the line
+ * being handled, and a missing call shows that the previous line had no `key = value`. The reader passes an invalid
+ * line to the library as an empty line. */
 #include "sim/lab/ini.h"
 
 #include <ctype.h>
@@ -22,10 +21,10 @@ struct reader {
     struct mistakes *mistakes;
     size_t source, line;
     bool ended;        /* nothing more is read: end of file, or not a text at all */
-    bool continues;    /* the line is indented below a key: it goes on with that key's value */
+    bool continues;    /* the line is indented and continues the previous value */
     bool has_key;      /* a key was met since the last section header */
-    bool expects_call; /* the line must bring a call of the handler */
-    bool drops;        /* the key was refused; so are the lines that go on with it */
+    bool expects_call; /* libinih should call the handler for this line */
+    bool drops;        /* the key was rejected, so its continuation lines are ignored */
     size_t column;     /* of the line's value */
     struct text text;  /* the line, without its comment */
     struct text value; /* of the last entry, which owns the bytes */
@@ -60,7 +59,7 @@ static bool read_raw_line(FILE *stream, struct text *line) {
 
 static bool is_text_byte(unsigned char byte) { return byte == '\t' || byte == '\r' || (byte >= 0x20 && byte != 0x7f); }
 
-/* How many bytes of UTF-8 start with `lead`; 0: none do. */
+/* Returns the length of the UTF-8 sequence that starts with `lead`, or 0 if `lead` is invalid. */
 static size_t utf8_length(unsigned char lead) {
     return lead < 0x80                   ? 1
            : lead >= 0xc2 && lead < 0xe0 ? 2
@@ -69,7 +68,8 @@ static size_t utf8_length(unsigned char lead) {
                                          : 0;
 }
 
-/* The first byte that no text has, or -1. A character cut at the end (`cut`) is given the benefit of the doubt. */
+/* Returns the first control byte or invalid UTF-8 byte, or -1. If the line was `cut`, its last character may be
+ * incomplete. */
 static int binary_byte(const char *line, size_t length, bool cut) {
     for (size_t i = 0; i < length;) {
         unsigned char lead = (unsigned char)line[i];
@@ -92,7 +92,7 @@ static int binary_byte(const char *line, size_t length, bool cut) {
 
 static bool is_blank(char c) { return isspace((unsigned char)c) != 0; }
 
-/* Where the value behind the `=` (or `:`, for the library) begins. */
+/* Returns the column (from 1) at which the value starts. libinih accepts `:` as well as `=`. */
 static size_t column_of_value(const char *line) {
     size_t at = strcspn(line, "=:");
     at += line[at] != '\0';
@@ -114,7 +114,7 @@ static void cut_comment(char *line) {
     }
 }
 
-/* `word =`, as in a key that was indented by habit. */
+/* Recognises `word =`, which suggests a key that was indented by mistake. */
 static bool looks_like_key(const char *text) {
     size_t length = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-");
     const char *behind = text + length;
@@ -124,7 +124,7 @@ static bool looks_like_key(const char *text) {
     return length > 0 && *behind == '=';
 }
 
-/* Opens the section; what stands under a header that is wrong belongs to a section without a name. */
+/* Starts a section and reports `mistake` unless it is NULL. An invalid header starts a section with an empty name. */
 static bool open_section(struct reader *reader, const char *name, const char *mistake) {
     if (mistake != NULL) {
         mistakes_add(reader->mistakes, here(reader), "%s", mistake);
@@ -143,7 +143,7 @@ static bool take_section(struct reader *reader, char *header) {
     *end = '\0';
     char *name = text_trim(header + 1);
     if (text_trim(end + 1)[0] != '\0') {
-        return open_section(reader, "", "there is something behind the `]` of the section header");
+        return open_section(reader, "", "unexpected text after the `]` of the section header");
     }
     if (name[0] == '\0' || strlen(name) > INI_NAME_BYTES) {
         return open_section(reader, "", "the name of a section has 1 to 49 bytes");
@@ -151,7 +151,7 @@ static bool take_section(struct reader *reader, char *header) {
     return open_section(reader, name, NULL);
 }
 
-/* A line that goes on with the value of the key above. */
+/* Accepts a continuation line, unless it looks like an indented header or key. */
 static bool take_continuation(struct reader *reader, const char *text) {
     if (*text == '[') {
         mistakes_add(reader->mistakes, here(reader), "a section header must stand at the beginning of its line");
@@ -159,14 +159,14 @@ static bool take_continuation(struct reader *reader, const char *text) {
     }
     if (reader->open_brackets <= 0 && looks_like_key(text)) {
         mistakes_add(reader->mistakes, here(reader),
-                     "an indented line goes on with the value above; a key must stand at the beginning of its line");
+                     "an indented line continues the value above; a key must start at the beginning of its line");
         return false;
     }
     reader->continues = true;
     return true;
 }
 
-/* Decides what the line is; false: it is wrong, and reported. */
+/* Classifies the line. Returns false if it is invalid, after reporting it. */
 static bool take_line(struct reader *reader, const char *line) {
     const char *text = line;
     while (is_blank(*text)) {
@@ -244,7 +244,7 @@ static bool next_line(struct reader *reader) {
         mistakes_add(reader->mistakes, here(reader), "the byte 0x%02x is not valid UTF-8. Save the file as UTF-8",
                      binary);
     } else if (binary >= 0) {
-        mistakes_add(reader->mistakes, here(reader), "this is no text: the line has the byte 0x%02x", binary);
+        mistakes_add(reader->mistakes, here(reader), "this is not a text file: the line has the byte 0x%02x", binary);
     } else {
         return true;
     }
@@ -282,7 +282,7 @@ static const struct ini_entry *find_entry(const struct ini *ini, const char *sec
     return NULL;
 }
 
-/* Is the key one to keep? If not, says why. */
+/* Returns true if the key is valid and new. Otherwise reports a mistake. */
 static bool admit_key(struct reader *reader, const char *key) {
     struct ini *ini = reader->ini;
     if (key[0] == '\0') {

@@ -25,7 +25,7 @@ struct ini_section {
     size_t line;
 };
 
-/* Where a value's bytes come from: those from `offset` on stand in that line, the first in that column (from 1). */
+/* One line's part of a value. The byte at `offset` in the value is at this line and column (from 1) of the file. */
 struct ini_piece {
     size_t offset, line, column;
 };
@@ -52,8 +52,8 @@ struct ini {
     } entries;
 };
 
-/* Reads the file, "-" being standard input, into the zeroed `ini`. Mistakes are reported as those of `source`; what is
- * well-formed is there all the same. */
+/* Reads the file ("-": standard input) into the zeroed `ini`. Mistakes are reported under `source`. Valid lines are
+ * kept even if others are wrong. */
 void ini_read(struct ini *ini, const char *path, size_t source, struct mistakes *mistakes);
 void ini_read_stream(struct ini *ini, FILE *stream, size_t source, struct mistakes *mistakes);
 void ini_read_text(struct ini *ini, const char *text, size_t source, struct mistakes *mistakes);

@@ -1,4 +1,4 @@
-/* journal.c - see the header. The two kinds of lines are
+/* journal.c - the two kinds of lines are
  *
  *     CHECKSUM header BUILD PLAN K/N NAME COMMAND CONFIG COLUMNS
  *     CHECKSUM run KEY OUTCOME REVISION
@@ -53,7 +53,7 @@ static bool map_descriptor(struct journal *journal, int descriptor, struct text 
     return content != MAP_FAILED || explain(journal->path, error);
 }
 
-/* A file that is not there is an empty one. */
+/* Maps the file into memory. A missing file counts as empty. */
 static bool map_file(struct journal *journal, const char *path, struct text *error) {
     *journal = (struct journal){.path = mem_string(path), .descriptor = -1};
     int descriptor = open(path, O_RDONLY | O_CLOEXEC);
@@ -116,7 +116,7 @@ static void add_unescaped(struct text *out, const char *bytes, size_t count) {
     text_add_bytes(out, bytes + plain, count - plain);
 }
 
-/* The line with its checksum and its end, by one call. */
+/* Writes the checksum, the fields and the newline together, normally in one system call. */
 static bool write_line(int descriptor, const struct text *fields) {
     struct text line = {0};
     text_add(&line, "%016" PRIx64 " ", digest_of(fields->bytes, fields->length));
@@ -261,7 +261,7 @@ static bool add_journal(const char *folder, const char *name, struct journals *j
 }
 
 static int by_name(const void *left, const void *right) {
-    return strcmp(*(char *const *)left, *(char *const *)right); /* whatever the locale */
+    return strcmp(*(char *const *)left, *(char *const *)right); /* independent of the locale */
 }
 
 struct names {

@@ -20,7 +20,7 @@
 struct journal_header {
     uint64_t build, plan;
     struct shard shard;
-    const char *name, *command, *config; /* of the experiment; what computes all of it; as effective */
+    const char *name, *command, *config; /* the experiment's name, command and effective config */
     const char *columns;                 /* of the outcomes (outcome_columns); "" in journals of version 0.1.0 */
 };
 
@@ -44,14 +44,14 @@ struct journal_entry {
 
 struct journal {
     char *path;
-    const char *content; /* of the file as it was found: mapped, not copied, however long; NULL: empty */
+    const char *content; /* the file at the time of opening, mapped into memory; NULL if empty */
     size_t length;
     struct journal_header header;          /* the last one found; build 0: there is none */
     struct text name, command, config;     /* of that header */
     VECTOR(struct journal_run) runs;       /* ordered by key, then by place */
     VECTOR(struct journal_writer) writers; /* one for each header */
     struct text set_aside;                 /* where journal_open moved the previous file; empty if it did not */
-    int descriptor;                        /* -1: only read */
+    int descriptor;                        /* -1 if the journal is read-only */
     bool is_new;                           /* this process has locked the file and found it empty */
 };
 
@@ -61,10 +61,11 @@ void journal_name(struct shard shard, struct text *out);
 /* A digest of the program itself. */
 uint64_t journal_build(void);
 
-/* Reads a part file. False with a sentence if it cannot be read; a file that is not there holds nothing, which is true. */
+/* Reads a part file. A missing file counts as empty. Returns false with a message if it cannot be read. */
 bool journal_read(struct journal *journal, const char *path, struct text *error);
 
-/* Adds all part files of a folder, in the order of their names, but the one called `except` (may be NULL). */
+/* journal_read_folder adds all part files of a folder, sorted by name. It skips the file `except`, which may be
+ * NULL. */
 struct journals {
     struct journal *items;
     size_t count, capacity;
@@ -72,7 +73,7 @@ struct journals {
 bool journal_read_folder(const char *folder, const char *except, struct journals *journals, struct text *error);
 
 /* Reads the part file, cuts off a torn last line and opens the file for appending. If the format is unknown, or if
- * `fresh` is set, the file is set aside and a new one is started. False with a sentence. Close it in any case. */
+ * `fresh` is set, the file is set aside and a new one is started. Returns false with a message on failure. Close it in any case. */
 bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
                   struct text *error);
 

@@ -1,4 +1,4 @@
-/* lab.c - see the header. An experiment from its beginning to its files; the runs themselves are lab_runs.c's. */
+/* lab.c - starts and ends an experiment and prints its summary. lab_runs.c computes the runs. */
 #include "sim/lab/lab.h"
 
 #include <errno.h>
@@ -63,7 +63,7 @@ static bool commit(struct lab *lab) {
     return good;
 }
 
-/* `5 replications of 100 s after 20 s of warm-up, seed 1` */
+/* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
 static void print_method(const struct lab *lab) {
     const struct experiment_facts *facts = lab->facts;
     uint32_t least = UINT32_MAX, most = 0;
@@ -81,7 +81,7 @@ static void print_method(const struct lab *lab) {
     }
     text_add(&out, "%" PRIu32 " replication%s of %s s after ", most, most == 1 ? "" : "s", duration);
     if (facts->warmup_ns == OPTION_AUTO) {
-        text_add(&out, "a warm-up as pilots found it");
+        text_add(&out, "an automatic warm-up");
     } else {
         text_add(&out, "%s s of warm-up", warmup);
     }
@@ -97,7 +97,7 @@ static int by_value(const void *left, const void *right) {
     return (a > b) - (a < b);
 }
 
-/* What common random numbers were good for. */
+/* Prints how much pairing the runs has narrowed the confidence intervals. */
 static void print_narrower(struct lab *lab) {
     double *factors = lab->results.narrower.items;
     size_t count = lab->results.narrower.count;
@@ -154,7 +154,7 @@ static enum lab_exit end_of(const struct lab *lab) {
 enum lab_exit lab_conclude(struct lab *lab) {
     enum lab_exit end = end_of(lab);
     if (lab->results.finished == 0) {
-        fprintf(stderr, "ccsim: no run came to its end; nothing was written\n");
+        fprintf(stderr, "ccsim: no run finished; nothing was written\n");
         return end;
     }
     if (!results_summarize(&lab->results, &lab->error) || !commit(lab)) {
@@ -166,7 +166,7 @@ enum lab_exit lab_conclude(struct lab *lab) {
     return end;
 }
 
-/* Interrupted: what had finished is in the journal, and in the files unless they hold a complete experiment. */
+/* After an interruption, writes the finished runs to the result files and prints the command that resumes. */
 static enum lab_exit keep_finished(struct lab *lab) {
     if (lab->known + lab->computed == 0) {
         fprintf(stderr, "ccsim: interrupted before a run had finished; nothing was written\n");
@@ -185,14 +185,14 @@ static enum lab_exit keep_finished(struct lab *lab) {
     return LAB_INTERRUPTED;
 }
 
-/* A shard is a journal and no more; the table is merge's. */
+/* A shard leaves only its journal. `ccsim merge` writes the result files. */
 static enum lab_exit conclude_shard(const struct lab *lab) {
     struct shard shard = lab->request->shard;
     if (!lab->request->quiet) {
         struct text folder = {0};
         text_add_shell_word(&folder, lab->folder);
         printf("shard %" PRIu32 " of %" PRIu32 ": its %zu", shard.number, shard.count, lab->known + lab->todo.count);
-        if (lab->values == NULL) { /* else nobody knows yet how many there will be */
+        if (lab->values == NULL) { /* with a precision, the total is not known yet */
             printf(" of %zu", lab->jobs);
         }
         printf(" runs are in %s\nwhen all shards are done: ccsim merge %s\n", lab->journal.path, text_string(&folder));
@@ -226,7 +226,7 @@ enum lab_exit lab_draw(const struct lab *lab, enum lab_exit end) {
     return drawn == LAB_INCOMPLETE || (drawn != LAB_DONE && end == LAB_DONE) ? drawn : end;
 }
 
-/* The name of the workload, or of all. */
+/* Returns the names of the workloads, separated by commas. The caller frees them. */
 static char *workload_of(const struct experiment *experiment) {
     struct text names = {0};
     for (size_t i = 0; i < experiment_facts(experiment)->workloads; i++) {
@@ -246,7 +246,7 @@ void lab_folder(const struct experiment *experiment, const struct lab_request *r
     }
 }
 
-/* Interruptions wait, except while workers run, so that none falls between two renames. */
+/* Blocks interrupting signals, so that none arrives between two renames. workers_run accepts them while it waits. */
 static void interruptions_hold(sigset_t *before) {
     sigset_t held;
     sigemptyset(&held);
@@ -256,12 +256,12 @@ static void interruptions_hold(sigset_t *before) {
     sigprocmask(SIG_BLOCK, &held, before);
 }
 
-/* A history is of one run, and told by its certifier. */
+/* --history needs a single run. It also needs the certifier, which writes the history. */
 static bool history_is_possible(const struct experiment_facts *facts, const struct lab_request *request) {
     size_t runs = facts->points * (request->only_replication > 0 ? 1 : (size_t)facts->replications_most);
     if (request->history != NULL && runs != 1) {
         fprintf(stderr,
-                "ccsim: --history is for one run, and here are %zu: pick one with --only, for example --only "
+                "ccsim: --history is for one run, but the experiment has %zu: pick one with --only, for example --only "
                 "replication=1\n",
                 runs);
     } else if (request->history != NULL && !facts->certify) {
@@ -272,7 +272,7 @@ static bool history_is_possible(const struct experiment_facts *facts, const stru
     return false;
 }
 
-/* A shard writes its own file only; others may be at work beside it. */
+/* Creates the folder without locking it, because other shards may write their journals there at the same time. */
 static bool open_shard(struct lab *lab) {
     bool created;
     if (!outfile_make_folder(lab->folder, &created)) {
@@ -332,7 +332,7 @@ enum lab_exit lab_run(const struct experiment *experiment, const struct lab_requ
     struct lab lab;
     lab_begin(&lab, experiment, request);
     lab.folder = text_string(&folder);
-    signal(SIGXFSZ, SIG_IGN); /* a file too large is an error of write, as a full disk is */
+    signal(SIGXFSZ, SIG_IGN); /* write then fails with an error if a file exceeds the size limit */
     sigset_t before;
     interruptions_hold(&before);
     enum lab_exit end = look_up_and_run(&lab);

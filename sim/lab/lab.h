@@ -1,5 +1,5 @@
-/* lab.h - runs an experiment: every point, every replication, on all cores; leaves a folder of result files and says on
- * the terminal what came out. */
+/* lab.h - runs all points and replications of an experiment in parallel, writes the result files and prints a
+ * summary. */
 #ifndef CCSIM_LAB_LAB_H
 #define CCSIM_LAB_LAB_H
 
@@ -19,27 +19,26 @@ struct lab_request {
     const char *folder;       /* NULL: results/<stem> */
     int workers;              /* 0: one per processor */
     int64_t only_replication; /* 0: all */
-    struct shard shard;       /* of 0: the whole experiment */
-    bool fresh;               /* whatever was computed before is computed again */
+    struct shard shard;       /* count 0: the whole experiment */
+    bool fresh;               /* ignore stored runs */
     bool quiet;               /* neither progress nor table */
     bool plot;                /* draw the figures */
     const char *command;      /* as typed, without --only, -o and -j: the start of replay commands */
-    const char *again;        /* the command that finishes what failed; NULL: `command` and what belongs to it */
+    const char *again;        /* the command to suggest after a failure; NULL: built from `command` */
     const char *history;      /* NULL, or the file to which the only run's history goes */
     const char *selection;    /* the --only arguments, a blank before each; "" if there are none */
 };
 
-/* Prints messages on stderr, the table on stdout; returns the exit code.
+/* Runs the experiment and returns the exit code. Messages go to stderr, the table to stdout.
  *
- * Every run is kept in a journal from the moment it finishes, and what is in a journal of the folder is not computed
- * again. runs.csv and its like appear when everything is there: until then the old ones are untouched. An interrupted
- * experiment writes them from what had finished; beside complete results of an earlier time they are put into a folder
- * `interrupted` of their own. A shard leaves its journal only, for lab_merge. */
+ * Each finished run is stored in a journal at once, and stored runs are not computed again. The CSV files are
+ * replaced only at the end. An interrupted experiment writes them from its finished runs, into the subfolder
+ * `interrupted` if the folder holds complete results. A shard writes only its journal, for lab_merge. */
 enum lab_exit lab_run(const struct experiment *experiment, const struct lab_request *request);
 
-/* Joins the shards of one experiment, whose journals lie in these folders: files, table and figures as lab_run makes
- * them. What is missing is named with the command that computes it. `folder`: NULL: the only one of `folders`, or
- * results/<stem>. */
+/* lab_merge joins the shards in `folders` and produces the same output as lab_run. For missing runs, it prints the
+ * command that computes them. If `folder` is NULL, the output goes to the only input folder, or to results/<stem> if
+ * there are several. */
 struct merge_request {
     const char *const *folders;
     size_t folder_count;

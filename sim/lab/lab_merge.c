@@ -1,5 +1,5 @@
-/* lab_merge.c - joins the shards of one experiment. The part files carry the config; it is read again as any config is,
- * so what comes out is what one run of all of it would have made, byte for byte. */
+/* lab_merge.c - joins the shards of one experiment. It loads the config that is stored in the part files, so the CSV
+ * files equal those of an unsharded run byte for byte. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,7 +13,7 @@ static struct experiment *load(const struct journal_header *header) {
     struct experiment_request request = {.files = &header->name, .file_count = 1, .text = header->config};
     struct experiment *experiment = experiment_load(&request, &errors);
     if (experiment == NULL) {
-        fprintf(stderr, "ccsim: the config that the part files carry cannot be read:\n%s", text_string(&errors));
+        fprintf(stderr, "ccsim: the config stored in the part files cannot be read:\n%s", text_string(&errors));
     }
     text_free(&errors);
     return experiment;
@@ -33,18 +33,19 @@ static uint64_t plan_of(const struct journal_header *header) {
     return plan;
 }
 
-/* All part files must be of one plan. False with the sentence on stderr. */
+/* Checks that all part files belong to the same experiment. Prints a message if they do not. */
 static bool are_of_one_plan(const struct journals *parts) {
     CHECK(parts->count > 0 && parts->items != NULL);
     const struct journal *first = &parts->items[0];
     for (size_t i = 0; i < parts->count; i++) {
         const struct journal *part = &parts->items[i];
         if (part->header.build == 0) {
-            fprintf(stderr, "ccsim: %s: it does not begin as a part file does\n", part->path);
+            fprintf(stderr, "ccsim: %s: the file has no valid part file header\n", part->path);
             return false;
         }
         if (part->header.plan != first->header.plan && plan_of(&part->header) != plan_of(&first->header)) {
-            fprintf(stderr, "ccsim: %s and %s are of two experiments: their configs differ\n", first->path, part->path);
+            fprintf(stderr, "ccsim: %s and %s belong to different experiments: their configs differ\n", first->path,
+                    part->path);
             return false;
         }
     }
@@ -105,7 +106,7 @@ static const struct journal *part_of_shard(const struct journals *parts, struct 
     return NULL;
 }
 
-/* Where a shard has to write: beside its part file, or in the first folder. */
+/* Adds the command that computes a shard. Its output folder is that of its part file, or else the first folder. */
 static void add_shard_command(const struct merge_request *request, const struct journal *part, struct shard shard,
                               const char *command, struct text *out) {
     text_add(out, "%s", command);
@@ -122,8 +123,8 @@ static void add_shard_command(const struct merge_request *request, const struct 
     mem_free(folder);
 }
 
-static void tell_shard(const struct lab *lab, const struct merge_request *request, struct shard shard, size_t missing,
-                       size_t size) {
+static void report_shard(const struct lab *lab, const struct merge_request *request, struct shard shard, size_t missing,
+                         size_t size) {
     const struct journal *part = part_of_shard(&lab->others, shard);
     struct text command = {0};
     add_shard_command(request, part, shard, lab->others.items[0].header.command, &command);
@@ -141,11 +142,11 @@ static void tell_shard(const struct lab *lab, const struct merge_request *reques
     text_free(&command);
 }
 
-/* Names the shards that have not done their part. */
-static void tell_missing(const struct lab *lab, const struct merge_request *request) {
+/* Reports each shard that has missing runs. */
+static void report_missing(const struct lab *lab, const struct merge_request *request) {
     uint32_t count = lab->others.items[0].header.shard.count;
     if (count == 0) {
-        tell_shard(lab, request, (struct shard){0}, lab->todo.count, lab->known + lab->todo.count);
+        report_shard(lab, request, (struct shard){0}, lab->todo.count, lab->known + lab->todo.count);
         return;
     }
     uint32_t *shards = lab_deal(lab, count);
@@ -159,7 +160,7 @@ static void tell_missing(const struct lab *lab, const struct merge_request *requ
     }
     for (uint32_t number = 1; number <= count; number++) {
         if (missing[number] > 0) {
-            tell_shard(lab, request, (struct shard){number, count}, missing[number], sizes[number]);
+            report_shard(lab, request, (struct shard){number, count}, missing[number], sizes[number]);
         }
     }
     mem_free(shards);
@@ -177,7 +178,7 @@ static enum lab_exit join(struct lab *lab, const struct merge_request *request, 
         if (bare != NULL) {
             report_no_parts(bare);
         }
-        tell_missing(lab, request);
+        report_missing(lab, request);
         return bare != NULL ? LAB_USAGE : LAB_INCOMPLETE;
     }
     return lab_draw(lab, lab_conclude(lab));

@@ -1,11 +1,10 @@
-/* lab_parts.h - what the parts of lab share: one experiment under way.
+/* lab_parts.h - the state of a running experiment, shared by the lab*.c files.
  *
- * A job is a run of the plan: replication by replication, then point. Its outcome is either found in a journal or
- * computed by a worker; both go the same way (settle, in lab_runs.c).
+ * A job is one run. Its number is (replication - 1) * points + point. Its outcome comes from a journal or from a
+ * worker, and settle (lab_runs.c) handles both.
  *
- * How many replications a point gets is decided from its rows alone (lab_rounds.c), whoever computed them and in which
- * order, so it is decided alike by a run that was interrupted, by shards and by merging them; for that, and for its pilot
- * run, all of a point belongs to one shard. */
+ * The number of replications of a point depends only on the point's rows (lab_rounds.c), so resumed, sharded and
+ * merged experiments agree. With a precision or an automatic warm-up, all runs of a point belong to one shard. */
 #ifndef CCSIM_LAB_LAB_PARTS_H
 #define CCSIM_LAB_LAB_PARTS_H
 
@@ -19,14 +18,14 @@
 #include "sim/lab/workers.h"
 
 struct lab_point {
-    uint32_t wanted, settled; /* replications, the first so many: asked for; come out, one way or the other */
-    bool is_mine;             /* not another shard's */
+    uint32_t wanted, settled; /* numbers of replications: requested, and finished or refused */
+    bool is_mine;             /* this shard computes runs of the point */
     bool has_pilot;
     struct pilot pilot;
     char *revision; /* of its runs (revision.h); NULL until it is needed */
 };
 
-/* What the user must be told about the stored runs that were looked up. */
+/* Facts about reused and rejected stored runs, for lab_report_stored. */
 struct lab_stored {
     size_t foreign, unusable;   /* runs of another build that were used; runs that were not used */
     struct text reason;         /* why the first unusable run was not used */
@@ -40,35 +39,35 @@ struct lab {
     const struct lab_request *request;
     const char *folder;
     char *workload;         /* name */
-    struct results results; /* of a shard: not open */
-    struct journal journal; /* that finished runs are added to */
-    struct journals others; /* where finished runs are looked for as well */
+    struct results results; /* not opened by a shard */
+    struct journal journal; /* receives the finished runs */
+    struct journals others; /* further journals to search for stored runs */
     struct text columns;    /* outcome_columns */
     struct lab_stored stored;
     struct {
         size_t *items;
         size_t count, capacity;
     } todo;                   /* the jobs that are to be computed */
-    uint64_t *keys;           /* of all jobs that were looked up */
-    struct lab_point *points; /* of the experiment */
-    double *values;           /* by job: of the metric whose precision is asked for; NULL if none is */
+    uint64_t *keys;           /* run keys, by job */
+    struct lab_point *points; /* by point number */
+    double *values;           /* by job: the value of the metric precision_of; NULL without a precision */
     struct {
         size_t first, count, computed_before;
-        size_t *points; /* of a round of pilots: the points; else NULL */
-    } round;            /* what the workers are at, of todo */
+        size_t *points; /* the points in a round of pilot runs, else NULL */
+    } round;            /* the part of `todo` that the workers are computing */
     struct progress progress;
-    size_t jobs, known, computed; /* that there may be; found in a journal; computed now, for better or worse */
+    size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
-    size_t refused;    /* runs that could not go on, by their own doing */
-    bool broken, lost; /* a promise, a worker */
-    struct text error; /* of a file: the end of all */
+    size_t refused;    /* runs that the simulator stopped, such as for endless restarts */
+    bool broken, lost; /* an algorithm broke its promise; a worker died */
+    struct text error; /* a file error, which ends the experiment */
     struct timespec began;
     time_t started;
 };
 
 /* --- lab.c --- */
 
-/* The experiment's results from what has been settled: files, table and figures. */
+/* Writes the result files from the finished runs and prints the table. */
 enum lab_exit lab_conclude(struct lab *lab);
 enum lab_exit lab_draw(const struct lab *lab, enum lab_exit end);
 void lab_begin(struct lab *lab, const struct experiment *experiment, const struct lab_request *request);
@@ -76,20 +75,19 @@ void lab_end(struct lab *lab);
 
 /* --- lab_runs.c --- */
 
-/* What the journals hold of the pilots, and of the jobs that are wanted; the rest of those is to be done. `shards`: by job,
- * or by point (lab_deals_points), of which only request->shard is wanted; NULL: all are. False if a file cannot be
- * written. */
+/* Loads stored pilots and runs, and adds the missing jobs to `todo`. `shards` comes from lab_deal and limits the
+ * jobs to request->shard; NULL selects all. Returns false on a write error. */
 bool lab_look_up(struct lab *lab, const uint32_t *shards);
 
-/* Wants the job: looks it up, or puts it on the list. False if a file cannot be written. */
+/* Loads the job from a journal, or adds it to `todo`. Returns false on a write error. */
 bool lab_want(struct lab *lab, size_t job);
 
-/* Computes what is on the list and what follows from it, until nothing does. */
+/* Computes the jobs in `todo`, and any further replications that the precision needs. */
 enum workers_end lab_compute(struct lab *lab);
 int lab_workers(const struct lab *lab);
 size_t lab_point_of(const struct lab *lab, size_t job);
 
-/* Has the worker process `run` the jobs of the round. */
+/* Runs the jobs of the current round in worker processes. workers.h describes the callbacks. */
 enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t number, struct text *answer),
                           bool (*done)(void *context, size_t number, const char *answer, size_t length),
                           void (*lost)(void *context, size_t number, int wait_status));
@@ -118,15 +116,15 @@ bool lab_deals_points(const struct lab *lab);
 uint32_t *lab_deal(const struct lab *lab, uint32_t count);
 uint32_t lab_shard_of(const struct lab *lab, const uint32_t *shards, size_t job);
 
-/* The pilots of these shards that are known; the others, computed. */
+/* lab_find_pilots loads the stored pilots of this shard. lab_run_pilots computes the missing ones. */
 void lab_find_pilots(struct lab *lab);
-enum workers_end lab_fly_pilots(struct lab *lab);
+enum workers_end lab_run_pilots(struct lab *lab);
 
-/* Wants more replications where the precision asks for them and those wanted so far have come out; `*more`: has any been
- * added to the list? False if a file cannot be written. */
+/* Requests more replications for each point that has finished its runs and is not precise enough. Sets *more if it
+ * requested any. Returns false on a write error. */
 bool lab_extend(struct lab *lab, bool *more);
 
-/* The command that computes everything, folder included, as far as `shard` goes (of 0: as the request says). */
+/* Adds the command that computes `shard`, or the whole request if shard.count is 0. */
 void lab_add_command(const struct lab *lab, struct shard shard, struct text *out);
 
 #endif

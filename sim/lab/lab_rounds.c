@@ -1,10 +1,11 @@
-/* lab_rounds.c - how long and how often each point is run, where that is found out on the way.
+/* lab_rounds.c - chooses the warm-up (warmup = auto) and the number of replications (precision) of each point.
  *
- * Pilots come first, one for each point (pilot.h); what they found is in the journal as runs are. Then rounds: to begin
- * with each point has `replications`; a point whose interval is still too wide gets as many more as its spread so far
- * predicts, at least one and at most as many again, until `replications_max`. Few big steps instead of many small ones:
- * each look at the interval is another chance to stop by luck, and workers idle at the end of each round. The decision
- * uses the numbers of the rows as they are written, so that it is the same when they are read again. */
+ * The pilots (pilot.h) run first and are stored in the journal like runs. Each point then gets `replications` runs.
+ * While its interval is too wide, a further round adds the number of runs that its variance predicts. A round adds
+ * at least one run and at most doubles their number, up to `replications_max`.
+ *
+ * Rounds are few and large, because each test of the interval is a chance to stop too early, and workers are idle at
+ * the end of a round. Decisions use the rounded values in the rows, so stored runs lead to the same decisions. */
 #include <errno.h>
 #include <math.h>
 #include <string.h>
@@ -51,7 +52,7 @@ void lab_find_pilots(struct lab *lab) {
     text_free(&found);
 }
 
-static void fly(void *context, size_t number, struct text *out) {
+static void simulate_pilot(void *context, size_t number, struct text *out) {
     const struct lab *lab = context;
     struct point point;
     struct pilot pilot;
@@ -64,7 +65,7 @@ static void fly(void *context, size_t number, struct text *out) {
     point_free(&point);
 }
 
-static bool pilot_landed(void *context, size_t number, const char *bytes, size_t length) {
+static bool pilot_done(void *context, size_t number, const char *bytes, size_t length) {
     struct lab *lab = context;
     size_t point = lab->round.points[number];
     struct outcome outcome;
@@ -72,14 +73,14 @@ static bool pilot_landed(void *context, size_t number, const char *bytes, size_t
     return lab_keep(lab, point, pilot_key(lab, point), bytes, length);
 }
 
-/* The point's runs fly their own, and will be lost as it was: that is told then. */
+/* Ignores a crashed pilot. Each run of the point repeats the pilot, and the crash is reported then. */
 static void pilot_lost(void *context, size_t number, int wait_status) {
     (void)context;
     (void)number;
     (void)wait_status;
 }
 
-enum workers_end lab_fly_pilots(struct lab *lab) {
+enum workers_end lab_run_pilots(struct lab *lab) {
     if (lab->facts->warmup_ns != OPTION_AUTO) {
         return WORKERS_DONE;
     }
@@ -95,7 +96,7 @@ enum workers_end lab_fly_pilots(struct lab *lab) {
     mem_free(met);
     lab->round.points = points.items;
     lab->round.count = points.count;
-    enum workers_end end = points.count > 0 ? lab_work(lab, fly, pilot_landed, pilot_lost) : WORKERS_DONE;
+    enum workers_end end = points.count > 0 ? lab_work(lab, simulate_pilot, pilot_done, pilot_lost) : WORKERS_DONE;
     vector_free(&points);
     lab->round.points = NULL;
     return end;
@@ -103,7 +104,7 @@ enum workers_end lab_fly_pilots(struct lab *lab) {
 
 /* --- precision --- */
 
-/* How many replications the point should have, judged by those it has. */
+/* Returns the number of replications that the point should have after the next round. */
 static uint32_t wanted_of(const struct lab *lab, size_t point) {
     const struct experiment_facts *facts = lab->facts;
     uint32_t has = lab->points[point].wanted;

@@ -1,8 +1,7 @@
-/* lab_runs.c - the runs of an experiment, one by one: known or computed, told to the user where something is amiss.
+/* lab_runs.c - looks up or computes each run of an experiment and reports failures.
  *
- * The caller's process takes outcomes in and speaks to the user; workers simulate: a job comes in as its number and goes
- * back as text, so that nothing but text crosses between processes. What a worker sends is in the journal before
- * anything else is done with it. */
+ * A worker receives a job number and returns the outcome as text. The parent process stores the outcome in the
+ * journal before it uses it. */
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -29,7 +28,7 @@ size_t lab_point_of(const struct lab *lab, size_t job) { return job % lab->facts
 
 int lab_workers(const struct lab *lab) { return lab->request->workers > 0 ? lab->request->workers : workers_default(); }
 
-/* The command that computes this run alone, beside the results and not over them. */
+/* Adds the command that repeats this run. It writes to a subfolder, so that the results are not overwritten. */
 static void add_replay(const struct lab *lab, size_t job, struct text *out) {
     text_add(out, "%s", lab->request->command);
     experiment_select(lab->experiment, lab_point_of(lab, job), out);
@@ -54,20 +53,20 @@ void lab_add_command(const struct lab *lab, struct shard shard, struct text *out
 
 /* --- in a worker --- */
 
-/* What a run broke, each a sentence after the last; false if nothing. */
+/* Describes each promise that the run broke. Returns false if it broke none. */
 static bool add_broken(const struct point *point, const struct run_result *result, struct text *out) {
     bool audit = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
     if (audit) {
-        text_add(out, "the audit is broken, against the algorithm's promise: %s", text_string(&result->audit_message));
+        text_add(out, "the algorithm broke its promise: %s", text_string(&result->audit_message));
     }
     if (result->promise_broken) {
-        text_add(out, "%sthe algorithm promises %s, and that is broken: %s", audit ? "\n  " : "",
+        text_add(out, "%sthe algorithm promises %s, but the run violates it: %s", audit ? "\n  " : "",
                  level_names[point->spec.algorithm->level], text_string(&result->witness));
     }
     return audit || result->promise_broken;
 }
 
-/* The only run writes its history, the others none. */
+/* Opens the file of --history. Returns NULL if none was requested. */
 static FILE *open_history(const struct lab *lab) {
     FILE *file = lab->request->history != NULL ? fopen(lab->request->history, "w") : NULL;
     if (lab->request->history != NULL && file == NULL) {
@@ -116,7 +115,7 @@ void lab_add_outcome(const struct point *point, const struct run_result *result,
     }
 }
 
-/* What the point's pilot said. One that was lost is flown again: the run is lost with it. */
+/* Returns the point's warm-up. If its pilot crashed, the pilot is repeated here as part of the run. */
 static int64_t warmup_of(const struct lab *lab, const struct point *point) {
     const struct lab_point *known = &lab->points[point->number];
     return known->has_pilot ? known->pilot.warmup_ns : pilot_warmup_ns(&point->spec);
@@ -144,7 +143,7 @@ static void simulate(void *context, size_t number, struct text *out) {
 
 /* --- in the caller --- */
 
-/* `ccsim: algorithm=occ system.terminals=8 replication=2: `; false if there have been enough of them. */
+/* Starts a message with `ccsim: algorithm=occ replication=2: `. Returns false after MESSAGES_MOST messages. */
 static bool message_begin(struct lab *lab, size_t job) {
     lab->messages++;
     if (lab->messages > MESSAGES_MOST) {
@@ -168,7 +167,7 @@ static void message_replay(const struct lab *lab, size_t job) {
 
 static bool is_open(const struct results *results) { return results->slots != NULL; }
 
-/* What came out of the job, known or computed. False if it cannot be written. */
+/* Records a stored or computed outcome and reports its failures. Returns false on a write error. */
 static bool settle(struct lab *lab, size_t job, const struct outcome *outcome) {
     if ((outcome->broken || outcome->refused) && message_begin(lab, job)) {
         fprintf(stderr, "%.*s\n", (int)outcome->sentence.length, outcome->sentence.bytes);
@@ -289,9 +288,8 @@ enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t num
     return end;
 }
 
-/* Round after round. */
 static enum workers_end compute_rounds(struct lab *lab) {
-    enum workers_end end = lab_fly_pilots(lab);
+    enum workers_end end = lab_run_pilots(lab);
     lab->round.first = 0;
     while (end == WORKERS_DONE && lab->round.first < lab->todo.count) {
         bool more = true;

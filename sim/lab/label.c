@@ -1,4 +1,4 @@
-/* label.c - see the header. */
+/* label.c - display names and units of result columns. */
 #include "sim/lab/label.h"
 
 #include <string.h>
@@ -12,7 +12,7 @@ static const struct option_table *table_of(const char *section, const char *work
     return catalog_options(catalog_area(section, &name), cc_find(section), workload_find(workload));
 }
 
-/* As option_column writes the values. */
+/* Returns the unit in which option_column writes the option's values. */
 static const char *option_unit(const struct option *option) {
     switch (option->type) {
     case OPTION_DURATION:
@@ -53,7 +53,7 @@ const char *label_unit(const char *column, const char *workload) {
     return option != NULL ? option_unit(option) : "";
 }
 
-/* The unit that a metric's name ends with says nothing beside the unit itself. */
+/* Returns the length of a metric's name without a suffix such as _ms. The label shows the unit separately. */
 static size_t length_without_unit(const char *name) {
     static const char *const endings[] = {"_tps", "_ms"};
     size_t length = strlen(name);

@@ -5,8 +5,8 @@
 
 #include "sim/base/text.h"
 
-/* The unit of an axis (`section.key`; `workload` tells whose options [workload] holds) or a metric, "" if it has
- * none. */
+/* Returns the unit of an axis (`section.key`) or a metric, or "". `workload` is needed to look up keys of
+ * [workload]. */
 const char *label_unit(const char *column, const char *workload);
 
 void label_add(const char *column, const char *workload, struct text *out);

@@ -1,4 +1,4 @@
-/* manifest.c - see the header. */
+/* manifest.c - writes and reads manifest.json. */
 #include "sim/lab/manifest.h"
 
 #include <errno.h>
@@ -15,7 +15,7 @@
 #include "sim/lab/results.h"
 #include "sim/lab/workers.h"
 
-/* JSON is UTF-8; bytes that are not become question marks. */
+/* Returns a JSON string. If `words` is not valid UTF-8, its non-ASCII bytes become question marks. */
 static json_t *json_words(const char *words) {
     json_t *value = json_string(words);
     if (value == NULL) {
@@ -39,7 +39,7 @@ static void put_words(json_t *object, const char *key, const char *words) {
 static void put_count(json_t *object, const char *key, uint64_t count) {
     if (count <= INT64_MAX) {
         put(object, key, json_integer((json_int_t)count));
-    } else { /* JSON readers have signed numbers at best */
+    } else { /* too large for the signed integers of JSON readers */
         char digits[32];
         snprintf(digits, sizeof digits, "%llu", (unsigned long long)count);
         put_words(object, key, digits);
@@ -204,7 +204,7 @@ static char *words_of(const json_t *object, const char *key) {
     return words != NULL ? mem_string(words) : NULL;
 }
 
-/* A manifest of earlier times says nothing of it. */
+/* Returns the figure's source. The default is the summary, because older manifests have no such field. */
 static enum figure_source source_of(const json_t *object) {
     const char *name = json_string_value(json_object_get(object, "source"));
     int source = FIGURE_HISTOGRAMS;

@@ -1,5 +1,5 @@
-/* manifest.h - manifest.json, beside the CSV files: how they came about, and all that `ccsim plot` needs to know of the
- * config. What varies from run to run (time, host) stands here and nowhere else. */
+/* manifest.h - manifest.json records how the CSV files were made and what `ccsim plot` needs from the config. It is
+ * the only result file that depends on the time and the host. */
 #ifndef CCSIM_LAB_MANIFEST_H
 #define CCSIM_LAB_MANIFEST_H
 
@@ -14,9 +14,9 @@
 struct manifest {
     const struct experiment *experiment;
     const char *workload, *command;           /* the command that replays it */
-    size_t runs, runs_finished, runs_refused; /* refused: could not go on, and would not if run again */
-    bool tables[OUTCOME_TABLES];              /* of runs.csv and its like: which there are */
-    bool compared;                            /* compare.csv */
+    size_t runs, runs_finished, runs_refused; /* refused: stopped by the simulator, reproducibly */
+    bool tables[OUTCOME_TABLES];              /* which of the per-run CSV files exist */
+    bool compared;                            /* compare.csv exists */
     int workers;
     time_t started;
     double wall_seconds;
@@ -25,7 +25,7 @@ struct manifest {
 
 void manifest_add(const struct manifest *manifest, struct text *out);
 
-/* Does the folder hold the results of an experiment of which no run is missing, unless it was refused? */
+/* Returns true if the folder has a manifest in which every run is either finished or refused. */
 bool manifest_folder_is_complete(const char *folder);
 
 /* The figures that a manifest names, for `ccsim plot`. */
@@ -36,7 +36,7 @@ struct manifest_figures {
     char *command, *config, *title; /* NULL if missing */
 };
 
-/* False, with a sentence, if there is no manifest or it does not read as one. */
+/* Returns false with a message if the manifest is missing or invalid. */
 bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error);
 void manifest_figures_free(struct manifest_figures *figures);
 

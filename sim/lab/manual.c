@@ -1,4 +1,4 @@
-/* manual.c - the entries of the manual (manual.h): one function for each kind of thing, all tried for a word. */
+/* manual.c - the entries of `ccsim help`. Each kind of entry has a find_ function, and a lookup tries all of them. */
 #include "sim/lab/manual.h"
 
 #include <stdio.h>
@@ -37,8 +37,8 @@ const struct anomaly manual_anomalies[] = {
 const size_t manual_anomaly_count = sizeof manual_anomalies / sizeof manual_anomalies[0];
 
 const struct anomaly manual_columns[] = {
-    {"audit", "the workload's invariant: ok, broken, or empty where there is none"},
-    {"digest", "hash of every outcome in order: two runs are the same if and only if it is"},
+    {"audit", "result of checking the workload's invariant: ok or broken. Empty if the workload has no invariant"},
+    {"digest", "hash of the outcomes of all transactions, in order. Identical runs have the same digest"},
 };
 const size_t manual_column_count = sizeof manual_columns / sizeof manual_columns[0];
 
@@ -171,7 +171,7 @@ static void find_sections(const char *word, struct text *out) {
     }
     static const struct workload_section named[] = {
         {"algorithm", true, &variant_head_options, "a variant: the rules of another algorithm with other options"},
-        {"figure", true, &figure_options, "a figure that is drawn of the results"},
+        {"figure", true, &figure_options, "a figure that is drawn from the results"},
     };
     for (size_t i = 0; i < sizeof named / sizeof named[0]; i++) {
         if (manual_same_name(word, named[i].name)) {
@@ -185,7 +185,7 @@ static void add_algorithm(const struct cc_ops *ops, struct text *out) {
     text_add(out, "%s, an algorithm of concurrency control\n", ops->name);
     manual_add_paragraph(ops->summary, out);
     text_add(&promise, "It promises %s%s.", level_names[ops->level],
-             ops->unrecoverable != NULL ? ", and without recoverability only for what was committed" : "");
+             ops->unrecoverable != NULL ? ", but if recoverability is off, only for committed transactions" : "");
     manual_add_paragraph(text_string(&promise), out);
     if (ops->paper != NULL) {
         manual_add_paragraph(ops->paper, out);
@@ -202,7 +202,7 @@ static void find_algorithms(const char *word, struct text *out) {
     }
 }
 
-/* The sections in which the workload is written: that of this name, or all (NULL). */
+/* Adds the help for the workload's section `name`, or for all its sections if `name` is NULL. */
 static void add_own_sections(const struct workload_ops *ops, const char *name, struct text *out) {
     for (const struct workload_section *section = ops->sections; section != NULL && section->name != NULL; section++) {
         if (name == NULL || manual_same_name(name, section->name)) {
@@ -256,7 +256,7 @@ static void find_metrics(const char *word, struct text *out) {
 static void find_reasons(const char *word, struct text *out) {
     for (size_t i = REASON_NONE + 1; i < REASON_COUNT; i++) {
         if (manual_same_name(word, reason_texts[i].name)) {
-            text_add(out, "%s, a reason of an abort\n", reason_texts[i].name);
+            text_add(out, "%s, a reason for an abort\n", reason_texts[i].name);
             manual_add_paragraph(reason_texts[i].sentence, out);
         }
     }
@@ -307,7 +307,7 @@ void manual_glossary(struct text *out) {
     }
 }
 
-/* What schedules are judged by, with an example to try. */
+/* Adds the entry of an anomaly or a property of schedules, with an example command. */
 static void add_judged(const struct anomaly_text *judged, struct text *out) {
     struct text example = {0};
     text_add(out, "%s, %s\n", judged->name, judged->title);
@@ -346,7 +346,7 @@ static void find_all(const char *word, struct text *out) {
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {
         struct text entry = {0};
         find[i](word, &entry);
-        /* The workload doctors has told its key doctors already. */
+        /* Skip repeated text. For example, the entry of the workload `doctors` includes its option `doctors`. */
         if (out->length == before || strstr(out->bytes + before, text_string(&entry)) == NULL) {
             text_add(out, "%s%s", out->length > before ? "\n" : "", text_string(&entry));
         }
@@ -356,7 +356,7 @@ static void find_all(const char *word, struct text *out) {
 
 bool manual_entry(const char *word, struct text *out) {
     static const struct {
-        const char *letters, *meaning; /* with a meaning, it is the ending of a metric */
+        const char *letters, *meaning; /* a suffix; `meaning` is set if it applies only to metrics */
     } endings[] = {
         {"s", NULL},
         {"_ci95", "_ci95: half the width of the 95% confidence interval of the mean."},

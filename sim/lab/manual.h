@@ -17,11 +17,11 @@ struct anomaly {
 };
 extern const struct anomaly manual_anomalies[];
 extern const size_t manual_anomaly_count;
-/* The columns of runs.csv that are no metrics, and stand behind them. */
+/* The text columns that follow the metrics in runs.csv. */
 extern const struct anomaly manual_columns[];
 extern const size_t manual_column_count;
 
-/* One option and where it stands. */
+/* An option with its section. */
 struct manual_option {
     const char *section; /* "system", "2pl"; of variants and figures "algorithm NAME", "figure NAME" */
     const char *owner;   /* the workload whose option it is, or NULL */
@@ -30,12 +30,12 @@ struct manual_option {
 /* Calls `visit` for every option there is, in the order of the manual. */
 void manual_each_option(void (*visit)(const struct manual_option *option, void *user), void *user);
 
-/* "transaction NAME"; stands until the next call. */
+/* Returns a title such as "transaction NAME". It is valid until the next call. */
 const char *manual_section_title(const struct workload_section *section);
 
-/* `section.key`. */
+/* Adds the full key, `section.key`. */
 void manual_key(const struct manual_option *option, struct text *out);
-/* "exp(1ms)", "none, for example 16", "required, for example 2pl". */
+/* Adds the option's default: "exp(1ms)", "none, for example 16" or "required, for example 2pl". */
 void manual_default(const struct option *option, struct text *out);
 
 /* Whether two names are equal apart from letter case, blanks, hyphens and underscores. */

@@ -15,7 +15,7 @@ struct metric {
     const char *unit; /* for axis labels: "commits/s", "ms", "" */
     const char *help;
     double (*get)(const struct run_result *result, int argument);
-    int argument; /* of the getter: a reason, a percentile */
+    int argument; /* passed to `get`, such as an abort reason or a percentile */
     bool by_type; /* defined for each kind of transaction too: a column of types.csv */
 };
 
@@ -23,6 +23,6 @@ struct metric {
  * columns. */
 const struct metric *metrics_all(size_t *number);
 const struct metric *metric_find(const char *name);
-size_t metric_number(const char *name); /* in metrics_all; it must be one */
+size_t metric_number(const char *name); /* index in metrics_all; the metric must exist */
 
 #endif

@@ -1,4 +1,4 @@
-/* mistakes.c - see mistakes.h. Sorting is by insertion: a config has few mistakes, and equal places keep their
+/* mistakes.c - sorting is by insertion: a config has few mistakes, and equal places keep their
  * order. */
 #include "sim/lab/mistakes.h"
 
@@ -9,7 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
 
-/* A file in which every line is wrong has said enough by then. */
+/* Further mistakes are dropped. */
 enum { MISTAKES_MAX = 1000 };
 
 void mistakes_add(struct mistakes *mistakes, struct place place, const char *format, ...) {

@@ -1,8 +1,7 @@
-/* mistakes.h - what is wrong with the user's input, collected, so that all of it is reported at once.
+/* mistakes.h - collects the mistakes in the user's input, so that all are reported at once.
  *
- * A mistake stands at a place: a line of a file, a file as a whole, or an argument of the command line. They are
- * printed sorted by file and line, those of a file as a whole behind its lines, those of arguments last, in the order
- * in which they were found. */
+ * Mistakes are printed by file and line. Those about a whole file follow its lines, and those in command-line
+ * arguments come last. */
 #ifndef CCSIM_LAB_MISTAKES_H
 #define CCSIM_LAB_MISTAKES_H
 
@@ -10,7 +9,7 @@
 
 #include "sim/base/text.h"
 
-/* `source` numbers the files and, behind them, the arguments; `line` 0: the source as a whole. */
+/* A position in the input. `source` numbers the files first, then the arguments. Line 0 means the whole source. */
 struct place {
     size_t source;
     size_t line;
@@ -30,7 +29,7 @@ struct mistakes {
 void mistakes_add(struct mistakes *mistakes, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* One a line, `NAME:LINE: sentence`, `NAME:LINE:COLUMN: sentence` or `NAME: sentence`, where NAME is names[source]. Sorts the mistakes. */
+/* Sorts the mistakes and adds one line for each: `NAME[:LINE[:COLUMN]]: message`, where NAME is names[source]. */
 void mistakes_print(struct mistakes *mistakes, const char *const *names, struct text *out);
 
 void mistakes_free(struct mistakes *mistakes);

@@ -1,4 +1,4 @@
-/* outcome.c - see the header. `ok|broken|refused LENGTH LENGTH ... LENGTH:`, then the tables and the sentence. */
+/* outcome.c - encodes an outcome as `ok|broken|refused LENGTH ... LENGTH:`, followed by the tables and the message. */
 #include "sim/lab/outcome.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
-/* outcome.h - what came out of one run, as text: how workers answer, and what a journal keeps.
+/* outcome.h - the result of one run as text, which workers send and journals store.
  *
- * The rows are cells from sim_seconds on: a run does not know where in which experiment it stands, so another experiment
- * with the same run can use them. */
+ * The rows start at the column sim_seconds. They omit the run's position in the grid, so another experiment can
+ * reuse them. */
 #ifndef CCSIM_LAB_OUTCOME_H
 #define CCSIM_LAB_OUTCOME_H
 
@@ -19,15 +19,15 @@ struct outcome_part {
 };
 
 struct outcome {
-    bool refused; /* it could not go on, by its own doing, and would not if run again: no rows */
-    bool broken;  /* a promise or an audit */
+    bool refused; /* the simulator stopped the run, reproducibly; there are no rows */
+    bool broken;  /* the run violated a promised isolation level or invariant */
     struct outcome_part tables[OUTCOME_TABLES];
-    struct outcome_part sentence; /* what was refused or broken */
+    struct outcome_part sentence; /* the message of a refused or broken run */
 };
 
 void outcome_add(const struct outcome *outcome, struct text *out);
 
-/* Parts point into the bytes. False if they are no outcome. */
+/* Parses the text of outcome_add. The parts point into `bytes`. Returns false if the text is invalid. */
 bool outcome_read(const char *bytes, size_t length, struct outcome *outcome);
 
 /* --- outcome_columns.c --- */

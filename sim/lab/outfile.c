@@ -1,5 +1,4 @@
-/* outfile.c - see the header. Writes are gathered in a buffer of half a megabyte: a row reaches the disk together with
- * its neighbours. */
+/* outfile.c - buffered output files that are replaced atomically. */
 #include "sim/lab/outfile.h"
 
 #include <errno.h>
@@ -24,7 +23,7 @@ static char *joined(const char *folder, const char *name, const char *suffix) {
 
 bool outfile_open(struct outfile *file, const char *folder, const char *name) {
     *file = (struct outfile){.path = joined(folder, name, ""), .temporary = joined(folder, name, ".tmp")};
-    unlink(file->temporary); /* of a run that was killed */
+    unlink(file->temporary); /* a killed process may have left it */
     file->descriptor = open(file->temporary, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (file->descriptor < 0) {
         file->error = errno;
@@ -85,7 +84,7 @@ static void sync_folder_of(const char *path) {
     text_add_bytes(&folder, path, (size_t)(slash - path));
     int descriptor = open(text_string(&folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (descriptor >= 0) {
-        fsync(descriptor); /* not every file system can: the rename stands anyway */
+        fsync(descriptor); /* errors are ignored: some file systems cannot sync a folder */
         close(descriptor);
     }
     text_free(&folder);

@@ -21,23 +21,23 @@ struct outfile {
 bool outfile_open(struct outfile *file, const char *folder, const char *name);
 bool outfile_write(struct outfile *file, const char *bytes, size_t count);
 
-/* Reads back what was written, in whole; false on an error. */
+/* Reads back exactly `count` written bytes. Returns false on an error. */
 bool outfile_read(struct outfile *file, uint64_t offset, char *bytes, size_t count);
 
-/* Everything on disk under the temporary name. */
+/* Forces the content to disk, still under the temporary name. */
 bool outfile_finish(struct outfile *file);
 
 /* After outfile_finish: gives the file its name. The folder's entry is forced to disk too. */
 bool outfile_commit(struct outfile *file);
 
-/* Before outfile_commit: it will appear under another name, on the same file system. */
+/* Changes the name that outfile_commit will give the file. It must be on the same file system. */
 void outfile_redirect(struct outfile *file, const char *folder, const char *name);
 
-/* Frees; what was not committed vanishes. */
+/* Frees the object. An uncommitted file is deleted. */
 void outfile_close(struct outfile *file);
 
-/* Locks the open file or folder for this program, waiting a moment: workers of a program that was killed need one to end.
- * False if another program has it. */
+/* Locks an open file or folder. Returns false if another process still holds the lock after a second. The wait lets
+ * the workers of a killed ccsim exit. */
 bool outfile_lock(int descriptor);
 
 /* Makes the folder and those above it. `created` says whether the last one is new. False with errno set on failure. */

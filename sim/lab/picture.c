@@ -1,4 +1,4 @@
-/* picture.c - see the header. */
+/* picture.c - writes scripts and runs gnuplot or dot on them. */
 #include "sim/lab/picture.h"
 
 #include <errno.h>
@@ -12,7 +12,7 @@
 #include "sim/lab/font.h"
 #include "sim/lab/outfile.h"
 
-/* What gnuplot calls the formats. */
+/* The gnuplot terminal for each file format. */
 static const struct {
     const char *ending, *terminal;
 } formats[] = {
@@ -45,6 +45,7 @@ bool picture_write(const char *folder, const char *file_name, const struct text 
     return good;
 }
 
+/* Appends the digest line. Its wording must not change, or existing scripts would count as edited. */
 static void sign(struct text *script) {
     uint64_t digest = text_digest(0, text_string(script));
     text_add(script, "# %016" PRIx64 ": as ccsim wrote it; who edits it keeps it\n", digest);
@@ -111,7 +112,7 @@ static int run(enum picture_program program, const char *folder, const char *scr
     return child > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-/* Not every program notices a full disk: does the picture end as such pictures end? */
+/* Checks that the picture has the end marker of its format. Not every drawing program reports a full disk. */
 static bool is_whole(const char *path, const char *format) {
     const char *ending = strcmp(format, "svg") == 0 ? "</svg>" : strcmp(format, "png") == 0 ? "IEND" : "%%EOF";
     enum { TAIL = 64 };

@@ -1,5 +1,5 @@
-/* picture.h - pictures through programs of their own: gnuplot for figures, graphviz's dot for graphs. A program runs in
- * the folder, where its script stays, and draws under a temporary name: the picture appears whole or not at all. */
+/* picture.h - draws pictures by running gnuplot or graphviz's dot in the folder of the script. A picture gets its
+ * final name only when it is complete. */
 #ifndef CCSIM_LAB_PICTURE_H
 #define CCSIM_LAB_PICTURE_H
 
@@ -10,20 +10,21 @@
 
 enum picture_program { PICTURE_GNUPLOT, PICTURE_DOT };
 
-/* Adds the first lines of a gnuplot script that reads SOURCE.csv: it draws NAME.svg or, if the variable `picture` is set, the
- * file that it names, in the format that this ends with. */
+/* Adds the first lines of a gnuplot script that reads SOURCE.csv and draws NAME.svg. The gnuplot variable `picture`
+ * can name another output file, whose extension selects the format. */
 void picture_head(const char *name, const char *source, struct text *out);
 
-/* The file, whole or not at all; false with a message on stderr. */
+/* Writes a file atomically. Returns false with a message on stderr. */
 bool picture_write(const char *folder, const char *file_name, const struct text *content);
-/* The same for a script, which people may edit: one that they have edited since it was written stays, as stderr then says. Its
- * last line, a comment that is added here, tells. */
+/* Writes a script with a digest in its last line. If the user has edited the existing script, keeps it and prints a
+ * note. */
 bool picture_write_script(const char *folder, const char *file_name, struct text *script);
 /* Whether the script exists and no longer matches the digest in its last line. */
 bool picture_is_edited(const char *path);
 
-/* Draws NAME.format from NAME.gp or NAME.dot; says so on `list` (NULL: does not). False with a message on stderr that ends
- * with the command `again`. A PNG or PDF is not drawn if the installed fonts do not cover its text. */
+/* Draws NAME.format from NAME.gp or NAME.dot and prints its path on `list`, which may be NULL. On failure, prints a
+ * message that suggests the command `again` and returns false. PNG and PDF fail if the installed fonts do not cover
+ * the text. */
 bool picture_draw(enum picture_program program, const char *folder, const char *name, const char *format,
                   const char *again, FILE *list);
 

@@ -1,4 +1,5 @@
-/* pilot.c - see the header. `WARMUP LENGTH settled|unsettled`, in nanoseconds. */
+/* pilot.c - pilot runs. A journal stores their result as `WARMUP LENGTH settled|unsettled`, with times in
+ * nanoseconds. */
 #include "sim/lab/pilot.h"
 
 #include <inttypes.h>
@@ -8,31 +9,31 @@
 #include "sim/base/memory.h"
 #include "sim/lab/statistics.h"
 
-/* Sums over the runs, by piece; as many pieces as the shortest has. */
-struct flight {
+/* Sums over the pilot's runs for each time interval. `pieces` is the number of intervals in the shortest run. */
+struct sums {
     double commits[PILOT_PIECES], live[PILOT_PIECES];
     size_t pieces;
 };
 
-static void add_run(struct flight *flight, const struct run_samples *samples) {
+static void add_run(struct sums *sums, const struct run_samples *samples) {
     struct run_sample before = {0};
-    flight->pieces = samples->count < flight->pieces ? samples->count : flight->pieces;
-    for (size_t i = 0; i < flight->pieces; i++) {
+    sums->pieces = samples->count < sums->pieces ? samples->count : sums->pieces;
+    for (size_t i = 0; i < sums->pieces; i++) {
         const struct run_sample *sample = &samples->items[i];
-        flight->commits[i] += (double)(sample->commits - before.commits);
-        flight->live[i] += sample->live_area_ns - before.live_area_ns;
+        sums->commits[i] += (double)(sample->commits - before.commits);
+        sums->live[i] += sample->live_area_ns - before.live_area_ns;
         before = *sample;
     }
 }
 
-static size_t pieces_to_cut(const struct flight *flight) {
-    size_t cut = statistics_mser(flight->commits, flight->pieces, PILOT_BATCH);
-    size_t live_cut = statistics_mser(flight->live, flight->pieces, PILOT_BATCH);
+static size_t pieces_to_cut(const struct sums *sums) {
+    size_t cut = statistics_mser(sums->commits, sums->pieces, PILOT_BATCH);
+    size_t live_cut = statistics_mser(sums->live, sums->pieces, PILOT_BATCH);
     return cut > live_cut ? cut : live_cut;
 }
 
-/* Flies all runs of the pilot's length. False if the point refuses to run. */
-static bool fly(const struct run_spec *spec, int64_t length_ns, int64_t piece_ns, struct flight *flight) {
+/* Simulates the PILOT_RUNS runs and adds up their samples. Returns false if the simulator stops a run. */
+static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64_t piece_ns, struct sums *sums) {
     struct run_spec run = *spec;
     bool refused = false;
     run.warmup_ns = 0;
@@ -42,12 +43,12 @@ static bool fly(const struct run_spec *spec, int64_t length_ns, int64_t piece_ns
     run.certify = false;
     run.history = NULL;
     run.asks_toll = false;
-    *flight = (struct flight){.pieces = PILOT_PIECES};
+    *sums = (struct sums){.pieces = PILOT_PIECES};
     for (int i = 0; i < PILOT_RUNS && !refused; i++) {
         struct run_result result;
         run.replication = i == 0 ? 0 : UINT64_MAX - (uint64_t)i;
         run_simulate(&run, &result);
-        add_run(flight, &result.samples);
+        add_run(sums, &result.samples);
         refused = result.status != RUN_OK;
         run_result_free(&result);
     }
@@ -56,21 +57,21 @@ static bool fly(const struct run_spec *spec, int64_t length_ns, int64_t piece_ns
 
 void pilot_run(const struct run_spec *spec, struct pilot *pilot) {
     int64_t piece_ns = spec->duration_ns / PILOT_PIECES;
-    struct flight *flight = mem_new(1, sizeof *flight);
+    struct sums *sums = mem_new(1, sizeof *sums);
     *pilot = (struct pilot){0};
     piece_ns = piece_ns > 0 ? piece_ns : 1;
     for (int length = 1; length <= PILOT_LENGTHS && !pilot->settled; length++, piece_ns *= 2) {
         pilot->length_ns = piece_ns * PILOT_PIECES;
         pilot->warmup_ns = pilot->length_ns / 2;
-        if (!fly(spec, pilot->length_ns, piece_ns, flight)) {
-            pilot->warmup_ns = 0; /* the runs will say why */
+        if (!simulate_pilot(spec, pilot->length_ns, piece_ns, sums)) {
+            pilot->warmup_ns = 0; /* the real runs will report the failure */
             break;
         }
-        size_t cut = pieces_to_cut(flight);
-        pilot->settled = cut <= flight->pieces / 2;
+        size_t cut = pieces_to_cut(sums);
+        pilot->settled = cut <= sums->pieces / 2;
         pilot->warmup_ns = pilot->settled ? (int64_t)cut * piece_ns : pilot->warmup_ns;
     }
-    mem_free(flight);
+    mem_free(sums);
 }
 
 int64_t pilot_warmup_ns(const struct run_spec *spec) {

@@ -1,16 +1,16 @@
-/* pilot.h - how long a point needs to settle down: what `warmup = auto` asks pilot runs.
+/* pilot.h - finds the warm-up of a point for `warmup = auto`.
  *
- * The pilot is PILOT_RUNS runs of the point without a warm-up, under replication numbers that no experiment has, watched in a
- * thousand pieces each and averaged piece by piece, as Welch does: of a single run chance would hide the beginning. MSER-5
- * (statistics.h) says from which piece on the throughput, and the number of transactions in the system, look like what
- * follows; the later of the two is the warm-up of all replications of the point. A pilot is as long as the duration: a
- * shorter one may see a rise only and take it for all there is. If the answer lies in its second half it was too short to
- * tell: another, twice as long, is asked. After PILOT_LENGTHS of them the point does not settle down, as a system does not
- * that is offered more than it can do: half of the longest pilot must serve, and the user is told.
+ * A pilot is PILOT_RUNS runs without a warm-up, with replication numbers that no experiment uses. Each run is
+ * sampled in PILOT_PIECES intervals, and the runs are averaged to reduce noise (Welch's method). MSER-5
+ * (statistics.h) finds when the throughput and the number of transactions in the system become steady. The later
+ * time is the warm-up of all replications.
  *
- * MSER weighs bias against spread: what it leaves of the beginning is small beside the spread of a run as long as the pilot.
- * Where a system forgets as slowly as it wanders anyway (a queue at 90%), nothing tells its beginning from chance; many
- * replications of short runs then show a bias that none of them shows, and only a longer duration helps. */
+ * The first pilot lasts as long as the measurement, because a shorter one might see only the initial rise. If the
+ * warm-up ends in its second half, the length is doubled. After PILOT_LENGTHS tries, half of the last length is used
+ * and a warning is printed. This happens in overloaded systems.
+ *
+ * Limit: MSER only makes the bias small compared with the noise of one pilot. In a system that fluctuates slowly,
+ * such as a queue at 90% load, the mean of many short runs can still be biased. Only a longer duration helps. */
 #ifndef CCSIM_LAB_PILOT_H
 #define CCSIM_LAB_PILOT_H
 
@@ -28,13 +28,13 @@ struct pilot {
     bool settled;
 };
 
-/* `spec`: of any replication of the point; its warm-up does not matter. */
+/* Runs the pilot of a point. The replication and the warm-up of `spec` are ignored. */
 void pilot_run(const struct run_spec *spec, struct pilot *pilot);
 
-/* The warm-up of a specification; where that is OPTION_AUTO, as a pilot finds it. */
+/* Returns the warm-up of `spec`. Runs a pilot if it is OPTION_AUTO. */
 int64_t pilot_warmup_ns(const struct run_spec *spec);
 
-/* As text, for a journal. False if the bytes are no pilot. */
+/* Convert a pilot to and from its text in a journal. pilot_read returns false for invalid text. */
 void pilot_add(const struct pilot *pilot, struct text *out);
 bool pilot_read(const char *bytes, size_t length, struct pilot *pilot);
 

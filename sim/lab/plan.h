@@ -1,15 +1,13 @@
-/* plan.h - the inside of an experiment: what the files and the command line said, and what came out of it.
+/* plan.h - the internals of `struct experiment`, shared by the plan_*.c files.
  *
- * settings   every key as given, one place each: `section`, `key`, `value`. The keys of [sweep] are settings as well.
- * variants   [algorithm NAME] sections.
- * axes       what is swept. The algorithm is always one of them, even if it has one value only.
- * dimensions of the grid, the first the outermost: one axis each, or the axes that are zipped. A point's number,
- *            written in the mixed radix of the dimensions' counts, gives a position in every axis.
- * candidates the algorithms of the experiment: one for each value of the algorithm axis, with a base from which its
- *            points are made by putting in the axes' values.
- *
- * The parts are made in this order, each from those before it; mistakes are collected on the way. Only a plan without
- * mistakes has candidates. */
+ * The parts are built in this order, and mistakes are collected on the way:
+ * - settings: each key from the files and the command line, including those of [sweep].
+ * - variants: the [algorithm NAME] sections.
+ * - axes: the swept keys. The algorithm is always an axis, even with one value.
+ * - dimensions: a single axis or a group of zipped axes, the outermost first. A point's number is a mixed-radix
+ *   number with one digit for each dimension.
+ * - candidates: one for each value of the algorithm axis. A point is a copy of a candidate with the axis values
+ *   applied. Candidates are filled in only if the plan has no mistakes. */
 #ifndef CCSIM_LAB_PLAN_H
 #define CCSIM_LAB_PLAN_H
 
@@ -23,7 +21,7 @@ struct setting {
     enum area area;
     char *section, *key, *value;
     struct place place;
-    struct ini_pieces pieces; /* of the value, if it stands in a file */
+    struct ini_pieces pieces; /* where the value is in its file; empty for --set */
 };
 
 struct plan_section {
@@ -33,14 +31,14 @@ struct plan_section {
 };
 
 struct variant {
-    const char *name;         /* lives in the header */
+    const char *name;         /* points into `section` */
     const char *section;      /* "algorithm NAME" */
     const struct cc_ops *ops; /* NULL: its type is missing or unknown */
 };
 
-/* What a full key means. */
+/* The option to which a full key refers. */
 struct target {
-    const char *section;         /* of PROGRAM: the section of the workload, "transaction transfer"; else NULL */
+    const char *section;         /* for AREA_PROGRAM, a header such as "transaction transfer"; else NULL */
     enum area area;              /* of the option: SYSTEM, COST, RESTART, WORKLOAD, PROGRAM, EXPERIMENT or
                                     ALGORITHM */
     const struct option *option; /* NULL: an option of a workload or algorithm that is itself unknown */
@@ -73,7 +71,7 @@ struct candidate {
     const struct cc_ops *ops;
     const char *own_section;     /* the algorithm's: "2pl" */
     const char *variant_section; /* "algorithm NAME"; NULL: no variant */
-    bool told_of_levels;         /* that it cannot run those asked for */
+    bool levels_reported;        /* its unsupported isolation levels have been reported */
     struct run_spec spec;
     void *algorithm_options, *workload_options; /* NULL: it has none */
 };
@@ -86,7 +84,7 @@ struct experiment {
     size_t file_count;
     struct mistakes mistakes;
     struct mistakes notes; /* about valid input that the user may have meant differently */
-    bool malformed; /* a file is not even well-formed: what seems to be missing may stand in a line that was dropped */
+    bool malformed;        /* a syntax error may have dropped lines, so missing keys are not reported */
     struct {
         struct setting *items;
         size_t count, capacity;
@@ -103,14 +101,14 @@ struct experiment {
     struct {
         char **items;
         size_t count, capacity;
-    } workload_names; /* of all of the experiment, of which `workload` is one */
-    bool left_out;    /* by --only: none of its points counts */
-    size_t points;    /* its own; facts.points are those of all */
+    } workload_names; /* all workloads of the experiment, including `workload` */
+    bool left_out;    /* --only excludes this workload */
+    size_t points;    /* for this workload; facts.points counts all workloads */
     struct {
         struct experiment **items;
         size_t count, capacity;
-    } others;                /* plans for the workloads behind this one */
-    const char *alternative; /* of terminals and arrival_rate, the one that --set of the other took away */
+    } others;                /* the plans of the remaining workloads */
+    const char *alternative; /* the key (terminals or arrival_rate) that --set of the other one removed */
     struct {
         struct axis *items;
         size_t count, capacity;
@@ -125,7 +123,7 @@ struct experiment {
         size_t count, capacity;
     } candidates;
     struct experiment_settings own; /* [experiment] */
-    bool has_seed;                  /* the seed was given apart */
+    bool has_seed;                  /* --seed was given */
     struct {
         struct figure *items;
         size_t count, capacity;
@@ -136,7 +134,7 @@ struct experiment {
 
 /* --- plan_read.c: files and keys --- */
 
-/* `workload`: the one of several that this plan is for; NULL: the first. */
+/* Reads the files and the arguments. `workload` selects one of several workloads; NULL selects the first. */
 void plan_read(struct experiment *plan, const struct experiment_request *request, const char *workload);
 /* Sets the key, replacing what is there. */
 struct setting *plan_put(struct experiment *plan, const char *section, const char *key, const char *value,
@@ -144,15 +142,15 @@ struct setting *plan_put(struct experiment *plan, const char *section, const cha
 void plan_drop(struct experiment *plan, struct setting *setting);
 struct setting *plan_find(const struct experiment *plan, const char *section, const char *key);
 
-/* What the full key means; false with a sentence that says why it means nothing. */
+/* Resolves a full key. Returns false with a message if it is unknown. */
 bool plan_key(const struct experiment *plan, const char *key, struct target *target, struct text *error);
-/* The same for a key of the section `scope` of one algorithm: its own option (`victim`), or the full key of one that
- * differs for it (`restart.delay`). `ops` is NULL where the algorithm is unknown. */
+/* Resolves a key in the algorithm section `scope`: an option of the algorithm (`victim`) or a full key
+ * (`restart.delay`). `ops` is NULL if the algorithm is unknown. */
 bool plan_algorithm_key(const struct experiment *plan, const char *scope, const struct cc_ops *ops, const char *key,
                         struct target *target, struct text *error);
 /* May the key differ from point to point, or from algorithm to algorithm? */
 bool target_may_differ(const struct target *target);
-struct place plan_whole(void); /* of the first file */
+struct place plan_whole(void); /* the place for mistakes without a line: the first file */
 
 /* --- plan_set.c: --set and --seed --- */
 
@@ -185,17 +183,17 @@ void plan_note_commas(struct experiment *plan, const struct option *option, cons
 
 /* --- plan_several.c: several workloads --- */
 
-/* Finds out which workloads there are, and makes one of them (NULL: the first) the plan's own. */
+/* Collects the workload names and selects `chosen` for this plan, or the first if it is NULL. */
 void plan_choose_workload(struct experiment *plan, const char *chosen);
-/* --only workload.name: left out, if its workload is not among these. False with a sentence. */
+/* Applies --only workload.name=VALUES by setting left_out. Returns false with a message for an unknown value. */
 bool plan_keep_workload(struct experiment *plan, const char *values, struct text *error);
-/* The plan that the point belongs to, where its number is `number`. */
+/* Returns the plan of the point's workload, and converts *number to a number within that plan. */
 const struct experiment *plan_part(const struct experiment *plan, size_t *number);
 
 /* --- plan_check.c: sections and settings one by one --- */
 
 void plan_check_sections(struct experiment *plan);
-/* Parses a value of the option into a struct that is thrown away. */
+/* Checks whether `value` is valid for the option. */
 bool plan_value_fits(const struct option *option, const char *value, struct text *error);
 /* The option that the setting sets or sweeps, or NULL if it is unknown. */
 const struct option *plan_option_of(const struct experiment *plan, const struct setting *setting);
@@ -204,7 +202,7 @@ const struct variant *plan_variant(const struct experiment *plan, const char *na
 /* --- plan_axes.c: the grid --- */
 
 void plan_make_axes(struct experiment *plan, const struct experiment_request *request);
-/* The place of every axis at a point: `positions` has one entry per axis. */
+/* Stores in `positions` the index of each axis's value at the point. */
 void plan_positions(const struct experiment *plan, size_t number, size_t *positions);
 const struct axis *plan_find_axis(const struct experiment *plan, const char *key);
 
@@ -213,14 +211,14 @@ const struct axis *plan_find_axis(const struct experiment *plan, const char *key
 void plan_make_candidates(struct experiment *plan);
 /* Does the axis concern the candidate? */
 bool plan_axis_holds(const struct experiment *plan, const struct axis *axis, const struct candidate *candidate);
-/* What the candidate's sections say about a full key, or NULL. */
+/* Returns the setting of a full key in the candidate's variant or algorithm section, or NULL. */
 const struct setting *plan_override(const struct experiment *plan, const struct candidate *candidate, const char *key);
 /* The setting that holds for the candidate, or NULL: the default. Axes are not looked at. */
 const struct setting *plan_setting(const struct experiment *plan, const struct candidate *candidate, enum area area,
                                    const struct option *option);
 
-/* The point at these positions, but for its number and columns. False with a sentence if a workload that is written in
- * the config makes no sense there; free the point all the same. */
+/* Builds the point at `positions`, without its number and columns. Returns false with a message if a workload
+ * written in the config is invalid there. Free the point in both cases. */
 bool plan_point(const struct experiment *plan, const size_t *positions, struct point *point, struct text *error);
 
 /* --- plan_workload.c --- */
@@ -230,22 +228,22 @@ void plan_check_workload(struct experiment *plan);
 /* --- plan_program.c: a workload that is written in the config --- */
 
 bool plan_has_program(const struct experiment *plan);
-/* The header of the section with this name in keys, `transaction.transfer`; NULL: there is none. */
+/* Returns the header of the section that a dotted name such as `transaction.transfer` refers to, or NULL. */
 const char *plan_program_section(const struct experiment *plan, const char *name);
-/* Reads the sections, as they are at the first point of the grid, and tells every mistake. */
+/* Compiles the workload's sections at the first point of the grid and reports all mistakes. */
 void plan_check_program(struct experiment *plan);
-/* Fills the options of the point, which belong to it. False with a sentence if the program makes no sense there. */
+/* Compiles the workload at a point into `options`. Returns false with a message if it is invalid there. */
 bool plan_program(const struct experiment *plan, const struct candidate *candidate, const size_t *positions,
                   void *options, struct text *error);
-/* `digest` (digest.h), with all entries at the point added. */
+/* Returns `digest` extended by all entries of the workload at the point. */
 uint64_t plan_program_digest(const struct experiment *plan, const struct candidate *candidate, const size_t *positions,
                              uint64_t digest);
 
-/* --- plan_method.c: how results are made of runs --- */
+/* --- plan_method.c: replications, batches and comparisons --- */
 
 void plan_check_method(struct experiment *plan);
 int64_t plan_replications_most(const struct experiment *plan);
-/* Does the algorithm take part that the others are compared with? --only may have dropped it. */
+/* Returns true if `compare` names an algorithm that --only has not removed. */
 bool plan_compares(const struct experiment *plan);
 
 /* --- plan_figure.c --- */

@@ -1,7 +1,8 @@
-/* plan_axes.c - from [sweep], the list of algorithms and --only to the grid.
+/* plan_axes.c - builds the grid from [sweep], the list of algorithms and --only.
  *
- * Invariants: every axis is in exactly one dimension; a dimension's axes have equally many values; the number of points
- * is the product of what the dimensions kept. The grid is never written out: a point's number is taken apart. */
+ * Every axis is in exactly one dimension, and the axes of a dimension have the same number of values. The number of
+ * points is the product of the dimensions' kept values. The grid is not stored: positions are computed from a
+ * point's number. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -51,7 +52,7 @@ static bool algorithm_fits(const struct experiment *plan, const char *name, stru
 
 static bool is_algorithm(const struct axis *axis) { return axis->target.area == AREA_EXPERIMENT; }
 
-/* Of an option of an unknown workload or algorithm any value fits. */
+/* Checks a value of the axis. Any value passes if the option's workload or algorithm is unknown. */
 static bool value_fits(const struct experiment *plan, const struct axis *axis, const char *value, struct text *error) {
     if (is_algorithm(axis)) {
         return algorithm_fits(plan, value, error);
@@ -59,7 +60,7 @@ static bool value_fits(const struct experiment *plan, const struct axis *axis, c
     return axis->target.option == NULL || plan_value_fits(axis->target.option, value, error);
 }
 
-/* Its cell, or for an algorithm its name: what two values of an axis are compared by. */
+/* Adds the value as it appears in the CSV files. Values are compared in this form, so 1ms equals 1000us. */
 static void value_column(const struct axis *axis, const char *value, struct text *out) {
     if (axis->target.option == NULL || is_algorithm(axis)) {
         text_add(out, "%s", value);
@@ -81,7 +82,7 @@ static void axis_mistake(struct experiment *plan, const struct axis *axis, const
     text_free(&prefix);
 }
 
-/* All wrong values of an algorithm list are told, of others the first. */
+/* Reports every unknown algorithm, but only the first invalid value of other axes. */
 static bool check_values(struct experiment *plan, const struct axis *axis) {
     bool good = true;
     for (size_t i = 0; i < axis->values.count && (good || is_algorithm(axis)); i++) {
@@ -96,8 +97,8 @@ static bool check_values(struct experiment *plan, const struct axis *axis) {
     return good;
 }
 
-/* The index of a value that is there before it in another spelling, perhaps; count: none. Ranges, which alone are long,
- * have no equals. */
+/* Returns the index of the first duplicate value, or the number of values if there is none. Axes longer than
+ * COMPARED_MAX are not checked: they come from ranges. */
 static size_t first_repeated(const struct axis *axis) {
     size_t count = axis->values.count;
     if (count > COMPARED_MAX) {
@@ -122,7 +123,7 @@ static void check_repeats(struct experiment *plan, const struct axis *axis) {
     size_t repeated = first_repeated(axis);
     if (repeated < axis->values.count) {
         struct text error = {0};
-        text_add(&error, "the value `%s` comes twice", axis->values.items[repeated]);
+        text_add(&error, "the value `%s` is listed twice", axis->values.items[repeated]);
         axis_mistake(plan, axis, &error);
         text_free(&error);
     }
@@ -206,7 +207,7 @@ static void unknown_axis(struct experiment *plan, struct place place, const char
     for (size_t i = 0; i < names.count && suggestion[0] == '\0'; i++) {
         text_add(&list, "%s%s", i == 0 ? "; the axes are " : ", ", names.items[i]);
     }
-    mistakes_add(&plan->mistakes, place, "%s`%s` is no axis of the sweep%s%s", prefix, key, suggestion,
+    mistakes_add(&plan->mistakes, place, "%s`%s` is not an axis of the sweep%s%s", prefix, key, suggestion,
                  text_string(&list));
     text_free(&list);
     catalog_names_free(&names);
@@ -222,7 +223,7 @@ static void zip_axis(struct experiment *plan, const struct setting *zip, struct 
     size_t index = (size_t)(axis - plan->axes.items);
     for (size_t i = 0; i < dimension->axes.count; i++) {
         if (dimension->axes.items[i] == index) {
-            mistakes_add(&plan->mistakes, zip->place, "zip: `%s` comes twice", key);
+            mistakes_add(&plan->mistakes, zip->place, "zip: `%s` is listed twice", key);
             return;
         }
     }
@@ -252,7 +253,7 @@ static void make_zip(struct experiment *plan, struct dimension *dimension) {
     text_free(&error);
 }
 
-/* The zipped axes stand where the first of them stands. */
+/* Creates the dimensions. The zipped axes form one dimension, at the position of the first of them. */
 static void add_dimensions(struct experiment *plan) {
     struct dimension zipped = {0};
     make_zip(plan, &zipped);
@@ -278,7 +279,7 @@ static void add_dimensions(struct experiment *plan) {
 
 /* --- --only --- */
 
-/* Marks the values that are spelled, or mean, what `value` says. */
+/* Marks the axis values that equal `value` in any spelling. Returns false if there is none. */
 static bool keep_value(const struct experiment *plan, struct axis *axis, const char *value) {
     struct text wanted = {0}, cell = {0};
     bool some = false;
@@ -299,7 +300,7 @@ static bool keep_value(const struct experiment *plan, struct axis *axis, const c
     return some;
 }
 
-/* One value, or several; false with a sentence: one of them is none of the axis. */
+/* Marks the value or the list in `text` as kept. Returns false with a message if the axis lacks one of them. */
 static bool keep_values(const struct experiment *plan, struct axis *axis, const char *text, struct text *error) {
     struct axis_values values = {0};
     const struct option *option = is_algorithm(axis) ? NULL : axis->target.option;
@@ -314,7 +315,7 @@ static bool keep_values(const struct experiment *plan, struct axis *axis, const 
         const char *value = values.items[i];
         good = value_fits(plan, axis, value, error);
         if (good && !keep_value(plan, axis, value)) {
-            text_add(error, "matches nothing: `%s` is no value of the axis %s", value, axis->key);
+            text_add(error, "matches nothing: `%s` is not a value of the axis %s", value, axis->key);
             good = false;
         }
     }
@@ -335,7 +336,7 @@ static char *spell_only(struct experiment *plan, const struct axis *axis, const 
     return option_spelling(option, text);
 }
 
-/* `only` is cut in place. */
+/* Applies one --only argument. Modifies the string `only`. */
 static void take_only(struct experiment *plan, char *only, struct place place) {
     char *equals = strchr(only, '=');
     if (equals == NULL) {
@@ -377,7 +378,7 @@ static void take_onlys(struct experiment *plan, const struct experiment_request 
     }
 }
 
-/* Which positions every axis of the dimension keeps. */
+/* Collects the positions that --only allows in all axes of the dimension. */
 static void keep_positions(struct experiment *plan, struct dimension *dimension) {
     size_t count = plan->axes.items[dimension->axes.items[0]].values.count;
     for (size_t position = 0; position < count; position++) {
@@ -396,7 +397,8 @@ static void keep_positions(struct experiment *plan, struct dimension *dimension)
 
 static uint64_t multiply(uint64_t a, uint64_t b) { return b != 0 && a > UINT64_MAX / b ? UINT64_MAX : a * b; }
 
-/* How many points there are. An axis too long to be kept counts in full. */
+/* Returns the number of points. An axis with more than AXIS_VALUES_MAX values counts in full, whatever --only
+ * selects. */
 static uint64_t count_points(const struct experiment *plan) {
     uint64_t points = 1;
     for (size_t i = 0; i < plan->dimensions.count; i++) {

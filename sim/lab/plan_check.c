@@ -1,5 +1,5 @@
-/* plan_check.c - every section and setting of a config by itself: is there such a thing, and does its value fit?
- * What settings mean together is looked at when the grid and the candidates are made. */
+/* plan_check.c - checks that each section and key exists and that each value is valid. Combinations of settings are
+ * checked later, when the grid and the candidates are built. */
 #include <string.h>
 
 #include "sim/base/check.h"
@@ -18,7 +18,7 @@ const struct variant *plan_variant(const struct experiment *plan, const char *na
 }
 
 bool plan_value_fits(const struct option *option, const char *value, struct text *error) {
-    /* A struct that holds any one value, however far into its own struct the option lies. */
+    /* Parse into scratch space. The option's offset is reset, because its own struct is not there. */
     struct option alone = *option;
     alone.offset = 0;
     union option_any any;
@@ -40,7 +40,7 @@ static void unknown_section(struct experiment *plan, const struct plan_section *
         vector_push(&names.own, word.bytes);
         vector_push(&names, word.bytes);
     }
-    struct text header = {0}; /* its name, if it has one, is its own business */
+    struct text header = {0}; /* the header with NAME in place of the user's name */
     text_add(&header, "%.*s%s", (int)strcspn(section->header, " "), section->header,
              strchr(section->header, ' ') != NULL ? " NAME" : "");
     text_suggestion(suggestion, sizeof suggestion, text_string(&header), names.items, names.count);
@@ -58,7 +58,7 @@ static void unknown_section(struct experiment *plan, const struct plan_section *
     catalog_names_free(&names);
 }
 
-/* Names of figures are names of files, names of variants stand in keys. */
+/* Names are restricted because a figure's name becomes a file name and a variant's name becomes part of keys. */
 static bool is_plain_name(const char *name) {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
     return name[0] != '\0' && name[strspn(name, letters)] == '\0';
@@ -109,7 +109,7 @@ static void check_section(struct experiment *plan, const struct plan_section *se
 
 /* --- settings --- */
 
-/* What an algorithm's section takes: its head, its own options, full keys. */
+/* Resolves a key in an algorithm's section: a variant's `type`, an option of the algorithm, or a full key. */
 static bool algorithm_option(const struct experiment *plan, const struct setting *setting, const struct option **option,
                              struct text *error) {
     const char *name = NULL;
@@ -148,7 +148,7 @@ static void unknown_in_section(const struct setting *setting, const struct optio
     catalog_names_free(&names);
 }
 
-/* The option that the setting sets; NULL without a mistake if nothing is known of it. */
+/* Finds the setting's option. If its workload or algorithm is unknown, succeeds with *option = NULL. */
 static bool setting_option(const struct experiment *plan, const struct setting *setting, const struct option **option,
                            struct text *error) {
     if (setting->area == AREA_ALGORITHM || setting->area == AREA_VARIANT) {
@@ -181,7 +181,7 @@ const struct option *plan_option_of(const struct experiment *plan, const struct 
     return option;
 }
 
-/* What the type of an option does not say. */
+/* Checks that workload.name names a workload. Its type allows any text. */
 static void check_served(const struct setting *setting, const struct option *option, struct text *error) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
@@ -196,7 +196,7 @@ static void check_served(const struct setting *setting, const struct option *opt
 static void check_setting(struct experiment *plan, const struct setting *setting) {
     const struct option *option;
     struct text error = {0};
-    bool is_set = setting->place.source >= plan->file_count; /* its key is in the place already */
+    bool is_set = setting->place.source >= plan->file_count; /* the message's prefix `--set KEY=` names the key */
     if (!setting_option(plan, setting, &option, &error)) {
         mistakes_add(&plan->mistakes, setting->place, "%s", text_string(&error));
     } else if (setting->value[0] == '\0') {
@@ -248,7 +248,7 @@ static void check_presence(struct experiment *plan) {
     }
 }
 
-/* [experiment] as a struct; what does not fit keeps its default. */
+/* Parses [experiment] into plan->own. An option with an invalid value keeps its default. */
 static void fill_own(struct experiment *plan) {
     options_default(&experiment_options, &plan->own);
     for (size_t i = 0; i < experiment_options.count; i++) {

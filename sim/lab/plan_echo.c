@@ -1,8 +1,7 @@
-/* plan_echo.c - the effective configuration as a config: read again, it is the same plan, points and all.
+/* plan_echo.c - prints the effective configuration as a config file, which loads as the same experiment.
  *
- * Every option of [experiment], [system], [cost], [restart] and [workload] has a line; what has no value stands in a
- * comment. Algorithms' sections, where given, list what they change, and below that, as comments, the algorithm's other
- * options with their defaults. An axis that --only cut down is written as the list of what is left. */
+ * Every option of the fixed sections and of the algorithms in use gets a line. An option without a value becomes a
+ * comment. An axis that --only restricted lists its remaining values. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -74,7 +73,7 @@ static bool is_cut(const struct experiment *plan, const struct dimension *dimens
     return dimension->kept.count < plan->axes.items[dimension->axes.items[0]].values.count;
 }
 
-/* As typed, or what --only left of it. */
+/* Adds the axis's values as they were typed, or those that --only kept. */
 static void axis_value(const struct experiment *plan, const struct axis *axis, const struct dimension *dimension,
                        struct text *out) {
     if (!is_cut(plan, dimension)) {
@@ -107,7 +106,7 @@ static void add_axis(const struct experiment *plan, size_t axis, struct text *ou
 
 static bool algorithm_is_swept(const struct experiment *plan) { return plan_find(plan, "sweep", "algorithm") != NULL; }
 
-/* The algorithms stand where they were given. */
+/* Adds [experiment]. It lists the algorithms unless [sweep] does. */
 static void add_experiment(const struct experiment *plan, struct text *out) {
     struct option_table before = experiment_options, behind = experiment_options;
     before.count = 1; /* title */
@@ -138,7 +137,7 @@ static void add_sweep(const struct experiment *plan, struct text *out) {
     }
 }
 
-/* What a section of the files says, as it says it. */
+/* Adds the settings that the user gave for a section, without defaults. */
 static void add_given(const struct experiment *plan, const char *section, struct text *out) {
     for (size_t i = 0; i < plan->settings.count; i++) {
         const struct setting *setting = &plan->settings.items[i];
@@ -193,7 +192,7 @@ static void add_delay(const struct experiment *plan, const struct cc_ops *ops, s
     }
 }
 
-/* The sections of the algorithms that take part, with every option, and of those that the files mention. */
+/* Adds all options of the algorithms in use, and the given settings of the other algorithms. */
 static void add_algorithms(const struct experiment *plan, struct text *out) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
@@ -231,7 +230,7 @@ static void add_figures(const struct experiment *plan, struct text *out) {
     }
 }
 
-/* One workload, or several with a section each. */
+/* Adds [workload]. If there are several workloads, each also gets a [workload NAME]. */
 static void add_workloads(const struct experiment *plan, struct text *out) {
     add_header("workload", out);
     if (plan->workload_names.count <= 1) {

@@ -10,9 +10,9 @@
 
 enum { SUGGESTION_BYTES = 160 };
 
-/* The names that a figure's key may have. */
+/* The columns that a figure's x, y, group or value may name. */
 struct column_kind {
-    bool axes, metrics, pieces; /* of the sweep; of runs; of a series, time_s apart */
+    bool axes, metrics, pieces; /* allow sweep axes, metrics, columns of series.csv except time_s */
     const char *const *others;  /* NULL-terminated, or NULL */
     const char *what;
 };
@@ -20,14 +20,15 @@ struct column_kind {
 static const char *const measured[] = {"response", "wait", NULL}, *const time_only[] = {"time_s", NULL};
 static const struct column_kind abscissae[] = {
     [FIGURE_SUMMARY] = {true, true, false, NULL, "neither an axis of the sweep nor a metric"},
-    [FIGURE_SERIES] = {false, false, false, time_only, "not time_s, as it is for a series"},
+    [FIGURE_SERIES] = {false, false, false, time_only, "not allowed: the x axis of a series is time_s"},
     [FIGURE_HISTOGRAMS] = {false, false, false, measured, "neither response nor wait: only they have histograms"}};
 static const struct column_kind ordinates[] = {
-    [FIGURE_SUMMARY] = {false, true, false, NULL, "no metric"},
-    [FIGURE_SERIES] = {false, false, true, NULL, "no column of series.csv"},
-    [FIGURE_HISTOGRAMS] = {false, false, false, NULL, "one too many: of histograms the share is drawn"}};
-static const struct column_kind value_of_map = {false, true, false, NULL, "no metric"};
-static const struct column_kind an_axis = {true, false, false, NULL, "no axis of the sweep"};
+    [FIGURE_SUMMARY] = {false, true, false, NULL, "not a metric"},
+    [FIGURE_SERIES] = {false, false, true, NULL, "not a column of series.csv"},
+    [FIGURE_HISTOGRAMS] = {false, false, false, NULL,
+                           "not allowed: the y axis of a histogram is the share of transactions"}};
+static const struct column_kind value_of_map = {false, true, false, NULL, "not a metric"};
+static const struct column_kind an_axis = {true, false, false, NULL, "not an axis of the sweep"};
 
 static void add_columns(const struct experiment *plan, const struct column_kind *kind, struct catalog_names *names) {
     size_t count = 0;
@@ -49,7 +50,7 @@ static void add_columns(const struct experiment *plan, const struct column_kind 
     }
 }
 
-/* An axis may go by other names as well. */
+/* Checks whether `name` is a column of this kind. Aliases such as experiment.algorithm are accepted. */
 static bool is_column(const struct experiment *plan, const struct column_kind *kind, const char *name) {
     struct catalog_names names = {0};
     bool is_one = kind->axes && (strcmp(name, "workload") == 0 || plan_find_axis(plan, name) != NULL);
@@ -77,7 +78,7 @@ static void check_column(struct experiment *plan, const char *section, const cha
 
 static char *text_or_null(const char *text) { return text[0] != '\0' ? mem_string(text) : NULL; }
 
-/* An axis has its full key as name whatever the figure calls it. */
+/* Returns a copy of the column's name, with an alias resolved. Returns NULL for an empty name. */
 static char *column_name(const struct experiment *plan, const char *name) {
     const struct axis *axis = plan_find_axis(plan, name);
     return text_or_null(axis != NULL ? axis->key : name);
@@ -95,7 +96,7 @@ static void fill(const struct experiment *plan, const char *section, struct figu
     }
 }
 
-/* What the source leaves no choice about, where nothing is said of it. */
+/* Sets `value` to `otherwise` if it is empty. */
 static void complete(char *value, const char *otherwise) {
     if (value[0] == '\0') {
         snprintf(value, OPTION_TEXT_SIZE, "%s", otherwise);
@@ -111,7 +112,7 @@ static void complete_all(struct figure_settings *settings) {
         complete(settings->x, "response");
         complete(settings->y, "share_below");
         complete(settings->x_label, of_wait ? "time blocked by concurrency control (ms)" : "response time (ms)");
-        complete(settings->y_label, "share of transactions that took at most so long");
+        complete(settings->y_label, "cumulative share of transactions");
     }
 }
 
@@ -177,7 +178,8 @@ static void add_figure(struct experiment *plan, const char *name, const struct f
     vector_push(&plan->figures, figure);
 }
 
-/* Is its abscissa the axis that --set took away with the load that it belongs to? Then there is nothing to draw. */
+/* Returns true if --set removed the figure's x axis by switching between terminals and arrival_rate. Such a figure
+ * is skipped. */
 static bool lost_its_axis(const struct experiment *plan, const char *section) {
     const struct setting *x = plan_find(plan, section, "x");
     return x != NULL && plan->alternative != NULL && strcmp(x->value, plan->alternative) == 0;
@@ -189,7 +191,7 @@ static void check_given(struct experiment *plan, const struct plan_section *sect
     }
 }
 
-/* The files that it is drawn from must be written. */
+/* Checks that the experiment writes the file from which the figure is drawn. */
 static void check_source(struct experiment *plan, const char *section, int source) {
     const struct setting *setting = plan_find(plan, section, "source");
     if ((source == FIGURE_SERIES && plan->own.series_ns == 0) ||

@@ -1,4 +1,5 @@
-/* plan_method.c - what [experiment] says of replications, batches, comparisons and series, as a whole. */
+/* plan_method.c - checks the settings for replications, batches, series and comparisons, and finds the baseline of a
+ * comparison. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -12,18 +13,18 @@ int64_t plan_replications_most(const struct experiment *plan) {
     return plan->own.precision > 0 ? plan->own.replications_max : plan->own.replications;
 }
 
-/* The setting of that key, or of the whole file if it has its default. */
+/* Returns the place where a key of [experiment] is set, or the whole file if it is not set. */
 static struct place place_of(const struct experiment *plan, const char *key) {
     const struct setting *setting = plan_find(plan, "experiment", key);
     return setting != NULL ? setting->place : plan_whole();
 }
 
-/* A series is held in memory while its run lasts. */
+/* Limits the length of a series, because a run keeps it in memory. */
 static void check_series(struct experiment *plan) {
     int64_t piece_ns = plan->own.series_ns;
     if (piece_ns > 0 && plan->own.duration_ns / piece_ns > PIECES_MOST) {
         mistakes_add(&plan->mistakes, place_of(plan, "series"),
-                     "series: these are %" PRId64 " pieces a run, at most %d are possible",
+                     "series: a run would have %" PRId64 " intervals, and the limit is %d. Set a longer interval",
                      plan->own.duration_ns / piece_ns, PIECES_MOST);
     }
 }
@@ -39,16 +40,16 @@ static void check_precision(struct experiment *plan) {
             vector_push(&names, metrics[i].name);
         }
         text_suggestion(suggestion, sizeof suggestion, own->precision_of, names.items, names.count);
-        mistakes_add(&plan->mistakes, place_of(plan, "precision_of"), "precision_of: `%s` is no metric%s",
+        mistakes_add(&plan->mistakes, place_of(plan, "precision_of"), "precision_of: `%s` is not a metric%s",
                      own->precision_of, suggestion);
         catalog_names_free(&names);
     }
     if (own->precision > 0 && own->replications < 2) {
         mistakes_add(&plan->mistakes, place_of(plan, "precision"),
-                     "precision: an interval needs replications = 2 at least to begin with; 5 or more serve well");
+                     "precision: a confidence interval needs at least 2 replications. Set replications = 5 or more");
     } else if (own->precision > 0 && own->replications_max < own->replications) {
         mistakes_add(&plan->mistakes, place_of(plan, "replications_max"),
-                     "replications_max: %" PRId64 " are fewer than the %" PRId64 " replications to begin with",
+                     "replications_max: %" PRId64 " is less than the %" PRId64 " initial replications",
                      own->replications_max, own->replications);
     }
 }
@@ -57,10 +58,10 @@ static void check_batches(struct experiment *plan) {
     const struct experiment_settings *own = &plan->own;
     if (own->batches > 0 && own->batches < BATCHES_LEAST) {
         mistakes_add(&plan->mistakes, place_of(plan, "batches"),
-                     "batches: fewer than %d say nothing; 20 to 30 serve well", BATCHES_LEAST);
+                     "batches: fewer than %d give no reliable interval. Set 20 to 30", BATCHES_LEAST);
     } else if (own->batches > 0 && own->replications > 1) {
         mistakes_add(&plan->mistakes, place_of(plan, "batches"),
-                     "batches: with %" PRId64 " replications these give the intervals; batches need replications = 1",
+                     "batches: the experiment has %" PRId64 " replications, but batches need replications = 1",
                      own->replications);
     } else if (own->batches > 0 && own->duration_ns < own->batches) {
         mistakes_add(&plan->mistakes, place_of(plan, "batches"),
@@ -68,7 +69,7 @@ static void check_batches(struct experiment *plan) {
     }
 }
 
-/* The position among the algorithms of the one compared with; their number if there is none. */
+/* Returns the index of the baseline on the algorithm axis, or the number of algorithms if it is absent. */
 static size_t base_position(const struct experiment *plan) {
     const struct axis_values *algorithms = &plan->axes.items[plan->algorithm_axis].values;
     size_t position = 0;
@@ -78,7 +79,7 @@ static size_t base_position(const struct experiment *plan) {
     return position;
 }
 
-/* The dimension of the algorithms, and how far apart in it points lie that differ in nothing else. */
+/* Returns the dimension of the algorithm axis. One step along it changes the point's number by *stride. */
 static const struct dimension *algorithms_of(const struct experiment *plan, size_t *stride) {
     *stride = 1;
     for (size_t i = plan->dimensions.count; i-- > 0;) {
@@ -94,7 +95,7 @@ static const struct dimension *algorithms_of(const struct experiment *plan, size
     return NULL;
 }
 
-/* Where the base stands among what --only has kept; the number of those if it is not there. */
+/* Returns the index of the baseline in dimension->kept, or kept.count if it is absent. */
 static size_t base_kept(const struct experiment *plan, const struct dimension *dimension) {
     size_t position = base_position(plan), kept = 0;
     while (kept < dimension->kept.count && dimension->kept.items[kept] != position) {
@@ -130,10 +131,11 @@ static void check_compare(struct experiment *plan) {
         char suggestion[SUGGESTION_BYTES];
         text_suggestion(suggestion, sizeof suggestion, name, (const char *const *)algorithms->items, algorithms->count);
         mistakes_add(&plan->mistakes, place_of(plan, "compare"),
-                     "compare: `%s` is none of the algorithms of the sweep%s", name, suggestion);
+                     "compare: `%s` is not one of the algorithms of the sweep%s", name, suggestion);
     } else if (algorithms_of(plan, &stride)->axes.count > 1) {
-        mistakes_add(&plan->mistakes, place_of(plan, "compare"),
-                     "compare: the algorithm is zipped with another axis, so no two of them meet at one point");
+        mistakes_add(
+            &plan->mistakes, place_of(plan, "compare"),
+            "compare: the algorithm is zipped with another axis, so no two algorithms run with the same settings");
     }
 }
 

@@ -1,8 +1,8 @@
-/* plan_point.c - the algorithms of an experiment with what holds for each, and the points made from them.
+/* plan_point.c - resolves the settings of each algorithm (candidate) and builds points from them.
  *
- * Which value an option has for a candidate, first that is there: an axis; the variant's section; the algorithm's
- * section; the option's own section; for restart.delay `adaptive` if the algorithm asks for it; the default. An axis
- * whose key an algorithm's section sets as well would be a lie for that algorithm, and is refused. */
+ * An option takes its value from the first of these: an axis, the variant's section, the algorithm's section, the
+ * option's own section, the default. Some algorithms default to restart.delay = adaptive. An algorithm's section
+ * must not set a key that is swept for all algorithms, because the two values would conflict. */
 #include <string.h>
 
 #include "sim/base/check.h"
@@ -15,7 +15,8 @@ enum { RUN_AREAS = sizeof run_areas / sizeof run_areas[0] };
 
 /* --- which value holds --- */
 
-/* What an algorithm's section says about the option: its own by its name, others by their full key. */
+/* Finds an option in an algorithm's section. The algorithm's options appear there by name, other options by full
+ * key. */
 static const struct setting *section_setting(const struct experiment *plan, const char *section, enum area area,
                                              const char *name) {
     if (section == NULL || area == AREA_ALGORITHM) {
@@ -48,7 +49,7 @@ const struct setting *plan_setting(const struct experiment *plan, const struct c
 
 static bool is_same(const char *a, const char *b) { return a != NULL && b != NULL && strcmp(a, b) == 0; }
 
-/* What an algorithm's section says about the option of the axis. */
+/* Returns the setting of the axis's option in an algorithm's section, or NULL. */
 static const struct setting *axis_setting(const struct experiment *plan, const char *section, const struct axis *axis) {
     const struct target *target = &axis->target;
     if (target->area != AREA_PROGRAM) {
@@ -58,7 +59,7 @@ static const struct setting *axis_setting(const struct experiment *plan, const c
     return section != NULL ? plan_find(plan, section, key) : NULL;
 }
 
-/* One of its algorithm's section does unless the variant says otherwise. */
+/* An axis such as 2pl.victim also applies to variants of 2pl, unless the variant sets that option itself. */
 bool plan_axis_holds(const struct experiment *plan, const struct axis *axis, const struct candidate *candidate) {
     const struct target *target = &axis->target;
     if (target->area == AREA_EXPERIMENT || target->option == NULL) {
@@ -87,7 +88,7 @@ static bool is_first_of_section(const struct experiment *plan, const struct cand
     return first == candidate;
 }
 
-/* An axis over all algorithms, which one of them has its own idea of. */
+/* Reports each algorithm section that sets a key which is swept for all algorithms. */
 static void check_overrides(struct experiment *plan, const struct axis *axis) {
     for (size_t i = 0; i < plan->candidates.count && axis->target.scope == NULL && axis->target.option != NULL; i++) {
         const struct candidate *candidate = &plan->candidates.items[i];
@@ -109,7 +110,7 @@ static void check_concerns(struct experiment *plan, const struct axis *axis) {
     }
 }
 
-/* --- bases --- */
+/* --- the settings of a candidate --- */
 
 static void *area_values(struct run_spec *spec, void *algorithm_options, void *workload_options, enum area area) {
     switch (area) {
@@ -122,7 +123,7 @@ static void *area_values(struct run_spec *spec, void *algorithm_options, void *w
     }
 }
 
-/* The text has been looked at before. */
+/* Parses a value that has already been validated. */
 static void parse_known(const struct option *option, const char *text, void *values) {
     struct text error = {0};
     bool fits = option_parse(option, text, values, &error);
@@ -193,7 +194,7 @@ static bool has_value(const struct experiment *plan, const struct candidate *can
     return given;
 }
 
-/* True if the candidate's load is sound; the first that is not is told. */
+/* Checks that exactly one of terminals and arrival_rate is set for the candidate. */
 static bool check_load(struct experiment *plan, const struct candidate *candidate) {
     bool closed = has_value(plan, candidate, "terminals"), open = has_value(plan, candidate, "arrival_rate");
     if (closed != open) {
@@ -204,7 +205,7 @@ static bool check_load(struct experiment *plan, const struct candidate *candidat
     if (closed) {
         struct place place = swept != NULL ? swept->place : plain != NULL ? plain->place : plan_whole();
         mistakes_add(&plan->mistakes, place,
-                     "both system.terminals and system.arrival_rate are given; only one can be");
+                     "both system.terminals and system.arrival_rate are given; remove one of them");
     } else {
         mistakes_add(&plan->mistakes, plan_whole(), "neither system.terminals nor system.arrival_rate is given");
     }
@@ -279,7 +280,7 @@ void point_free(struct point *point) {
     *point = (struct point){0};
 }
 
-/* KEY=VALUE, as a shell takes it. */
+/* Adds `before` and KEY=VALUE, quoted for the shell. */
 static void add_argument(const char *before, const char *key, const char *value, struct text *out) {
     struct text word = {0};
     text_add(&word, "%s=%s", key, value);
@@ -310,9 +311,9 @@ void experiment_tell(const struct experiment *experiment, size_t number, struct 
     add_point(experiment, number, " ", out);
 }
 
-/* --- all of it --- */
+/* --- building the candidates --- */
 
-/* Unknown names have been told; nothing is made of them. */
+/* Creates a candidate for each algorithm. Unknown names are skipped; they have been reported already. */
 static void name_candidates(struct experiment *plan, const struct axis *algorithms) {
     for (size_t i = 0; algorithms != NULL && i < algorithms->values.count; i++) {
         struct candidate candidate = name_candidate(plan, algorithms->values.items[i]);

@@ -1,15 +1,15 @@
-/* plan_program.c - a workload that is written in the config: its sections, as they stand at one point of the grid, are
- * handed to the workload as text, entry by entry, and its complaints are put where the text came from.
+/* plan_program.c - compiles a workload that is written in the config. It passes the entries of the sections to the
+ * workload as text, and maps the workload's errors back to lines of the config.
  *
- * Which value an entry has, first that is there: an axis; the section of the variant or of the algorithm, by the full
- * key; the section itself. A key that only an axis or an algorithm's section gives is an entry as well. */
+ * An entry takes its value from the first of these: an axis, the variant's section, the algorithm's section, its own
+ * section. A key need not appear in its own section. */
 #include <string.h>
 
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
 #include "sim/lab/plan.h"
 
-/* Where an entry's value comes from: a setting, an axis, or it is a header. */
+/* The source of an entry, for error messages: a section header, a setting or an axis. */
 struct origin {
     const struct plan_section *section;
     const struct setting *setting;
@@ -36,7 +36,7 @@ bool plan_has_program(const struct experiment *plan) {
     return plan->workload != NULL && plan->workload->compile != NULL;
 }
 
-/* `transaction.transfer` for [transaction transfer]. */
+/* Adds the header in the form used in keys: [transaction transfer] becomes `transaction.transfer`. */
 static void add_dotted(const char *header, struct text *out) {
     size_t word = strcspn(header, " ");
     text_add_bytes(out, header, word);
@@ -71,7 +71,7 @@ static const struct setting *overriding(const struct experiment *plan, const str
     return setting;
 }
 
-/* The axis of that key, if there is one for the candidate. Before there are candidates, any. */
+/* Returns the axis that sweeps this key for the candidate, or NULL. A NULL candidate matches any axis of the key. */
 static const struct axis *sweeping(const struct experiment *plan, const struct candidate *candidate, const char *header,
                                    const char *key) {
     for (size_t i = 0; i < plan->axes.count; i++) {
@@ -110,7 +110,7 @@ static bool has_key(const struct script *script, const char *header, const char 
     return false;
 }
 
-/* The keys of a section that only an axis or an algorithm's section has. */
+/* Adds the section's keys that are set only by an axis or in an algorithm's section. */
 static void add_others(const struct experiment *plan, const struct candidate *candidate, const size_t *positions,
                        const char *header, struct script *script) {
     for (size_t i = 0; i < plan->axes.count; i++) {
@@ -163,7 +163,7 @@ struct complaints {
     const struct script *script;
 };
 
-/* Where a byte of the setting's value stands. */
+/* Returns the line and column of byte `at` of the setting's value. */
 static struct place place_of(const struct setting *setting, size_t at) {
     struct place place = setting->place;
     if (at == WORKLOAD_WHOLE) {

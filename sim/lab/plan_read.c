@@ -71,7 +71,7 @@ static void add_section(struct experiment *plan, const char *header, struct plac
         ((struct plan_section){.area = catalog_area(header, &name), .header = mem_string(header), .place = place}));
 }
 
-/* The algorithm's axis has one name only. */
+/* In [sweep], `experiment.algorithm` is an alias of `algorithm`. */
 static const char *canonical_key(const char *section, const char *key) {
     bool is_long = strcmp(section, "sweep") == 0 && strcmp(key, "experiment.algorithm") == 0;
     return is_long ? "algorithm" : key;
@@ -83,7 +83,7 @@ static void take_entry(struct experiment *plan, const struct ini *ini, const str
     const char *key = canonical_key(section, entry->key);
     struct place place = {.source = source, .line = entry->line};
     const struct setting *old = plan_find(plan, section, key);
-    if (old != NULL && old->place.source == source) { /* two spellings of one key; the same one is ini.c's business */
+    if (old != NULL && old->place.source == source) { /* two spellings of one key; ini.c reports exact duplicates */
         mistakes_add(&plan->mistakes, place, "`%s` is %s already, since line %zu", entry->key,
                      old->area == AREA_SWEEP ? "an axis" : "set", old->place.line);
         return;
@@ -173,7 +173,8 @@ static void add_all_keys(const struct experiment *plan, struct catalog_names *na
     }
 }
 
-/* Is what stands before the dot a section? Then the key alone is wrong, and its owner is what helps. */
+/* Returns true if the key has no section or a known one. The message can then name the section to which the key
+ * belongs. */
 static bool names_section(const struct experiment *plan, const char *key) {
     const char *ignored, *dot = strchr(key, '.');
     char section[KEY_BYTES + 1];
@@ -201,7 +202,7 @@ static bool unknown_key(const struct experiment *plan, const char *key, struct t
     return false;
 }
 
-/* [workload]: the head, then the workload's own. Of an unknown workload every key may be. */
+/* Resolves a key of [workload]. If the workload is unknown, every key is accepted. */
 static bool workload_key(const struct experiment *plan, const char *key, struct target *target) {
     const struct option_table *options = catalog_options(AREA_WORKLOAD, NULL, plan->workload);
     target->option = option_find(&workload_head_options, key);
@@ -236,7 +237,7 @@ bool plan_algorithm_key(const struct experiment *plan, const char *scope, const 
     return true;
 }
 
-/* A key of one of the fixed sections. False without a sentence: it is none of theirs. */
+/* Resolves a key of a section with a fixed name. Returns false if there is no such key. */
 static bool fixed_key(const struct experiment *plan, enum area area, const char *rest, struct target *target) {
     *target = (struct target){.area = area};
     if (area == AREA_WORKLOAD) {
@@ -247,7 +248,8 @@ static bool fixed_key(const struct experiment *plan, enum area area, const char 
     return target->option != NULL;
 }
 
-/* `transaction.transfer.weight`. False without a sentence: it is no key of a section that the workload has. */
+/* Resolves a key in one of the workload's own sections, such as `transaction.transfer.weight`. Returns false if
+ * there is no such key. */
 static bool program_key(const struct experiment *plan, const char *key, struct target *target) {
     const char *dot = strrchr(key, '.');
     char section[KEY_BYTES + 1], word[KEY_BYTES + 1];
@@ -262,7 +264,7 @@ static bool program_key(const struct experiment *plan, const char *key, struct t
     return option != NULL;
 }
 
-/* A variant may be called as a section is (`restart`): then its keys are those that the section does not have. */
+/* A variant may have the name of a fixed section, such as `restart`. The section's keys then take precedence. */
 bool plan_key(const struct experiment *plan, const char *key, struct target *target, struct text *error) {
     if (program_key(plan, key, target)) {
         return true;
@@ -289,7 +291,7 @@ bool plan_key(const struct experiment *plan, const char *key, struct target *tar
                        : unknown_key(plan, key, error);
 }
 
-/* --- all of it --- */
+/* --- reading a request --- */
 
 static void add_source(struct experiment *plan, const char *prefix, const char *name) {
     struct text source = {0};

@@ -1,9 +1,8 @@
-/* plan_several.c - an experiment over several workloads: `name = bank doctors seats`, or `workload.name` in [sweep].
+/* plan_several.c - experiments with several workloads: `name = bank doctors seats`, or `workload.name` in [sweep].
  *
- * Workloads differ in their options, so they are no axis like others: the experiment is a plan for each, one after the
- * other, all made from the same files; in the order of the points the workload is the outermost. A plan reads [workload]
- * and its own [workload NAME] as one section and passes over those of the others. The first plan that --only leaves stands
- * for all of them towards the outside, with the rest in `others`. */
+ * Workloads have different options, so each gets its own plan, built from the same files. The workload acts as the
+ * outermost axis. A plan merges [workload] with its own [workload NAME] and ignores those of other workloads. The
+ * first plan represents the experiment and holds the rest in `others`. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -13,7 +12,7 @@
 
 static const char prefix[] = "workload ";
 
-/* What follows `workload` in a header, or NULL. */
+/* Returns NAME if the header is `workload NAME`, else NULL. */
 static const char *name_in(const char *header) {
     if (strncmp(header, prefix, sizeof prefix - 1) != 0) {
         return NULL;
@@ -49,7 +48,7 @@ static void check_names(struct experiment *plan, struct place place) {
         }
         for (size_t k = 0; k < i; k++) {
             if (strcmp(name, plan->workload_names.items[k]) == 0) {
-                mistakes_add(&plan->mistakes, place, "the workload %s is there twice", name);
+                mistakes_add(&plan->mistakes, place, "the workload %s is listed twice", name);
             }
         }
     }

@@ -1,14 +1,13 @@
-/* plan_workload.c - do the workload's options make sense together, everywhere in the grid?
+/* plan_workload.c - validates the workload's options across the grid before anything runs.
  *
- * The workload itself is asked, before anything runs. Few combinations are all tried; of many, each dimension's values
- * by themselves: the work stays within the number of values. */
+ * Up to WORKLOADS_CHECKED_MAX combinations, all are checked. In larger grids each dimension is checked separately. */
 #include "sim/base/memory.h"
 #include "sim/lab/plan.h"
 
 enum { WORKLOADS_CHECKED_MAX = 2000 };
 
-/* May the workload's options differ along the dimension? Along the algorithms they may if a section says so, and which
- * levels can be asked for does. */
+/* Returns true if the dimension can affect the check. The algorithm can: its section may set workload options, and
+ * it supports only certain isolation levels. */
 static bool varies_workload(const struct experiment *plan, const struct dimension *dimension) {
     for (size_t k = 0; k < dimension->axes.count; k++) {
         enum area area = plan->axes.items[dimension->axes.items[k]].target.area;
@@ -20,7 +19,7 @@ static bool varies_workload(const struct experiment *plan, const struct dimensio
     return false;
 }
 
-/* Says where in the grid it is, by the workload's axes. */
+/* Adds the values of the workload's axes to a message: ` (with workload.rows = 4)`. */
 static void add_where(const struct experiment *plan, const size_t *positions, struct text *out) {
     const char *separator = " (with ";
     for (size_t i = 0; i < plan->axes.count; i++) {
@@ -44,38 +43,40 @@ static void add_planning_workloads(struct text *out) {
     }
 }
 
-/* An algorithm that needs footprints, programs that cannot tell theirs. */
-static bool tells_enough(const struct experiment *plan, const struct point *point, struct text *error) {
+/* Checks that the workload declares its accesses in advance, if the algorithm needs that. */
+static bool declares_accesses(const struct experiment *plan, const struct point *point, struct text *error) {
     const struct run_spec *spec = &point->spec;
     if ((spec->algorithm->flags & CC_NEEDS_PLAN) == 0 || workload_plans(plan->workload, spec->workload_options)) {
         return true;
     }
-    text_add(error, "its programs cannot tell beforehand what they will access%s, as %s needs; those that can: ",
-             plan->workload->plan != NULL ? " with these options" : "", spec->algorithm->name);
+    text_add(
+        error,
+        "%s must know all accesses of a transaction in advance, and this workload does not declare them%s. Choose another algorithm or one of these workloads: ",
+        spec->algorithm->name, plan->workload->plan != NULL ? " with these options" : "");
     add_planning_workloads(error);
     return false;
 }
 
-static void tell_mistake(struct experiment *plan, const size_t *positions, struct text *error) {
+static void report_mistake(struct experiment *plan, const size_t *positions, struct text *error) {
     add_where(plan, positions, error);
     const struct setting *name = plan_find(plan, "workload", "name");
     mistakes_add(&plan->mistakes, name->place, "workload %s: %s", plan->workload->name, text_string(error));
 }
 
-/* Can the algorithm run transactions at the levels that they ask for? Each algorithm that cannot is told of once. */
+/* Reports isolation levels that the workload requests and the algorithm lacks, once for each algorithm. */
 static void check_levels(struct experiment *plan, const size_t *positions, const struct point *point) {
     struct candidate *candidate = &plan->candidates.items[positions[plan->algorithm_axis]];
     unsigned missing = plan->workload->levels(point->workload_options) & ~candidate->ops->levels;
-    if (missing == 0 || candidate->told_of_levels) {
+    if (missing == 0 || candidate->levels_reported) {
         return;
     }
     struct text error = {0};
-    candidate->told_of_levels = true;
+    candidate->levels_reported = true;
     text_add(&error, "some transactions ask for ");
     level_list(missing, &error);
     text_add(&error, ", which %s cannot run; it can run ", candidate->name);
     level_list(candidate->ops->levels, &error);
-    tell_mistake(plan, positions, &error);
+    report_mistake(plan, positions, &error);
     text_free(&error);
 }
 
@@ -84,9 +85,9 @@ static bool check_workload_at(struct experiment *plan, const size_t *positions) 
     struct text error = {0};
     bool sound = plan_point(plan, positions, &point, &error);
     sound = sound && (plan->workload->check == NULL || plan->workload->check(point.workload_options, &error));
-    sound = sound && tells_enough(plan, &point, &error);
+    sound = sound && declares_accesses(plan, &point, &error);
     if (!sound) {
-        tell_mistake(plan, positions, &error);
+        report_mistake(plan, positions, &error);
     } else if (plan->workload->levels != NULL) {
         check_levels(plan, positions, &point);
     }
@@ -101,7 +102,7 @@ static void place_dimension(const struct dimension *dimension, size_t index, siz
     }
 }
 
-/* Every combination along the dimensions that matter, up to the first that makes no sense. */
+/* Checks every combination of the relevant dimensions. Stops at the first invalid one. */
 static void check_combinations(struct experiment *plan, size_t combinations, size_t *positions) {
     for (size_t number = 0; number < combinations; number++) {
         size_t rest = number;
@@ -118,7 +119,7 @@ static void check_combinations(struct experiment *plan, size_t combinations, siz
     }
 }
 
-/* Too many combinations: each dimension by itself, the others at their first value. */
+/* Checks each dimension separately, with the other dimensions at their first value. */
 static void check_one_by_one(struct experiment *plan, size_t *positions) {
     for (size_t i = 0; i < plan->dimensions.count; i++) {
         const struct dimension *dimension = &plan->dimensions.items[i];
@@ -138,7 +139,7 @@ void plan_check_workload(struct experiment *plan) {
     for (size_t i = 0; i < plan->dimensions.count; i++) {
         const struct dimension *dimension = &plan->dimensions.items[i];
         place_dimension(dimension, 0, positions);
-        combinations *= varies_workload(plan, dimension) ? dimension->kept.count : 1; /* bounded by the points */
+        combinations *= varies_workload(plan, dimension) ? dimension->kept.count : 1; /* at most the number of points */
     }
     if (combinations <= WORKLOADS_CHECKED_MAX) {
         check_combinations(plan, combinations, positions);

@@ -1,4 +1,4 @@
-/* planner.c - see the header: sets the search up, lets lanes and workers take turns, and has the answer told. */
+/* planner.c - sets the bounds of a capacity search, runs the search and prints the answer. */
 #include "sim/lab/planner.h"
 
 #include <errno.h>
@@ -16,19 +16,20 @@
 enum {
     TERMINALS_TO = 128,
     CPUS_TO = 64,
-    COMMITS_MOST = 2000000, /* of a run: no rate is tried that makes more */
-    COMMITS_LEAST = 100     /* nor one that makes fewer in the measured window */
+    COMMITS_MOST = 2000000, /* commits per run at the default highest rate */
+    COMMITS_LEAST = 100     /* measured commits at the default lowest rate */
 };
 
 /* --- what is searched --- */
 
-/* The largest number that is tried unless another is asked for: twice what the config has, and at least a usual one. */
+/* Returns the default upper bound for an integer key: twice the config's value, but at least CPUS_TO or
+ * TERMINALS_TO. */
 static double most_whole(const struct planner *planner, const struct run_spec *spec, double terminals) {
     enum planner_variable vary = planner->request->vary;
     double current = planner_value_of(vary, spec);
     double usual = vary == PLANNER_CPUS ? (double)CPUS_TO : (double)TERMINALS_TO;
     if (vary == PLANNER_MPL && terminals > 0) {
-        return terminals; /* a larger one admits no more */
+        return terminals; /* an mpl above the number of terminals has no effect */
     }
     return fmax(usual, 2 * current);
 }
@@ -40,7 +41,7 @@ static void make_rungs(struct planner *planner) {
     planner->rungs[planner->rung_count++] = planner->most;
 }
 
-/* `terminals`: that all points have; 0: an open system, or several numbers. */
+/* `terminals` is the number that all points share. It is 0 if they differ or the system is open. */
 static void set_bounds(struct planner *planner, const struct run_spec *spec, double terminals) {
     const struct planner_request *request = planner->request;
     if (planner_is_whole(planner)) {
@@ -51,7 +52,7 @@ static void set_bounds(struct planner *planner, const struct run_spec *spec, dou
                                   (request->vary == PLANNER_MPL && planner->most == terminals);
         return;
     }
-    bool is_auto = planner->facts->warmup_ns == OPTION_AUTO; /* about as long as the duration, at most */
+    bool is_auto = planner->facts->warmup_ns == OPTION_AUTO; /* assume a warm-up as long as the duration */
     double window_s = (double)planner->facts->duration_ns / 1e9,
            whole_s = window_s + (is_auto ? window_s : (double)planner->facts->warmup_ns / 1e9);
     double current = planner_value_of(PLANNER_ARRIVAL_RATE, spec);
@@ -63,7 +64,8 @@ static void set_bounds(struct planner *planner, const struct run_spec *spec, dou
 static bool bounds_are_sound(const struct planner *planner) {
     const char *key = planner_keys[planner->request->vary];
     if (planner->least > planner->most) {
-        fprintf(stderr, "ccsim: %s: from %g to %g is nothing\n", key, planner->least, planner->most);
+        fprintf(stderr, "ccsim: %s: the range from %g to %g is empty. Change --from or --to\n", key, planner->least,
+                planner->most);
         return false;
     }
     const double values[2] = {planner->least, planner->most};
@@ -95,7 +97,7 @@ static struct experiment *load(const struct experiment_request *request, const c
     return experiment;
 }
 
-/* What the config itself says of the key: 0 if nothing, or not the same at every point. */
+/* Returns the config's value of the varied key, or 0 if it is unset or differs between points. */
 static double current_value(const struct experiment *experiment, enum planner_variable vary) {
     double current = 0;
     for (size_t i = 0; i < experiment_facts(experiment)->points && i < PLANNER_POINTS_MAX; i++) {
@@ -111,7 +113,7 @@ static double current_value(const struct experiment *experiment, enum planner_va
     return current;
 }
 
-/* `2pl workload.hot_rows=4`: the arguments of --only, those of the algorithm by its name alone. */
+/* Adds the point's label, such as `2pl workload.hot_rows=4`. */
 static void add_place(const struct planner *planner, size_t point, struct text *out) {
     static const char only[] = " --only ", algorithm[] = "algorithm=";
     struct text selection = {0};
@@ -129,7 +131,7 @@ static void add_place(const struct planner *planner, size_t point, struct text *
     text_free(&selection);
 }
 
-/* A point for each answer; false if one of them has the key set otherwise, where --set does not reach. */
+/* Creates an answer for each point. Returns false with a message if a point overrides the varied key. */
 static bool open_answers(struct planner *planner, double current) {
     for (size_t i = 0; i < planner->facts->points; i++) {
         struct point point;
@@ -150,7 +152,8 @@ static bool open_answers(struct planner *planner, double current) {
 
 /* --- the search --- */
 
-/* An objective whose metric is empty though transactions committed can never be met. False, and told, if there is one. */
+/* Returns false with a message if an objective's metric is undefined in a run with commits. Such an objective can
+ * never be met. */
 static bool objectives_are_defined(const struct planner *planner) {
     size_t count, commits = 0;
     const struct metric *metrics = metrics_all(&count);
@@ -223,7 +226,7 @@ static void free_parts(struct planner *planner) {
 static enum lab_exit search_and_tell(struct planner *planner, double current) {
     enum lab_exit end = LAB_USAGE;
     if (planner->facts->points > PLANNER_POINTS_MAX) {
-        fprintf(stderr, "ccsim: these are %zu plans in one; at most %d are made: pick some with --only\n",
+        fprintf(stderr, "ccsim: the sweep has %zu points, and a plan can compare at most %d. Pick some with --only\n",
                 planner->facts->points, PLANNER_POINTS_MAX);
     } else if (open_answers(planner, current)) {
         end = search(planner);

@@ -1,24 +1,18 @@
-/* planner.h - capacity planning: how much of something a system carries while it meets an objective.
+/* planner.h - capacity planning: finds the load that a system can carry while it meets given objectives.
  *
- * One key of [system] is varied: the arrival rate, the number of terminals, the admission limit (a connection pool's
- * size) - of which the highest value that meets the objectives is looked for - or the number of CPUs, of which the
- * lowest. Everything else is as the config says; the algorithms and the other axes of its sweep are compared.
+ * The planner varies one key of [system]. It seeks the highest arrival rate, number of terminals or admission limit
+ * that meets the objectives, or the lowest number of CPUs. This value is called the edge. Each point of the config's
+ * sweep gets its own answer. If the objectives also fail at the other end of the range, both ends are reported.
  *
- * An objective may get harder to meet with more load, or easier, or first the one and then the other: the objectives are
- * met in a range of values. Where that does not begin at the lowest (of CPUs: end at the highest), both ends are told.
+ * Each replication is searched separately by bisection, with the same random numbers for every value and algorithm.
+ * Its edge is an independent estimate, so Student's t gives a confidence interval for a rate. The recommended value
+ * met the objectives in every replication, and the reported metrics were measured at that value.
  *
- * Every replication is searched by itself: from a value that meets the objectives and one that does not, the interval
- * between them is halved. The replications have independent streams, the same for every value and every algorithm
- * (common random numbers), so that each gives an independent estimate of the edge: Student's t gives the interval of a
- * rate. The value to plan with is the one that met the objectives in every replication; what is shown of it was measured
- * there.
+ * Two objectives are implicit. The backlog of an open system must not grow. At most 1% of the transactions may give
+ * up, unless an objective names gave_up. A search that reaches its bounds reports this and does not extrapolate.
  *
- * An open system must also keep up: a backlog that grows is a failed objective. So is giving up (restart.max_attempts) by
- * more than one in a hundred transactions, unless an objective speaks of gave_up. Where the search comes to its bounds
- * before it finds an edge it says so: nothing is extrapolated.
- *
- * A run that crashes or is stopped says nothing about the objectives. Its point gets no answer, and no point is
- * recommended. A point at which terminals starve (starvation.h) gets a warning and ranks last. */
+ * If a run crashes or is stopped, its point gets no answer and no point is recommended. A point at which terminals
+ * starve (starvation.h) gets a warning and ranks last. */
 #ifndef CCSIM_LAB_PLANNER_H
 #define CCSIM_LAB_PLANNER_H
 
@@ -32,14 +26,14 @@
 enum planner_variable { PLANNER_ARRIVAL_RATE, PLANNER_TERMINALS, PLANNER_MPL, PLANNER_CPUS, PLANNER_VARIABLES };
 extern const char *const planner_keys[PLANNER_VARIABLES]; /* "system.arrival_rate" */
 
-/* `METRIC < VALUE`, or with <=, >, >=; the value as the metric has it (ms, a share), or with a unit: 50ms, 5%, 100/s. */
+/* `METRIC < VALUE`, or with <=, > or >=. VALUE is a number in the metric's unit, or has a unit: 50ms, 5%, 100/s. */
 struct planner_objective {
     size_t metric; /* index in metrics_all */
     bool below, strict;
     double limit;
-    char *text; /* as it is told */
+    char *text; /* the objective as it is printed */
 };
-/* False with a sentence. Free with planner_objective_free. */
+/* Returns false with a message on failure. Free with planner_objective_free. */
 bool planner_objective_parse(const char *words, struct planner_objective *objective, struct text *error);
 void planner_objective_free(struct planner_objective *objective);
 

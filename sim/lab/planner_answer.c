@@ -1,4 +1,4 @@
-/* planner_answer.c - from the lanes of a point to its answer, and what is measured there. */
+/* planner_answer.c - combines the searches of a point's replications into one answer and collects its metrics. */
 #include <math.h>
 #include <string.h>
 
@@ -8,8 +8,8 @@
 #include "sim/lab/planner_parts.h"
 #include "sim/lab/statistics.h"
 
-/* Of a rate: the t interval of the lanes' edges. A lane whose search ended at the upper bound counts as that: the answer is
- * open then. */
+/* Estimates a rate as the mean of the lanes' edges, with a t interval. A lane that reached the upper bound
+ * contributes that bound. */
 static void estimate_rate(const double *edges, size_t count, struct answer *answer) {
     double half_width = count > 1 ? statistics_half_width95(edges, count) : 0;
     answer->estimate = statistics_mean(edges, count);
@@ -17,7 +17,7 @@ static void estimate_rate(const double *edges, size_t count, struct answer *answ
     answer->high = answer->estimate + half_width;
 }
 
-/* Of a whole number: from the lowest to the highest edge of a lane. */
+/* For an integer key, the interval spans the lowest to the highest edge of the lanes. */
 static void estimate_whole(const double *edges, size_t count, struct answer *answer) {
     answer->low = answer->high = edges[0];
     for (size_t i = 1; i < count; i++) {
@@ -32,7 +32,7 @@ static bool is_safer(const struct planner *planner, double first, double second)
     return planner_wants_least(planner) ? first > second : first < second;
 }
 
-/* Takes in what a lane found; gives its edge. */
+/* Merges a lane's result into the answer. Returns the lane's edge. */
 static double join(const struct planner *planner, const struct lane *lane, bool is_first, struct answer *answer) {
     bool least = planner_wants_least(planner);
     struct edge edge = lane_edge(lane, !least), other = lane_edge(lane, least);
@@ -40,7 +40,7 @@ static double join(const struct planner *planner, const struct lane *lane, bool 
     answer->found_once = answer->found_once || lane->found;
     answer->open_end = answer->open_end || (lane->found && edge.outside == 0 && !planner->nothing_beyond);
     if (is_first || is_safer(planner, edge.inside, answer->value)) {
-        answer->value = edge.inside; /* what met the objectives in all of them */
+        answer->value = edge.inside; /* the most cautious edge of all lanes */
     }
     if (other.outside > 0 && (answer->other_end == 0 || is_safer(planner, answer->other_end, other.inside))) {
         answer->other_end = other.inside;
@@ -61,7 +61,7 @@ void planner_estimate(struct planner *planner, struct answer *answer) {
         }
     }
     if (answer->other_end > 0 && is_safer(planner, answer->value, answer->other_end)) {
-        answer->found = false; /* where one replication meets them no more, another does not yet */
+        answer->found = false; /* the replications' ranges do not overlap */
     }
     answer->other_end = answer->found ? answer->other_end : 0;
     if (answer->found && planner_is_whole(planner)) {
@@ -161,7 +161,7 @@ static struct rung rung_of(const struct planner *planner, size_t point, double v
 
 static double power(const struct rung *rung) { return rung->throughput / rung->response_ms; }
 
-/* What the system cannot keep up with has no value, and is less than any. */
+/* Returns value > than. NaN, which an overloaded system gives, is less than any number. */
 static bool is_more(double value, double than) { return value > than || (isnan(than) && !isnan(value)); }
 
 static void measure_rungs(const struct planner *planner, struct answer *answer) {

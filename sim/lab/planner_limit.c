@@ -1,7 +1,6 @@
-/* planner_limit.c - the bottlenecks of an answer, the worst first: by the time that they cost a committed transaction.
+/* planner_limit.c - ranks the bottlenecks of an answer by the time that they cost per commit.
  *
- * The parts overlap - an aborted attempt had waited, too - so they do not add up to the response time; each says what is
- * lost there. */
+ * The times overlap, because an aborted attempt may also have waited. So they do not add up to the response time. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,10 +11,10 @@
 #include "sim/lab/metrics.h"
 #include "sim/lab/planner_parts.h"
 
-#define NAMED_FROM .2  /* a row that at least so much of the waiting goes to is named */
-#define SHOWN_FROM .01 /* of the mean response: less is not worth mentioning */
+#define NAMED_FROM .2  /* name a row if it causes at least this share of the waits for rows */
+#define SHOWN_FROM .01 /* omit bottlenecks below this share of the mean response time */
 
-/* What the replications at the answer's value lost, all together. */
+/* The lost time at the answer's value, summed over the replications. */
 struct losses {
     struct toll toll;
     double commits, admission_ms, response_ms;
@@ -62,11 +61,11 @@ static void add_rows(const struct losses *losses, struct answer *answer) {
         snprintf(limit->name, sizeof limit->name, "wait for row %lld of %s (%.0f%% of all waits for rows)",
                  (long long)row->key, row->table, 100 * share);
     } else {
-        snprintf(limit->name, sizeof limit->name, "wait for rows, none of which stands out");
+        snprintf(limit->name, sizeof limit->name, "wait for rows (no single hot row)");
     }
 }
 
-/* The reason that most attempts were aborted for. */
+/* Adds the time lost to aborts and restart delays, labelled with the most frequent abort reason. */
 static void add_aborts(const struct losses *losses, struct answer *answer) {
     double lost_ns = (double)losses->toll.aborted_ns + (double)losses->toll.delay_ns;
     struct limit *limit = add_limit(losses, answer, LIMIT_ABORTS, lost_ns);
@@ -104,7 +103,7 @@ static int by_loss(const void *left, const void *right) {
     return (a < b) - (a > b);
 }
 
-/* Who looks for an admission limit puts the waiting there on purpose: it is told last. */
+/* Moves the admission queue to the end of the list. If mpl is varied, waiting there is intended. */
 static void put_admission_last(struct answer *answer) {
     for (size_t i = 0; i + 1 < answer->limit_count; i++) {
         if (answer->limits[i].kind == LIMIT_ADMISSION) {

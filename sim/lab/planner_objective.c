@@ -1,4 +1,4 @@
-/* planner_objective.c - objectives: read, and held against what came out. */
+/* planner_objective.c - parses objectives and checks results against them. */
 #include <math.h>
 #include <string.h>
 
@@ -24,7 +24,7 @@ static size_t metric_named(const char *name, struct text *error) {
     return count;
 }
 
-/* As the metric has it: 50 and 50ms, 0.05 and 5%, 100 and 100/s. */
+/* Parses a limit with or without the metric's unit: 50 or 50ms, 0.05 or 5%, 100 or 100/s. */
 static bool parse_limit(const char *words, const char *unit, double *limit) {
     int64_t duration_ns;
     if (text_parse_number(words, limit)) {
@@ -58,7 +58,7 @@ static bool parse_parts(char *words, struct planner_objective *objective, struct
     const char *unit = metrics[objective->metric].unit;
     if (!parse_limit(limit, unit, &objective->limit)) {
         bool known = strcmp(unit, "ms") == 0 || strcmp(unit, "share") == 0 || strcmp(unit, "commits/s") == 0;
-        text_add(error, "`%s' is no value of %s%s%s%s", limit, name, known ? " (" : "", known ? unit : "",
+        text_add(error, "`%s' is not a value of %s%s%s%s", limit, name, known ? " (" : "", known ? unit : "",
                  known ? ")" : "");
         return false;
     }
@@ -89,7 +89,7 @@ bool planner_objective_parse(const char *words, struct planner_objective *object
 
 void planner_objective_free(struct planner_objective *objective) { mem_free(objective->text); }
 
-/* What is not defined, such as a percentile of no commits, meets no objective. */
+/* An undefined value (NaN), such as a percentile without commits, meets no objective. */
 bool objective_holds(const struct planner_objective *objective, double value) {
     if (objective->below) {
         return objective->strict ? value < objective->limit : value <= objective->limit;

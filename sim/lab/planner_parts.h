@@ -1,8 +1,8 @@
-/* planner_parts.h - what the parts of the planner share.
+/* planner_parts.h - the state shared by the planner*.c files.
  *
- * probes   runs that were made: at a point of the experiment, a value of the key that is varied, and a replication.
- * lanes    one for each point and replication: the search for its edge.
- * answers  one for each point: what its lanes found, and what was measured there. */
+ * - A probe is one run, for one point, replication and value of the varied key.
+ * - A lane is the search for one point and replication.
+ * - An answer combines the lanes of one point. */
 #ifndef CCSIM_LAB_PLANNER_PARTS_H
 #define CCSIM_LAB_PLANNER_PARTS_H
 
@@ -17,14 +17,14 @@ enum { PLANNER_METRICS_MAX = 128, PLANNER_LIMITS_MAX = 8, PLANNER_RUNGS_MAX = 24
 enum probe_end {
     PROBE_OK,
     PROBE_SATURATED, /* an open system whose backlog grew without end */
-    PROBE_REFUSED,   /* it could not go on, by its own doing */
+    PROBE_REFUSED,   /* the simulator stopped the run */
     PROBE_LOST       /* its worker died */
 };
 
-/* What a worker answers: plain bytes between a program and its own fork. */
+/* The result of a probe. A worker is a fork of this process, so it sends the struct as raw bytes. */
 struct probe_outcome {
     enum probe_end end;
-    bool broken;                         /* a promise, or an audit that is one */
+    bool broken;                         /* the run violated a promised isolation level or invariant */
     bool keeps_up;                       /* the backlog did not grow, and few gave up */
     double metrics[PLANNER_METRICS_MAX]; /* in the order of metrics_all */
     struct toll toll;
@@ -48,16 +48,17 @@ struct lane {
     uint64_t replication;
     VECTOR(struct trial) tried; /* from the lowest value to the highest */
     bool found;                 /* some trial meets the objectives */
-    size_t first, last;         /* the trials between which they are met; while there are none the closest, twice */
-    double next;                /* to be tried; 0: all is known */
+    size_t first, last;         /* range of trials that meet the objectives; if none does, the closest trial */
+    double next;                /* the next value to try; 0: the search is finished */
 };
 
-/* An end of what a lane found: the last value inside, and the next that was tried beyond; 0: there is none. */
+/* One end of the range that meets the objectives: the last value inside, and the nearest tried value outside (0 if
+ * none). */
 struct edge {
     double inside, outside;
 };
 
-/* A place where time is lost, per committed transaction; when it is gone, at most so much is gained. */
+/* A bottleneck, with the time that it costs per committed transaction. */
 enum limit_kind { LIMIT_ROWS, LIMIT_ELSEWHERE, LIMIT_STATION, LIMIT_ADMISSION, LIMIT_ABORTS };
 struct limit {
     enum limit_kind kind;
@@ -77,21 +78,21 @@ struct rung {
 struct answer {
     size_t point;
     char *algorithm;
-    struct text place; /* `2pl workload.hot_rows=4` */
-    bool found;        /* some value meets the objectives in every replication */
-    bool found_once;   /* in one, at least */
-    bool open_end;     /* and no higher (of CPUs: lower) one that was tried fails: the search ended at its bounds */
+    struct text place;                   /* `2pl workload.hot_rows=4` */
+    bool found;                          /* some value meets the objectives in every replication */
+    bool found_once;                     /* some value meets them in at least one replication */
+    bool open_end;                       /* the search reached its bound without finding the edge */
     double estimate, low, high;          /* of the edge; low = high where there is no interval */
-    double value;                        /* to plan with: where the following was measured */
-    double other_end;                    /* from where on (of CPUs: up to where) they are met; 0: from the start */
-    double current;                      /* what the config says, 0: nothing, or several values */
+    double value;                        /* the recommended value, at which `metrics` were measured */
+    double other_end;                    /* lowest value that meets the objectives (CPUs: highest); 0: no such limit */
+    double current;                      /* the value in the config; 0 if there is none or several */
     double metrics[PLANNER_METRICS_MAX]; /* means */
     size_t binding;                      /* the objective with the least margin */
     struct limit limits[PLANNER_LIMITS_MAX];
     size_t limit_count;
-    struct rung rungs[PLANNER_RUNGS_MAX]; /* of whole numbers */
+    struct rung rungs[PLANNER_RUNGS_MAX]; /* only if the varied key is an integer */
     size_t rung_count, peak, knee; /* rungs of the most throughput, and of the most throughput per response time */
-    struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the same to fit a law to */
+    struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the rungs as input for usl_fit */
     bool fitted;
     struct usl usl;
     size_t failed_runs;           /* runs that crashed or were stopped; with any of them, `found` is false */
@@ -103,8 +104,8 @@ struct planner {
     const struct planner_request *request;
     const struct experiment *experiment; /* with the varied key at `start` */
     const struct experiment_facts *facts;
-    double start, least, most; /* rates: where the search begins; the bounds */
-    bool nothing_beyond;       /* the bound that the search goes towards is that of the thing itself */
+    double start, least, most; /* the first value and the bounds of the search */
+    bool nothing_beyond;       /* the bound is natural: one CPU, or an mpl that admits all terminals */
     double rungs[PLANNER_RUNGS_MAX];
     size_t rung_count;
     struct {
@@ -137,7 +138,7 @@ static inline bool planner_wants_least(const struct planner *planner) { return p
 /* Sets the varied key. */
 void planner_put(enum planner_variable vary, double value, struct run_spec *spec);
 double planner_value_of(enum planner_variable vary, const struct run_spec *spec); /* 0: not given, or a profile */
-/* The arguments of --only that select the point, but for the varied key, which has one value there if it is an axis. */
+/* Adds the --only arguments that select the point, leaving out the varied key. */
 void planner_add_selection(const struct planner *planner, size_t point, struct text *out);
 /* Asks for a probe, if there is none yet. */
 void planner_ask(struct planner *planner, size_t point, uint64_t replication, double value);
@@ -148,32 +149,33 @@ const struct probe *planner_find(const struct planner *planner, size_t point, ui
 /* --- planner_objective.c --- */
 
 bool planner_meets(const struct planner *planner, const struct probe_outcome *outcome);
-/* How close it came: the least margin of an objective; minus infinity if it did not keep up. */
+/* Returns the smallest objective_margin of the run, or minus infinity if the system did not keep up. */
 double planner_margin(const struct planner *planner, const struct probe_outcome *outcome);
 /* Is there an objective with > or >=? */
 bool planner_asks_for_more(const struct planner *planner);
 bool objective_holds(const struct planner_objective *objective, double value);
-/* How far the value is from the limit, as a share of it; negative: beyond; minus infinity: not defined. */
+/* Returns the relative distance of `value` from the limit: negative if it violates the limit, minus infinity if it
+ * is undefined. */
 double objective_margin(const struct planner_objective *objective, double value);
 
 /* --- planner_search.c --- */
 
 void planner_open_lanes(struct planner *planner);
-/* Asks for what the lanes want to know next; false: all are done. */
+/* Requests the next probe of each lane. Returns false if all lanes are finished. */
 bool planner_ask_lanes(struct planner *planner);
-/* Takes in what was computed. */
+/* Records the computed probes in their lanes and chooses the next values. */
 void planner_advance_lanes(struct planner *planner);
 struct edge lane_edge(const struct lane *lane, bool upper);
 
 /* --- planner_answer.c --- */
 
 void planner_estimate(struct planner *planner,
-                      struct answer *answer); /* from the lanes; asks for what is to be shown */
+                      struct answer *answer); /* combines the lanes; requests probes at the result */
 void planner_measure(struct planner *planner, struct answer *answer);
 
 /* --- planner_limit.c --- */
 
-/* Where time is lost at the answer's value, the worst first. */
+/* Finds the bottlenecks at the answer's value, the largest first. */
 void planner_find_limits(const struct planner *planner, struct answer *answer);
 
 /* --- planner_report.c, planner_json.c --- */
@@ -182,7 +184,8 @@ const struct answer *
 planner_best(const struct planner *planner);             /* NULL: nothing meets the objectives, or a run failed */
 bool planner_is_complete(const struct planner *planner); /* no run crashed or was stopped */
 void planner_add_value(const struct planner *planner, double value, struct text *out); /* "98.2/s", "12 CPUs" */
-double planner_headroom(const struct planner *planner, const struct answer *answer);   /* NAN: compared with nothing */
+/* NAN without an answer or a configured value */
+double planner_headroom(const struct planner *planner, const struct answer *answer);
 void planner_add_sentence(const struct planner *planner, struct text *out);
 void planner_add_report(const struct planner *planner, size_t width, struct text *out);
 void planner_add_json(const struct planner *planner, struct text *out);

@@ -1,4 +1,4 @@
-/* planner_probe.c - the runs that the planner looks at, a batch at a time on all processors. */
+/* planner_probe.c - computes the planner's runs in parallel batches. */
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -66,16 +66,16 @@ void planner_ask(struct planner *planner, size_t point, uint64_t replication, do
 
 /* --- in a worker --- */
 
-/* How many times the longest response time may be exceeded before it is certain that the objective is missed: of an
- * exponential one, whose mean is the limit, 2 in 10^9 are twenty times as long; of one whose p99 is the limit, 1 in 10^10 five
- * times. */
+/* Returns the multiple of a response time limit beyond which the objective is almost certainly missed. With
+ * exponential response times, 2 in 10^9 exceed 20 times the mean, and 1 in 10^10 exceeds 5 times the 99th
+ * percentile. */
 static double patience_of(const char *metric) {
     bool is_tail = strcmp(metric, "response_p99_ms") == 0 || strcmp(metric, "response_max_ms") == 0;
     return is_tail ? 5 : 20;
 }
 
-/* No more can be under way in an open system that is to meet the objectives: by Little's law, what arrives within the
- * time that they have patience for (10 s where they are silent), and some. */
+/* Returns the number of live transactions at which an open system is stopped as overloaded. By Little's law, it is
+ * the arrival rate times the longest plausible response time (at most 10 s), plus a reserve. */
 static uint64_t live_max(const struct planner *planner, const struct run_spec *spec) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
@@ -91,7 +91,7 @@ static uint64_t live_max(const struct planner *planner, const struct run_spec *s
     return (uint64_t)fmin(200 + rate * patience_ms / 1e3, 1e6);
 }
 
-/* Does an objective say how many may give up? */
+/* Returns true if an objective sets its own limit on gave_up. */
 static bool allows_giving_up(const struct planner *planner) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
@@ -103,8 +103,8 @@ static bool allows_giving_up(const struct planner *planner) {
     return false;
 }
 
-/* Not if more than 1% of those that ended gave up, unless an objective speaks of that; nor if the backlog grew by more than
- * 1% of the arrivals and more than chance makes it. */
+/* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up. The
+ * backlog may grow by at most 1% of the arrivals plus random variation. */
 static bool keeps_up(const struct planner *planner, const struct run_spec *spec, const struct run_result *result) {
     double ended = (double)(result->commits + result->rollbacks + result->gave_up);
     if ((double)result->gave_up > .01 * ended && !allows_giving_up(planner)) {
@@ -154,7 +154,8 @@ static void summarize(const struct planner *planner, const struct run_spec *spec
     outcome->toll = *result->toll;
 }
 
-/* The outcome, then the sentence of what was refused or broken. */
+/* Runs a probe. The reply is a struct probe_outcome, followed by a message if the run was stopped or broke a
+ * promise. */
 static void simulate(void *context, size_t job, struct text *out) {
     const struct planner *planner = context;
     const struct probe *probe = &planner->probes.items[planner->first_new + job];
@@ -251,6 +252,6 @@ enum lab_exit planner_compute(struct planner *planner) {
         fprintf(stderr, "ccsim: cannot start a worker process: %s\n", strerror(failure));
         return LAB_INCOMPLETE;
     }
-    fprintf(stderr, "ccsim: interrupted; a plan has no answer before its end\n");
+    fprintf(stderr, "ccsim: interrupted before the search had an answer\n");
     return LAB_INTERRUPTED;
 }

@@ -1,5 +1,5 @@
-/* planner_report.c - the answer for people: one sentence, the table of what was compared, the bottlenecks in order, and of
- * whole numbers the sweep with the law fitted to it. */
+/* planner_report.c - prints the planner's answer: a summary sentence, a table of the points and their bottlenecks.
+ * For an integer key it adds the sweep and the fitted scalability law. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -13,7 +13,7 @@
 #include "sim/lab/statistics.h"
 
 enum { SHOWN_DIGITS = 4, LIST_INDENT = 4 };
-#define WIDE .1 /* of an edge: an interval that is wider is worth a warning */
+#define WIDE .1 /* warn if the interval is wider than this share of the estimate */
 
 /* --- words --- */
 
@@ -50,7 +50,7 @@ static void add_objectives(const struct planner *planner, struct text *out) {
     }
 }
 
-/* Does an objective before this one speak of the same metric? A range has two: what is above 50% and below 60%. */
+/* Returns true if an earlier objective has the same metric, as with a lower and an upper limit. */
 static bool is_repeated(const struct planner *planner, size_t objective) {
     const struct planner_objective *all = planner->request->objectives;
     size_t first = 0;
@@ -64,7 +64,8 @@ static bool is_repeated(const struct planner *planner, size_t objective) {
 
 static bool starves(const struct answer *answer) { return answer->starvation.kind != STARVATION_NONE; }
 
-/* Does the first carry more than the second? Of CPUs: does it need fewer? Of admission limits: is there more throughput? */
+/* Ranks two answers. An answer without starvation wins. Then the higher load wins, or fewer CPUs, or for mpl the
+ * higher peak throughput. */
 static bool is_better(const struct planner *planner, const struct answer *first, const struct answer *second) {
     if (starves(first) != starves(second)) {
         return starves(second);
@@ -97,8 +98,8 @@ const struct answer *planner_best(const struct planner *planner) {
     return planner_is_complete(planner) ? best_but(planner, NULL) : NULL;
 }
 
-/* Of what a system carries, how much more than the config's; of the CPUs it needs, how much more than these the config has:
- * what is below 0 is missing. */
+/* Returns the spare capacity of the configured system as a share. It is negative if the config has too much load or
+ * too few CPUs. */
 double planner_headroom(const struct planner *planner, const struct answer *answer) {
     if (!answer->found || answer->current <= 0) {
         return (double)NAN;
@@ -109,7 +110,7 @@ double planner_headroom(const struct planner *planner, const struct answer *answ
 
 static void add_interval(const struct planner *planner, const struct answer *answer, struct text *out) {
     if (answer->open_end) {
-        text_add(out, " (the search ended there: %s goes on)",
+        text_add(out, " (the search ended there: extend it with %s)",
                  planner->request->vary == PLANNER_CPUS ? "--from" : "--to");
     } else if (!planner_is_whole(planner) && planner->facts->replications > 1) {
         text_add(out, " (the edge is at ");
@@ -128,8 +129,8 @@ static void add_interval(const struct planner *planner, const struct answer *ans
     }
 }
 
-/* "carries 98.2 transactions a second"; what does not hold from the start has two ends: "meets the objective with 60.1 to
- * 98.2 transactions a second". */
+/* Adds a phrase such as "2pl carries 98.2 transactions a second". If the objectives fail on both sides, it gives the
+ * range: "2pl meets the objective with 60.1 to 98.2 transactions a second". */
 static void add_carries(const struct planner *planner, const struct answer *answer, struct text *out) {
     static const char *const verbs[PLANNER_VARIABLES] = {"carries", "serves", "meets the objective with", "needs"};
     enum planner_variable vary = planner->request->vary;
@@ -147,7 +148,7 @@ static void add_carries(const struct planner *planner, const struct answer *answ
     add_interval(planner, answer, out);
 }
 
-/* "2pl with 111 transactions a second (throughput_tps = 110.9)". */
+/* Adds the value that came closest: "2pl with 111 transactions a second (throughput_tps = 110.9)". */
 static void add_closest(const struct planner *planner, const struct answer *answer, struct text *out) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
@@ -225,7 +226,7 @@ static void add_recommendation(const struct planner *planner, struct text *out) 
     if (best->limit_count > 0) {
         text_add(out, "; the limit is the %s, ", best->limits[0].name);
         add_number(best->limits[0].ms, out);
-        text_add(out, " ms a commit");
+        text_add(out, " ms per commit");
     } else {
         text_add(out, "; nothing queues or waits there");
     }
@@ -237,7 +238,7 @@ static void add_recommendation(const struct planner *planner, struct text *out) 
         text_add(out, "; next, ");
         add_carries(planner, next, out);
     } else if (planner->answers.count > 1) {
-        text_add(out, "; nothing else meets that");
+        text_add(out, "; no other point meets the objective");
     }
     text_add(out, ".");
 }
@@ -268,14 +269,14 @@ static void flush_prose(struct text *prose, size_t indent, size_t width, struct 
     text_free(prose);
 }
 
-/* Has the objective's metric a column of its own? */
+/* Returns true if the objective's metric needs an extra column in the table. */
 static bool has_column(const struct planner *planner, size_t objective) {
     size_t count, metric = planner->request->objectives[objective].metric;
     const char *name = metrics_all(&count)[metric].name;
     return strcmp(name, "throughput_tps") != 0 && strcmp(name, "abort_rate") != 0 && !is_repeated(planner, objective);
 }
 
-/* Is there an answer that does not hold from the start? */
+/* Returns true if some answer has both a lower and an upper limit. */
 static bool shows_other_end(const struct planner *planner) {
     bool any = false;
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -344,7 +345,7 @@ static void add_edge(const struct planner *planner, const struct answer *answer,
 
 static const char *limit_of(const struct answer *answer) {
     if (!answer->found) {
-        return answer->failed != NULL ? "unknown: runs failed" : "not met even there";
+        return answer->failed != NULL ? "unknown: runs failed" : "objective not met";
     }
     if (starves(answer)) {
         return starvation_fact(answer->starvation.kind);
@@ -373,7 +374,7 @@ static void add_row(const struct planner *planner, const struct answer *answer, 
     text_free(&scratch);
 }
 
-/* Of what is too uncertain to plan with. */
+/* Warns about the first answer whose confidence interval is too wide. */
 static void add_warning(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
@@ -403,7 +404,7 @@ static void add_limits(const struct answer *answer, struct text *out) {
 
 /* --- the sweep and its law --- */
 
-/* Without the last bits of a zero. */
+/* Turns rounding noise around zero into 0. */
 static double tidy(double value) { return fabs(value) < 1e-9 ? 0 : value; }
 
 static void add_law(const struct answer *answer, struct text *out) {
@@ -413,7 +414,7 @@ static void add_law(const struct answer *answer, struct text *out) {
         return;
     }
     if (isnan(answer->rungs[answer->peak].throughput)) {
-        text_add(out, "  %s: keeps up at none of them\n", text_string(&answer->place));
+        text_add(out, "  %s: overloaded at every value that was tried\n", text_string(&answer->place));
         return;
     }
     text_add(out, "  %s: most throughput, ", text_string(&answer->place));
@@ -471,7 +472,7 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
 
 void planner_add_report(const struct planner *planner, size_t width, struct text *out) {
     const struct experiment_facts *facts = planner->facts;
-    char warmup[64] = "a warm-up as pilots find it";
+    char warmup[64] = "an automatic warm-up";
     if (facts->warmup_ns != OPTION_AUTO) {
         snprintf(warmup, sizeof warmup, "%g s of warm-up", (double)facts->warmup_ns / 1e9);
     }
@@ -489,7 +490,7 @@ void planner_add_report(const struct planner *planner, size_t width, struct text
     flush_prose(&prose, 0, width, out);
     grid_rows_end(&table, width, out);
     add_warning(planner, &prose);
-    text_add(&prose, "\nTime lost a commit where one would plan, the worst first (the parts overlap):\n");
+    text_add(&prose, "\nTime lost per commit at the planned value, largest first (the parts overlap):\n");
     flush_prose(&prose, 0, width, out);
     for (size_t i = 0; i < planner->answers.count; i++) {
         add_limits(&planner->answers.items[i], &prose);

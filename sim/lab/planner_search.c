@@ -1,18 +1,14 @@
-/* planner_search.c - the search for the edges, one lane for each point and replication.
+/* planner_search.c - searches for the values at which the objectives stop being met. Each point and replication has
+ * its own search (lane), whose next value depends only on its earlier trials.
  *
- * A lane keeps what it has tried in order, and what it tries next follows from that alone:
+ * 1. For an integer key, try all rungs: values that double from the lower bound. The scalability law is fitted to
+ *    them. For a rate, halve the start value until the objectives are met.
+ * 2. If no trial meets them, a value between two trials still may. The margin of the worst objective has a single
+ *    peak, provided that each objective's margin has. So bisect on both sides of the trial with the best margin.
+ * 3. Once a trial meets them, double or halve until a value fails. Then bisect, for a rate to a width of 0.5%. Find
+ *    the requested end of the range first, then the other end.
  *
- *   at first       whole numbers: all rungs of a ladder of powers of two, which is also a sweep to fit a law to. Rates: the
- *                  start, halved while nothing meets the objectives.
- *   nothing met    they may be met above the lowest rate, or between two rungs: where one objective is met already and
- *                  another still is. How close a value comes is the margin of the objective that is missed the most. As a
- *                  function of the value it has one summit if each objective gets easier, harder, or first the one and then
- *                  the other; so the search halves the intervals on both sides of the closest value.
- *   something met  from there outwards, rates doubled or halved, to a value that fails; then the interval between the two is
- *                  halved, that of rates until it is 0.5% wide. The edge that is looked for comes first, then, in the same
- *                  way, the other end: from where on the objectives are met.
- *
- * Invariant: `first` to `last` of a lane met the objectives, and their neighbours did not. */
+ * Invariant: if `found` is set, the trials `first` to `last` meet the objectives, and their neighbours do not. */
 #include <math.h>
 
 #include "sim/base/check.h"
@@ -21,8 +17,8 @@
 #include "sim/lab/statistics.h"
 
 enum { RATE_DIGITS = 4, AROUND = 2 };
-#define RATE_WIDTH .005 /* of the interval that a rate's edge is left in */
-#define HOPE       2    /* a summit rises above the closest value by no more than this times what changes AROUND that */
+#define RATE_WIDTH .005 /* relative width at which the bisection of a rate stops */
+#define HOPE       2    /* assumed limit on the margin's gain, as a multiple of its change over AROUND trials */
 
 void planner_open_lanes(struct planner *planner) {
     for (uint64_t replication = 1; replication <= (uint64_t)planner->facts->replications; replication++) {
@@ -59,7 +55,7 @@ struct edge lane_edge(const struct lane *lane, bool upper) {
     return (struct edge){tried[lane->first].value, lane->first == 0 ? 0 : tried[lane->first - 1].value};
 }
 
-/* The trial that came closest to the objectives; of equals the one that asks less of the system. */
+/* Returns the trial with the best margin. A tie goes to the lower load or to more CPUs. */
 static size_t closest_of(const struct planner *planner, const struct lane *lane) {
     const struct trial *tried = lane->tried.items;
     size_t best = 0;
@@ -70,7 +66,7 @@ static size_t closest_of(const struct planner *planner, const struct lane *lane)
     return best;
 }
 
-/* Finds the lowest trials in a row that meet the objectives. */
+/* Sets `first` and `last` to the lowest range of consecutive trials that meet the objectives. */
 static void survey(const struct planner *planner, struct lane *lane) {
     const struct trial *tried = lane->tried.items;
     size_t count = lane->tried.count, i = 0;
@@ -96,7 +92,7 @@ static void take_in(const struct planner *planner, struct lane *lane, double val
     survey(planner, lane);
 }
 
-/* --- what is tried next; 0: nothing --- */
+/* --- choosing the next value; 0 means that there is none --- */
 
 static double round_rate(double rate) { return statistics_round(rate, RATE_DIGITS); }
 
@@ -114,13 +110,13 @@ static double outwards(const struct planner *planner, double value, bool up) {
     return next != value ? next : 0;
 }
 
-/* Halfway to the next value that was tried; outwards if there is none. */
+/* Returns a value halfway from the edge to the next trial. Without such a trial, doubles or halves the edge. */
 static double beside(const struct planner *planner, const struct lane *lane, bool up) {
     struct edge edge = lane_edge(lane, up);
     if (edge.outside > 0) {
         return between(planner, edge.inside, edge.outside);
     }
-    /* What is to stay below a limit does so at a lower rate, too: no need to look. */
+    /* An upper limit that is met is assumed to be met at lower rates too. */
     return up || planner_asks_for_more(planner) ? outwards(planner, edge.inside, up) : 0;
 }
 
@@ -135,8 +131,8 @@ static bool has_hope(const struct lane *lane, const struct trial *neighbour) {
     return isinf(neighbour->margin) || -margin <= HOPE * (margin - least);
 }
 
-/* While nothing meets the objectives: down to the lowest rate, up again as long as that is no step away from them, and then
- * to the side of the closest value where there is more room. */
+/* Chooses the next value while no trial meets the objectives. It goes down to the lower bound, then up while the
+ * margin does not worsen. Then it bisects the wider gap next to the best trial. */
 static double seek(const struct planner *planner, const struct lane *lane) {
     const struct trial *lowest = lane->tried.items, *highest = lowest + lane->tried.count - 1;
     const struct trial *closest = lowest + lane->first;

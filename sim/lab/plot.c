@@ -1,4 +1,4 @@
-/* plot.c - see the header. The pictures themselves are picture.c's. */
+/* plot.c - loads a results folder and draws its figures with drawing.h and picture.h. */
 #include "sim/lab/plot.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@
 
 const char *const plot_formats[] = {"svg", "png", "pdf", NULL};
 
-/* A file of the folder, read when the first figure wants it. */
+/* A CSV file of the folder, loaded on first use. */
 struct data {
     char *content;
     struct drawing_data parts;

@@ -1,4 +1,4 @@
-/* progress.c - see the header. */
+/* progress.c - the progress line on stderr. */
 #include "sim/lab/progress.h"
 
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include <time.h>
 
 struct progress {
-    bool on, shown; /* is there a line to be cleared? */
+    bool on, shown; /* enabled; a line is on the screen */
     size_t total;
     struct timespec began, last;
 };
@@ -17,7 +17,7 @@ void progress_start(struct progress *progress, size_t total, bool quiet);
 void progress_show(struct progress *progress, size_t settled); /* at most five times a second */
 void progress_clear(struct progress *progress);                /* before anything else is printed */
 
-/* Seconds since `began` on the clock that only goes forward. */
+/* Returns the seconds since `began` on the monotonic clock. */
 double progress_seconds_since(const struct timespec *began);
 
 #endif

@@ -1,5 +1,5 @@
-/* report.c - see the header. Numbers of a column share their decimals, so that the eye can compare magnitudes; a blank
- * line stands where the slowest-moving axis moves. */
+/* report.c - formats the summary table. All numbers in a column have the same decimals. A blank line separates the
+ * values of the axis that changes least often. */
 #include "sim/lab/report.h"
 
 #include <math.h>
@@ -14,7 +14,7 @@
 #include "sim/lab/starvation.h"
 #include "sim/lab/table.h"
 
-/* spread: of the number before it; count: a number that is shown only if it is not 0 everywhere */
+/* KIND_SPREAD is the half-width of the previous column. A KIND_COUNT column is hidden if all its values are 0. */
 enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT };
 
 struct sheet {
@@ -24,7 +24,7 @@ struct sheet {
     struct grid grid;
 };
 
-/* What is shown behind the axes. */
+/* The metrics that the table shows after the axes. */
 static const struct shown {
     const char *column, *heading;
     enum kind kind;
@@ -144,7 +144,7 @@ static bool any_counted(const struct sheet *sheet, size_t cell) {
     return false;
 }
 
-/* algorithm, workload, then the axes up to `replications`. */
+/* Adds the table's columns: algorithm, workload (if it varies), axes, metrics and extra columns. */
 static void columns_choose(struct sheet *sheet) {
     size_t end = cell_named(sheet, "replications");
     CHECK(end >= 2 && end < sheet->width);
@@ -172,7 +172,7 @@ static void columns_choose(struct sheet *sheet) {
     }
 }
 
-/* The cell at whose changes a blank line stands, or the sheet's width: groups have two rows at least on average. */
+/* Returns the column by which rows are grouped, or sheet->width for none. Groups must average at least two rows. */
 static size_t cell_of_groups(const struct sheet *sheet) {
     size_t end = cell_named(sheet, "replications"), best = sheet->width, least = sheet->rows;
     for (size_t i = 0; i < end; i++) {

@@ -1,4 +1,4 @@
-/* report_grid.c - see the header. */
+/* report_grid.c - */
 #include "sim/lab/report_grid.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* results.c - see the header. */
+/* results.c - writes rows in job order and puts the finished files in place. */
 #include "sim/lab/results.h"
 
 #include <errno.h>
@@ -19,8 +19,8 @@ struct results_slot {
     enum slot_state state;
     uint32_t lengths[OUTCOME_TABLES];
     union {
-        char *rows;      /* held until the rows before them are written: of all tables, one after another */
-        uint64_t offset; /* written: in runs.csv */
+        char *rows;      /* SLOT_HELD: the job's rows for all tables, concatenated */
+        uint64_t offset; /* SLOT_WRITTEN: the row's position in runs.csv */
     } at;
 };
 
@@ -35,7 +35,7 @@ static bool explain(const char *path, int failure, struct text *error) {
     return false;
 }
 
-/* All files, the manifest last. */
+/* The files are numbered in the order in which they are committed. The manifest is last. */
 enum { FILE_SUMMARY = OUTCOME_TABLES, FILE_COMPARE, FILE_MANIFEST, FILES };
 static struct outfile *file_of(struct results *results, int number) {
     return number < OUTCOME_TABLES  ? &results->tables[number]
@@ -76,7 +76,7 @@ void results_add_header(const struct experiment *experiment, results_header *wri
     mem_free(axes);
 }
 
-/* The file, with its header. */
+/* Opens the table's file and writes its header. */
 static bool table_open(struct results *results, enum outcome_table table) {
     struct outfile *file = &results->tables[table];
     if (!outfile_open(file, results->folder, results_table_names[table])) {
@@ -133,7 +133,7 @@ static void table_write(struct results *results, enum outcome_table table, const
     }
 }
 
-/* Writes what can be: up to the first job that is still open, or past it if nothing more will come. */
+/* Writes held rows up to the first unfinished job. With `past_open`, skips unfinished jobs instead. */
 static void rows_write(struct results *results, bool past_open) {
     for (; results->first_unwritten < results->jobs; results->first_unwritten++) {
         struct results_slot *slot = &results->slots[results->first_unwritten];
@@ -153,7 +153,7 @@ static void rows_write(struct results *results, bool past_open) {
     }
 }
 
-/* Where the job stands: the first cells of its rows. */
+/* Adds the first cells of the job's rows, from the algorithm to the seed. */
 static void place_add(const struct results *results, size_t job, struct text *place) {
     struct point point;
     experiment_point(results->experiment, job % results->points, &point);
@@ -256,7 +256,7 @@ void results_close(struct results *results) {
         outfile_close(file_of(results, i));
     }
     if (results->folder_is_new) {
-        rmdir(results->folder); /* keeps what somebody else has put there meanwhile */
+        rmdir(results->folder); /* fails harmlessly if the folder is not empty */
     }
     if (results->folder_lock >= 0) {
         close(results->folder_lock);

@@ -1,4 +1,5 @@
-/* results_summary.c - what is made of all runs of each point: summary.csv, compare.csv, the table's text, the advice. */
+/* results_summary.c - combines the runs of each point into summary.csv, compare.csv, the printed table and the
+ * warnings. */
 #include <math.h>
 
 #include "sim/lab/report.h"
@@ -24,7 +25,7 @@ static void rows_free(struct rows *rows) {
     mem_free(rows->items);
 }
 
-/* `+12.3% +-0.8%`: by how much its throughput differs. */
+/* Adds the difference in throughput from the baseline, such as `+12.3% +-0.8%`. */
 static void add_difference(const char *row, struct text *words, struct results *results) {
     struct statistics_pair pair;
     table_compare_read(row, &pair);
@@ -39,7 +40,7 @@ static void add_difference(const char *row, struct text *words, struct results *
     }
 }
 
-/* Writes the point's row of compare.csv; `words`: what the table says of it. */
+/* Writes the point's row of compare.csv. Adds its cell of the printed table to `words`. */
 static void compare(struct results *results, size_t point, const struct rows *rows, struct text *words) {
     size_t base;
     if (!experiment_compared_to(results->experiment, point, &base)) {

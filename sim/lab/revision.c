@@ -1,4 +1,4 @@
-/* revision.c - see the header. */
+/* revision.c - */
 #include "sim/lab/revision.h"
 
 #include <inttypes.h>

@@ -1,4 +1,4 @@
-/* shard.c - see the header. */
+/* shard.c - parses --shard and assigns runs to shards. */
 #include "sim/lab/shard.h"
 
 #include <inttypes.h>
@@ -27,13 +27,12 @@ bool shard_parse(const char *words, struct shard *shard, struct text *error) {
     return true;
 }
 
-/* What a launcher says: its variable for the number, the one that tells how many, and where numbers begin: at what `first`
- * holds, or at 0. */
+/* A launcher's environment variables: the task's number, the count of tasks, and the first number (NULL: 0). */
 struct launcher {
     const char *name, *number, *count, *first;
 };
 
-/* A job array before the tasks of a job: in a batch script of an array both are set. */
+/* The first match wins. Job arrays come first, because their batch scripts also have SLURM_PROCID set. */
 static const struct launcher launchers[] = {
     {"a Slurm job array", "SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_COUNT", "SLURM_ARRAY_TASK_MIN"},
     {"Open MPI", "OMPI_COMM_WORLD_RANK", "OMPI_COMM_WORLD_SIZE", NULL},
@@ -45,7 +44,7 @@ static const struct launcher launchers[] = {
 static bool variable(const char *name, int64_t *value, struct text *error) {
     const char *words = getenv(name);
     if (words == NULL || !text_parse_integer(words, value)) {
-        text_add(error, words == NULL ? "%s is not set" : "%s is `%s', which is no whole number", name, words);
+        text_add(error, words == NULL ? "%s is not set" : "%s is `%s', which is not a whole number", name, words);
         return false;
     }
     return true;
@@ -54,7 +53,7 @@ static bool variable(const char *name, int64_t *value, struct text *error) {
 static bool take_launcher(const struct launcher *launcher, struct shard *shard, struct text *source,
                           struct text *error) {
     int64_t number, count, first = 0;
-    text_add(error, "--shard auto: %s is at work, but ", launcher->name);
+    text_add(error, "--shard auto: found %s, but ", launcher->name);
     if (!variable(launcher->number, &number, error) || !variable(launcher->count, &count, error) ||
         (launcher->first != NULL && !variable(launcher->first, &first, error))) {
         return false;
@@ -79,11 +78,11 @@ bool shard_from_environment(struct shard *shard, struct text *source, struct tex
             return take_launcher(&launchers[i], shard, source, error);
         }
     }
-    text_add(error, "--shard auto: no launcher has left its mark: none of");
+    text_add(error, "--shard auto: no launcher was found: none of");
     for (size_t i = 0; i < COUNT; i++) {
         text_add(error, "%s %s", i == 0 ? "" : ",", launchers[i].number);
     }
-    text_add(error, " is set; say --shard K/N");
+    text_add(error, " is set. Use --shard K/N");
     return false;
 }
 

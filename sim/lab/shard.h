@@ -1,7 +1,7 @@
-/* shard.h - an experiment in several parts, for several machines: which shard computes which run.
+/* shard.h - divides the runs of an experiment among several machines.
  *
- * Runs are dealt out in a hashed order: with every N-th run in the order of the rows, a shard could get one algorithm
- * only, and the shard with the slowest would keep all waiting. Every shard deals alike, from the number of runs. */
+ * Runs are assigned in a hashed order. Taking every N-th run could give one shard all runs of the slowest algorithm.
+ * The assignment depends only on the numbers of runs and shards, so all shards agree on it. */
 #ifndef CCSIM_LAB_SHARD_H
 #define CCSIM_LAB_SHARD_H
 
@@ -17,11 +17,11 @@ struct shard {
 };
 enum { SHARDS_MAX = 100000 };
 
-/* "3/8". False with a sentence. */
+/* Parses text such as "3/8". Returns false with a message if it is invalid. */
 bool shard_parse(const char *words, struct shard *shard, struct text *error);
 
-/* From what the launcher (Slurm, mpirun, Kubernetes) left in the environment; `source` says from which variables.
- * False with a sentence if there is none, or if what is there makes no sense. */
+/* Reads the shard from the environment of Slurm, mpirun or Kubernetes, and names the variables in `source`. Returns
+ * false with a message if they are missing or invalid. */
 bool shard_from_environment(struct shard *shard, struct text *source, struct text *error);
 
 /* The shard of every job, 1 .. count; to be freed with mem_free. */

@@ -1,5 +1,4 @@
-/* statistics.c - means and t intervals, in two passes over the values: replications are few, and the second pass
- * spares the cancellation of sums of squares. */
+/* statistics.c - means and t intervals. The variance is computed in two passes to avoid cancellation. */
 #include "sim/lab/statistics.h"
 
 #include <gsl/gsl_cdf.h>
@@ -38,7 +37,7 @@ double statistics_sd(const double *values, size_t count) {
     for (size_t i = 0; i < count; i++) {
         double deviation = values[i] - mean;
         squares += deviation * deviation;
-        rest += deviation; /* what rounding left in the mean */
+        rest += deviation; /* corrects for the rounding error of the mean */
     }
     double n = (double)count, variance = (squares - rest * rest / n) / (n - 1);
     return variance > 0 ? sqrt(variance) : 0;

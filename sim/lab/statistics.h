@@ -24,16 +24,16 @@ double statistics_half_width95(const double *values, size_t count);
  * Not-a-number for fewer than three values, and if all are equal. */
 double statistics_lag1(const double *values, size_t count);
 
-/* How many of the first values a warm-up should take, by MSER (White, Cobb, Spratt, Proceedings of WSC 2000): the values
- * are averaged by `batch` (5: MSER-5), and as many batches are cut off as make the standard error of the mean of the rest,
- * were they independent, least; of equals the fewest. The last quarter is no candidate: few values may agree by chance. The
- * answer is a multiple of `batch`; beyond the middle it says that there are too few values to tell. */
+/* Returns how many initial values to discard as warm-up, by MSER (White, Cobb, Spratt, Proceedings of WSC 2000). The
+ * values are averaged in groups of `batch`. The result is the earliest cut that minimises the standard error of the
+ * remaining groups. The last quarter is excluded, because a few values may agree by chance. A result beyond count /
+ * 2 means that the series is too short. */
 size_t statistics_mser(const double *values, size_t count, size_t batch);
 
-/* Two means compared over runs that faced the same random numbers. What both have in common cancels in the difference of
- * each pair; `narrower` is by how much: half the width of the interval of a difference of independent means (2 count - 2
- * degrees of freedom) over that of the paired ones. The ratio is that of the means, its interval from the linearised
- * residuals (Cochran, Sampling Techniques, ch. 6). Half-widths are not-a-number for fewer than two pairs. */
+/* A comparison of two means over paired runs with the same random numbers. `narrower` is the half-width of the
+ * unpaired difference (2 count - 2 degrees of freedom) divided by that of the paired difference. `ratio` is the
+ * ratio of the means, with an interval from linearised residuals (Cochran, Sampling Techniques, ch. 6). Half-widths
+ * are NaN for fewer than two pairs. */
 struct statistics_pair {
     double difference, difference_ci95, ratio, ratio_ci95, narrower;
 };

@@ -1,5 +1,5 @@
-/* storm.c - see the header. A job is one world with one algorithm; what a worker answers is a `struct found`, followed
- * by what is wrong, in words. */
+/* storm.c - runs `ccsim storm`. A job is one world with one algorithm. A worker replies with a `struct found`,
+ * followed by a description of any violations. */
 #include "sim/lab/storm.h"
 
 #include <inttypes.h>
@@ -18,8 +18,8 @@
 #include "sim/lab/storm_world.h"
 #include "sim/lab/workers.h"
 
-/* One world in so many runs twice. After so many violations there is no point in going on. A world takes
- * milliseconds. */
+/* Every eighth world runs twice to check determinism. A world normally takes milliseconds, so one that reaches
+ * WORLD_SECONDS_MOST counts as hung. */
 enum { REPEATED_ONE_IN = 8, VIOLATIONS_MOST = 20, WORLD_SECONDS_MOST = 60 };
 #define WORLDS_ENDLESS (UINT64_C(1) << 40)
 
@@ -33,14 +33,14 @@ struct found {
 struct score {
     uint64_t worlds, commits, aborts, anomalies, repeated, violations;
     uint64_t cut_off;              /* worlds of the canary that took too long to certify */
-    uint64_t caught, first_caught; /* worlds in which the canary was, and which was the first */
+    uint64_t caught, first_caught; /* worlds in which a check failed: their count, and the first one */
     double first_seconds;
 };
 
 struct storm {
     const struct storm_request *request;
     struct timespec began;
-    struct score *scores; /* one an algorithm */
+    struct score *scores; /* one for each algorithm */
     uint64_t violations;
     bool shows_progress, progress_shown;
 };
@@ -79,7 +79,7 @@ static void draw_world(const struct storm *storm, size_t job, struct storm_world
     storm_world_draw(world, &subject);
 }
 
-/* Each sentence ends its line. */
+/* Checks the run and adds one line to `wrong` for each violation. */
 static void judge(const struct run_spec *spec, const struct run_result *result, struct found *found,
                   struct text *wrong) {
     bool promises = !is_canary(spec->algorithm);
@@ -92,9 +92,9 @@ static void judge(const struct run_spec *spec, const struct run_result *result, 
         text_add(wrong, "breaks the invariant of %s: %s\n", spec->workload->name, text_string(&result->audit_message));
     }
     if (result->status != RUN_OK) {
-        text_add(wrong, "did not come to its end: %s\n", text_string(&result->message));
+        text_add(wrong, "did not finish: %s\n", text_string(&result->message));
     } else if (!result->quiescent) {
-        text_add(wrong, "did not come to its end in %g simulated seconds\n", result->sim_seconds);
+        text_add(wrong, "did not finish in %g simulated seconds\n", result->sim_seconds);
     }
 }
 
@@ -113,7 +113,7 @@ static void repeat(const struct run_spec *spec, const struct run_result *first, 
     run_simulate(&again, &result);
     if (result.digest != first->digest || result.events != first->events) {
         text_add(wrong,
-                 "is another run when it is repeated: digests %016" PRIx64 " and %016" PRIx64 ", %" PRIu64
+                 "gives a different result when it is repeated: digests %016" PRIx64 " and %016" PRIx64 ", %" PRIu64
                  " and %" PRIu64 " events\n",
                  first->digest, result.digest, first->events, result.events);
     }
@@ -127,7 +127,7 @@ static void run_job(void *context, size_t job, struct text *answer) {
     if (!found.late) {
         struct storm_world world;
         struct run_result result;
-        alarm(WORLD_SECONDS_MOST); /* who does not end is ended, and reported as lost */
+        alarm(WORLD_SECONDS_MOST); /* kills a hung worker; take_loss reports it */
         draw_world(storm, job, &world);
         add_replay(storm, job, &replay);
         world.spec.certify = true;
@@ -213,7 +213,7 @@ static void take_loss(void *context, size_t job, int wait_status) {
     struct score *score = &storm->scores[job % storm->request->algorithm_count];
     score->worlds++;
     if (signal_number == SIGALRM && is_canary(algorithm_of(storm, job))) {
-        /* Where nothing is refused everything may depend on everything: its certification has no bound. */
+        /* Not a violation: without concurrency control, the dependency graph can be too dense to certify in time. */
         score->cut_off++;
         return;
     }
@@ -278,11 +278,11 @@ static void add_totals(const struct storm *storm, struct text *out) {
     text_add(out, "\n%" PRIu64 " violations in %.1f s; %" PRIu64 " runs were repeated\n", storm->violations,
              seconds_since_start(storm), repeated);
     if (storm->violations >= VIOLATIONS_MOST) {
-        text_add(out, "stopped early: that is enough to look at\n");
+        text_add(out, "stopped early: too many violations\n");
     }
 }
 
-/* False if a canary sang in no world. A single world need not be one that shows. */
+/* Reports on the algorithms that promise nothing. Returns false if one was never caught, except with --world. */
 static bool add_canaries(const struct storm *storm, struct text *out) {
     const struct storm_request *request = storm->request;
     bool good = true;
@@ -298,11 +298,12 @@ static bool add_canaries(const struct storm *storm, struct text *out) {
         }
         if (score->caught > 0) {
             text_add(out,
-                     "%s, which must be caught, was: in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
-                     ", after %.2f s\n",
+                     "%s is unsafe on purpose and was caught in %" PRIu64 " of %" PRIu64
+                     " worlds, first in number %" PRIu64 ", after %.2f s\n",
                      name, score->caught, score->worlds, score->first_caught, score->first_seconds);
         } else if (request->world == 0) {
-            text_add(out, "%s, which must be caught, was NOT: in none of %" PRIu64 " worlds\n", name, score->worlds);
+            text_add(out, "%s is unsafe on purpose but was NOT caught in any of %" PRIu64 " worlds\n", name,
+                     score->worlds);
             good = false;
         }
     }

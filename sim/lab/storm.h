@@ -1,9 +1,9 @@
-/* storm.h - random small worlds (storm_world.h) through every algorithm, on several processes, until time is up.
+/* storm.h - random testing: runs each algorithm in small random worlds (storm_world.h) until the time is up.
  *
- * Each run is certified and audited, must come to its end and leave nothing behind; some are repeated without the
- * certifier and must come out the same. A run that fails a CHECK, or does not end, costs that run alone. What is found
- * is reported with the command that replays that world alone. An algorithm that promises nothing (the canary) must be
- * caught at least once. */
+ * Each run is certified and audited, and must finish cleanly. Some runs are repeated without the certifier and must
+ * give the same result. A crash or a hang affects only its own run. Each violation is reported with a replay
+ * command. An algorithm that promises nothing (the canary) must be caught at least once, which shows that the checks
+ * work. */
 #ifndef CCSIM_LAB_STORM_H
 #define CCSIM_LAB_STORM_H
 
@@ -18,10 +18,10 @@ struct storm_request {
     size_t algorithm_count;
     const char *settings; /* options of the algorithms, "name=value name=value", the others are random; may be NULL */
     uint64_t seed;
-    uint64_t world;       /* only this one; 0: from the first on */
+    uint64_t world;       /* run only this world; 0: all, from the first */
     uint64_t worlds_most; /* 0: no bound */
     double seconds;       /* of wall-clock time; infinite: no bound */
-    int workers;          /* 0: one a processor */
+    int workers;          /* 0: one per processor */
 };
 
 /* Violations go to stderr as they are found, the summary to stdout. */

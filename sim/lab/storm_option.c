@@ -1,4 +1,4 @@
-/* storm_option.c - see the header. */
+/* storm_option.c - draws and prints values for each type of option. */
 #include "sim/lab/storm_option.h"
 
 #include <inttypes.h>
@@ -11,7 +11,7 @@
 
 /* ---- Drawing ---- */
 
-/* Small ones more often than large ones: the largest, too, is drawn. */
+/* Draws a count. Its upper bound is random too, so small values are more frequent. */
 static int64_t draw_count(const struct option *option, struct stream *stream) {
     int64_t low = (int64_t)option->min, span = INT64_C(1) << stream_below(stream, 7);
     int64_t high = option->max > 0 && option->max < (double)(low + span) ? (int64_t)option->max : low + span;
@@ -35,7 +35,7 @@ static void draw_distribution(bool may_be_zero, struct stream *stream, struct te
     text_add(out, "%s", call > 0 ? ")" : "");
 }
 
-/* A number within bounds, the lower one often: most numbers are off at it. */
+/* Draws a number within the option's bounds. The minimum is frequent, because it usually switches a feature off. */
 static double draw_number(const struct option *option, struct stream *stream) {
     double low = option->min, high = option->max > option->min ? option->max : option->min + 1;
     bool lowest = storm_chance(stream, 0.3);
@@ -118,7 +118,7 @@ bool storm_option_draw(const struct option *option, struct stream *stream, struc
     return false;
 }
 
-/* ---- Telling ---- */
+/* ---- Printing ---- */
 
 static void tell_distribution(const struct distribution *d, struct text *out) {
     switch (d->kind) {
@@ -126,7 +126,7 @@ static void tell_distribution(const struct distribution *d, struct text *out) {
     case DISTRIBUTION_EXPONENTIAL: text_add(out, "exp(%" PRId64 "ns)", d->mean_ns); return;
     case DISTRIBUTION_UNIFORM: text_add(out, "uniform(%" PRId64 "ns,%" PRId64 "ns)", d->low_ns, d->high_ns); return;
     case DISTRIBUTION_ERLANG: text_add(out, "erlang(%d,%" PRId64 "ns)", d->stages, d->mean_ns); return;
-    case DISTRIBUTION_LOGNORMAL: break; /* is not drawn */
+    case DISTRIBUTION_LOGNORMAL: break; /* never drawn */
     }
     text_add(out, "lognormal");
 }

@@ -1,5 +1,5 @@
-/* storm_option.h - options at random, and as text: what `ccsim storm` needs to draw a world of whatever there is to
- * set, options included that were not thought of here. */
+/* storm_option.h - draws random option values for `ccsim storm` and prints them. It works from the option tables, so
+ * new options are covered automatically. */
 #ifndef CCSIM_LAB_STORM_OPTION_H
 #define CCSIM_LAB_STORM_OPTION_H
 
@@ -12,9 +12,9 @@ static inline int64_t storm_between(struct stream *stream, int64_t low, int64_t 
 
 static inline bool storm_chance(struct stream *stream, double probability) { return stream_unit(stream) < probability; }
 
-/* Adds a small random value as a user would type it: counts near their lower bound, durations of a few milliseconds at
- * most, the bounds of shares more often than chance would. False, and nothing added, for an option that has to be left
- * alone: texts, profiles, and what may be missing. */
+/* Adds a small random value as a user would type it. Counts are near their minimum, durations are at most a few
+ * milliseconds, and shares are often 0 or 1. Returns false and adds nothing for texts, profiles and optional
+ * options. */
 bool storm_option_draw(const struct option *option, struct stream *stream, struct text *out);
 
 /* Adds ` PREFIX.name=value` for every option whose value differs from the default; option_parse takes it back. */

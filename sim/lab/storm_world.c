@@ -1,5 +1,5 @@
-/* storm_world.c - see the header. Draws are made whether they are needed or not, so that one world's shape does not
- * depend on the algorithm; what does, comes last. */
+/* storm_world.c - draws random worlds. Random numbers are consumed even if they are not needed, so that all
+ * algorithms get the same world. The algorithm's options are drawn last. */
 #include "sim/lab/storm_world.h"
 
 #include <string.h>
@@ -55,7 +55,7 @@ static void draw_cost(struct run_spec *spec, struct stream *stream) {
     cost->cpu_access = draw_price(stream, 0.3, 500);
     cost->cpu_write = draw_price(stream, 0.7, 200);
     cost->cpu_lock = draw_price(stream, 0.7, 100);
-    cost->cpu_detect = draw_price(stream, 0.7, 5); /* periodic searches visit many */
+    cost->cpu_detect = draw_price(stream, 0.7, 5); /* small: a periodic search visits many transactions */
     cost->cpu_validate = draw_price(stream, 0.7, 100);
     cost->cpu_hop = draw_price(stream, 0.7, 100);
     cost->cpu_abort = draw_price(stream, 0.7, 300);
@@ -71,10 +71,10 @@ static bool has_option(const struct cc_ops *algorithm, const char *name) {
     return algorithm->options != NULL && option_find(algorithm->options, name) != NULL;
 }
 
-/* Without any delay two that refuse each other again and again would do so for ever: only algorithms that wait do
- * without. Gap locks never wait, so an insert may starve where new scans come all the time: after very many attempts
- * all programs give up. The programs of other workloads are long, many of their worlds one single conflict: they give
- * up early, or such worlds would eat up all the time. */
+/* Draws a restart policy with which the run ends. Algorithms that abort on conflicts need a delay, or two
+ * transactions could abort each other for ever. The attempts are always limited, because new gap locks can starve an
+ * insert. Workloads other than `wild` get few attempts, because their long, conflicting transactions would use up
+ * the test time. */
 static void draw_restart(struct run_spec *spec, struct stream *stream) {
     struct restart_settings *restart = &spec->restart;
     options_default(&restart_options, restart);
@@ -131,7 +131,7 @@ static void set_drawn(const struct option *option, struct stream *stream, void *
     text_free(&error);
 }
 
-/* Whatever the table offers, until it makes sense together. False if that was not to be. */
+/* Draws the workload's options until they are valid together. Returns false after TRIES_MAX tries. */
 static bool draw_any(const struct run_spec *spec, struct stream *stream, void *values) {
     const struct workload_ops *workload = spec->workload;
     const struct option_table *table = workload->options;
@@ -177,7 +177,8 @@ static void draw_programs(struct storm_world *world, struct stream *stream) {
 
 /* ---- The algorithm's options ---- */
 
-/* What they may be set to: where chance knows too little. `kept`: what is promised depends on it. */
+/* Hand-picked values for options that generic random values would test poorly. A `kept` option is not drawn from
+ * this table, because the algorithm's promise depends on it. */
 static const struct {
     const char *name, *texts[TEXTS];
     bool kept;
@@ -195,7 +196,7 @@ static const struct {
      {"version", "version", "version", "timestamp(1s)", "timestamp(1ms)", "timestamp(5ms)", "value", "value"},
      false},
     {"versions", {"undo", "undo", "undo", "undo", "heap", "heap", "heap", "heap"}, false},
-    /* never off: where each restart leaves debris and each version passed costs, there may be no end */
+    /* Vacuum is never off. Restarts leave dead versions that slow down later attempts, so the run might not end. */
     {"vacuum",
      {"every(1s)", "every(100ms)", "every(1ms)", "every(2ms)", "every(7ms)", "every(50us)", "every(20ms)",
       "every(30s)"},
@@ -207,7 +208,7 @@ static const struct {
 };
 enum { KNOWN = sizeof known / sizeof known[0] };
 
-/* Is there a word NAME=... ? */
+/* Returns true if `settings` contains NAME=VALUE for this name. */
 static bool is_set(const char *settings, const char *name) {
     size_t length = strlen(name);
     for (const char *at = settings; at != NULL && *at != '\0'; at += strcspn(at, " ")) {
@@ -273,7 +274,7 @@ static void draw_algorithm(struct storm_world *world, struct stream *stream, con
     world->spec.algorithm_options = values;
 }
 
-/* One world in three that can mixes levels. */
+/* Mixes isolation levels in a third of the `wild` worlds, if the algorithm supports several. */
 static void draw_levels(struct storm_world *world, const struct storm_subject *subject) {
     struct stream stream;
     struct stream_key key = {.seed = subject->seed, .replication = subject->number, .purpose = STREAM_TEST, .owner = 2};
@@ -313,7 +314,7 @@ bool storm_set(const struct option_table *table, const char *settings, void *val
     return good;
 }
 
-/* ---- All together ---- */
+/* ---- The whole world ---- */
 
 void storm_world_draw(struct storm_world *world, const struct storm_subject *subject) {
     *world = (struct storm_world){0};
@@ -344,7 +345,7 @@ void storm_world_free(struct storm_world *world) {
 void storm_world_tell(const struct storm_world *world, struct text *out) {
     const struct run_spec *spec = &world->spec;
     text_add(out, "%s on %s, %llu transactions%s;", spec->algorithm->name, spec->workload->name,
-             (unsigned long long)spec->transactions_max, spec->system.terminals > 0 ? " a terminal" : "");
+             (unsigned long long)spec->transactions_max, spec->system.terminals > 0 ? " per terminal" : "");
     storm_option_tell(&system_options, &spec->system, "system", out);
     storm_option_tell(&cost_options, &spec->cost, "cost", out);
     storm_option_tell(&restart_options, &spec->restart, "restart", out);

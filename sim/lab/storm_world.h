@@ -1,6 +1,6 @@
-/* storm_world.h - random small worlds: how many terminals (or an open system), CPUs, disks, prices, admission, log,
- * restarts, the algorithm's options, the workload and its options. A seed and a number are a world; every algorithm
- * gets the same one, as far as its options go. */
+/* storm_world.h - small random configurations (worlds) of the system, the costs, the restarts, the workload and the
+ * algorithm's options. A seed and a number determine a world. All algorithms get the same world, as far as they
+ * support it. */
 #ifndef CCSIM_LAB_STORM_WORLD_H
 #define CCSIM_LAB_STORM_WORLD_H
 
@@ -8,7 +8,7 @@
 #include "sim/exec/run.h"
 #include "workloads/workload.h"
 
-/* Keys that a world of `wild` uses, at most. */
+/* The largest number of keys in a world with the workload `wild`. */
 enum { STORM_WILD_KEYS = 24 };
 
 struct storm_subject {
@@ -19,18 +19,18 @@ struct storm_subject {
 };
 
 struct storm_world {
-    struct run_spec spec; /* certify, history and replay are the caller's business */
+    struct run_spec spec; /* the caller sets certify, history and replay */
     void *algorithm_options, *workload_options;
 };
 
 void storm_world_draw(struct storm_world *world, const struct storm_subject *subject);
 void storm_world_free(struct storm_world *world);
 
-/* What it is, on one line: the settings that are not the defaults, as sim/exec/spec.h takes them. */
+/* Describes the world on one line, listing the settings that differ from the defaults. */
 void storm_world_tell(const struct storm_world *world, struct text *out);
 
-/* Sets what `settings` says of the options of `table`, and leaves the rest alone. False with a sentence at a value that
- * cannot be read or a word without `=`; `unknown`, if not NULL, counts the words that the table does not know. */
+/* Applies `settings` ("name=value ...") to `values`. Returns false with a message for an invalid value or a missing
+ * `=`. Counts the names that `table` lacks in *unknown, which may be NULL. */
 bool storm_set(const struct option_table *table, const char *settings, void *values, size_t *unknown,
                struct text *error);
 

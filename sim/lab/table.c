@@ -1,5 +1,5 @@
-/* table.c - see the header. Only the cells before `replication` may be quoted, and a row's last cells are always the
- * metrics, audit and digest: so a run row is read from its end, without taking its quotes apart. */
+/* table.c - writes and reads CSV rows. Only cells before `replication` can be quoted, so a row of runs.csv is split
+ * from its end without parsing quotes. */
 #include "sim/lab/table.h"
 
 #include <inttypes.h>
@@ -186,7 +186,7 @@ void table_run_free(struct table_run *run) {
 
 double table_runs_metric(const char *cells, size_t length, size_t metric) {
     const char *from = cells, *end = cells + length;
-    for (size_t i = 0; i <= metric; i++) { /* past sim_seconds and those before it: no cell is quoted */
+    for (size_t i = 0; i <= metric; i++) { /* skip sim_seconds and the earlier metrics; none is quoted */
         from = memchr(from, ',', (size_t)(end - from));
         CHECK(from != NULL);
         from++;
@@ -206,7 +206,7 @@ static int audit_of(const char *word) {
     return audit;
 }
 
-/* The mean over the rows in which column `cell` is defined; its half-width if wanted. */
+/* Returns the mean of column `cell` over the rows in which it is defined. `half_width` may be NULL. */
 static double mean_of(const struct table_run *rows, size_t count, size_t cell, double *values, double *half_width) {
     size_t defined = 0;
     for (size_t r = 0; r < count; r++) {
@@ -221,7 +221,7 @@ static double mean_of(const struct table_run *rows, size_t count, size_t cell, d
     return statistics_mean(values, defined);
 }
 
-/* Each metric and its half-width. */
+/* Adds the mean and the half-width of each metric. */
 static void metric_cells(const struct table_run *rows, size_t count, const struct table_batches *batches,
                          struct text *row) {
     size_t metric_count;
@@ -277,7 +277,7 @@ static char *cell_end(char *from) {
         }
         *to++ = *p;
     }
-    *to = '\0'; /* never closed: the rest is the cell */
+    *to = '\0'; /* no closing quote: the cell extends to the end */
     return to;
 }
 

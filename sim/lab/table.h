@@ -21,23 +21,23 @@
 
 /* Adds `cell`, quoted if it needs it. */
 void table_quoted(struct text *row, const char *cell);
-/* The same, with a comma before it unless the row is still empty. */
+/* Like table_quoted, with a comma first unless the row is empty. */
 void table_cell(struct text *row, const char *cell);
 void table_cell_number(struct text *row, double value); /* as text_number; not-a-number gives an empty cell */
 
-/* Where a run stands in the table. */
+/* The values that identify a run in a CSV file. */
 struct table_place {
     const char *algorithm, *workload;
     const char *columns; /* cells of the axes, quoted and comma-separated; "" if there are none */
     uint64_t replication, seed;
 };
-/* The cells that say so: those before sim_seconds. */
+/* Add the header and the cells of the columns before sim_seconds. */
 void table_place_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_place_cells(const struct table_place *place, struct text *row);
-/* Adds each of the `length` bytes' lines with `place` before it. */
+/* Adds each line of `lines` with `place` in front. */
 void table_add_lines(const struct text *place, const char *lines, size_t length, struct text *out);
 
-/* The cells of a run from sim_seconds on: the run itself, wherever it stands. */
+/* The header of runs.csv has all columns. The cells start at sim_seconds. */
 void table_runs_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_runs_cells(const struct run_result *result, struct text *row);
 
@@ -46,18 +46,18 @@ void table_types_header(const char *const *axes, size_t axis_count, struct text 
 void table_types_cells(const struct workload_ops *workload, const void *options, const struct run_result *result,
                        struct text *lines);
 
-/* A line for each piece of the measured window that `samples` end, under the time of its end, if the run was sampled; and one for each step of
- * the histograms of response and wait that anything was counted in. */
+/* A series has one line for each sampled interval, labelled with its end time. The histograms of response and wait
+ * have one line for each non-empty bucket. */
 void table_series_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_series_cells(const struct run_samples *samples, struct text *lines);
 void table_histograms_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_histograms_cells(const struct run_result *result, struct text *lines);
 
-const char *table_series_column(size_t number); /* from time_s on; NULL behind the last */
+const char *table_series_column(size_t number); /* column 0 is time_s; NULL after the last */
 
-/* What the batches of one run, lines as table_series_cells makes them, say of its means: the half-widths of their 95%
- * confidence intervals as if the batches were independent, and the correlation from batch to batch of the throughput or the
- * response time, whichever is larger, which tells whether they are (Law and Kelton's batch means). */
+/* The batch means of one run (Law and Kelton). The 95% half-widths assume independent batches. `lag1` checks that
+ * assumption: it is the correlation between neighbouring batches, of the throughput or the response time, whichever
+ * is larger. */
 enum { TABLE_BATCH_COLUMNS = 16 };
 struct table_batches {
     size_t count;
@@ -69,13 +69,13 @@ double table_batches_half_width(const struct table_batches *batches, const char 
 
 /* A row of runs.csv, its last cells taken apart. */
 struct table_run {
-    char *bytes;  /* a copy; cells are terminated in it: what stands before `replication` is its beginning */
+    char *bytes;  /* a copy of the row; as a string, it ends before `replication` */
     char **cells; /* replication, seed, sim_seconds, the metrics, audit, digest */
 };
 enum { TABLE_RUN_REPLICATION, TABLE_RUN_SEED, TABLE_RUN_SIM_SECONDS, TABLE_RUN_METRICS };
 struct table_run table_run_read(const char *text);
 void table_run_free(struct table_run *run);
-/* The metric of that number in the cells of a run from sim_seconds on. */
+/* Returns metric number `metric` from the text of table_runs_cells. */
 double table_runs_metric(const char *cells, size_t length, size_t metric);
 
 /* `runs`: rows of one point, ordered by replication, `count` >= 1 of them. Each metric is averaged over the rows in
@@ -83,13 +83,13 @@ double table_runs_metric(const char *cells, size_t length, size_t metric);
 void table_summary_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_summary_row(const char *const *runs, size_t count, const struct table_batches *batches, struct text *row);
 
-/* A row of compare.csv: a point's runs against those of its base, replication by replication; those that only one of them
- * has are left out. False, and no row, if there are none. `base` is its algorithm. */
+/* table_compare_row pairs a point's runs by replication with those of the baseline algorithm `base`. Unpaired runs
+ * are ignored. Returns false and adds nothing if there is no pair. */
 void table_compare_header(const char *const *axes, size_t axis_count, struct text *row);
 bool table_compare_row(const char *const *runs, size_t count, const char *base, const char *const *base_runs,
                        size_t base_count, struct text *row);
 
-/* What such a row says of the throughput. */
+/* Reads the throughput columns from a row of compare.csv. */
 void table_compare_read(const char *row, struct statistics_pair *throughput);
 
 /* Takes a record apart in place: cells unquoted and terminated. Returns what follows the record, or NULL if it was the

@@ -1,5 +1,5 @@
-/* table_compare.c - the rows of compare.csv: what another algorithm makes of the same transactions. All algorithms face the
- * same random numbers, replication by replication; so runs are paired, and the luck that both had drops out. */
+/* table_compare.c - the rows of compare.csv. Within a replication, all algorithms get the same random numbers.
+ * Pairing their runs therefore cancels the noise that they share. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +30,7 @@ void table_compare_header(const char *const *axes, size_t axis_count, struct tex
     text_add(row, "\n");
 }
 
-/* Runs of two points, those of one replication next to each other. */
+/* The runs of two points. runs[i] and base[i] have the same replication. */
 struct pairs {
     struct table_run *runs, *base;
     size_t count;
@@ -41,7 +41,7 @@ static uint64_t replication_of(const struct table_run *run) {
     return strtoull(run->cells[TABLE_RUN_REPLICATION], NULL, 10);
 }
 
-/* Both are ordered by replication. */
+/* Pairs the runs by replication. Both lists must be sorted by replication. */
 static void pairs_make(struct pairs *pairs, const char *const *runs, size_t count, const char *const *base_runs,
                        size_t base_count) {
     *pairs = (struct pairs){.runs = mem_new(count, sizeof *pairs->runs), .base = mem_new(count, sizeof *pairs->base)};

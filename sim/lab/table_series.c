@@ -1,4 +1,4 @@
-/* table_series.c - the rows of series.csv and histograms.csv: how one run went, rather than what it came to. */
+/* table_series.c - the rows of series.csv, batches.csv and histograms.csv. */
 #include "sim/lab/table.h"
 
 #include <math.h>
@@ -46,7 +46,7 @@ static double dead(const struct piece *p) {
 static const struct column {
     const char *name;
     double (*get)(const struct piece *piece);
-    bool adds_up, tells_dependence; /* a sum over the pieces; looked at for what lasts from one to the next */
+    bool adds_up, tells_dependence; /* the run's value is the sum of its pieces; used for table_batches.lag1 */
 } columns[] = {
     {"time_s", time_of, false, false},
     {"throughput_tps", throughput, false, true},
@@ -88,7 +88,7 @@ void table_series_cells(const struct run_samples *samples, struct text *lines) {
     }
 }
 
-/* The values of a column, of the batches in which it is defined; returns how many. */
+/* Collects the defined values of a column over all batches. Returns their number. */
 static size_t batch_values(char *const *cells, size_t batches, size_t column, double *values) {
     size_t defined = 0;
     for (size_t b = 0; b < batches; b++) {

@@ -1,4 +1,4 @@
-/* timeline.c - see the header. The gnuplot script reads trace.csv by column names and can be edited and run again. */
+/* timeline.c - the gnuplot script reads trace.csv by column names and can be edited and run again. */
 #include "sim/lab/timeline.h"
 
 #include <inttypes.h>
@@ -62,7 +62,7 @@ void timeline_csv(const struct trace *trace, struct text *out) {
 
 /* ---- The timeline ---- */
 
-/* Colours of Okabe and Ito; heights differ as well, for print and for eyes to which the colours do not. */
+/* The colours are those of Okabe and Ito. The heights differ too, for print and for colour-blind readers. */
 static const struct {
     const char *title, *colour;
     double half_height;
@@ -145,7 +145,8 @@ void timeline_script(const struct trace *trace, const struct timeline_words *wor
 
 /* ---- The wait-for graph ---- */
 
-/* Can `from` come to `goal` along the edges? `seen` is by lane; edges of one waiter stand together. */
+/* Returns true if the wait-for graph has a path from `from` to `goal`. `seen` is indexed by lane. The edges of one
+ * waiter are adjacent. */
 static bool reaches(const struct trace *trace, uint32_t from, uint32_t goal, bool *seen) {
     if (from == goal) {
         return true;
@@ -182,7 +183,7 @@ static void add_node(const struct trace_name *name, bool waits, struct text *out
     text_free(&word);
 }
 
-/* Every transaction once: those that wait in the order in which they began, then those waited for that do not. */
+/* Adds a node for each transaction: first the waiters, then the blockers that do not wait. */
 static void add_nodes(const struct trace *trace, uint32_t lanes, struct text *out) {
     char *state = mem_new(lanes + 1, 1);
     for (size_t i = 0; i < trace->edges.count; i++) {

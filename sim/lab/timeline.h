@@ -1,10 +1,9 @@
-/* timeline.h - what a traced run (sim/exec/trace.h) leaves for people: trace.csv, a timeline through gnuplot, and the
- * wait-for graph at one instant through graphviz.
+/* timeline.h - the output files of a traced run (sim/exec/trace.h).
  *
- *   trace.csv      a line for each span and each end of an attempt: lane, transaction, attempt, what, from_ms, to_ms, on (the
- *                  row waited for), waits_for (the transactions, as the wait began), blocker (the lane of the first), reason
- *   timeline.gp    draws trace.csv: a lane for each terminal, a colour for each state; svg and png beside it
- *   waits.dot      who waits for whom at the instant, cycles thick; svg and png beside it */
+ * - trace.csv has a line for each span and each end of an attempt. `on` is the awaited row, `waits_for` lists the
+ *   blockers at the start of the wait, and `blocker` is the lane of the first one.
+ * - timeline.gp draws trace.csv with a lane for each terminal and a colour for each state.
+ * - waits.dot is the wait-for graph at one instant. Cycles are drawn thick. */
 #ifndef CCSIM_LAB_TIMELINE_H
 #define CCSIM_LAB_TIMELINE_H
 
@@ -13,7 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/exec/trace.h"
 
-/* What the three are called by people: the experiment's title and the algorithm. */
+/* The heading of the pictures. */
 struct timeline_words {
     const char *title, *algorithm;
     const char *changes; /* the line under the title (caption.h); "" if there is none */

@@ -1,4 +1,4 @@
-/* usl.c - see the header. The start is a linear least-squares fit: N / X = (1 + a (N - 1) + b N (N - 1)) / c is linear in
+/* usl.c - the start is a linear least-squares fit: N / X = (1 + a (N - 1) + b N (N - 1)) / c is linear in
  * 1/c, a/c and b/c. */
 #include "sim/lab/usl.h"
 
@@ -105,7 +105,7 @@ static bool search(const struct sample *sample, gsl_vector *at, struct usl *fit)
     if (end == GSL_SUCCESS) {
         end = gsl_multifit_nlinear_driver(STEPS_MOST, 1e-10, 1e-10, 0, NULL, NULL, &why, work);
     }
-    bool good = end == GSL_SUCCESS || why == GSL_ENOPROG; /* the latter: the start cannot be bettered */
+    bool good = end == GSL_SUCCESS || why == GSL_ENOPROG; /* GSL_ENOPROG: the starting fit cannot be improved */
     if (good) {
         take(work, sample, fit);
         good = isfinite(fit->a) && isfinite(fit->b) && isfinite(fit->miss_most) && fit->c > 0;

@@ -1,14 +1,13 @@
-/* usl.h - the universal scalability law (Gunther, Guerrilla Capacity Planning, 2007), fitted to a sweep.
+/* usl.h - fits the universal scalability law to a sweep (Gunther, Guerrilla Capacity Planning, 2007).
  *
- *   X(N) = c N / (1 + a (N - 1) + b N (N - 1))
+ *     X(N) = c N / (1 + a (N - 1) + b N (N - 1))
  *
- * N users (or CPUs) get the throughput X. c is what one would get alone, a what they queue for (Amdahl's serial share),
- * b what they cost one another pairwise. With b = 0 the throughput levels off at c / a, with b > 0 it falls again behind
- * its peak at N = sqrt((1 - a) / b).
+ * X is the throughput of N users or CPUs. c is the throughput of one, a is the contention (Amdahl's serial share),
+ * and b is the cost of pairwise interference. With b = 0, X levels off at c / a. With b > 0, it peaks at N = sqrt((1
+ * - a) / b).
  *
- * The law is a shape, not an explanation; where a system does not have the shape - optimistic control rises to the number
- * of CPUs and then drops - the fit is wrong there, and usl_misses says where. Outside of the N that were measured it says
- * nothing: usl_peak does not go beyond them. */
+ * Not every system has this shape: optimistic control rises up to the number of CPUs and then drops. usl_misses
+ * finds the points where the fit is poor. The fit is valid only within the measured range of N. */
 #ifndef CCSIM_LAB_USL_H
 #define CCSIM_LAB_USL_H
 
@@ -27,7 +26,7 @@ struct usl {
 };
 
 enum { USL_POINTS_LEAST = 5 };
-#define USL_TOLERANCE .05 /* a fit that is further off at a point does not hold there */
+#define USL_TOLERANCE .05 /* the largest relative error at which the fit holds at a point */
 
 /* Least squares by Levenberg and Marquardt. False if there are too few points, or the search does not settle. */
 bool usl_fit(const struct usl_point *points, size_t count, struct usl *fit);
@@ -37,8 +36,8 @@ double usl_at(const struct usl *fit, double n);
 /* Does the fit miss the point? */
 bool usl_misses(const struct usl *fit, const struct usl_point *point);
 
-/* Where the fitted throughput is highest. False if that is not among the N that were measured, if the fit misses one of
- * the two points it lies between, or if b is not above 0 by twice its standard error: then nothing is said of a peak. */
+/* Sets *n to the peak of the fitted curve. Returns false if the peak is outside the measured range, if the fit
+ * misses a point next to it, or if b does not exceed twice its standard error. */
 bool usl_peak(const struct usl *fit, const struct usl_point *points, size_t count, double *n);
 
 #endif

@@ -1,7 +1,7 @@
-/* workers.c - see the header.
+/* workers.c - the worker processes and their pipes.
  *
  * A worker reads batches (first job, number of jobs) from its order pipe and writes one message per job (job, length,
- * bytes) to its answer pipe; the end of the order pipe is its end. It works through a batch in order, so the job it
+ * bytes) to its answer pipe; it exits when the order pipe closes. It works through a batch in order, so the job it
  * died in is the first of its batch that has not been answered.
  *
  * Invariants: every job is in exactly one place: not handed out yet (next_job on), in `returned`, in the batch of one
@@ -38,7 +38,7 @@ struct message_head {
 struct worker {
     pid_t process; /* 0: not running */
     int orders, answers;
-    struct batch batch; /* what has not been answered yet */
+    struct batch batch; /* the jobs that have no answer yet */
     struct text inbox;  /* answers read, the last one perhaps in part */
 };
 
@@ -46,8 +46,8 @@ struct crew {
     const struct workers_plan *plan;
     struct worker *workers;
     size_t next_job, settled;
-    VECTOR(struct batch) returned; /* of workers that died */
-    sigset_t waiting_mask;         /* of signals blocked while waiting: the caller's without ours */
+    VECTOR(struct batch) returned; /* unfinished jobs of workers that died */
+    sigset_t waiting_mask;         /* the caller's signal mask, with the interruptions unblocked */
     bool stopped;
     int failure; /* errno of the last worker that could not be started */
 };
@@ -98,15 +98,15 @@ static _Noreturn void worker_main(const struct workers_plan *plan, int orders, i
             head.length = answer.length - sizeof head;
             memcpy(answer.bytes, &head, sizeof head);
             if (!write_all(answers, answer.bytes, answer.length)) {
-                _exit(0); /* nobody listens any more */
+                _exit(0); /* the parent has closed the pipe */
             }
         }
     }
     _exit(0);
 }
 
-/* In the new process: it ends with its parent, and leaves interruptions to it, which a terminal, timeout or Slurm send to
- * all of the group. */
+/* Prepares a new worker process. It dies with its parent. It leaves interrupting signals to the parent, because a
+ * terminal, timeout or Slurm sends them to the whole process group. */
 static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t parent) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) {
@@ -117,7 +117,7 @@ static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t
     }
     signal(SIGPIPE, SIG_DFL);
     sigprocmask(SIG_SETMASK, &crew->waiting_mask, NULL);
-    for (int i = 0; i < crew->plan->workers; i++) { /* others' pipes would keep them from ending */
+    for (int i = 0; i < crew->plan->workers; i++) { /* an inherited pipe would keep another worker from exiting */
         const struct worker *other = &crew->workers[i];
         if (other != self && other->process != 0) {
             close(other->orders);
@@ -126,7 +126,7 @@ static void worker_settle_in(struct crew *crew, const struct worker *self, pid_t
     }
 }
 
-/* A worker that cannot be started stays not running; crew->failure says why. */
+/* Starts a worker. On failure, worker->process stays 0 and crew->failure holds errno. */
 static void worker_start(struct crew *crew, struct worker *worker) {
     int orders[2], answers[2];
     if (pipe2(orders, O_CLOEXEC) != 0) {
@@ -163,7 +163,7 @@ static void worker_start(struct crew *crew, struct worker *worker) {
     text_clear(&worker->inbox);
 }
 
-/* Closes the pipes, waits for the end and returns its status. */
+/* Closes the pipes, waits for the worker to exit and returns its status. */
 static int worker_end(struct worker *worker) {
     int status = 0;
     close(worker->orders);
@@ -173,7 +173,7 @@ static int worker_end(struct worker *worker) {
     return status;
 }
 
-/* What to hand out next: small batches towards the end, so that no worker has much left while others have nothing. */
+/* Returns the next batch. Batches shrink towards the end, so that the workers finish at about the same time. */
 static struct batch next_batch(struct crew *crew) {
     if (crew->returned.count > 0) {
         return crew->returned.items[--crew->returned.count];
@@ -188,7 +188,7 @@ static struct batch next_batch(struct crew *crew) {
 
 static bool has_work(const struct crew *crew) { return crew->returned.count > 0 || crew->next_job < crew->plan->jobs; }
 
-/* An idle worker gets a batch. If it is dead already, its pipe breaks and the poll will tell. */
+/* Sends a batch to the worker if it is idle. A write error is ignored, because poll detects a dead worker. */
 static void give_orders(struct crew *crew, struct worker *worker) {
     if (worker->process != 0 && worker->batch.count == 0 && has_work(crew)) {
         worker->batch = next_batch(crew);
@@ -196,7 +196,7 @@ static void give_orders(struct crew *crew, struct worker *worker) {
     }
 }
 
-/* Hands complete messages over. */
+/* Passes each complete message in the worker's inbox to plan->done. */
 static void take_answers(struct crew *crew, struct worker *worker) {
     size_t at = 0;
     struct message_head head;
@@ -217,7 +217,7 @@ static void take_answers(struct crew *crew, struct worker *worker) {
     worker->inbox.length -= at;
 }
 
-/* The answer pipe has ended: the job it was at is lost, the rest of its batch goes to others. */
+/* Replaces a dead worker. Its current job is lost, and the rest of its batch is reassigned. */
 static void replace_dead(struct crew *crew, struct worker *worker) {
     int status = worker_end(worker);
     if (worker->batch.count > 0) {
@@ -245,7 +245,7 @@ static void listen_to(struct crew *crew, struct worker *worker) {
     }
 }
 
-/* Hands out, waits, takes in, until nothing is left, or no worker. */
+/* Sends batches and collects answers until the jobs are done, the work is stopped, or no worker is left. */
 static void work(struct crew *crew) {
     int workers = crew->plan->workers;
     struct pollfd *ears = mem_new((size_t)workers, sizeof *ears);
@@ -272,7 +272,7 @@ static void work(struct crew *crew) {
     mem_free(ears);
 }
 
-/* What a dead worker had answered. */
+/* Reads the answers that remain in a dead worker's pipe. */
 static void hear_out(struct crew *crew, struct worker *worker) {
     char chunk[READ_BYTES];
     ssize_t got;
@@ -337,7 +337,7 @@ enum workers_end workers_run(const struct workers_plan *plan) {
     struct signal_state before;
     signals_take(&before, &crew.waiting_mask);
     for (int i = 0; crew.failure == 0 && i < plan->workers && (size_t)i < plan->jobs; i++) {
-        worker_start(&crew, &crew.workers[i]); /* fewer workers will do */
+        worker_start(&crew, &crew.workers[i]); /* a failure is tolerated while one worker runs */
     }
     work(&crew);
     dismiss(&crew, interrupted || crew.stopped);

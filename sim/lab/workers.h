@@ -1,9 +1,8 @@
-/* workers.h - many jobs on several processes.
+/* workers.h - runs jobs in parallel processes.
  *
- * The caller's process forks workers and hands out jobs over pipes, a batch at a time; each finished job comes back as
- * one message of bytes, in whatever order it finishes. One worker takes the same path as many. A worker that dies
- * takes only the job it was at with it: the rest of its batch goes to the others, and a new worker replaces it. An
- * interruption (SIGINT, SIGTERM, SIGHUP) ends the workers and is reported; what had finished has been handed over. */
+ * The caller forks the workers and sends them batches of jobs over pipes. Results come back in the order in which
+ * they finish. If a worker dies, only its current job is lost: the rest of its batch is reassigned and a new worker
+ * starts. SIGINT, SIGTERM and SIGHUP end the workers; finished results are still delivered. */
 #ifndef CCSIM_LAB_WORKERS_H
 #define CCSIM_LAB_WORKERS_H
 
@@ -19,14 +18,14 @@ struct workers_plan {
     void (*run)(void *context, size_t job, struct text *answer); /* in a worker */
     bool (*done)(void *context, size_t job, const char *answer,
                  size_t length);                              /* in the caller; false stops everything */
-    void (*lost)(void *context, size_t job, int wait_status); /* in the caller: the worker died in it */
+    void (*lost)(void *context, size_t job, int wait_status); /* in the caller, if the job's worker died */
     void (*tick)(void *context); /* in the caller, after answers and several times a second; may be NULL */
 };
 
 enum workers_end {
     WORKERS_DONE, /* each job was either done or lost */
     WORKERS_INTERRUPTED,
-    WORKERS_STOPPED,   /* `done` said so */
+    WORKERS_STOPPED,   /* `done` returned false */
     WORKERS_NO_PROCESS /* not even one worker could be started: errno says why */
 };
 
