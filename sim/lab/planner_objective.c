@@ -67,10 +67,10 @@ static bool parse_parts(char *words, struct planner_objective *objective, struct
         return false;
     }
     char number[32];
-    struct text told = {0};
-    text_add(&told, "%s %c%s %s", name, objective->below ? '<' : '>', objective->strict ? "" : "=",
+    struct text shown = {0};
+    text_add(&shown, "%s %c%s %s", name, objective->below ? '<' : '>', objective->strict ? "" : "=",
              text_number(number, objective->limit));
-    objective->text = told.bytes;
+    objective->text = shown.bytes;
     return true;
 }
 

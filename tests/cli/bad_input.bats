@@ -67,9 +67,9 @@ empty.ini: neither system.terminals nor system.arrival_rate is given' run --dry-
 
 @test "a binary file" {
     printf '[experiment]\nalgorithm = 2pl\0\n' >c.ini
-    refuses 'c.ini:2: this is no text: the line has the byte 0x00'
+    refuses 'c.ini:2: this is not a text file: the line has the byte 0x00'
     printf '\177ELF\n' >c.ini
-    refuses 'c.ini:1: this is no text: the line has the byte 0x7f'
+    refuses 'c.ini:1: this is not a text file: the line has the byte 0x7f'
     printf '[experiment]\ntitle = caf\351\n' >c.ini
     refuses 'c.ini:2: the byte 0xe9 is not valid UTF-8. Save the file as UTF-8'
 }
@@ -109,14 +109,14 @@ c.ini:3: `duration` stands before any [section]'
     line 4 '[system'
     refuses 'c.ini:4: the section header has no `]`'
     line 4 '[system] terminals = 4'
-    refuses 'c.ini:4: there is something behind the `]` of the section header'
+    refuses 'c.ini:4: unexpected text after the `]` of the section header'
     line 4 '[]'
     refuses 'c.ini:4: the name of a section has 1 to 49 bytes'
 }
 
 @test "indented keys and headers" {
     line 5 'terminals = 4\n  cpus = 8'
-    refuses 'c.ini:6: an indented line goes on with the value above; a key must stand at the beginning of its line'
+    refuses 'c.ini:6: an indented line continues the value above; a key must start at the beginning of its line'
     line 6 '  [cost]'
     refuses 'c.ini:6: a section header must stand at the beginning of its line'
 }
@@ -267,24 +267,24 @@ c.ini:7: disk_queues: `shraed` is none of own, shared; did you mean shared?'
     line 3 'warmup = atuo'
     refuses 'c.ini:3: warmup: `atuo` is not a duration (such as 250us, 1.5ms, 2s), nor `auto`'
     line 3 'series = 1us'
-    refuses 'c.ini:3: series: these are 100000000 pieces a run, at most 100000 are possible'
+    refuses 'c.ini:3: series: a run would have 100000000 intervals, and the limit is 100000. Set a longer interval'
     line 3 'precision = 2%\nprecision_of = throughput_tp\nreplications = 1'
-    refuses 'c.ini:3: precision: an interval needs replications = 2 at least to begin with; 5 or more serve well
-c.ini:4: precision_of: `throughput_tp` is no metric; did you mean throughput_tps?'
+    refuses 'c.ini:3: precision: a confidence interval needs at least 2 replications. Set replications = 5 or more
+c.ini:4: precision_of: `throughput_tp` is not a metric; did you mean throughput_tps?'
     without 4,5
     line 3 'precision = 2%\nreplications_max = 4'
-    refuses 'c.ini:4: replications_max: 4 are fewer than the 5 replications to begin with'
+    refuses 'c.ini:4: replications_max: 4 is less than the 5 initial replications'
     line 3 'batches = 20'
-    refuses 'c.ini:3: batches: with 5 replications these give the intervals; batches need replications = 1'
+    refuses 'c.ini:3: batches: the experiment has 5 replications, but batches need replications = 1'
     line 3 'batches = 5\nreplications = 1'
-    refuses 'c.ini:3: batches: fewer than 10 say nothing; 20 to 30 serve well'
+    refuses 'c.ini:3: batches: fewer than 10 give no reliable interval. Set 20 to 30'
     line 3 'compare = oc\n'
-    refuses 'c.ini:3: compare: `oc` is none of the algorithms of the sweep'
+    refuses 'c.ini:3: compare: `oc` is not one of the algorithms of the sweep'
 }
 
 @test "terminals and arrivals exclude each other" {
     line 5 'terminals = 4\narrival_rate = 500/s'
-    refuses 'c.ini:6: both system.terminals and system.arrival_rate are given; only one can be'
+    refuses 'c.ini:6: both system.terminals and system.arrival_rate are given; remove one of them'
     without '5,6'
     refuses 'c.ini: neither system.terminals nor system.arrival_rate is given'
 }
@@ -344,8 +344,8 @@ c.ini:11: the axis `occ.check` concerns no algorithm of this experiment'
 @test "values of a sweep" {
     append 'system.cpus = 1 two 3' 'system.mpl = 1 2 1' 'cost.cpu_lock = 1ms 1000us'
     refuses 'c.ini:10: system.cpus: `two` is not a whole number, nor `unlimited`
-c.ini:11: system.mpl: the value `1` comes twice
-c.ini:12: cost.cpu_lock: the value `1000us` comes twice'
+c.ini:11: system.mpl: the value `1` is listed twice
+c.ini:12: cost.cpu_lock: the value `1000us` is listed twice'
 }
 
 @test "ranges" {
@@ -388,11 +388,11 @@ c.ini:17: system.think_time: `x` in a range is not a number of at most 17 digits
     append 'system.terminals = 1 2 4' 'zip = workload.hot_rows system.terminals'
     refuses 'c.ini:11: zip: workload.hot_rows has 2 values, but system.terminals has 3'
     line 11 'zip = workload.hot_rows system.terminal'
-    refuses 'c.ini:11: zip: `system.terminal` is no axis of the sweep; did you mean system.terminals?'
+    refuses 'c.ini:11: zip: `system.terminal` is not an axis of the sweep; did you mean system.terminals?'
     line 11 'zip = workload.hot_rows'
     refuses 'c.ini:11: zip: needs at least two keys of [sweep]'
     line 11 'zip = workload.hot_rows workload.hot_rows'
-    refuses 'c.ini:11: zip: `workload.hot_rows` comes twice'
+    refuses 'c.ini:11: zip: `workload.hot_rows` is listed twice'
 }
 
 @test "an algorithm cannot have its own idea of an axis" {
@@ -403,8 +403,8 @@ c.ini:17: system.think_time: `x` in a range is not a number of at most 17 digits
 @test "figures" {
     append '[figure f]' 'x = system.terminals' 'y = troughput_tps' 'group = abort_rate' 'log = z' 'colour = red'
     refuses 'c.ini:11: x: `system.terminals` is neither an axis of the sweep nor a metric
-c.ini:12: y: `troughput_tps` is no metric; did you mean throughput_tps?
-c.ini:13: group: `abort_rate` is no axis of the sweep
+c.ini:12: y: `troughput_tps` is not a metric; did you mean throughput_tps?
+c.ini:13: group: `abort_rate` is not an axis of the sweep
 c.ini:14: log: `z` is none of none, x, y, xy
 c.ini:15: unknown key `colour` in [figure f]'
     line 10 '[figure ../f]'
@@ -435,18 +435,18 @@ c.ini:15: unknown key `colour` in [figure f]'
 }
 
 @test "--set of both terminals and arrivals" {
-    refuses '--set system.arrival_rate=5/s: both system.terminals and system.arrival_rate are given; only one can be' \
+    refuses '--set system.arrival_rate=5/s: both system.terminals and system.arrival_rate are given; remove one of them' \
         --set system.terminals=4 --set system.arrival_rate=5/s
 }
 
 @test "--only" {
     refuses '--only workload.hot_rows: there is no `=`: expected KEY=VALUE' --only workload.hot_rows
-    refuses '--only workload.hot_rows=4: matches nothing: `4` is no value of the axis workload.hot_rows' \
+    refuses '--only workload.hot_rows=4: matches nothing: `4` is not a value of the axis workload.hot_rows' \
         --only workload.hot_rows=4
-    refuses '--only algorithm=occ: matches nothing: `occ` is no value of the axis algorithm' --only algorithm=occ
-    refuses '--only workload.hot_row=1: `workload.hot_row` is no axis of the sweep; did you mean workload.hot_rows?' \
+    refuses '--only algorithm=occ: matches nothing: `occ` is not a value of the axis algorithm' --only algorithm=occ
+    refuses '--only workload.hot_row=1: `workload.hot_row` is not an axis of the sweep; did you mean workload.hot_rows?' \
         --only workload.hot_row=1
-    refuses '--only system.cpus=1: `system.cpus` is no axis of the sweep; the axes are algorithm, workload.hot_rows' \
+    refuses '--only system.cpus=1: `system.cpus` is not an axis of the sweep; the axes are algorithm, workload.hot_rows' \
         --only system.cpus=1
     refuses '--only workload.hot_rows=x: `x` is not a whole number' --only workload.hot_rows=x
 }
@@ -489,7 +489,7 @@ Try `ccsim list --help'\'' for more information.' list options metrics
     code=0
     "$ccsim" run --dry-run c.ini 2>err || code=$?
     [ "$code" -eq 2 ]
-    grep -F 'c.ini:7: workload ycsb: its programs cannot tell beforehand what they will access with these options, as 2pl-conservative needs; those that can: hot_row, bank, ' err
+    grep -F 'c.ini:7: workload ycsb: 2pl-conservative must know all accesses of a transaction in advance, and this workload does not declare them with these options. Choose another algorithm or one of these workloads: hot_row, bank, ' err
     grep -F '(with workload.insert_fraction = 1%)' err
 }
 

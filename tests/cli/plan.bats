@@ -81,7 +81,7 @@ INI
 @test "CPUs that cannot keep up with the arrivals are neither peak nor knee" {
     few() { plan "$@" --only algorithm=2pl --vary system.cpus --slo 'response_mean_ms < 20' --set workload.hot_rows=0 --set system.arrival_rate=300/s; }
     few --json --to 4 | jq -e '.answers[0] | .sweep[0].throughput_tps == null and .peak == 4 and .knee == 4'
-    few --to 1 | grep '^  2pl: keeps up at none of them$'
+    few --to 1 | grep '^  2pl: overloaded at every value that was tried$'
 }
 
 @test "giving up is no service, unless it is allowed" {

@@ -252,7 +252,7 @@ near() { paste -d ' ' - "$1" | awk '{ d = $1 - $3; e = $2 - $4; if (d * d + e * 
     [[ "$output" == *"small.ini:31: source: there is no histograms.csv without experiment.histograms = yes"* ]]
     sed -i 's/^x = response$/x = throughput_tps/; s/^source = series$/source = series\nx = system.terminals/' small.ini
     run small --dry-run --set experiment.series=1s --set experiment.histograms=yes
-    [[ "$output" == *"x: \`system.terminals\` is not time_s, as it is for a series"* ]]
+    [[ "$output" == *"x: \`system.terminals\` is not allowed: the x axis of a series is time_s"* ]]
     [[ "$output" == *"x: \`throughput_tps\` is neither response nor wait: only they have histograms"* ]]
 }
 
@@ -289,9 +289,9 @@ INI
     run "$ccsim" run small.ini map.ini -o out
     [ "$status" -eq 2 ]
     [[ "$output" == *'map.ini:1: [figure best] needs `group`'* ]]
-    [[ "$output" == *'map.ini:3: x: `throughput_tps` is no axis of the sweep'* ]]
-    [[ "$output" == *'map.ini:4: y: `throughput_tps` is no axis of the sweep'* ]]
-    [[ "$output" == *'map.ini:5: value: `throughput_tsp` is no metric; did you mean throughput_tps?'* ]]
+    [[ "$output" == *'map.ini:3: x: `throughput_tps` is not an axis of the sweep'* ]]
+    [[ "$output" == *'map.ini:4: y: `throughput_tps` is not an axis of the sweep'* ]]
+    [[ "$output" == *'map.ini:5: value: `throughput_tsp` is not a metric; did you mean throughput_tps?'* ]]
     [ ! -e out ]
 }
 

@@ -196,7 +196,7 @@ INI
     sweep -o a --shard 1/2
     sweep -o b --shard 2/2 --seed 9
     run -2 "$ccsim" merge a b -o c
-    [ "$output" = "ccsim: a/runs-1-of-2.part and b/runs-2-of-2.part are of two experiments: their configs differ" ]
+    [ "$output" = "ccsim: a/runs-1-of-2.part and b/runs-2-of-2.part belong to different experiments: their configs differ" ]
     [ ! -e c ]
     mkdir empty
     run -2 "$ccsim" merge a empty
@@ -205,7 +205,7 @@ INI
     [ "$output" = "ccsim: nowhere: No such file or directory" ]
     echo "no part file" >empty/x.part
     run -2 "$ccsim" merge empty
-    [ "$output" = "ccsim: empty/x.part: it does not begin as a part file does" ]
+    [ "$output" = "ccsim: empty/x.part: the file has no valid part file header" ]
 }
 
 @test "merging into a folder that cannot be made" {

@@ -386,7 +386,7 @@ usage() { # MESSAGE ARGUMENTS...
     usage "ccsim run: -j: \`two' is not a whole number from 1 to 1024" run small.ini -j two
     usage "ccsim run: --seed: \`-1' is not a whole number from 0 to 9223372036854775807" run small.ini --seed -1
     usage "ccsim run: --shard: \`3/2' is neither K/N, shard K of N (from 1/1 to 100000/100000), nor auto" run small.ini --shard 3/2
-    usage "ccsim run: --shard auto: no launcher has left its mark: none of SLURM_ARRAY_TASK_ID, OMPI_COMM_WORLD_RANK, PMI_RANK, SLURM_PROCID, JOB_COMPLETION_INDEX is set; say --shard K/N" \
+    usage "ccsim run: --shard auto: no launcher was found: none of SLURM_ARRAY_TASK_ID, OMPI_COMM_WORLD_RANK, PMI_RANK, SLURM_PROCID, JOB_COMPLETION_INDEX is set. Use --shard K/N" \
         run small.ini --shard auto
     usage "ccsim: --shard is a part of the whole experiment: it does not go with --only replication" \
         run small.ini --shard 1/2 --only replication=1

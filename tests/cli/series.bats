@@ -66,5 +66,5 @@ sums() { # FILE COLUMN: its sum by algorithm and replication
 @test "too many pieces" {
     run small -o out --set experiment.series=1us
     [ "$status" -eq 2 ]
-    [ "$output" = "--set experiment.series=1us: series: these are 3000000 pieces a run, at most 100000 are possible" ]
+    [ "$output" = "--set experiment.series=1us: series: a run would have 3000000 intervals, and the limit is 100000. Set a longer interval" ]
 }

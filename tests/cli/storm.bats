@@ -24,7 +24,7 @@ refused() {
     done < <("$ccsim" list algorithms | sed 's/ .*//')
     grep -Eq '^occ +SER +60 .* 0 +0$' out # none of whose transactions asks for less
     grep -Eq '^0 violations in [0-9.]+ s; [1-9][0-9]* runs were repeated$' out
-    grep -Eq '^none, which must be caught, was: in [1-9][0-9]* of 60 worlds, first in number [0-9]+, after 0\.' out
+    grep -Eq '^none is unsafe on purpose and was caught in [1-9][0-9]* of 60 worlds, first in number [0-9]+, after 0\.' out
 }
 
 @test "a seed is a storm, whatever the number of workers" {
@@ -73,7 +73,7 @@ refused() {
         fi
     done
     [ -n "$missed" ]
-    grep -q '^none, which must be caught, was NOT: in none of 1 worlds$' out
+    grep -q '^none is unsafe on purpose but was NOT caught in any of 1 worlds$' out
     "$ccsim" storm --seed "$missed" --world 1 --algorithm none >out
     absent=$(grep -c 'was NOT' out || true)
     [ "$absent" -eq 0 ]

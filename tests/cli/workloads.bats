@@ -66,7 +66,7 @@ refuses() { # MESSAGE ARGUMENTS...
 @test "mistakes" {
     refuses "--only workload.name=ycsb: matches nothing: \`ycsb\` is not among the workloads of this experiment" \
         --only workload.name=ycsb
-    refuses "--set workload.name=bank bank: the workload bank is there twice" --set 'workload.name=bank bank'
+    refuses "--set workload.name=bank bank: the workload bank is listed twice" --set 'workload.name=bank bank'
     refuses "--set workload.name=bank mix: mix is written in the config and cannot be one of several workloads" \
         --set 'workload.name=bank mix'
     sed -i 's/workload hot_row/workload hotrow/; s/^access /acess /' several.ini

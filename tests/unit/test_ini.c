@@ -54,7 +54,7 @@ static void indented_lines_go_on(void **state) {
     assert_string_equal(read_text("[a]\nx = w(a,\n  if=3)\n"), "2 [a] x=w(a, if=3)\n");
     assert_string_equal(
         read_text("[a]\n  x = 1\n  y = 2\n"),
-        "2 [a] x=1\n!:3: an indented line goes on with the value above; a key must stand at the beginning of "
+        "2 [a] x=1\n!:3: an indented line continues the value above; a key must start at the beginning of "
         "its line\n");
     assert_string_equal(read_text("[a]\nx = 1\n [b]\n"),
                         "2 [a] x=1\n!:3: a section header must stand at the beginning of its line\n");
@@ -97,7 +97,7 @@ static void lines_that_say_nothing_are_found(void **state) {
                         "!:4: the line has no `=`: expected `key = value` or `[section]`\n");
     assert_string_equal(read_text("[a]\nx = 1\n[b\ny = 2\n[c] d\n[ ]\n[a ;b]\n"),
                         "2 [a] x=1\n4 [] y=2\n!:3: the section header has no `]`\n"
-                        "!:5: there is something behind the `]` of the section header\n"
+                        "!:5: unexpected text after the `]` of the section header\n"
                         "!:6: the name of a section has 1 to 49 bytes\n"
                         "!:7: the section header has no `]`\n");
 }
@@ -136,8 +136,8 @@ static void long_lines_are_taken_whole_or_refused(void **state) {
 static void what_is_no_text_is_found(void **state) {
     (void)state;
     assert_string_equal(read_bytes("[a]\nx = 1\0 2\ny = 3\n", 19),
-                        "!:2: this is no text: the line has the byte 0x00\n");
-    assert_string_equal(read_text("[a]\nx = \x1b[31m\n"), "!:2: this is no text: the line has the byte 0x1b\n");
+                        "!:2: this is not a text file: the line has the byte 0x00\n");
+    assert_string_equal(read_text("[a]\nx = \x1b[31m\n"), "!:2: this is not a text file: the line has the byte 0x1b\n");
     assert_string_equal(read_text("[a]\nx = \xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80\n"),
                         "2 [a] x=\xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80\n");
     assert_string_equal(read_text("[a]\nx = \xc3\n"),

@@ -118,11 +118,11 @@ static void launchers_say_which_shard(void **state) {
 
 static void launchers_that_make_no_sense_are_refused(void **state) {
     (void)state;
-    assert_automatic("", "no launcher has left its mark: none of SLURM_ARRAY_TASK_ID, ");
-    assert_automatic("PMI_RANK=1", "MPICH (PMI) is at work, but PMI_SIZE is not set");
+    assert_automatic("", "no launcher was found: none of SLURM_ARRAY_TASK_ID, ");
+    assert_automatic("PMI_RANK=1", "found MPICH (PMI), but PMI_SIZE is not set");
     assert_automatic("JOB_COMPLETION_INDEX=0", "JOB_COMPLETIONS is not set");
     assert_automatic("PMI_RANK=2 PMI_SIZE=2", "PMI_RANK = 2 is not among the 2 from 0 on that PMI_SIZE names");
-    assert_automatic("PMI_RANK=x PMI_SIZE=2", "PMI_RANK is `x', which is no whole number");
+    assert_automatic("PMI_RANK=x PMI_SIZE=2", "PMI_RANK is `x', which is not a whole number");
     assert_automatic("SLURM_ARRAY_TASK_ID=9 SLURM_ARRAY_TASK_COUNT=5 SLURM_ARRAY_TASK_MIN=1", "arrays must step by 1");
 }
 
