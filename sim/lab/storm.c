@@ -298,8 +298,8 @@ static bool add_canaries(const struct storm *storm, struct text *out) {
         }
         if (score->caught > 0) {
             text_add(out,
-                     "%s is unsafe on purpose and was caught in %" PRIu64 " of %" PRIu64
-                     " worlds, first in number %" PRIu64 ", after %.2f s\n",
+                     "%s was caught, as expected, in %" PRIu64 " of %" PRIu64 " worlds, first in number %" PRIu64
+                     ", after %.2f s\n",
                      name, score->caught, score->worlds, score->first_caught, score->first_seconds);
         } else if (request->world == 0) {
             text_add(out, "%s is unsafe on purpose but was NOT caught in any of %" PRIu64 " worlds\n", name,

@@ -467,7 +467,7 @@ Try `ccsim run --help'\'' for more information.' run
 Try `ccsim run --help'\'' for more information.' run --dry-rnu c.ini
     says 2 'ccsim list: there is no list of `algoritms'\''; did you mean algorithms?
 Try `ccsim list --help'\'' for more information.' list algoritms
-    says 2 'ccsim list: one list at a time: `metrics'\'' is one too many
+    says 2 'ccsim list: unexpected argument `metrics'\''. Name one list at a time
 Try `ccsim list --help'\'' for more information.' list options metrics
     says 2 'ccsim help: there is no entry `hot_rwo'\''; did you mean hot_row?' help hot_rwo
 }

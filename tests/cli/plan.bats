@@ -98,11 +98,11 @@ INI
         [[ "$output" == *"$message"* ]] || { echo "$output"; return 1; }
     }
     bad "did you mean response_p99_ms?" --slo 'response_p99 < 50'
-    bad "what must hold?"
+    bad "no objective given"
     bad "did you mean system.terminals?" --slo 'response_p99_ms < 50' --vary system.terminal
-    bad "no share such as 5%" --max-abort-rate five
+    bad "not a share such as 5%" --max-abort-rate five
     bad "is more than 100%" --max-abort-rate 5
-    bad "no rate such as 50/s" --slo 'response_p99_ms < 50' --from fast
+    bad "not a rate such as 50/s" --slo 'response_p99_ms < 50' --from fast
     bad "is not a whole number" --slo 'response_p99_ms < 50' --vary system.cpus --to 1.5
     bad "is nothing" --slo 'response_p99_ms < 50' --from 100/s --to 50/s
     bad "is not defined here" --slo 'cpu_utilization < 50%' --set system.cpus=unlimited

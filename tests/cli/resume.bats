@@ -123,10 +123,10 @@ INI
 
 @test "a broken promise is told again" {
     run -1 "$ccsim" run sweep.ini --no-plot --quiet -o out --set algorithm=none --set 'system.terminals=4'
-    broken=$(grep -c "is broken" <<<"$output")
+    broken=$(grep -c "but the run violates it" <<<"$output")
     run -1 "$ccsim" run sweep.ini --no-plot --quiet -o out --set algorithm=none --set 'system.terminals=4'
     [[ "$output" == *"3 of 3 runs are known"* ]]
-    [ "$(grep -c "is broken" <<<"$output")" -eq "$broken" ]
+    [ "$(grep -c "but the run violates it" <<<"$output")" -eq "$broken" ]
 }
 
 @test "shards, in one folder or several, merge to the whole" {

@@ -388,7 +388,7 @@ usage() { # MESSAGE ARGUMENTS...
     usage "ccsim run: --shard: \`3/2' is neither K/N, shard K of N (from 1/1 to 100000/100000), nor auto" run small.ini --shard 3/2
     usage "ccsim run: --shard auto: no launcher was found: none of SLURM_ARRAY_TASK_ID, OMPI_COMM_WORLD_RANK, PMI_RANK, SLURM_PROCID, JOB_COMPLETION_INDEX is set. Use --shard K/N" \
         run small.ini --shard auto
-    usage "ccsim: --shard is a part of the whole experiment: it does not go with --only replication" \
+    usage "ccsim: --shard cannot be combined with --only replication. Remove one of them" \
         run small.ini --shard 1/2 --only replication=1
     usage "ccsim merge: no folder given" merge
     usage "ccsim run: --history: the file's name is empty" run small.ini --history ''

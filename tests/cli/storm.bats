@@ -24,7 +24,7 @@ refused() {
     done < <("$ccsim" list algorithms | sed 's/ .*//')
     grep -Eq '^occ +SER +60 .* 0 +0$' out # none of whose transactions asks for less
     grep -Eq '^0 violations in [0-9.]+ s; [1-9][0-9]* runs were repeated$' out
-    grep -Eq '^none is unsafe on purpose and was caught in [1-9][0-9]* of 60 worlds, first in number [0-9]+, after 0\.' out
+    grep -Eq '^none was caught, as expected, in [1-9][0-9]* of 60 worlds, first in number [0-9]+, after 0\.' out
 }
 
 @test "a seed is a storm, whatever the number of workers" {
@@ -109,16 +109,16 @@ refused() {
 
 @test "bad usage" {
     refused "there is no algorithm \`2lp'; did you mean 2pl?" --algorithm 2lp
-    refused "--algorithm: \`,' names none" --algorithm ','
-    refused "--seconds: \`soon' is no time to storm" --seconds soon
-    refused "--seconds: \`-1' is no time to storm" --seconds=-1
+    refused "--algorithm: \`,' names no algorithm" --algorithm ','
+    refused "--seconds: \`soon' is not a positive duration" --seconds soon
+    refused "--seconds: \`-1' is not a positive duration" --seconds=-1
     refused "--world: \`0' is not a whole number" --world 0
     refused '--world needs --seed' --world 3
     refused "--set: \`phantoms' is not KEY=VALUE" --set phantoms
-    refused '--set: no algorithm here has all of' --set phantom=none
+    refused '--set: none of the chosen algorithms has all the options in' --set phantom=none
     refused "\`some\` is none of next_key, none" --set phantoms=some
     refused "there is no option \`--secondo'; did you mean --seconds?" --secondo 3
-    refused "\`now' is one argument too many" now
+    refused "unexpected argument \`now'" now
 }
 
 @test "the summary and the description of a world fit the terminal" {

@@ -46,8 +46,8 @@ static void bad_ones_are_explained(void **state) {
                 {"abort_rate < 5ms", "not a value of abort_rate (share)"},
                 {"abort_rate < 5", "`5' is more than 100%; a share is written 5%"},
                 {"fairness_jain > high", "`high' is not a value of fairness_jain"},
-                {"response_p99_ms <", "`' is no value"},
-                {"response_p99_ms < inf", "`inf' is no value"},
+                {"response_p99_ms <", "`' is not a value"},
+                {"response_p99_ms < inf", "`inf' is not a value"},
                 {"< 5", "no metric `'"}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct planner_objective objective;
