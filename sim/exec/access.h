@@ -1,11 +1,12 @@
-/* access.h - what every access does, written in small functions and compiled as one: from the end of a statement to the price
- * of the next one's row. For statement.c, which has the phases and all that is rarer, and for the main loop in run.c. (In a
- * plain world most accesses go a shorter way: plain.h.)
+/* access.h - the common steps of a statement: ask the program, find the row, read, filter, claim, write, charge.
  *
- * read, filter, claim and link of one row happen in one instant unless one of them waits; then the row is paid for, then
- * comes the next. One path serves SELECT, locking reads, UPDATE, DELETE and INSERT, by key and by range. A write by key
- * that needs nothing of the row ("blind") is claimed without being read; a read that granted what it announced
- * (row->claimed) needs no claim. */
+ * The functions are inlined into statement.c, plain.c and the main loop in run.c. The rarer cases are in
+ * statement.c. The functions that advance an actor return true if it continues in the same instant.
+ *
+ * One row is read, filtered, claimed and written in one instant, unless a call waits. Then its cost is charged, and
+ * the next row follows. The same code serves SELECT, locking reads, UPDATE, DELETE and INSERT, by key and by range.
+ * A blind write is claimed without a read. If the read has already granted the change (row->claimed), the claim is
+ * skipped. */
 #ifndef CCSIM_EXEC_ACCESS_H
 #define CCSIM_EXEC_ACCESS_H
 
@@ -18,28 +19,27 @@
 #include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 
-/* What is known of the statement at hand, so that it need not be asked at each turn; always a constant. The same functions
- * are compiled for each. */
+/* What the caller knows about the statement. It is passed as a constant, so the compiler removes the needless tests. */
 enum known {
     KNOWN_NOTHING,
-    KNOWN_STEP /* actor->plain */
+    KNOWN_STEP /* the statement is a plain access: see is_plain */
 };
 
-/* ---- What is rarer: statement.c ---- */
+/* ---- Rarer cases: statement.c ---- */
 
 bool statement_begin_several(struct world *world, struct actor *actor);
-/* The next step is a plain one in another world, another statement, or something else. */
+/* Start the next step: a plain access without the fast path, any other statement, or a step that is not a statement. */
 bool statement_next_plain(struct world *world, struct actor *actor);
 bool statement_next_any(struct world *world, struct actor *actor);
 bool statement_next_other(struct world *world, struct actor *actor);
 bool statement_matches(const struct step *step, const struct row *row, const struct version *version);
-/* What the algorithm answered lets the statement not go on with its row: it waits, fails, aborts. */
+/* Called when a read or a claim was not granted: the transaction waits or aborts, or its statement has failed. */
 bool statement_pass_over_read(struct world *world, struct actor *actor, enum cc_status status,
                               const struct version *seen);
 bool statement_pass_over_claim(struct world *world, struct actor *actor);
-bool statement_leave_out(struct world *world, struct actor *actor); /* SKIP LOCKED */
+bool statement_leave_out(struct world *world, struct actor *actor); /* the algorithm returned CC_SKIP */
 bool statement_leave_out_found(struct world *world, struct actor *actor);
-bool statement_leave_unwanted(struct world *world, struct actor *actor); /* it does not match, or is there already */
+bool statement_leave_unwanted(struct world *world, struct actor *actor); /* the row does not match, or is a duplicate */
 bool statement_any_row_done(struct world *world, struct actor *actor);
 
 /* ---- Entries to the fast path: plain.c ---- */
@@ -88,11 +88,11 @@ static inline enum change change_of(const struct step *step) {
 static inline enum patience patience_of(const struct step *step) {
     _Static_assert((int)PATIENCE_BLOCK == (int)BLOCK && (int)PATIENCE_NOWAIT == (int)NOWAIT &&
                        (int)PATIENCE_SKIP_LOCKED == (int)SKIP_LOCKED,
-                   "programs and algorithms count patience alike");
+                   "both enums of patience must have the same values");
     return (enum patience)step->patience;
 }
 
-/* A write by key whose value and condition need nothing of the row. */
+/* Whether the step is a write by key whose new value and condition do not depend on the old value. */
 ALWAYS_INLINE bool is_blind(const struct step *step) {
     if (step->kind != STEP_DELETE && (step->kind != STEP_UPDATE || step->value != VALUE_SET)) {
         return false;
@@ -100,8 +100,10 @@ ALWAYS_INLINE bool is_blind(const struct step *step) {
     return !step->scan && (step->condition.operator== CONDITION_TRUE || step->condition.of_id);
 }
 
-/* A SELECT without lock, or an UPDATE that adds, of one row by key, which asks nothing else and waits if it must. (Each field
- * for itself: a word of several that were just written one by one has to wait until they are in the cache.) */
+/* Whether the step is a plain access: a SELECT without a locking clause, or an UPDATE that adds to the value. It
+ * names one row by key and has no condition, NOWAIT or SKIP LOCKED.
+ *
+ * The fields are compared one by one, because one wide load right after narrow stores stalls the CPU. */
 ALWAYS_INLINE bool is_plain(const struct step *step) {
     bool narrowed = step->patience != PATIENCE_BLOCK || step->scan ||
                     step->condition.operator!= CONDITION_TRUE || step->extra != NULL;
@@ -111,7 +113,7 @@ ALWAYS_INLINE bool is_plain(const struct step *step) {
     return !narrowed && step->kind == STEP_SELECT && step->locking == LOCKING_NONE;
 }
 
-/* The row becomes the current one. */
+/* Makes the row with this key the actor's current row. */
 ALWAYS_INLINE struct row *meet_row(struct world *world, struct actor *actor, int64_t key) {
     struct row *row = txn_row(&actor->txn, &world->store, actor->step.table, key);
     actor->row = txn_row_number(&actor->txn, row);
@@ -122,7 +124,8 @@ ALWAYS_INLINE struct row *meet_row(struct world *world, struct actor *actor, int
 
 /* ---- One row ---- */
 
-/* An insert wants no row, all else one that matches. */
+/* Whether the statement applies to this version. An insert needs an absent row. Other statements need a row that
+ * matches. */
 ALWAYS_INLINE bool is_wanted(const struct step *step, const struct row *row, const struct version *version,
                              enum known known) {
     if (known != KNOWN_NOTHING) {
@@ -134,7 +137,7 @@ ALWAYS_INLINE bool is_wanted(const struct step *step, const struct row *row, con
     return (step->condition.operator== CONDITION_TRUE && step->extra == NULL) || statement_matches(step, row, version);
 }
 
-/* What an attempt saw of a row and made of it enters the digest. */
+/* Adds a row's key, old value and new value to the attempt's hash, which enters the run's digest. */
 ALWAYS_INLINE uint64_t fold_row(uint64_t fold, int64_t key, int64_t value, int64_t after) {
     uint64_t row = (uint64_t)key * UINT64_C(0x9e3779b97f4a7c15) + (uint64_t)value;
     return digest_add(fold, row * UINT64_C(0xd1342543de82ef95) + (uint64_t)after);
@@ -148,7 +151,7 @@ ALWAYS_INLINE void reply_row(struct actor *actor, int64_t key, int64_t value, in
     actor->fold = fold_row(actor->fold, key, value, after);
 }
 
-/* The CPU part of the current row's price. */
+/* Charges the CPU time for the current row. */
 ALWAYS_INLINE bool pay_cpu(struct world *world, struct actor *actor) {
     const struct cost_settings *cost = &world->spec->cost;
     int64_t service_ns = price_work(world, actor);
@@ -162,7 +165,8 @@ ALWAYS_INLINE bool pay_cpu(struct world *world, struct actor *actor) {
     return price_cpu(world, actor, service_ns);
 }
 
-/* Nobody looks at `visited` before the price is paid, and now the row is at hand. */
+/* Charges the cost of the current row. `visited` is set early, while the row is in the cache: it is not read during
+ * the service. */
 ALWAYS_INLINE bool pay_row(struct world *world, struct actor *actor, struct row *row) {
     row->visited = true;
     if (world->prices.row_is_cpu_only) {
@@ -180,8 +184,8 @@ ALWAYS_INLINE void note_read(struct world *world, struct actor *actor, struct ro
     }
 }
 
-/* Which of the row's versions it is has been found out, since the algorithm had passed `before`. In a heap all the
- * others are in the way; else it has counted those it passed. */
+/* Counts the versions that a lookup has skipped. `before` is work.hops before the lookup. With heap storage, all
+ * other versions of the row count. Otherwise the algorithm has counted them. */
 static inline void note_walk(struct world *world, struct actor *actor, uint32_t before, const struct version *found) {
     if (world->store.keeps_versions) {
         struct work *work = &actor->txn.work;
@@ -213,7 +217,7 @@ ALWAYS_INLINE void change_row(struct world *world, struct actor *actor, struct r
     actor->row_written = true;
 }
 
-/* The row qualifies, and is granted. */
+/* Returns or changes a row that matches and is granted, then charges its cost. */
 ALWAYS_INLINE bool use_row(struct world *world, struct actor *actor, struct row *row, struct version *base,
                            enum known known) {
     if (actor->step.kind == STEP_SELECT) {
@@ -224,7 +228,7 @@ ALWAYS_INLINE bool use_row(struct world *world, struct actor *actor, struct row 
     return pay_row(world, actor, row);
 }
 
-/* The algorithm's answer to a claim, before which it had passed so many versions. */
+/* Handles the algorithm's answer to a claim. `hops` is work.hops before the call. */
 ALWAYS_INLINE bool take_claim(struct world *world, struct actor *actor, enum cc_status status, struct version *base,
                               uint32_t hops) {
     if (!actor->blind) {
@@ -250,7 +254,7 @@ ALWAYS_INLINE bool take_claim(struct world *world, struct actor *actor, enum cc_
     return wanted ? use_row(world, actor, row, base, KNOWN_NOTHING) : statement_leave_unwanted(world, actor);
 }
 
-/* The usual sequel of a read, and the first call of a blind statement. */
+/* Asks the algorithm for the right to change or lock the row. */
 ALWAYS_INLINE bool claim_row(struct world *world, struct actor *actor, struct row *row) {
     const struct step *step = &actor->step;
     struct version *base = NULL;
@@ -259,7 +263,7 @@ ALWAYS_INLINE bool claim_row(struct world *world, struct actor *actor, struct ro
     return take_claim(world, actor, status, base, hops);
 }
 
-/* Does what was read need no claim? */
+/* Whether the statement may use the row after the read, without a claim. */
 ALWAYS_INLINE bool is_granted(const struct step *step, const struct row *row, enum known known) {
     if (known != KNOWN_NOTHING) {
         return row->claimed || step->kind == STEP_SELECT;
@@ -267,7 +271,7 @@ ALWAYS_INLINE bool is_granted(const struct step *step, const struct row *row, en
     return (row->claimed && step->kind != STEP_INSERT) || (step->kind == STEP_SELECT && step->locking == LOCKING_NONE);
 }
 
-/* The algorithm's answer to a read, before which it had passed so many versions. */
+/* Handles the algorithm's answer to a read. `hops` is work.hops before the call. */
 ALWAYS_INLINE bool take_answer(struct world *world, struct actor *actor, enum cc_status status, struct version *seen,
                                uint32_t hops, enum known known) {
     const struct step *step = &actor->step;
@@ -304,7 +308,7 @@ ALWAYS_INLINE bool read_row(struct world *world, struct actor *actor, struct row
 
 /* ---- From statement to statement ---- */
 
-/* The row of a statement by key, or of the next of its keys, and its first call. */
+/* Finds the row of a statement by key, and reads it. A blind write claims it instead. */
 ALWAYS_INLINE bool locate_row(struct world *world, struct actor *actor, enum known known) {
     struct row *row = meet_row(world, actor, actor->step.first);
     actor->blind = known == KNOWN_NOTHING && is_blind(&actor->step);
@@ -316,7 +320,7 @@ ALWAYS_INLINE bool locate_row(struct world *world, struct actor *actor, enum kno
     return read_row(world, actor, row, known);
 }
 
-/* A statement on one row, for which the reply has its place. */
+/* Starts a statement on one row. Its reply needs no vector. */
 ALWAYS_INLINE bool begin_row(struct world *world, struct actor *actor, enum known known) {
     actor->reply = (struct reply){.rows = &actor->only_row};
     return locate_row(world, actor, known);
@@ -348,7 +352,7 @@ ALWAYS_INLINE void count_statement(struct world *world, struct actor *actor, boo
     }
 }
 
-/* Where the statement costs no round trip, it begins at once. */
+/* Starts the statement in actor->step, after the round trip if there is one. */
 ALWAYS_INLINE bool next_statement(struct world *world, struct actor *actor, enum known known) {
     count_statement(world, actor, actor->step.last_lock);
     actor->phase = PHASE_STATEMENT;
@@ -392,7 +396,7 @@ ALWAYS_INLINE bool end_statement(struct world *world, struct actor *actor, enum 
     return world->list.table != NULL ? plain_go_on(world, actor) : next_step(world, actor);
 }
 
-/* The row at hand is paid for. */
+/* Continues after the cost of the current row has been charged. */
 ALWAYS_INLINE bool row_done(struct world *world, struct actor *actor) {
     return actor->plain ? end_statement(world, actor, KNOWN_STEP) : statement_any_row_done(world, actor);
 }

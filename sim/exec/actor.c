@@ -7,13 +7,14 @@
 
 static size_t aligned(size_t size) { return (size + 15) / 16 * 16; }
 
-/* Bytes of whole cache lines. */
+/* Rounds a size up to whole cache lines. */
 static size_t lines(size_t size) { return (size + MEMORY_LINE - 1) / MEMORY_LINE * MEMORY_LINE; }
 
-/* An odd number of them: the same field of many actors spreads over all sets of a cache. */
+/* Rounds up to an odd number of cache lines, so that the same field of many actors spreads over all cache sets. */
 static size_t odd_lines(size_t size) { return lines(size) | MEMORY_LINE; }
 
-/* Behind the last field: padding would be a cache line more. What follows there has a room of whole 16 bytes each. */
+/* The offset behind the last field of struct actor. Using sizeof would waste a cache line on padding. Each part that
+ * follows is rounded up to 16 bytes. */
 enum { ACTOR_END = (offsetof(struct actor, registers) + sizeof(void *) + 15) / 16 * 16 };
 
 static size_t arguments_size(const struct world *world) {
@@ -24,7 +25,9 @@ static size_t arguments_size(const struct world *world) {
     return aligned(used);
 }
 
-enum { CROWD = 512 }; /* actors: some 2 KiB each, and as much in locks, rows and versions */
+/* This many actors overflow a second-level cache: each takes about 2 KiB, and as much again in locks, rows and
+ * versions. */
+enum { CROWD = 512 };
 
 static uint64_t program_streams(const struct run_spec *spec, uint64_t terminal) {
     struct stream_key key = {

@@ -4,26 +4,27 @@
 #include "sim/kit/lock.h"
 
 enum {
-    STEP = 2,           /* so many are expected from one look at an actor to the next */
-    FORESEE_FROM = 256, /* where more events are pending, who begins its service is not who comes soon */
-    QUEUE_AHEAD = 8     /* turns before its own that a job is fetched */
+    STEP = 2,           /* calls of expect between two stages for the same actor */
+    FORESEE_FROM = 256, /* from this agenda size on, a service that starts now does not end soon */
+    QUEUE_AHEAD = 8     /* a queued job is prefetched this many places before its turn */
 };
-_Static_assert(2 * STEP <= AHEAD_PASSED, "the third look is at somebody who is remembered");
+_Static_assert(2 * STEP <= AHEAD_PASSED, "the ring must still hold the actor at its third stage");
 
-/* ---- Three looks: at the actor, at what it points to, at what that points to ---- */
+/* ---- The three stages: the actor, its next record, that record's version and lock ---- */
 
 static struct record *record_at(const struct table *table, int64_t key) {
     return table != NULL && table_is_dense(table, key) ? store_dense_record(table, key) : NULL;
 }
 
-/* The record that the next statement is likely to want; NULL: nothing is known. */
+/* The record that the next statement will probably access, or NULL if it is unknown. */
 static struct record *next_record(const struct world *world, const struct actor *actor) {
     const struct plain_list *list = &world->list;
     return list->table != NULL ? record_at(list->table, *plain_place(list, actor) >> list->key_shift)
                                : record_at(actor->step.table, actor->step.next_key);
 }
 
-/* The places that the next access fills, and its record; where no lock is taken any more, all rows, which are given back. */
+/* Prefetches the next record and the entries that its access will fill. After the last lock, prefetches all rows for
+ * their release. */
 static void fetch_second_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     __builtin_prefetch(&txn->id, 1);
@@ -38,7 +39,8 @@ static void fetch_second_stage(const struct world *world, const struct actor *ac
     mem_expect(next_record(world, actor), txn);
 }
 
-/* The record's version, and who has locked it. */
+/* Prefetches the next record's version and lock. After the last lock, prefetches all records and locks for their
+ * release. */
 static void fetch_third_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     if (txn->last_lock) {
@@ -70,14 +72,14 @@ static void expect(struct world *world, const struct actor *actor) {
     }
 }
 
-/* ---- Who is due, where many are pending ---- */
+/* ---- Predicting the next actors ---- */
 
 static const struct actor *actor_at(const struct world *world, uint32_t slot) {
     return slot != AGENDA_NONE && slot >= SLOT_ACTORS ? world->actors.items[slot - SLOT_ACTORS] : NULL;
 }
 
-/* The event before this one has left its part of the agenda to another, who comes soon. A crowd that has its events at one
- * instant, those that a release has woken, is not found like that: there the very next one is asked for. */
+/* Prefetches the actor that is now first in the part of the agenda that held the previous event. This misses events
+ * at the same instant, such as the wake-ups after a release. For those, the very next actor is prefetched. */
 static void foresee(struct world *world, uint32_t slot) {
     struct ahead *ahead = &world->ahead;
     const struct agenda *agenda = &world->agenda;
@@ -89,7 +91,7 @@ static void foresee(struct world *world, uint32_t slot) {
         return;
     }
     ahead->now_ns = agenda->now_ns;
-    mem_expect(*station_place(&world->cpu, world->cpu.head + QUEUE_AHEAD), agenda); /* whose service begins soon */
+    mem_expect(*station_place(&world->cpu, world->cpu.head + QUEUE_AHEAD), agenda); /* this job starts soon */
     const struct actor *heir = actor_at(world, agenda_first_of(agenda, ahead->part));
     ahead->part = agenda_part(agenda, slot);
     if (heir != NULL) {
@@ -97,7 +99,7 @@ static void foresee(struct world *world, uint32_t slot) {
     }
 }
 
-/* Who is first in the queue of the CPUs, which will be served now; and the job of one who stands behind. */
+/* Prefetches the actor that gets the CPU next, and a job further back in the queue. */
 static void expect_follower(struct world *world) {
     struct station *cpu = &world->cpu;
     const struct station_job *first = station_first(cpu);

@@ -1,9 +1,3 @@
-/* checkpoint.c - going back: an attempt undoes its statements from one on and does them again.
- *
- * Where an algorithm asks for it (cc->keeps_programs), what a program is at each of its statements is kept: its
- * registers, the step it had just named, its savepoints. Going back restores that, so that the program itself notices
- * nothing; then that statement begins anew, under a new number. What it paid for since is wasted: rows it met since are
- * paid again. */
 #include <string.h>
 
 #include "sim/base/check.h"
@@ -36,7 +30,7 @@ void checkpoint_free(struct actor *actor) {
     mem_free(actor->checkpoints.registers);
 }
 
-/* The reads, scans and first visits of statement `mark` and later ones have not been. */
+/* Forgets the reads, scans and first visits of the statements from `mark` on. */
 static void forget(struct txn *txn, uint32_t mark, uint32_t rows) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
@@ -66,7 +60,7 @@ static void restore(struct world *world, struct actor *actor, size_t index) {
     }
 }
 
-/* The marked statement stands among the checkpoints: it is one that the attempt has begun and not undone. */
+/* The target statement has a checkpoint, because the attempt has started it and has not undone it. */
 bool checkpoint_go_back(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     uint32_t mark = txn->back_to;
@@ -96,7 +90,7 @@ bool checkpoint_go_back(struct world *world, struct actor *actor) {
     actor->phase = PHASE_STATEMENT;
     int64_t service_ns = price_work(world, actor) + price_draw(actor, &world->spec->cost.cpu_abort);
     if (price_cpu(world, actor, service_ns)) {
-        /* free of charge, but an event of its own: those whom this woke go first */
+        /* Schedule an event even without a cost, so that the transactions woken by the rollback run first. */
         agenda_schedule(&world->agenda, txn->slot, world->agenda.now_ns);
     }
     return false;

@@ -1,18 +1,7 @@
-/* durable.c - early publication: when may a transaction whose writes are visible before they are on the log answer?
- *
- * An algorithm flagged CC_EARLY_PUBLISH commits at the end of its prepare; the log is forced after that. Others may read
- * what a crash could still undo. So a transaction answers only when its own force is done and everyone it read from has
- * answered: those whose versions it saw, and those who wrote into a range that it scanned (a row that they deleted shows
- * by its absence). A reader that writes nothing has no force of its own, and waits like the others.
- *
- * The published that have not answered form a list; each knows who waits for it. One waits for one at a time.
- *
- * Invariants: one depends only on transactions that published before it did, so nobody waits in a circle; nobody answers
- * before those it depends on. What it saw in a statement that failed counts as well: that it failed is an answer. */
 #include "sim/base/check.h"
 #include "sim/exec/world.h"
 
-/* Its id leads to it until it has answered. */
+/* Returns the actor of the attempt with this id, or NULL if the attempt has already answered its client. */
 static struct actor *unanswered(struct world *world, uint64_t id) {
     struct txn *txn = id != 0 ? world->harness.find(world, id) : NULL;
     return txn != NULL ? actor_of(txn) : NULL;

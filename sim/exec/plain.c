@@ -2,7 +2,7 @@
 
 #include "sim/base/check.h"
 
-/* The statement as its program would have written it. */
+/* Fills actor->step as the program would have, because the slow path reads it. */
 static void write_step(struct actor *actor, struct table *table, int64_t key, struct plain_change change) {
     actor->step = (struct step){.kind = change.writes ? STEP_UPDATE : STEP_SELECT,
                                 .value = change.writes ? VALUE_ADD : VALUE_SET,
@@ -14,7 +14,7 @@ static void write_step(struct actor *actor, struct table *table, int64_t key, st
     plain_open_statement(&actor->txn, change);
 }
 
-/* It may have to wait before it begins, and then begins anew. */
+/* Sets the phase first, so that the start is repeated if the statement has to wait. */
 static bool begin_slowly(struct world *world, struct actor *actor) {
     actor->phase = PHASE_STATEMENT;
     return begin_statement(world, actor, KNOWN_STEP);
@@ -35,7 +35,7 @@ bool plain_leave_at_begin(struct world *world, struct actor *actor, struct table
     return walker_goes_on(actor);
 }
 
-/* The row becomes the current one. */
+/* Sets up the state that the slow path expects for its current row. */
 static void take_row(struct actor *actor, uint32_t number, struct plain_change change) {
     const struct row *row = &actor->txn.rows.items[number];
     write_step(actor, row->table, row->key, change);
@@ -73,7 +73,7 @@ bool plain_read_again(struct world *world, struct actor *actor) {
     struct version *seen = NULL;
     struct row *row = row_of(actor);
     enum cc_status status = world->ops->read(&world->cc, &actor->txn, row, plain_intent(change), BLOCK, &seen);
-    row = row_of(actor); /* they may have moved */
+    row = row_of(actor); /* the call may have reallocated txn.rows */
     if (status != CC_OK || seen->absent || (change.writes && !row->claimed)) {
         return plain_leave_at_read(world, actor, actor->row, change, status, seen, 0);
     }
@@ -82,7 +82,6 @@ bool plain_read_again(struct world *world, struct actor *actor) {
     return plain_use_row(world, actor, actor->row, seen, change, true, true);
 }
 
-/* What the program named, whose reply it may look at. */
 bool plain_begin(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     struct table *table = step->table;

@@ -1,11 +1,19 @@
-/* plain.h - the plain access, of which most simulations consist almost entirely, in one straight line: a read without lock, or
- * an increment in one statement, of a row that the transaction meets for the first time, in a plain world (world.h). From the
- * end of one such access to the price of the next.
+/* plain.h - a fast path for plain accesses, which make up most simulations. A plain access reads or increments one
+ * row by key (is_plain in access.h).
  *
- * It does what the phases of statement.c would do, and nothing else: whatever turns out to be unusual - there is no room
- * for another row, the algorithm does not grant the row at once, it is not there - is handed over to them where it stands. Where
- * a workload's accesses are on a list (struct plain_list), its program is not even asked between them.
- * All this is compiled twice: for silent worlds (world.h), into the main loop, and for the others. */
+ * The path applies in a plain world (world->is_plain): a row costs only cpu_access, and there are no round trips and
+ * no checkpoints. It leaves out the table of phases, conditions, the latch and the disks. If the workload lists its
+ * accesses (struct plain_list), it also leaves out the calls of the program and the replies.
+ *
+ * In a silent world (world->is_silent), the algorithm needs no call at the start or end of a statement. It writes in
+ * place, keeps no old versions and publishes after the log force. There the path calls only cc_ops.read, and is
+ * inlined into the main loop. The constant parameter `silent` selects this form.
+ *
+ * The slow path (access.h) takes over when anything else happens: the row is absent, was visited before or lies
+ * outside the dense keys, txn.rows is full, or the algorithm does not grant the access. Only a wait in a silent
+ * world stays on the fast path.
+ *
+ * -DCCSIM_NO_PLAIN switches the path off. tests/conform/test_fast_paths.c compares it with the slow path. */
 #ifndef CCSIM_EXEC_PLAIN_H
 #define CCSIM_EXEC_PLAIN_H
 
@@ -26,41 +34,41 @@ bool plain_read_again(struct world *world, struct actor *actor);
 bool plain_done(struct world *world, struct actor *actor);
 bool plain_end(struct world *world, struct actor *actor);
 
-/* ---- What is rarer: plain.c ---- */
+/* ---- Rarer cases: plain.c ---- */
 
-/* From its begin the statement goes the usual way. */
+/* Runs the whole statement on the slow path. */
 bool plain_begin_slowly(struct world *world, struct actor *actor, struct table *table, int64_t key,
                         struct plain_change change);
-/* The same from where the algorithm has answered: to the begin of the statement; to the read of the row with this number, or to
- * the claim of it once it was read. It had passed `hops` versions before. */
+/* Switch to the slow path with the answer of cc_ops.statement, read or claim. `row` is an index in txn.rows. `hops`
+ * is work.hops before that call. */
 bool plain_leave_at_begin(struct world *world, struct actor *actor, struct table *table, int64_t key,
                           struct plain_change change, enum cc_status status);
 bool plain_leave_at_read(struct world *world, struct actor *actor, uint32_t row, struct plain_change change,
                          enum cc_status status, struct version *seen, uint32_t hops);
 bool plain_leave_at_claim(struct world *world, struct actor *actor, uint32_t row, struct plain_change change,
                           enum cc_status status, struct version *base, uint32_t hops);
-/* In a silent world the row with this number has to be waited for. */
+/* Starts to wait for a row in a silent world. */
 bool plain_wait(struct world *world, struct actor *actor, uint32_t row, struct plain_change change);
-/* The program is asked for its next step. */
+/* Asks the program for its next step. */
 bool plain_ask(struct world *world, struct actor *actor);
 
 /* ---- One row ---- */
 
 ALWAYS_INLINE enum intent plain_intent(struct plain_change change) { return change.writes ? SEE_WRITE : SEE; }
 
-/* What an algorithm may ask of the statement at hand. */
+/* Sets the fields from which an algorithm learns about the current statement. */
 ALWAYS_INLINE void plain_open_statement(struct txn *txn, struct plain_change change) {
     txn->intent = (uint8_t)plain_intent(change);
     txn->in_statement = true;
 }
 
-/* The row qualifies, and is granted. `answers`: its program will look at the reply. */
+/* Reads or increments a granted row, and charges the CPU time. With `answers`, fills the reply for the program. */
 ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint32_t number, struct version *seen,
                                  struct plain_change change, bool answers, bool silent) {
     struct txn *txn = &actor->txn;
     struct row *row = &txn->rows.items[number];
     row->visited = true;
-    row->read_statement = txn->statement; /* what it saw is another's: the row is new */
+    row->read_statement = txn->statement; /* a first visit cannot see the transaction's own version */
     int64_t value = seen->value, after = wrap_add(value, change.adds);
     actor->fold = fold_row(actor->fold, row->key, value, after);
     if (silent && row->claimed == CLAIMED_ALONE) {
@@ -77,7 +85,8 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
     return price_cpu(world, actor, price_draw(actor, &world->spec->cost.cpu_access));
 }
 
-/* Algorithms that do not grant a change with the read are asked for it. */
+/* Claims the row if the read has not granted the change. Switches to the slow path unless the claim grants the
+ * version that was read. */
 ALWAYS_INLINE bool plain_claim(struct world *world, struct actor *actor, uint32_t number, const struct version *seen,
                                struct plain_change change, bool answers) {
     struct txn *txn = &actor->txn;
@@ -98,7 +107,7 @@ ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct r
     struct version *seen = NULL;
     uint32_t number = txn_row_number(txn, row), hops = silent ? 0 : txn->work.hops;
     enum cc_status status = world->ops->read(&world->cc, txn, row, plain_intent(change), BLOCK, &seen);
-    row = &txn->rows.items[number]; /* they may have moved */
+    row = &txn->rows.items[number]; /* the call may have reallocated txn->rows */
     bool is_granted = !change.writes || row->claimed;
     if (silent && status == CC_WAIT) {
         return plain_wait(world, actor, number, change);
@@ -118,7 +127,7 @@ ALWAYS_INLINE bool plain_read(struct world *world, struct actor *actor, struct r
 
 /* ---- The statement ---- */
 
-/* Of a row with a dense key that the transaction has not met. */
+/* Runs a plain access. The key must be dense (table_is_dense), and its row must not be in txn.rows yet. */
 ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct table *table, int64_t key,
                               struct plain_change change, bool answers, bool silent) {
     const struct cc_ops *ops = world->ops;
@@ -139,7 +148,7 @@ ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct t
     return plain_read(world, actor, txn_add_new(txn, table, key), change, answers, silent);
 }
 
-/* A plain access is paid for; or, where there is a list, an attempt begins or goes on. */
+/* Starts the next access in the workload's list. If there is none, asks the program for its next step. */
 ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool silent) {
     const struct plain_list *list = &world->list;
     if (list->table == NULL) {
@@ -155,7 +164,8 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
     struct plain_change change = {.adds = adds, .writes = adds != 0};
     *position = made + 1;
     count_statement(world, actor, next[1] == 0);
-    /* Each access was to a row of its own: if there are no more rows, this one is new. Algorithms may have met others. */
+    /* A list names each row once. So this row is new, unless txn.rows has additional entries, for example from the
+     * algorithm. */
     if (actor->txn.rows.count != made && txn_find_row(&actor->txn, list->table, key) != NULL) {
         return plain_begin_slowly(world, actor, list->table, key, change);
     }

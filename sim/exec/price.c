@@ -1,7 +1,3 @@
-/* price.c - the price list: turns what happened into time at a resource.
- *
- * Every function here either starts a service - the actor's phase already names what comes after it - and returns
- * false, or finds nothing to pay and returns true, so that the walker goes on in the same instant. */
 #include "sim/base/check.h"
 #include "sim/exec/price_cpu.h"
 #include "sim/exec/world.h"
@@ -44,7 +40,7 @@ bool price_disk(struct world *world, struct actor *actor, const struct distribut
     return serve(&world->disks[disk], actor, distribution_draw(service, &actor->service));
 }
 
-/* What passes the latch costs CPU nowhere else. */
+/* Lock requests and deadlock searches that are charged at the latch are not charged again as CPU time. */
 bool price_latch(struct world *world, struct actor *actor) {
     const struct cost_settings *cost = &world->spec->cost;
     if (!cost->latch) {
@@ -71,7 +67,7 @@ __attribute__((noinline)) int64_t price_write(struct world *world, struct actor 
 
 /* ---- The log ---- */
 
-/* A force that carries everyone who waits for it: the first of them lends it his slot. */
+/* Starts one log force for all waiting transactions. Its end is an event of the first one, the leader. */
 static void start_group_force(struct world *world) {
     struct log_group *group = &world->log_group;
     struct actor *leader = group->first;
@@ -104,7 +100,6 @@ bool price_log(struct world *world, struct actor *actor) {
     return false;
 }
 
-/* The event of an actor that comes from the log: a group's leader takes the others with him. */
 void price_log_done(struct world *world, struct actor *actor) {
     const struct system_settings *system = &world->spec->system;
     if (!system->log_group || system->log_devices == OPTION_UNLIMITED || !actor->leads_force) {

@@ -20,17 +20,17 @@ static __attribute__((noinline)) void handle_other(struct world *world, uint32_t
     }
 }
 
-/* Who will be served now, and so come soon. */
+/* Prefetches the actor whose CPU service starts now, because its event comes soon. */
 ALWAYS_INLINE void expect(const struct station_job *job) {
     const struct actor *follower = actor_served(job);
     ahead_fetch_actor(follower);
     __builtin_prefetch(follower->arguments);
 }
 
-/* What is known of the run when its events are handled, so that it need not be asked at each; always a constant. */
+/* The event loop is compiled once for each kind of run, so that no event has to test the kind. */
 enum manner { PLAIN, CROWDED, TRACED };
 
-/* Of those that are no such end most are the wake of a plain statement. */
+/* Handles the events that `handle` has no shortcut for. Most are wake-ups of a plain access. */
 ALWAYS_INLINE void handle_rarer(struct world *world, struct actor *actor, enum manner manner) {
     if (manner == TRACED || actor->phase != PHASE_PLAIN_READ || actor->wait_event != EVENT_WAKE) {
         walker_event(world, actor);
@@ -42,7 +42,7 @@ ALWAYS_INLINE void handle_rarer(struct world *world, struct actor *actor, enum m
     }
 }
 
-/* An event of an actor. Most are the end of a service at the CPUs that paid for a row. */
+/* Handles an actor's event. Most events end the CPU service for a row, so that case bypasses the table of phases. */
 ALWAYS_INLINE void handle(struct world *world, struct actor *actor, enum manner manner) {
     if (manner == CROWDED) {
         ahead_look(world, actor);
@@ -85,7 +85,7 @@ static void run_until(struct world *world, int64_t limit_ns) {
         (world->trace != NULL ? handle_traced : world->ahead.is_crowded ? handle_crowded : handle_plain)(world);
     }
     if (!world->stopped && world->agenda.now_ns < limit_ns) {
-        world->agenda.now_ns = limit_ns; /* nothing is pending any more: time passes all the same */
+        world->agenda.now_ns = limit_ns; /* time passes even if no event is pending */
     }
     waits_check_all(world); /* also after a stop: a lost wake-up can cause a backlog or endless restarts */
     if (!world->stopped) {
@@ -93,7 +93,7 @@ static void run_until(struct world *world, int64_t limit_ns) {
     }
 }
 
-/* All transactions have ended: nothing of them may be left anywhere. */
+/* Checks that no lock, snapshot, job or old version remains after all transactions have ended. */
 static void check_quiescent(struct world *world) {
     CHECK(world->tally.live == 0 && world->traffic.admitted == 0 && world->traffic.ready_first == NULL);
     CHECK(world->cc.waiting_first == NULL && world->cc.snapshot_first == NULL);
@@ -109,11 +109,11 @@ static void check_quiescent(struct world *world) {
     }
 }
 
-/* Instants of the measured window at which something is looked at. */
+/* The instants of the measured window at which the counts are sampled. */
 struct marks {
     int64_t middle_ns, end_ns;
-    int64_t series_ns, batch_ns; /* the next ones; past the end: none */
-    int64_t batches;             /* done */
+    int64_t series_ns, batch_ns; /* the next sample of each kind */
+    int64_t batches;             /* number of finished batches */
 };
 
 static int64_t marks_next(const struct marks *marks, int64_t now_ns) {
@@ -140,7 +140,7 @@ static void marks_meet(struct world *world, struct marks *marks) {
     }
 }
 
-/* The same, with a look at who waits for whom at the instant that a trace asks for. */
+/* Like run_until, but also records the waits-for graph at the instant that the trace asks for. */
 static void run_and_look(struct world *world, int64_t limit_ns) {
     const struct trace *trace = world->trace;
     if (trace != NULL && trace->at_ns >= world->agenda.now_ns && trace->at_ns < limit_ns) {
@@ -150,7 +150,7 @@ static void run_and_look(struct world *world, int64_t limit_ns) {
     run_until(world, limit_ns);
 }
 
-/* The measured window, in pieces where it is looked at: where a piece ends changes nothing of what happens. */
+/* Runs the measured window and pauses for each sample. The pauses do not change the run. */
 static void run_window(struct world *world) {
     const struct run_spec *spec = world->spec;
     int64_t start_ns = spec->warmup_ns, end_ns = start_ns + spec->duration_ns;
@@ -173,7 +173,7 @@ static void audit(struct world *world) {
     result->lost_updates_known = audit.lost_updates_known;
     result->lost_updates = audit.lost_updates;
     result->audit = (enum run_audit)audit.verdict;
-    result->audit_promised = /* to all, and nobody asked for less */
+    result->audit_promised = /* only if every transaction ran at a sufficient level */
         (int)world->weakest >= audit.level && !cc_is_unrecoverable(world->ops, world->spec->algorithm_options);
     text_add(&result->audit_message, "%s", text_string(&audit.message));
     text_free(&audit.message);

@@ -1,8 +1,7 @@
-/* run.h - one simulation run: a pure function of its specification.
+/* run.h - one simulation run. The same specification gives the same result on every machine.
  *
- * run_simulate builds the world that the specification describes, lets it run through warm-up and duration, asks the
- * workload for its audit and fills the result with raw counts, from which lab's metrics table computes what is shown.
- * Same specification, same result, on every machine. */
+ * run_simulate builds the world, runs the warm-up and the measured window, and lets the workload audit the data. The
+ * result holds raw counts. sim/lab/metrics.c computes the metrics from them. */
 #ifndef CCSIM_EXEC_RUN_H
 #define CCSIM_EXEC_RUN_H
 
@@ -31,29 +30,27 @@ struct run_spec {
     struct restart_settings restart;
     uint64_t seed, replication; /* replication counts from 1 */
     int64_t warmup_ns, duration_ns;
-    int64_t series_ns; /* the measured window is sampled every so often, and at its end; 0: not */
-    int64_t
-        batches; /* and apart from that at the ends of so many equal parts (of which the last gets what rounding left) */
-    /* A terminal, or an open system's arrivals, end after so many; 0: never. What is left must be quiescent. */
+    int64_t series_ns; /* interval between samples; the end is sampled too; 0: no samples */
+    int64_t batches;   /* number of equal parts of the window to sample; the last gets the remainder */
+    /* Each terminal, or the stream of arrivals, stops after this many transactions. 0: never. If all of them end,
+     * the run checks that they left nothing behind. */
     uint64_t transactions_max;
-    /* An open system that so many transactions are under way in has failed, and the run ends there; 0: at what can be
-     * live at once. */
+    /* An open system stops as overloaded if more than this many transactions are in it. 0: SYSTEM_TERMINALS_MAX. */
     uint64_t live_max;
     bool asks_toll; /* fill result->toll */
     bool certify;
     bool without_plain, without_ahead; /* for tests: avoid the fast paths of plain.h and ahead.h */
-    FILE *
-        history; /* of a certified run: everything that happens is written there (docs/history-format.md); may be NULL */
+    FILE *history;       /* receives the history of a certified run (docs/history-format.md); may be NULL */
     struct trace *trace; /* filled with what happens in the measured window (trace.h); may be NULL */
-    const char *replay;  /* the command that replays this run, for messages of bugs; may be NULL */
+    const char *replay;  /* the command that repeats this run, printed if a check fails; may be NULL */
 };
 
-/* The state of affairs at an instant of the measured window: counts since its beginning, areas likewise. */
+/* Totals from the start of the measured window to one instant. An area is a number integrated over time. */
 struct run_sample {
     int64_t time_ns; /* since the end of the warm-up */
     uint64_t commits, rollbacks, aborts, waits;
     double response_sum_ns, wait_sum_ns;
-    double live_area_ns; /* submitted, not ended */
+    double live_area_ns; /* of the transactions that are submitted and have not ended */
     double blocked_area_ns, active_area_ns, versions_area_ns, versions_dead_area_ns;
 };
 struct run_samples {
@@ -63,62 +60,62 @@ struct run_samples {
 
 enum run_status {
     RUN_OK,
-    RUN_STUCK_RESTARTING, /* a transaction restarted 1,000 times while no time passed: restart.delay must not be 0 */
+    RUN_STUCK_RESTARTING, /* 1,000 restarts or transactions of one actor took no simulated time */
     RUN_NO_SUCH_LEVEL,    /* a transaction asked for a level that the algorithm cannot run */
-    RUN_TOO_MANY_LIVE     /* an open system's backlog outgrew what can be live at once */
+    RUN_TOO_MANY_LIVE     /* the backlog of an open system exceeded live_max */
 };
 
 enum run_audit { RUN_AUDIT_NONE, RUN_AUDIT_OK, RUN_AUDIT_BROKEN };
 
-/* Everything counts what happened after the warm-up, except `digest` and what the audit says. */
+/* The counts cover the measured window unless noted. The digest and the audit cover the whole run. */
 struct run_result {
     enum run_status status;
     struct text message; /* a sentence for the user if status is not RUN_OK */
     double sim_seconds, warmup_seconds;
     uint64_t commits_first_half;     /* of the measured window */
-    int64_t live_before, live_after; /* transactions in the system at its beginning and end */
+    int64_t live_before, live_after; /* transactions in the system at the start and end of the window */
     uint64_t commits, rollbacks, gave_up;
     uint64_t aborts_by_reason[REASON_COUNT]; /* attempts aborted by the system */
     uint64_t waits, lock_upgrades, escalations;
-    uint64_t partial_rollbacks, statements_kept; /* by deadlock victims; what these kept, all together */
+    uint64_t partial_rollbacks, statements_kept; /* of deadlock victims; statements that these rollbacks preserved */
     struct histogram wait, response;             /* per committed transaction, all attempts */
     double wait_sum_ns, response_sum_ns, admission_sum_ns;
-    struct histogram rollback_response; /* per transaction that rolled back by its own wish, all attempts */
+    struct histogram rollback_response; /* per transaction that its program rolled back, all attempts */
     double rollback_response_sum_ns;
     double blocked_area_ns, active_area_ns; /* number x time */
     bool cpus_limited;
     double cpu_busy_ns, cpu_useful_ns, cpu_capacity_ns; /* capacity: CPUs x duration */
     double fairness_sum, fairness_sum_of_squares;       /* of the commits of each terminal */
     uint64_t terminals;                                 /* 0 in open systems */
-    double versions_area_ns;                            /* number of stored versions beyond one a row x time */
+    double versions_area_ns;                            /* number of old versions x time */
     uint64_t versions_max;
-    double versions_dead_area_ns; /* of them, those that no snapshot needs */
+    double versions_dead_area_ns; /* number of old versions that no snapshot needs x time */
     uint64_t versions_dead_max;
-    uint64_t versions_walked, version_rows;           /* versions passed, while so many rows were looked up */
-    uint64_t scan_versions_walked, scan_version_rows; /* of them, by scans */
-    uint64_t chain_length_max;                        /* versions met for one row */
+    uint64_t versions_walked, version_rows;           /* versions skipped in lookups; number of lookups */
+    uint64_t scan_versions_walked, scan_version_rows; /* versions skipped and lookups, in scans only */
+    uint64_t chain_length_max;                        /* most versions examined in one lookup */
     uint64_t versions_removed, vacuums;
     bool lost_updates_known;
     uint64_t lost_updates;
     enum run_audit audit;
-    bool certified;     /* the following hold */
-    uint64_t anomalies; /* commits with any of these */
+    bool certified;     /* the fields from here to `witness` are valid */
+    uint64_t anomalies; /* commits with at least one anomaly */
     uint64_t anomalies_by_name[FLAW_COUNT];
-    uint64_t levels_broken;    /* commits that broke the level of somebody */
-    uint64_t false_positives;  /* refused for fear of a cycle that would not have been */
-    uint64_t unrecoverable;    /* commits with a read from one that was still under way */
+    uint64_t levels_broken;    /* commits that violated some transaction's isolation level */
+    uint64_t false_positives;  /* attempts aborted by ssi or ssn that would have closed no cycle */
+    uint64_t unrecoverable;    /* commits that had read from a transaction that was still running */
     bool promise_broken;       /* at any time, warm-up included */
     struct text witness;       /* of the first broken promise; if there is none, of the first anomaly */
-    bool audit_promised;       /* is a broken audit a broken promise of the algorithm? */
-    struct text audit_message; /* why it is broken */
+    bool audit_promised;       /* the algorithm promises that the audit passes */
+    struct text audit_message; /* why the audit failed */
     uint64_t events;           /* handled, warm-up included: for the benchmark */
     uint64_t digest;
-    /* Of each kind of transaction, where a workload has several, what the metrics by type need; else NULL. */
+    /* The counts for each transaction type. NULL if the workload has only one type. */
     struct run_result *types;
     size_t type_count;
-    struct run_samples samples, batches; /* of series_ns; of `batches` */
+    struct run_samples samples, batches; /* as requested by run_spec.series_ns and run_spec.batches */
     struct toll *toll;                   /* where time was lost, if the specification asks for it; else NULL */
-    int64_t live_change;                 /* transactions under way, at the end more than at the end of the warm-up */
+    int64_t live_change;                 /* live_after - live_before */
     bool quiescent;                      /* every transaction has ended and left nothing behind (transactions_max) */
 };
 

@@ -44,7 +44,7 @@ static void harness_back(void *context, struct txn *txn, uint32_t mark) {
     actor->phase = PHASE_BACK;
 }
 
-/* One slot serves all timers of the algorithm's own: it is set for the first that is due. */
+/* The algorithm's timers share one slot of the agenda, which is scheduled for the earliest timer. */
 static int first_timer(const struct world *world) {
     int first = 0;
     for (int i = 1; i < TIMER_COUNT; i++) {

@@ -1,10 +1,9 @@
-/* settings.c - the option tables of [system], [cost] and [restart]: their names, defaults and bounds are the ones that
- * users see. */
+/* settings.c - the options of [system], [cost] and [restart]: names, defaults, bounds and help texts. */
 #include "sim/exec/settings.h"
 
 #include <stddef.h>
 
-/* A station has a place for each of its servers. */
+/* The number of servers is limited because a station needs memory for each. */
 #define SERVERS_MAX 1e6
 
 static const char *const disk_queue_choices[] = {"own", "shared", NULL};
@@ -12,54 +11,66 @@ static const char *const disk_queue_choices[] = {"own", "shared", NULL};
 #define AT(member) offsetof(struct system_settings, member)
 static const struct option system_rows[] = {
     {"terminals", OPTION_COUNT, AT(terminals), "16", 1, SYSTEM_TERMINALS_MAX, NULL, OPTION_OPTIONAL,
-     "a closed system: so many users, each with one transaction at a time"},
+     "number of users, each with one transaction at a time (closed system)"},
     {"arrival_rate", OPTION_PROFILE, AT(arrival_rate), "500/s", 0, 0, NULL, OPTION_OPTIONAL,
-     "an open system: transactions arrive by themselves (Poisson); a rate, or rates with how long each lasts, the last "
-     "one to the end"},
+     "rate at which transactions arrive (open system, Poisson arrivals). Either one rate, or several "
+     "rates with the duration of each. The last rate applies to the end"},
     {"think_time", OPTION_DISTRIBUTION, AT(think_time), "0", 0, 0, NULL, 0,
-     "how long a terminal thinks between two transactions"},
+     "time that a user pauses between two transactions (closed system)"},
     {"start_within", OPTION_DURATION, AT(start_within_ns), "0", 0, 0, NULL, 0,
-     "each terminal's first transaction begins uniformly within this time"},
+     "each terminal starts its first transaction at a uniformly random moment within this time"},
     {"mpl", OPTION_COUNT, AT(mpl), "unlimited", 1, 1e6, NULL, OPTION_MAY_BE_UNLIMITED,
-     "multiprogramming level: how many transactions may be admitted at once (a connection pool's size)"},
+     "multiprogramming level: largest number of transactions that run at once, like the size of a "
+     "connection pool. Further transactions queue for admission"},
     {"cpus", OPTION_COUNT, AT(cpus), "unlimited", 1, SERVERS_MAX, NULL, OPTION_MAY_BE_UNLIMITED,
-     "CPUs, with one FIFO queue"},
+     "number of CPUs. They share one FIFO queue"},
     {"disks", OPTION_COUNT, AT(disks), "unlimited", 1, SERVERS_MAX, NULL, OPTION_MAY_BE_UNLIMITED,
-     "disks, chosen at random"},
+     "number of disks. If each has its own queue, every disk access chooses one at random"},
     {"disk_queues", OPTION_CHOICE, AT(disk_queues), "own", 0, 0, disk_queue_choices, 0,
-     "own: each disk has a queue of its own; shared: one queue for all"},
+     "how disk accesses queue. own: each disk has its own queue. shared: all disks share one queue"},
     {"io_miss", OPTION_SHARE, AT(io_miss), "100%", 0, 0, NULL, 0,
-     "the share of the visited rows that must be fetched from disk"},
+     "share of the visited rows that miss the cache and are read from disk, at the cost of "
+     "cost.io_access"},
     {"log_devices", OPTION_COUNT, AT(log_devices), "unlimited", 1, SERVERS_MAX, NULL, OPTION_MAY_BE_UNLIMITED,
-     "log devices that the forces queue for; unlimited: a force is a delay of its own"},
-    {"log_group", OPTION_BOOL, AT(log_group), "no", 0, 0, NULL, 0, "one log force carries all that wait for it"},
+     "number of log forces that can run at once. Further forces queue. unlimited: a force never queues"},
+    {"log_group", OPTION_BOOL, AT(log_group), "no", 0, 0, NULL, 0,
+     "group commit: one log force serves all transactions that wait for it. Has no effect with "
+     "log_devices = unlimited"},
     {"rows_per_page", OPTION_COUNT, AT(rows_per_page), "64", 1, 1e6, NULL, 0,
-     "rows of a page, for page locks and marks"},
+     "number of rows in a page, for algorithms that lock pages or track reads by page"},
 };
 #undef AT
 
 #define AT(member) offsetof(struct cost_settings, member)
 static const struct option cost_rows[] = {
     {"cpu_access", OPTION_DISTRIBUTION, AT(cpu_access), "exp(1ms)", 0, 0, NULL, 0,
-     "CPU per row that a statement visits for the first time in its attempt, and per empty scan or failed statement"},
-    {"cpu_write", OPTION_DISTRIBUTION, AT(cpu_write), "0", 0, 0, NULL, 0, "CPU on top, when it writes the row"},
-    {"cpu_lock", OPTION_DISTRIBUTION, AT(cpu_lock), "0", 0, 0, NULL, 0, "CPU per lock request"},
+     "CPU time for each row that an attempt visits for the first time, and for each empty scan or "
+     "failed statement"},
+    {"cpu_write", OPTION_DISTRIBUTION, AT(cpu_write), "0", 0, 0, NULL, 0,
+     "CPU time for writing a row, in addition to cpu_access"},
+    {"cpu_lock", OPTION_DISTRIBUTION, AT(cpu_lock), "0", 0, 0, NULL, 0, "CPU time for each lock request"},
     {"cpu_detect", OPTION_DISTRIBUTION, AT(cpu_detect), "0", 0, 0, NULL, 0,
-     "CPU per waiting transaction that a deadlock search visits, including the requester"},
-    {"cpu_validate", OPTION_DISTRIBUTION, AT(cpu_validate), "0", 0, 0, NULL, 0, "CPU per item validated"},
-    {"cpu_hop", OPTION_DISTRIBUTION, AT(cpu_hop), "0", 0, 0, NULL, 0, "CPU per version walked past"},
+     "CPU time for each waiting transaction that a deadlock search visits, including the requester"},
+    {"cpu_validate", OPTION_DISTRIBUTION, AT(cpu_validate), "0", 0, 0, NULL, 0,
+     "CPU time for each item that an algorithm checks when it validates a transaction"},
+    {"cpu_hop", OPTION_DISTRIBUTION, AT(cpu_hop), "0", 0, 0, NULL, 0,
+     "CPU time for each version that is skipped in the search for the right version of a row"},
     {"cpu_abort", OPTION_DISTRIBUTION, AT(cpu_abort), "0", 0, 0, NULL, 0,
-     "CPU per abort or rollback, after the locks are free"},
+     "CPU time for each abort or rollback. It is charged after the locks are released"},
     {"latch", OPTION_BOOL, AT(latch), "no", 0, 0, NULL, 0,
-     "lock requests and deadlock searches pass one latch, one at a time, for as long as they cost"},
+     "lock requests and deadlock searches need one global latch. Each holds it for its own cost "
+     "(cpu_lock, cpu_detect)"},
     {"io_access", OPTION_DISTRIBUTION, AT(io_access), "0", 0, 0, NULL, 0,
-     "disk per row visited, with the probability system.io_miss"},
+     "disk time for reading a row that an attempt visits for the first time. It is charged with the "
+     "probability system.io_miss"},
     {"io_write", OPTION_DISTRIBUTION, AT(io_write), "0", 0, 0, NULL, 0,
-     "disk per written row, deferred: after the commit point"},
+     "disk time for each row that a transaction has written. It is charged after the commit point "
+     "(deferred writes)"},
     {"log_force", OPTION_DISTRIBUTION, AT(log_force), "0", 0, 0, NULL, 0,
-     "per commit that wrote, between the last refusal and the commit point"},
+     "time to force the log to disk when a transaction commits. Transactions that wrote nothing need "
+     "no force"},
     {"round_trip", OPTION_DISTRIBUTION, AT(round_trip), "0", 0, 0, NULL, 0,
-     "client to server and back, per statement, commit and rollback"},
+     "network time from the client to the server and back, for each statement, commit and rollback"},
 };
 #undef AT
 
@@ -68,13 +79,15 @@ static const char *const delay_choices[] = {"distribution", "adaptive", "backoff
 #define AT(member) offsetof(struct restart_settings, member)
 static const struct option restart_rows[] = {
     {"delay", OPTION_CALL, AT(delay), "0", 0, 0, delay_choices, 0,
-     "how long a restart waits: a duration; adaptive, exponential around the running mean response time (around 10ms until "
-     "the first commit), the default of algorithms whose refusals come back at once; or backoff(base, factor, cap), "
-     "uniform up to min(cap, base * factor^attempt)"},
+     "time that an aborted transaction waits before it restarts: a duration, adaptive or backoff. "
+     "adaptive: exponential, with the mean response time so far as its mean (10ms until the first "
+     "commit). It is the default for algorithms that would abort an immediate restart again. "
+     "backoff(base, factor, cap): uniform up to min(cap, base * factor^n) after n earlier restarts"},
     {"max_attempts", OPTION_COUNT, AT(max_attempts), "unlimited", 1, 1e9, NULL, OPTION_MAY_BE_UNLIMITED,
-     "after so many attempts a transaction gives up"},
+     "number of attempts after which a transaction gives up"},
     {"keeps_slot", OPTION_BOOL, AT(keeps_slot), "yes", 0, 0, NULL, 0,
-     "a restarting transaction keeps its admission slot"},
+     "whether an aborted transaction keeps its admission slot (system.mpl) until it restarts. no: it "
+     "queues for admission again"},
 };
 #undef AT
 

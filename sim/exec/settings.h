@@ -1,5 +1,5 @@
-/* settings.h - what a run is: the sections [system], [cost] and [restart] of a config as structs, and their option
- * tables. exec reads the structs; lab fills them from configs. */
+/* settings.h - the sections [system], [cost] and [restart] of a config, as structs and option tables. lab fills the
+ * structs, and exec reads them. */
 #ifndef CCSIM_EXEC_SETTINGS_H
 #define CCSIM_EXEC_SETTINGS_H
 
@@ -11,7 +11,7 @@
 
 struct system_settings {
     int64_t terminals;                  /* closed system: 1 .. SYSTEM_TERMINALS_MAX; 0: not given */
-    struct option_profile arrival_rate; /* open system; exactly one of the two is given */
+    struct option_profile arrival_rate; /* open system; excludes `terminals` */
     struct distribution think_time;
     int64_t start_within_ns;
     int64_t mpl;         /* OPTION_UNLIMITED: no admission control */

@@ -81,7 +81,7 @@ static bool set_option(struct spec *spec, const char *section, const char *name,
             }
         }
     }
-    text_add(error, "`%s.%s` is no option here", section, name);
+    text_add(error, "`%s.%s` is not an option of this run", section, name);
     return false;
 }
 
@@ -98,7 +98,7 @@ static bool set_one(struct spec *spec, char *assignment, struct text *error) {
     }
     char *dot = strchr(assignment, '.');
     if (known || dot == NULL) {
-        text_add(error, "`%s=%s` makes no sense", assignment, value);
+        text_add(error, "`%s=%s` has an unknown key or an invalid value", assignment, value);
         return false;
     }
     *dot = '\0';

@@ -1,11 +1,11 @@
-/* statement.c - the phases of one statement: row by row through range, read, filter, claim and filter again; and what
- * comes between two of them, the program's next step. What every access does stands in access.h. */
+/* statement.c - the phases of a statement, and its rarer cases: scans, lists of keys, skipped rows and failures. The
+ * common steps are in access.h. */
 #include "sim/base/check.h"
 #include "sim/base/wrap.h"
 #include "sim/exec/access.h"
 #include "sim/exec/vacancy.h"
 
-/* ---- The first row, and the source ---- */
+/* ---- The start of a statement ---- */
 
 static bool begin_extra(struct world *world, struct actor *actor) {
     actor->key_index = 0;
@@ -16,7 +16,8 @@ static bool begin_extra(struct world *world, struct actor *actor) {
     return true;
 }
 
-/* A scan, a list of keys, a source: the rows are still to be found. */
+/* Starts a statement that may visit several rows: it scans, has a list of keys, or takes its value from a source
+ * row. */
 bool statement_begin_several(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     actor->reply = (struct reply){0};
@@ -35,7 +36,7 @@ bool statement_begin_several(struct world *world, struct actor *actor) {
     return step->extra == NULL || begin_extra(world, actor);
 }
 
-/* After a round trip, or where the attempt was sent back to. */
+/* Runs after a round trip, a wait at the start of the statement, or a partial rollback. */
 bool statement_begin(struct world *world, struct actor *actor) {
     actor->plain = is_plain(&actor->step);
     return begin_statement(world, actor, actor->plain ? KNOWN_STEP : KNOWN_NOTHING);
@@ -48,7 +49,7 @@ static const uint8_t phase_of_step[] = {
     [STEP_COMMIT] = PHASE_PREPARE, [STEP_ROLLBACK] = PHASE_ROLLBACK,   [STEP_RETRY] = PHASE_ABORT,
     [STEP_HOLD] = PHASE_NEXT};
 
-/* In functions of their own, so that each has the registers to itself. */
+/* These three functions are not inlined, so that they do not compete for registers. */
 __attribute__((noinline)) bool statement_next_plain(struct world *world, struct actor *actor) {
     return next_statement(world, actor, KNOWN_STEP);
 }
@@ -77,7 +78,7 @@ __attribute__((noinline)) bool statement_next_other(struct world *world, struct 
     return price_delay(world, actor, price_draw(actor, &world->spec->cost.round_trip));
 }
 
-/* A program whose statement failed is asked whether it goes on. */
+/* After a failed statement the program decides how to continue, even if it has a list of accesses. */
 bool statement_next(struct world *world, struct actor *actor) {
     bool is_listed = world->list.table != NULL && actor->reply.status == REPLY_OK;
     return is_listed ? plain_go_on(world, actor) : next_step(world, actor);
@@ -85,7 +86,8 @@ bool statement_next(struct world *world, struct actor *actor) {
 
 /* ---- Which row is next ---- */
 
-/* Private versions are linked nowhere: the smallest key in cursor .. `before` - 1 that the attempt itself inserted. */
+/* Returns the smallest key in cursor .. before - 1 that the attempt has written, or `before`. A scan needs this
+ * because private inserts are not in the store yet. */
 static int64_t own_private_key(const struct actor *actor, int64_t before) {
     for (size_t i = 0; i < actor->txn.writes.count; i++) {
         const struct row *row = &actor->txn.rows.items[actor->txn.writes.items[i].row];
@@ -113,7 +115,7 @@ bool statement_locate(struct world *world, struct actor *actor) {
     }
     actor->tail = record == step->table->end || key > step->last;
     if (actor->tail && world->ops->range == NULL) {
-        walker_end_wait(world, actor); /* the row that it waited for is gone */
+        walker_end_wait(world, actor); /* if the scan was waiting for a row, that row is gone */
         actor->phase = PHASE_STATEMENT_END;
         return true;
     }
@@ -138,7 +140,7 @@ bool statement_range(struct world *world, struct actor *actor) {
     enum cc_status status = world->ops->range(&world->cc, &actor->txn, &range, intent, patience_of(step));
     if (!walker_passes(world, actor, status)) {
         if (status == CC_WAIT && actor->phase == PHASE_RANGE) {
-            actor->phase = PHASE_LOCATE; /* what it waits for may come to lie before the row */
+            actor->phase = PHASE_LOCATE; /* a row may be inserted before this one during the wait */
         }
         return walker_goes_on(actor);
     }
@@ -160,7 +162,8 @@ bool statement_leave_out(struct world *world, struct actor *actor) {
     return pay_row(world, actor, row_of(actor));
 }
 
-/* By its claim, after it was read: what SKIP LOCKED passes over is not judged. (Thomas's rule: what was read counts.) */
+/* The claim has skipped the row. With SKIP LOCKED, the read before it is not certified. With Thomas's write rule,
+ * the read still counts. */
 bool statement_leave_out_found(struct world *world, struct actor *actor) {
     if (!actor->blind && actor->step.patience == PATIENCE_SKIP_LOCKED) {
         report_unread(world, actor);
@@ -186,7 +189,7 @@ bool statement_leave_unwanted(struct world *world, struct actor *actor) {
     return actor->step.kind == STEP_INSERT ? fail_duplicate(world, actor) : leave_unmatched(world, actor);
 }
 
-/* The row whose value the statement takes: read before any row is claimed. */
+/* Reads the source row, whose value is added to the statement's operand. This happens before any row is claimed. */
 bool statement_source(struct world *world, struct actor *actor) {
     struct version *seen = NULL;
     uint32_t hops = actor->txn.work.hops;
@@ -203,7 +206,8 @@ bool statement_source(struct world *world, struct actor *actor) {
     return pay_row(world, actor, row_of(actor));
 }
 
-/* A refused claim: what it would have changed. */
+/* Reports the change that a refused claim would have made, so the certifier can decide whether the abort was
+ * necessary. */
 static void note_refused_change(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
     struct row *row = row_of(actor);
@@ -217,7 +221,7 @@ static void note_refused_change(struct world *world, struct actor *actor) {
     }
 }
 
-/* A change that its filter refuses leaves the row as it is. */
+/* A row that does not match the condition stays unchanged. */
 struct image statement_result(void *world, const struct txn *txn, const struct row *row, const struct version *base) {
     (void)world;
     const struct step *step = &actor_seen(txn)->step;
@@ -252,7 +256,7 @@ bool statement_read(struct world *world, struct actor *actor) {
 
 /* ---- From one row to the next ---- */
 
-/* From the source to the first row, from one key of a list to the next. */
+/* Advances from the source row to the first row, or to the next key of a list. Returns false if neither applies. */
 static bool goes_on_with_extra(struct actor *actor) {
     struct step *step = &actor->step;
     actor->phase = PHASE_LOCATE;
@@ -313,7 +317,7 @@ bool statement_end(struct world *world, struct actor *actor) {
     return true;
 }
 
-/* A failed statement is a rollback to its start, and what it read does not count - but for a duplicate key it met. */
+/* The reads of a failed statement do not count, except the read of a duplicate key. */
 void statement_fail(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     for (size_t i = 0; i < txn->rows.count; i++) {

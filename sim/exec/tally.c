@@ -1,14 +1,15 @@
-/* tally.c - what is counted in the measured window, from the end of the warm-up to the end of the run.
+/* tally.c - counts transactions and their times.
  *
- * Areas (number x time) are exact integers, and so are the pieces of transactions that straddle the window: Little's
- * law in its operational form - the area under the population equals the sum of the times spent in the system - is
- * checked on every run, and so is the utilization law of every station. */
+ * Areas (number x time) are exact integers, so every run can check two laws exactly. Little's law: the area under
+ * the number of transactions equals the sum of their times in the system. The utilization law: the busy time of the
+ * CPUs equals the service that they gave. */
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
 
-/* Who comes at t and goes at u adds u - t: so an area lacks number x now, and a change is one subtraction. */
+/* A transaction that enters at t and leaves at u adds u - t to the area. `lacking` sums these terms as they occur.
+ * area_of adds number x now for the transactions that have not left yet. */
 static void change_number(tally_area *lacking, int64_t *number, int change, int64_t now_ns) {
     *lacking -= (tally_area)change * (tally_area)now_ns;
     *number += change;
@@ -76,7 +77,8 @@ void tally_start(struct world *world) {
         station_reset(&world->disks[i]);
     }
     for (size_t i = 0; i < world->actors.count; i++) {
-        const struct station_job *job = &world->actors.items[i]->job; /* whose service counts as a whole when it ends */
+        /* A service is counted in full when it ends, so subtract the part that lies in the warm-up. */
+        const struct station_job *job = &world->actors.items[i]->job;
         world->actors.items[i]->cpu_ns = job->at == &world->cpu ? -station_got_ns(job) : 0;
     }
     if (world->commits_by_terminal != NULL) {

@@ -1,4 +1,4 @@
-/* tally_toll.c - what a run that is asked for it counts of its losses: toll.h. */
+/* tally_toll.c - records where transactions lose time (toll.h), if the run asks for it. */
 #include "sim/base/check.h"
 #include "sim/exec/world.h"
 
@@ -38,7 +38,7 @@ static void add_station(struct toll_queue *queue, struct station *station, doubl
     }
 }
 
-/* The invariant of toll.h. */
+/* Checks that the recorded waits add up to the total time blocked. */
 static void check_sum(const struct world *world) {
     const struct toll *toll = world->toll;
     tally_area sum = (tally_area)toll->elsewhere_ns;

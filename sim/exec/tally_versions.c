@@ -1,5 +1,4 @@
-/* tally_versions.c - what is counted of old versions in the measured window: how many there are, how many of them are
- * dead, and how many are passed on the way to the one that is looked for. */
+/* tally_versions.c - counts old versions: how many are stored, how many are dead, and how many the lookups skip. */
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"

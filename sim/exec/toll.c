@@ -18,7 +18,7 @@ static struct toll_row *find(struct toll *toll, const char *table, int64_t key) 
     return NULL;
 }
 
-/* A new counter while there is room, else the smallest, whose count becomes the error. */
+/* Takes an unused counter, or else the smallest one. Its old count becomes the new row's error bound. */
 static struct toll_row *take_over(struct toll *toll, const char *table, int64_t key) {
     struct toll_row *taken = &toll->rows[0];
     if (toll->row_count < TOLL_ROWS) {

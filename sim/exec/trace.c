@@ -1,5 +1,5 @@
-/* trace.c - see the header. A span opens where an actor pauses and closes where it goes on; what it is follows from the
- * phase that comes next, and from the station the actor is at. */
+/* trace.c - a span opens when an actor pauses and closes when it resumes. The actor's next phase and its station
+ * determine the kind of span. */
 #include "sim/exec/trace.h"
 
 #include <string.h>
@@ -23,7 +23,7 @@ static struct trace_open *lane_of(struct trace *trace, const struct actor *actor
     return &trace->open.items[index];
 }
 
-/* Tables die with the run: their names are kept. */
+/* Returns a copy of the table's name, because the trace outlives the tables. */
 static const char *table_name(struct trace *trace, const char *name) {
     for (size_t i = 0; i < trace->tables.count; i++) {
         if (strcmp(trace->tables.items[i], name) == 0) {
@@ -34,7 +34,7 @@ static const char *table_name(struct trace *trace, const char *name) {
     return trace->tables.items[trace->tables.count - 1];
 }
 
-/* A mark has no length, a span must have. */
+/* Adds a span or a mark. Spans of length 0 are dropped. */
 static void add(struct trace *trace, const struct trace_span *span) {
     if (span->to_ns == span->from_ns && span->what < TRACE_COMMIT) {
         return;
@@ -47,7 +47,7 @@ static void add(struct trace *trace, const struct trace_span *span) {
     vector_push(&trace->spans, *span);
 }
 
-/* A queue that was left for a server in the meantime gives two spans. */
+/* If the actor has moved from a queue to a server since the span opened, the span is split in two. */
 static void close_span(struct trace *trace, const struct actor *actor, int64_t now_ns) {
     struct trace_open *open = lane_of(trace, actor);
     if (!open->open) {

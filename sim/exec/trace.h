@@ -1,13 +1,12 @@
-/* trace.h - the timeline of a short run: what every transaction did when, and who waited for whom at one instant.
+/* trace.h - records the timeline of a short run, and the waits-for graph at one instant. Tracing does not change the
+ * run.
  *
- * A run whose specification has a trace fills it; it is observed only: same digest with and without. An actor's time is
- * cut into spans, each in one state; the end of an attempt is a mark, a span without length. A lane is a terminal, or in
- * an open system one of the places that the transactions under way take up, reused as they end.
+ * An actor's time is divided into spans, each in one state. The end of an attempt is a mark: a span of length 0.
+ * Each actor has a lane. In an open system, a lane is reused after its transaction has ended.
  *
  * Invariants
- *  1. The spans of a lane are in order and do not overlap; in a closed system they have no gap from the beginning of the
- *     window to its end.
- *  2. Times are those of the run, from its beginning; spans are cut at the window's ends. */
+ *  1. The spans of a lane are ordered and do not overlap. In a closed system they cover the whole measured window.
+ *  2. Times count from the start of the run. Spans are cut off at the ends of the window. */
 #ifndef CCSIM_EXEC_TRACE_H
 #define CCSIM_EXEC_TRACE_H
 
@@ -21,21 +20,21 @@ enum trace_what {
     TRACE_THINK,     /* a terminal between two transactions */
     TRACE_ADMISSION, /* queued for an admission slot */
     TRACE_RUN,       /* at a CPU or a disk */
-    TRACE_QUEUE,     /* queued for one */
+    TRACE_QUEUE,     /* queued for a CPU or a disk */
     TRACE_WAIT,      /* waits for another transaction */
-    TRACE_CLIENT,    /* the application's own time, or on the way between it and the server */
-    TRACE_LOG,       /* sealed, its log on the way to disk */
-    TRACE_DELAY,     /* until it restarts */
+    TRACE_CLIENT,    /* think time inside a transaction, or a round trip */
+    TRACE_LOG,       /* waits for the log force */
+    TRACE_DELAY,     /* restart delay */
     TRACE_COMMIT,    /* marks: the ends of attempts */
     TRACE_ROLLBACK,
     TRACE_ABORT,
     TRACE_WHAT_COUNT
 };
 
-/* So many of those whom a wait is for are kept. */
+/* The largest number of blockers that is recorded for one wait. */
 enum { TRACE_BLOCKERS_MOST = 64 };
 
-/* What a span is called in files. */
+/* The names of the states in output files. */
 extern const char *const trace_words[TRACE_WHAT_COUNT];
 
 /* A transaction of a run. */
@@ -49,30 +48,30 @@ struct trace_span {
     enum trace_what what;
     uint64_t attempt; /* from 1; 0: between two transactions */
     int64_t from_ns, to_ns;
-    const char *reason; /* of an abort: its name; else NULL */
-    const char *table;  /* of a wait for a row, which `key` is; else NULL */
+    const char *reason; /* name of the abort reason, or NULL */
+    const char *table;  /* with `key`, the row that is waited for; or NULL */
     int64_t key;
-    size_t first, count; /* of a wait: for whom as it began, in `names` */
+    size_t first, count; /* the blockers at the start of a wait, as a range of trace.names */
 };
 
-/* Who waits for whom at the instant asked for: an edge for each pair. */
+/* An edge of the waits-for graph: `from` waits for `to`. */
 struct trace_edge {
     struct trace_name from, to;
     const char *table;
     int64_t key;
 };
 
-/* Of each lane, what has begun and not ended. Private to trace.c. */
+/* The unfinished span of a lane. Private to trace.c. */
 struct trace_open {
     struct trace_span span;
     bool open, queued;
 };
 
 struct trace {
-    int64_t at_ns;    /* asked for: the instant of `edges`; negative: none */
-    size_t spans_max; /* asked for: what comes behind is dropped, and `full` says so */
+    int64_t at_ns;    /* input: when to record `edges`; negative: never */
+    size_t spans_max; /* input: further spans are dropped, and `full` is set */
     bool full;
-    int64_t from_ns, to_ns; /* the window, as it was */
+    int64_t from_ns, to_ns; /* the time that was traced */
     uint32_t lanes;
     VECTOR(struct trace_span) spans; /* in order of their ends */
     VECTOR(struct trace_name) names;
@@ -86,16 +85,16 @@ void trace_free(struct trace *trace);
 struct world;
 struct actor;
 
-/* The window begins. Private to exec, as what follows. */
+/* Starts tracing. This function and the following ones are private to exec. */
 void trace_start(struct world *world);
-/* An actor is about to go on; it pauses. */
+/* Called before an actor resumes, and after it pauses. */
 void trace_goes_on(struct world *world, struct actor *actor);
 void trace_pauses(struct world *world, struct actor *actor);
-/* Its attempt ends: COMMIT, ROLLBACK, or ABORT with the reason's name. */
+/* Marks the end of an attempt: TRACE_COMMIT, TRACE_ROLLBACK, or TRACE_ABORT with the reason's name. */
 void trace_ends(struct world *world, const struct actor *actor, enum trace_what what, const char *reason);
-/* The instant asked for: what is due at it has been done. */
+/* Records the waits-for graph. Call it after all events at trace.at_ns. */
 void trace_graph(struct world *world);
-/* The window ends. */
+/* Closes the open spans at the end of the window. */
 void trace_finish(struct world *world);
 
 #endif

@@ -1,13 +1,9 @@
-/* traffic.c - where transactions come from and where they go: terminals, arrivals, admission, restarts.
- *
- * Admission: at most `mpl` transactions hold a slot; the others queue in FIFO order. A restarting transaction keeps its
- * slot through its delay, or gives it up and goes to the back of the queue (keeps_slot = no). */
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"
 #include "sim/exec/walker.h"
 
-enum { STILL_MOST = 1000 }; /* restarts, or whole transactions, of one actor in one instant */
+enum { STILL_MOST = 1000 }; /* limit on an actor's restarts, or transactions, in one instant */
 
 static void open_streams(struct world *world, struct actor *actor, uint64_t owner, uint64_t number) {
     struct stream_key key = {
@@ -20,7 +16,7 @@ static void open_streams(struct world *world, struct actor *actor, uint64_t owne
     stream_open(&actor->think, &key);
 }
 
-/* Does the source of transactions dry up with its number-th one? */
+/* Whether a terminal, or the stream of arrivals, stops after `number` transactions. */
 static bool is_the_last(const struct world *world, uint64_t number) {
     return world->spec->transactions_max > 0 && number >= world->spec->transactions_max;
 }
@@ -31,7 +27,8 @@ static double current_rate(const struct world *world) {
     return world->spec->system.arrival_rate.part[world->traffic.arrivals.part].per_second;
 }
 
-/* Where a part's end cuts a gap, the rest is drawn anew at the next part's rate: the process has no memory. */
+/* If the rate changes before the next arrival, the time is drawn again at the new rate. This is exact, because a
+ * Poisson process has no memory. */
 static void schedule_arrival(struct world *world) {
     const struct option_profile *profile = &world->spec->system.arrival_rate;
     int64_t from_ns = world->agenda.now_ns;
@@ -63,8 +60,10 @@ void traffic_arrival(struct world *world) {
         world_stop(
             world, RUN_TOO_MANY_LIVE,
             too_many
-                ? "more transactions are under way than are allowed for: the arrival rate is beyond what the system can carry"
-                : "more than a million transactions are under way: the arrival rate is beyond what the system can carry");
+                ? "run stopped: the backlog of transactions exceeded its limit, because the system is overloaded. "
+                  "Lower system.arrival_rate."
+                : "run stopped: more than a million transactions are in the system, because it is overloaded. Lower"
+                  " system.arrival_rate.");
         return;
     }
     actor->number = world->traffic.arrivals.number++;
@@ -121,7 +120,7 @@ static bool admit(struct world *world, struct actor *actor) {
     return false;
 }
 
-/* The slot passes to the first in the queue, who begins as an event of this instant. */
+/* Passes the admission slot to the first queued transaction, which begins in the same instant. */
 void traffic_leave(struct world *world, struct actor *actor) {
     CHECK(actor->admitted);
     actor->admitted = false;
@@ -188,8 +187,8 @@ bool traffic_submit(struct world *world, struct actor *actor) {
         actor->still_transactions = 0;
     } else if (actor->terminal > 0 && ++actor->still_transactions > STILL_MOST) {
         world_stop(world, RUN_STUCK_RESTARTING,
-                   "a terminal ran 1,000 transactions while no time passed: nothing in them costs time; set think_time "
-                   "or a price such as cost.cpu_access");
+                   "run stopped: a terminal ran 1,000 transactions, and no simulated time passed, because they cost "
+                   "nothing. Set system.think_time or a cost such as cost.cpu_access.");
         return false;
     }
     draw_next(world, actor);
@@ -215,7 +214,7 @@ bool traffic_enter(struct world *world, struct actor *actor) {
     return admit(world, actor);
 }
 
-/* Between two transactions of a terminal: what all think, and what the workload has to do. */
+/* The pause between two transactions of a terminal: the think time plus any delay that the workload adds. */
 static int64_t rest_ns(struct world *world, struct actor *actor, bool committed) {
     const struct distribution *think = &world->spec->system.think_time;
     const struct workload_ops *workload = world->spec->workload;
@@ -227,8 +226,8 @@ static int64_t rest_ns(struct world *world, struct actor *actor, bool committed)
     return rest == NULL || distribution_is_zero(rest) ? delay_ns : delay_ns + distribution_draw(rest, &actor->think);
 }
 
-/* The terminal's next transaction begins in the instant in which this one ends, and in its place: as many are under way and
- * admitted as before, so that nothing of that is counted anew. */
+/* Starts the terminal's next transaction in the same instant and admission slot. The numbers of live and admitted
+ * transactions do not change. */
 static bool follow_at_once(struct world *world, struct actor *actor) {
     actor->still_ns = world->agenda.now_ns;
     actor->still_transactions = 0;
@@ -276,7 +275,7 @@ static int64_t backoff_delay_ns(const struct option_call *delay, struct actor *a
     return (int64_t)stream_below(&actor->restart, (uint64_t)limit_ns + 1);
 }
 
-/* How the transaction's own kind is tried again; NULL: as all are. */
+/* The retry policy of the transaction's type, or NULL if [restart] applies. */
 static const struct retry *own_retry(const struct world *world, const struct actor *actor) {
     const struct workload_ops *workload = world->spec->workload;
     return workload->retry != NULL ? workload->retry(world->workload_state, actor->arguments) : NULL;
@@ -307,15 +306,15 @@ bool traffic_restart(struct world *world, struct actor *actor) {
     bool moved = delay_ns > 0 || actor->attempt_start_ns != world->agenda.now_ns;
     actor->still_restarts = moved ? 0 : actor->still_restarts + 1;
     if (actor->still_restarts >= STILL_MOST) {
-        world_stop(
-            world, RUN_STUCK_RESTARTING,
-            "a transaction restarted 1,000 times while no time passed: set restart.delay (adaptive, or a duration)");
+        world_stop(world, RUN_STUCK_RESTARTING,
+                   "run stopped: a transaction restarted 1,000 times, and no simulated time passed. Set "
+                   "restart.delay to adaptive or to a duration.");
         return false;
     }
     if (!restart->keeps_slot) {
         traffic_leave(world, actor);
     }
-    /* Even without delay it is an event of its own: those whom the abort woke go first. */
+    /* Schedule an event even without a delay, so that the transactions woken by the abort run first. */
     actor->phase = PHASE_READMIT;
     agenda_schedule(&world->agenda, actor->txn.slot, world->agenda.now_ns + delay_ns);
     return false;

@@ -1,27 +1,25 @@
 /* walker.c - walks a transaction through its algorithm and the resources: the state machine of an actor.
  *
- * A phase's function does what is due now, names the next phase, and returns true to go on in the same instant or
- * false to pause: then an event of the actor's slot, or another transaction's wake, goes on with the phase named. A
- * call that answers WAIT leaves its own phase standing, so that the wake repeats the call.
+ * Each phase has a function, which does the work that is due and sets the next phase. It returns true to continue in
+ * the same instant, or false to pause until the actor's next event. After CC_WAIT the phase stays unchanged, so the
+ * wake-up repeats the call. Phases in brackets are optional.
  *
  *   SUBMIT -> ENTER -> [READY: queued for admission] -> BEGIN -> NEXT
  *   NEXT: asks the program for a step ->
- *     a statement      STATEMENT -> [SOURCE -> its price] -> LOCATE -> [RANGE] -> READ -> [CLAIM] -> LATCH -> DISK
+ *     a statement      STATEMENT -> [SOURCE -> its cost] -> LOCATE -> [RANGE] -> READ -> [CLAIM] -> LATCH -> DISK
  *                      -> CPU -> ROW_DONE -> LOCATE ...
  *                      -> STATEMENT_END -> NEXT
  *                      (an empty scan or a failed statement ends, then pays: LATCH -> DISK -> CPU -> ROW_DONE -> NEXT)
- *     a plain access   (plain.h) [PLAIN_READ, if it has to wait] -> CPU -> PLAIN_DONE or PLAIN_TOLD -> NEXT
+ *     a plain access   (plain.h) [PLAIN_READ, if it has to wait] -> CPU -> PLAIN_DONE or PLAIN_END -> NEXT
  *     think            -> NEXT
  *     savepoint        SAVEPOINT -> NEXT ; ROLLBACK_TO -> NEXT
- *     commit           PREPARE -> LOG -> COMMIT -> DEFERRED -> RELEASE -> SUBMIT (of the terminal's next one); if the
- *                      algorithm publishes early, PREPARE -> COMMIT -> LOG -> DURABLE -> DEFERRED ...; if nothing of
+ *     commit           PREPARE -> LOG -> COMMIT -> DEFERRED -> RELEASE -> SUBMIT (the next transaction); if the
+ *                      algorithm publishes early, PREPARE -> COMMIT -> LOG -> DURABLE -> DEFERRED ...; if none of
  *                      that takes time, PREPARE does it all
  *     rollback         ROLLBACK -> ROLLED_BACK -> SUBMIT
- *     retry            ABORT, as if it had been refused
- *   sent back, in a wait: BACK -> STATEMENT, the one it goes back to
- *   refused or doomed, anywhere from BEGIN to PREPARE: ABORT -> RESTART -> READMIT -> BEGIN, or SUBMIT if it gives up
- *
- * This file and statement.c are the only places that read a cc_status. */
+ *     retry            ABORT, with the reason of the failed statement
+ *   partial rollback of a deadlock victim: BACK -> STATEMENT (an earlier one)
+ *   refused or doomed, anywhere from BEGIN to PREPARE: ABORT -> RESTART -> READMIT -> BEGIN, or SUBMIT if it gives up */
 #include <string.h>
 
 #include "sim/base/check.h"
@@ -62,7 +60,7 @@ static void unlink_waiting(struct cc *cc, struct txn *txn) {
     }
 }
 
-/* Law 3: a waiting transaction has a blocker or a timer. */
+/* Checks that a waiting transaction has a blocker or a timer (waits.h). */
 static inline void check_has_cause(struct world *world, struct actor *actor) {
     if (actor->wait_event == EVENT_NONE && !lock_is_held_off(&actor->txn)) {
         waits_check_one(world, actor);
@@ -123,7 +121,7 @@ bool walker_passes_slowly(struct world *world, struct actor *actor, enum cc_stat
     case CC_SKIP: break;
     }
     if (world->ahead.is_crowded && actor->txn.state == TXN_WAITING && !world->store.settles) {
-        ahead_fetch_rows(world, actor->arguments); /* others had the cache meanwhile */
+        ahead_fetch_rows(world, actor->arguments); /* the rows have left the cache during the wait */
     }
     end_wait(world, actor);
     return true;
@@ -138,7 +136,7 @@ static void declare(const struct world *world, struct actor *actor) {
     actor->txn.declared.deferrable = said == DECLARES_DEFERRABLE;
 }
 
-/* False: the algorithm cannot run it. */
+/* Sets the isolation level that the program asks for. Returns false if the algorithm does not support it. */
 static bool ask_for_level(struct world *world, struct actor *actor) {
     int asked = world->spec->workload->isolation(world->workload_state, actor->arguments);
     enum level level = asked == LEVEL_OWN ? world->ops->level : (enum level)asked;
@@ -156,7 +154,7 @@ static void stop_for_level(struct world *world, const struct actor *actor) {
     text_free(&sentence);
 }
 
-/* What the program says of itself, and what a certified run is told. */
+/* Asks the workload for the transaction's properties, and reports the new attempt to the certifier. */
 static __attribute__((noinline)) void call_begin_hooks(struct world *world, struct actor *actor) {
     if (world->spec->workload->declares != NULL) {
         declare(world, actor);
@@ -167,7 +165,8 @@ static __attribute__((noinline)) void call_begin_hooks(struct world *world, stru
     report_begin(world, actor);
 }
 
-/* Of bytes whose room is rounded up to 16, see world.c: most are that few, and a call costs more than to zero them. */
+/* Zeroes a part of the actor's block, which is rounded up to 16 bytes (actor.c). The constant size avoids a call for
+ * small parts. */
 static inline void clear_room(void *room, size_t size) {
     if (size > 16) {
         memset(room, 0, size);
@@ -240,7 +239,7 @@ static bool phase_rollback_to(struct world *world, struct actor *actor) {
     txn_undo(&actor->txn, &world->store, mark, world_is_private(world));
     for (int i = 0; i < STEP_SAVEPOINTS_MAX; i++) {
         if (actor->savepoints[i] > mark) {
-            actor->savepoints[i] = 0; /* set after it: gone with it */
+            actor->savepoints[i] = 0; /* a rollback removes the later savepoints */
         }
     }
     actor->reply = (struct reply){0};
@@ -275,7 +274,7 @@ static void note_end(struct world *world, const struct actor *actor, enum trace_
     }
 }
 
-/* The commit point, and what follows it in the same instant. */
+/* The commit point: the algorithm publishes the writes, then the certifier and the workload record the commit. */
 ALWAYS_INLINE void commit(struct world *world, struct actor *actor) {
     world->ops->commit(&world->cc, &actor->txn);
     report_commit(world, actor);
@@ -346,7 +345,7 @@ static bool phase_deferred(struct world *world, struct actor *actor) {
     return true;
 }
 
-/* ---- The other ends ---- */
+/* ---- Rollback and abort ---- */
 
 static void undo_attempt(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
@@ -420,7 +419,7 @@ static bool (*const phases[PHASE_COUNT])(struct world *, struct actor *) = {
     [PHASE_READMIT] = traffic_readmit,
 };
 
-/* Inline where it goes on from an event: that is once an access. */
+/* Runs phases until the actor pauses. Inline, because it runs once for each access. */
 ALWAYS_INLINE void walk(struct world *world, struct actor *actor) {
     while (phases[actor->phase](world, actor)) {
         if (world->stopped) {
@@ -445,8 +444,8 @@ ALWAYS_INLINE void go_on(struct world *world, struct actor *actor) {
 
 void walker_run(struct world *world, struct actor *actor) { go_on(world, actor); }
 
-/* An event that is not the end of a service at the CPUs; returns whether the actor goes on. Out of the way, for the sake of
- * the registers. */
+/* Handles any event except the end of a CPU service. Returns whether the actor continues. Not inline, so that the
+ * common case needs fewer registers. */
 static __attribute__((noinline)) bool handle_other_event(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     if (actor->job.at != NULL) {

@@ -1,4 +1,4 @@
-/* world.c - building a world, its actors, and the services the algorithms call (store/harness.h). */
+/* world.c - builds and frees the state of a run. */
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"
@@ -16,7 +16,8 @@ static void init_prices(struct world *world) {
     world->prices.row_is_cpu_only = !cost->latch && distribution_is_zero(&cost->io_access);
 }
 
-/* When prices and algorithm are known; before there are tables. */
+/* Decides which form of the plain path applies (plain.h). Call it after the algorithm has started and before the
+ * tables are loaded. */
 static void init_plainness(struct world *world) {
     const struct cc_ops *ops = world->ops;
     const struct workload_ops *workload = world->spec->workload;
@@ -32,7 +33,7 @@ static void init_plainness(struct world *world) {
     }
 }
 
-/* What every beginning and end of a transaction would ask. */
+/* Precomputes the conditions that are tested at the start and end of every transaction. */
 static void init_ends(struct world *world) {
     const struct run_spec *spec = world->spec;
     const struct workload_ops *workload = spec->workload;
