@@ -208,9 +208,8 @@ ALWAYS_INLINE void change_row(struct world *world, struct actor *actor, struct r
     struct image after = changed(&actor->step, base, known);
     int64_t before = known == KNOWN_NOTHING && base->absent ? 0 : base->value;
     reply_row(actor, row->key, before, after.absent ? INT64_MIN : after.value, known);
-    if (known != KNOWN_NOTHING && row->claimed == CLAIMED_ALONE && world->store.settles && row->own == NULL &&
-        table_is_dense(row->table, row->key)) {
-        txn_note_write(&actor->txn, actor->row, after.value);
+    if (known != KNOWN_NOTHING) {
+        txn_update(&actor->txn, &world->store, actor->row, world_is_private(world) ? NULL : base, after.value);
     } else {
         txn_write(&actor->txn, &world->store, row, world_is_private(world) ? NULL : base, after.value, after.absent);
     }
@@ -329,9 +328,7 @@ ALWAYS_INLINE bool begin_row(struct world *world, struct actor *actor, enum know
 ALWAYS_INLINE bool begin_statement(struct world *world, struct actor *actor, enum known known) {
     const struct step *step = &actor->step;
     struct txn *txn = &actor->txn;
-    if (txn->has_notes) { /* it may come to rows that it has changed */
-        txn_write_notes(txn, &world->store);
-    }
+    txn_begin_statement(txn, &world->store);
     txn->intent = (uint8_t)intent_of(step, known);
     txn->in_statement = true;
     if (world->ops->statement != NULL &&

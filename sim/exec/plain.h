@@ -71,11 +71,9 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
     row->read_statement = txn->statement; /* a first visit cannot see the transaction's own version */
     int64_t value = seen->value, after = wrap_add(value, change.adds);
     actor->fold = fold_row(actor->fold, row->key, value, after);
-    if (silent && row->claimed == CLAIMED_ALONE) {
-        txn_note_write(txn, number, after);
-    } else if (change.writes) {
+    if (change.writes) {
         bool is_private = !silent && world_is_private(world);
-        txn_write(txn, &world->store, row, is_private ? NULL : seen, after, false);
+        txn_update(txn, &world->store, number, is_private ? NULL : seen, after);
     }
     if (answers) {
         actor->only_row = (struct reply_row){.key = row->key, .value = value};

@@ -88,7 +88,7 @@ static void harness_timer(void *context, struct txn *txn, int64_t delay_ns, int 
 
 static struct txn *harness_find(void *context, uint64_t id) {
     struct world *world = context;
-    uint32_t index = (uint32_t)(id & (AGENDA_SLOTS_MAX - 1)) - SLOT_ACTORS;
+    uint32_t index = attempt_slot(id) - SLOT_ACTORS;
     struct txn *txn = index < world->actors.count ? &world->actors.items[index]->txn : NULL;
     return txn != NULL && txn->id == id && txn->state != TXN_IDLE ? txn : NULL;
 }

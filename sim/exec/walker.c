@@ -178,7 +178,7 @@ static inline void clear_room(void *room, size_t size) {
 void walker_start_attempt(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     CHECK(txn->state == TXN_IDLE && txn->rows.count == 0);
-    txn->id = (++world->serial << STORE_SLOT_BITS) | txn->slot;
+    txn->id = attempt_id(++world->serial, txn->slot);
     txn->first_attempt = actor->attempts == 0;
     if (txn->first_attempt) {
         txn->age = ++world->age;
@@ -337,7 +337,7 @@ static bool phase_deferred(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     while (!distribution_is_zero(io_write) && actor->deferred < txn->writes.count) {
         const struct write *write = &txn->writes.items[actor->deferred++];
-        if (write->version == txn->rows.items[write->row].own && !price_disk(world, actor, io_write)) {
+        if (write_is_last(&txn->rows.items[write->row], write) && !price_disk(world, actor, io_write)) {
             return false;
         }
     }

@@ -28,7 +28,7 @@ static void init_plainness(struct world *world) {
     bool ends_silently = ops->statement_end == NULL || (levels & ~ops->silent_levels) == 0;
     world->is_silent = ops->statement == NULL && ends_silently &&
                        (ops->flags & (CC_KEEPS_VERSIONS | CC_PRIVATE_WRITES | CC_EARLY_PUBLISH)) == 0;
-    if (world->is_plain && world->is_silent) {
+    if (world->is_plain && world->is_silent && ops->ignores_versions) {
         store_settle_records(&world->store, world->spec->certify);
     }
 }

@@ -70,7 +70,6 @@ struct world {
 
     int64_t timer_due_ns[TIMER_COUNT]; /* the algorithm's timers; INT64_MAX: not set */
 };
-_Static_assert((int)STORE_SLOT_BITS == (int)AGENDA_SLOT_BITS, "an attempt's id contains its slot");
 
 void world_init(struct world *world, const struct run_spec *spec, struct run_result *result);
 void world_free(struct world *world);
