@@ -285,7 +285,7 @@ static int64_t add_up_versions(const struct edit_form_state *state) {
     int64_t versions = 0;
     for (int64_t key = PROGRAM_FIRST_KEY; key < PROGRAM_FIRST_KEY + state->options.rows; key++) {
         int64_t value;
-        bool present = committed_value(state->documents, dense_record(state->documents, key), key, &value);
+        bool present = store_committed_value(state->documents, dense_record(state->documents, key), key, &value);
         CHECK(present);
         versions += value / state->options.contents;
     }

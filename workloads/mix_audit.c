@@ -11,7 +11,7 @@ struct extremes {
 
 static void note(struct extremes *extremes, const struct table *table, const struct record *record, int64_t key) {
     int64_t value;
-    if (committed_value(table, record, key, &value)) {
+    if (store_committed_value(table, record, key, &value)) {
         extremes->min = !extremes->any || value < extremes->min ? value : extremes->min;
         extremes->max = !extremes->any || value > extremes->max ? value : extremes->max;
         extremes->any = true;

@@ -97,22 +97,6 @@ static inline const struct record *dense_record(const struct table *table, int64
     return (const struct record *)(const void *)(table->dense + (size_t)(key - table->first_key) * table->stride);
 }
 
-/* The value of the record's newest committed version; false if the row is not there. */
-static inline bool committed_value(const struct table *table, const struct record *record, int64_t key,
-                                   int64_t *value) {
-    if (record_is_settled(record)) {
-        *value = settled_value(table, record);
-        return true;
-    }
-    const struct version *version = record->newest;
-    while (version != NULL && version->stamp == 0) {
-        version = version->older;
-    }
-    bool dense = table_is_dense(table, key);
-    *value = version != NULL ? version->value : table->initial_value;
-    return version != NULL ? version->absent == 0 : dense && !table->initially_absent;
-}
-
 /* Audits a table of counters that start at 0: their sum must equal the number of committed increments. `level` is
  * the isolation level that guarantees this. */
 static inline void audit_increments(struct workload_audit *audit, const struct table *table, uint64_t increments,
