@@ -104,7 +104,7 @@ INI
     bad "is more than 100%" --max-abort-rate 5
     bad "not a rate such as 50/s" --slo 'response_p99_ms < 50' --from fast
     bad "is not a whole number" --slo 'response_p99_ms < 50' --vary system.cpus --to 1.5
-    bad "is nothing" --slo 'response_p99_ms < 50' --from 100/s --to 50/s
+    bad "from 100 to 50 is empty" --slo 'response_p99_ms < 50' --from 100/s --to 50/s
     bad "is not defined here" --slo 'cpu_utilization < 50%' --set system.cpus=unlimited
     bad "has a value of its own" --slo 'response_p99_ms < 50' --vary system.mpl --set 2pl.system.mpl=3
     printf '[system]\ncpu = 4\n' >bad.ini
@@ -118,7 +118,7 @@ INI
 @test "a run that cannot go on is told and exits 2; the others are answered" {
     run plan --slo 'response_mean_ms < 60' --vary system.terminals --to 2 --set cost.cpu_access=0 --set cost.log_force=0
     [ "$status" -eq 2 ]
-    [[ "$output" == *"while no time passed"*"replay: ccsim run hot.ini"*"--set system.terminals="* ]]
+    [[ "$output" == *"no simulated time passed"*"replay: ccsim run hot.ini"*"--set system.terminals="* ]]
 }
 
 @test "the command that replays a run makes that run" {
@@ -126,5 +126,5 @@ INI
     command=$(sed -n 's/.*replay: ccsim //p' <<<"$output" | head -1)
     run bash -c "'$ccsim' $command -o out --no-plot"
     [ "$status" -eq 2 ]
-    [[ "$output" == *"while no time passed"* ]]
+    [[ "$output" == *"no simulated time passed"* ]]
 }
