@@ -12,7 +12,7 @@ static struct player_txn *txn_of(struct player *player, const struct txn *txn) {
 }
 
 /* Converts an attempt's id to its index in player->lives. Id 0, the initial load, becomes PLAY_NONE. */
-static uint32_t life_of(uint64_t id) { return id == 0 ? PLAY_NONE : (uint32_t)(id >> STORE_SLOT_BITS) - 1; }
+static uint32_t life_of(uint64_t id) { return id == 0 ? PLAY_NONE : (uint32_t)attempt_serial(id) - 1; }
 
 static bool is_by_key(const struct txn *txn) {
     const struct actor *actor = actor_seen(txn);
