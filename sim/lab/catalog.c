@@ -14,20 +14,23 @@ static const struct option experiment_rows[] = {
     {"title", OPTION_TEXT, offsetof(struct experiment_settings, title), "The hot row, locking against optimistic", 0, 0,
      NULL, OPTION_OPTIONAL, "short title of the experiment, used as the heading of its figures"},
     {"algorithm", OPTION_TEXT, offsetof(struct experiment_settings, algorithm), "2pl", 0, 0, NULL, OPTION_REQUIRED,
-     "the concurrency control algorithm, or a list of algorithms. A list is the outermost axis. To choose another position, put the list in [sweep]"},
+     "the concurrency control algorithm, or a list of algorithms. A list is the outermost axis. To choose another "
+     "position, put the list in [sweep]"},
     {"seed", OPTION_COUNT, offsetof(struct experiment_settings, seed), "1", 0, 0, NULL, 0,
      "seed of all random numbers. The same seed gives the same results"},
     {"replications", OPTION_COUNT, offsetof(struct experiment_settings, replications), "5", 1, 1e6, NULL, 0,
      "number of independent runs of each point. Within a replication, all algorithms get the same transactions"},
     {"precision", OPTION_SHARE, offsetof(struct experiment_settings, precision), "0%", 0, 0, NULL, 0,
-     "wanted precision of the mean, such as 2%. Each point gets more replications until its 95% confidence interval is narrow enough. 0%: the number of replications is fixed"
+     "wanted precision of the mean, such as 2%. Each point gets more replications until its 95% confidence interval"
+     " is narrow enough. 0%: the number of replications is fixed"
      "0%: as many as replications says"},
     {"precision_of", OPTION_TEXT, offsetof(struct experiment_settings, precision_of), "throughput_tps", 0, 0, NULL, 0,
      "the metric whose mean must reach `precision`"},
     {"replications_max", OPTION_COUNT, offsetof(struct experiment_settings, replications_max), "100", 2, 1e6, NULL, 0,
      "largest number of replications of a point if `precision` is set"},
     {"batches", OPTION_COUNT, offsetof(struct experiment_settings, batches), "0", 0, 1000, NULL, 0,
-     "number of parts into which a single run is divided (replications = 1). The parts give the confidence intervals and are written to batches.csv. 20 to 30 are a good choice. 0: none"
+     "number of parts into which a single run is divided (replications = 1). The parts give the confidence "
+     "intervals and are written to batches.csv. 20 to 30 are a good choice. 0: none"
      "written to batches.csv; 0: none"},
     {"warmup", OPTION_DURATION, offsetof(struct experiment_settings, warmup_ns), "20s", 0, SECONDS_MAX, NULL,
      OPTION_MAY_BE_AUTO,
@@ -39,14 +42,16 @@ static const struct option experiment_rows[] = {
     {"certify", OPTION_BOOL, offsetof(struct experiment_settings, certify), "yes", 0, 0, NULL, 0,
      "check that every run keeps the isolation level that its algorithm promises"},
     {"series", OPTION_DURATION, offsetof(struct experiment_settings, series_ns), "0", 0, SECONDS_MAX, NULL, 0,
-     "length of the time intervals in series.csv, which shows how the metrics change during a run. 0: the file is not written"},
+     "length of the time intervals in series.csv, which shows how the metrics change during a run. 0: the file is "
+     "not written"},
     {"histograms", OPTION_BOOL, offsetof(struct experiment_settings, histograms), "no", 0, 0, NULL, 0,
      "write histograms.csv, which holds the distributions of the response time and the wait time"},
 };
 
 static const struct option workload_head_rows[] = {
     {"name", OPTION_TEXT, offsetof(struct named_settings, name), "hot_row", 0, 0, NULL, OPTION_REQUIRED,
-     "name of the workload, whose options go in the same section. A list of workloads is the outermost axis, and each has its options in [workload NAME]"
+     "name of the workload, whose options go in the same section. A list of workloads is the outermost axis, and "
+     "each has its options in [workload NAME]"
      "the outermost axis"},
 };
 
@@ -64,13 +69,16 @@ static const struct option figure_rows[] = {
     {"title", OPTION_TEXT, offsetof(struct figure_settings, title), "Throughput", 0, 0, NULL, OPTION_OPTIONAL,
      "heading of the figure, by default the experiment's title; {section.key} stands for the value of that key"},
     {"source", OPTION_CHOICE, offsetof(struct figure_settings, source), "summary", 0, 0, figure_sources, 0,
-     "the data to draw. summary: the means. series: a metric over time (needs experiment.series). histograms: a cumulative distribution (needs experiment.histograms = yes)"
+     "the data to draw. summary: the means. series: a metric over time (needs experiment.series). histograms: a "
+     "cumulative distribution (needs experiment.histograms = yes)"
      "histograms = yes"},
     {"x", OPTION_TEXT, offsetof(struct figure_settings, x), "system.terminals", 0, 0, NULL, OPTION_OPTIONAL,
-     "column on the x axis: an axis of the sweep or a metric. For a series it is time_s. For histograms it is response or wait"
+     "column on the x axis: an axis of the sweep or a metric. For a series it is time_s. For histograms it is "
+     "response or wait"
      "or wait"},
     {"y", OPTION_TEXT, offsetof(struct figure_settings, y), "throughput_tps", 0, 0, NULL, OPTION_OPTIONAL,
-     "metric on the y axis, drawn with its confidence interval. For a map it is an axis of the sweep. Histograms take no y"
+     "metric on the y axis, drawn with its confidence interval. For a map it is an axis of the sweep. Histograms "
+     "take no y"
      "ordinate"},
     {"kind", OPTION_CHOICE, offsetof(struct figure_settings, kind), "curves", 0, 0, kind_choices, 0,
      "kind of figure. curves: y against x. map: a cell for each pair of x and y shows the best group and its lead"},
@@ -102,7 +110,8 @@ const struct catalog_section catalog_sections[] = {
     {"restart", AREA_RESTART, &restart_options, "how a transaction restarts after the system has aborted it"},
     {"workload", AREA_WORKLOAD, &workload_head_options, "what the application does"},
     {"sweep", AREA_SWEEP, NULL,
-     "the axes of the experiment: full keys, each with a list or a range of values. The first axis is the outermost. zip = KEY KEY makes axes advance together"},
+     "the axes of the experiment: full keys, each with a list or a range of values. The first axis is the "
+     "outermost. zip = KEY KEY makes axes advance together"},
 };
 const size_t catalog_section_count = sizeof catalog_sections / sizeof catalog_sections[0];
 

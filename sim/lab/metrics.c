@@ -280,9 +280,9 @@ static const struct metric metrics[] = {
            "attempts aborted because data that they had read was overwritten before their commit"),
     ABORTS(REASON_WRITE_CONFLICT, "write_conflict",
            "attempts aborted because a concurrent transaction changed the row first"),
-    ABORTS(
-        REASON_SSI_PIVOT, "ssi_pivot",
-        "attempts aborted because they were part of two consecutive read-write conflicts that may belong to a cycle (ssi)"),
+    ABORTS(REASON_SSI_PIVOT, "ssi_pivot",
+           "attempts aborted because they were part of two consecutive read-write conflicts that may belong to a cycle"
+           " (ssi)"),
     ABORTS(REASON_CASCADE, "cascade",
            "attempts aborted because they had read or overwritten data that was rolled back later"),
     ABORTS(REASON_BUSY, "busy", "attempts aborted because the database was locked by another connection"),
@@ -344,11 +344,12 @@ static const struct metric metrics[] = {
      chain_length, SCAN_CHAIN_MEAN, 0},
     {"versions_removed", "versions", "old versions removed, by purge or vacuum", count, VERSIONS_REMOVED, 0},
     {"vacuums", "times", "number of vacuum passes, which remove dead versions if versions = heap", count, VACUUMS, 0},
-    ANOMALY(
-        ANY_ANOMALY, "",
-        "commits that closed a dependency cycle, or had read an aborted or intermediate version. Empty if the run was not certified"),
+    ANOMALY(ANY_ANOMALY, "",
+            "commits that closed a dependency cycle, or had read an aborted or intermediate version. Empty if the run "
+            "was not certified"),
     {"levels_broken", "commits",
-     "commits that violated the isolation level requested by one of the transactions involved. Empty if the run was not certified",
+     "commits that violated the isolation level requested by one of the transactions involved. Empty if the run was"
+     " not certified",
      levels_broken, 0, 0},
     ANOMALY(FLAW_G0, "_g0", "commits that closed a cycle of write-write dependencies (G0)"),
     ANOMALY(FLAW_G1A, "_g1a", "commits that had read a version written by an aborted transaction (G1a)"),
@@ -360,9 +361,9 @@ static const struct metric metrics[] = {
     ANOMALY(
         FLAW_LOST_UPDATE, "_lost_update",
         "commits that completed a lost update: a transaction overwrote an update after reading the version before it"),
-    ANOMALY(
-        FLAW_WRITE_SKEW, "_write_skew",
-        "commits that completed a write skew: two transactions wrote different items, and each had read the old value of the other's item"),
+    ANOMALY(FLAW_WRITE_SKEW, "_write_skew",
+            "commits that completed a write skew: two transactions wrote different items, and each had read the old "
+            "value of the other's item"),
     ANOMALY(
         FLAW_PHANTOM, "_phantom",
         "commits that completed a phantom anomaly: a row entered or left a range that another transaction had read"),
@@ -373,7 +374,8 @@ static const struct metric metrics[] = {
      "simulated time before the measurement started. With warmup = auto, it is the value that the pilot runs found",
      warmup, 0, 0},
     {"drift", "share",
-     "commits in the second half of the measured time minus those in the first half, divided by the mean of both. About 0 in a steady state"
+     "commits in the second half of the measured time minus those in the first half, divided by the mean of both. "
+     "About 0 in a steady state"
      "the system had settled down",
      drift, 0, 0},
     {"backlog_growth_tps", "transactions/s",

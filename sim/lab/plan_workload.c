@@ -49,10 +49,10 @@ static bool declares_accesses(const struct experiment *plan, const struct point 
     if ((spec->algorithm->flags & CC_NEEDS_PLAN) == 0 || workload_plans(plan->workload, spec->workload_options)) {
         return true;
     }
-    text_add(
-        error,
-        "%s must know all accesses of a transaction in advance, and this workload does not declare them%s. Choose another algorithm or one of these workloads: ",
-        spec->algorithm->name, plan->workload->plan != NULL ? " with these options" : "");
+    text_add(error,
+             "%s must know all accesses of a transaction in advance, and this workload does not declare them%s. Choose "
+             "another algorithm or one of these workloads: ",
+             spec->algorithm->name, plan->workload->plan != NULL ? " with these options" : "");
     add_planning_workloads(error);
     return false;
 }
