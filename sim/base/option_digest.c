@@ -1,5 +1,5 @@
-/* option_digest.c - what the values of options come to as one number: equal digests, equal values. Members are taken one
- * by one, since the bytes between them may hold anything. */
+/* option_digest.c - hashes and compares the values of options. Structs are hashed member by member, because their
+ * padding bytes are undefined. */
 #include <string.h>
 
 #include "sim/base/check.h"

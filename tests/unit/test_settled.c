@@ -3,7 +3,10 @@
 
 #include <string.h>
 
+#include "sim/base/digest.h"
 #include "sim/base/random.h"
+#include "sim/cc/cc.h"
+#include "sim/exec/spec.h"
 #include "tests/support/harness.h"
 
 enum { ROWS = 6, FIRST_KEY = 3, STEPS = 20000 };
@@ -123,4 +126,68 @@ static void settled_rows_are_rows(void **state) {
     run(false, INT64_C(1) << 62); /* too large to settle with */
 }
 
-TEST_GROUP(settled, cmocka_unit_test(settled_rows_are_rows))
+/* ---- What an algorithm sees ---- */
+
+static struct view {
+    uint64_t digest;
+    uint64_t unnamed; /* reads of a changed value that names no writer */
+    uint64_t noted;   /* writes without a version */
+} view;
+
+static enum cc_status observe_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
+                                   enum patience patience, struct version **seen) {
+    enum cc_status status = cc_find("2pl")->read(cc, txn, row, intent, patience, seen);
+    if (status == CC_OK) {
+        view.digest = digest_add(digest_add(view.digest, (*seen)->writer), (*seen)->word);
+        view.digest = digest_add(view.digest, (uint64_t)(*seen)->value);
+        view.unnamed += (*seen)->writer == 0 && (*seen)->value != row->table->initial_value;
+    }
+    for (size_t i = 0; i < txn->writes.count; i++) {
+        const struct write *write = &txn->writes.items[i];
+        assert_in_range(write->statement, 1, txn->statement);
+        view.digest = digest_add(digest_add(view.digest, write->statement), (uint64_t)write_value(write));
+        view.noted += write->version == NULL;
+    }
+    return status;
+}
+
+/* Runs 2pl with a mix of reads and increments. */
+static struct view observe(bool ignores_versions, bool certify) {
+    struct spec spec;
+    struct text error = {0};
+    struct run_result result = {0};
+    assert_true(spec_open(&spec, "2pl", "hot_row"));
+    assert_true(spec_set(&spec,
+                         "system.terminals=8 system.cpus=4 cost.cpu_access=exp(1ms) workload.rows=50 "
+                         "workload.hot_rows=0 workload.accesses=4 workload.write_fraction=0.6",
+                         &error));
+    struct cc_ops ops = *spec.run.algorithm;
+    ops.read = observe_read;
+    ops.ignores_versions = ignores_versions;
+    spec.run.algorithm = &ops;
+    spec.run.certify = certify;
+    view = (struct view){0};
+    run_simulate(&spec.run, &result);
+    assert_true(result.commits > 100 && result.anomalies == 0);
+    run_result_free(&result);
+    spec_close(&spec);
+    return view;
+}
+
+static void certifying_does_not_change_what_an_algorithm_sees(void **state) {
+    (void)state;
+    struct view without = observe(true, false), with = observe(true, true);
+    assert_true(without.unnamed > 0 && without.noted > 0);
+    assert_memory_equal(&without, &with, sizeof with);
+}
+
+static void an_algorithm_sees_complete_versions_by_default(void **state) {
+    (void)state;
+    struct view without = observe(false, false), with = observe(false, true);
+    assert_true(without.unnamed == 0 && without.noted == 0);
+    assert_memory_equal(&without, &with, sizeof with);
+}
+
+TEST_GROUP(settled, cmocka_unit_test(settled_rows_are_rows),
+           cmocka_unit_test(certifying_does_not_change_what_an_algorithm_sees),
+           cmocka_unit_test(an_algorithm_sees_complete_versions_by_default))
