@@ -290,7 +290,6 @@ const struct cc_ops cc_2pl_conservative = {
     .claim = locking_claim,
     .statement_end = statement_end,
     .rollback = rollback,
-    .prepare = locking_prepare,
     .commit = locking_commit,
     .release = locking_release,
     .abort = locking_abort,

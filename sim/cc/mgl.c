@@ -291,7 +291,6 @@ const struct cc_ops cc_mgl = {
     .claim = mgl_claim,
     .statement_end = mgl_statement_end,
     .rollback = mgl_rollback,
-    .prepare = locking_prepare,
     .commit = locking_commit,
     .release = locking_release,
     .abort = locking_abort,

@@ -39,12 +39,6 @@ static void mvcc_rc_start(struct cc *cc) {
     versions_start(cc, &((const struct mvcc_rc_options *)cc->options)->versions);
 }
 
-static enum cc_status mvcc_rc_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 static enum cc_status mvcc_rc_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     CHECK(txn->snapshot.stamp == 0);
@@ -81,12 +75,6 @@ static void mvcc_rc_statement_end(struct cc *cc, struct txn *txn, bool failed) {
 }
 
 static void mvcc_rc_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
-
-static enum cc_status mvcc_rc_prepare(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
 
 static void mvcc_rc_commit(struct cc *cc, struct txn *txn) {
     txn_publish(txn, cc->store, false);
@@ -131,14 +119,12 @@ const struct cc_ops cc_mvcc_rc = {
     .record_size = sizeof(struct lock_head),
     .start = mvcc_rc_start,
     .stop = lock_table_stop,
-    .begin = mvcc_rc_begin,
     .statement = mvcc_rc_statement,
     .read = mvcc_rc_read,
     .claim = mvcc_rc_claim,
     .unmatched = rowlock_give_back,
     .statement_end = mvcc_rc_statement_end,
     .rollback = mvcc_rc_rollback,
-    .prepare = mvcc_rc_prepare,
     .commit = mvcc_rc_commit,
     .release = mvcc_rc_release,
     .abort = mvcc_rc_abort,

@@ -41,12 +41,6 @@ struct occ_txn {
 
 static struct occ_txn *tail_of(const struct txn *txn) { return txn->tail; }
 
-static enum cc_status occ_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 static enum cc_status occ_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
@@ -70,12 +64,6 @@ static enum cc_status occ_claim(struct cc *cc, struct txn *txn, struct row *row,
     (void)patience;
     *base = validation_base(cc, row);
     return CC_OK;
-}
-
-static void occ_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
-    (void)cc;
-    (void)txn;
-    (void)mark;
 }
 
 /* ---- The critical section ---- */
@@ -177,11 +165,9 @@ const struct cc_ops cc_occ = {
     .options = &table,
     .state_size = sizeof(struct occ_state),
     .txn_size = sizeof(struct occ_txn),
-    .begin = occ_begin,
     .statement = occ_statement,
     .read = occ_read,
     .claim = occ_claim,
-    .rollback = occ_rollback,
     .prepare = occ_prepare,
     .commit = occ_commit,
     .abort = occ_abort,

@@ -127,13 +127,6 @@ static void leave(struct cc *cc, struct txn *txn) {
     CHECK(state->first != NULL || (state->active == 0 && state->scanners == 0 && state->sealed == 0));
 }
 
-static enum cc_status forward_statement(struct cc *cc, struct txn *txn, enum intent intent) {
-    (void)cc;
-    (void)txn;
-    (void)intent;
-    return CC_OK;
-}
-
 /* ---- Waiting for a write phase ---- */
 
 static enum cc_status await(struct txn *txn, struct txn *installer, enum patience patience) {
@@ -198,12 +191,6 @@ static enum cc_status forward_claim(struct cc *cc, struct txn *txn, struct row *
         row->note |= row->own == NULL ? DEPENDS_ON_PRESENCE : 0;
     }
     return status;
-}
-
-static void forward_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
-    (void)cc;
-    (void)txn;
-    (void)mark;
 }
 
 /* ---- Validation ---- */
@@ -349,11 +336,9 @@ const struct cc_ops cc_occ_forward = {
     .txn_size = sizeof(struct forward_txn),
     .record_size = sizeof(struct forward_head),
     .begin = forward_begin,
-    .statement = forward_statement,
     .range = forward_range,
     .read = forward_read,
     .claim = forward_claim,
-    .rollback = forward_rollback,
     .prepare = forward_prepare,
     .commit = forward_commit,
     .abort = forward_abort,

@@ -31,12 +31,6 @@ struct parallel_head {
 static struct parallel_txn *tail_of(const struct txn *txn) { return txn->tail; }
 static struct parallel_head *head_of(struct record *record) { return record_tail(record); }
 
-static enum cc_status parallel_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 static enum cc_status parallel_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
@@ -60,12 +54,6 @@ static enum cc_status parallel_claim(struct cc *cc, struct txn *txn, struct row 
     (void)patience;
     *base = validation_base(cc, row);
     return CC_OK;
-}
-
-static void parallel_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
-    (void)cc;
-    (void)txn;
-    (void)mark;
 }
 
 /* ---- The active set ---- */
@@ -149,13 +137,6 @@ static void parallel_commit(struct cc *cc, struct txn *txn) {
 
 static void parallel_abort(struct cc *cc, struct txn *txn) { snapshot_close(cc, txn); }
 
-static void parallel_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
-    (void)cc;
-    (void)waiting;
-    (void)out;
-    (void)most;
-}
-
 const struct cc_ops cc_occ_parallel = {
     .name = "occ-parallel",
     .summary = "optimistic: validates while other transactions are still committing",
@@ -166,13 +147,10 @@ const struct cc_ops cc_occ_parallel = {
     .state_size = sizeof(struct parallel_state),
     .txn_size = sizeof(struct parallel_txn),
     .record_size = sizeof(struct parallel_head),
-    .begin = parallel_begin,
     .statement = parallel_statement,
     .read = parallel_read,
     .claim = parallel_claim,
-    .rollback = parallel_rollback,
     .prepare = parallel_prepare,
     .commit = parallel_commit,
     .abort = parallel_abort,
-    .blockers = parallel_blockers,
 };

@@ -36,12 +36,6 @@ static void si_start(struct cc *cc) {
     versions_start(cc, &((const struct si_options *)cc->options)->versions);
 }
 
-static enum cc_status si_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 static enum cc_status si_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
@@ -68,12 +62,6 @@ static void si_statement_end(struct cc *cc, struct txn *txn, bool failed) {
 }
 
 static void si_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
-
-static enum cc_status si_prepare(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
 
 static void si_commit(struct cc *cc, struct txn *txn) {
     txn_publish(txn, cc->store, false);
@@ -105,13 +93,11 @@ const struct cc_ops cc_si = {
     .record_size = sizeof(struct lock_head),
     .start = si_start,
     .stop = lock_table_stop,
-    .begin = si_begin,
     .statement = si_statement,
     .read = si_read,
     .claim = si_claim,
     .statement_end = si_statement_end,
     .rollback = si_rollback,
-    .prepare = si_prepare,
     .commit = si_commit,
     .release = si_release,
     .abort = si_abort,

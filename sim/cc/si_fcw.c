@@ -33,12 +33,6 @@ static struct fcw_record *tail_of(const struct row *row) { return record_tail(ro
 
 static void fcw_start(struct cc *cc) { versions_start(cc, &((const struct fcw_options *)cc->options)->versions); }
 
-static enum cc_status fcw_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 static enum cc_status fcw_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
@@ -116,13 +110,6 @@ static void fcw_commit(struct cc *cc, struct txn *txn) {
 
 static void fcw_abort(struct cc *cc, struct txn *txn) { snapshot_close(cc, txn); }
 
-static void fcw_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
-    (void)cc;
-    (void)waiting;
-    (void)out;
-    (void)most;
-}
-
 const struct cc_ops cc_si_fcw = {
     .name = "si-fcw",
     .summary = "snapshot isolation, first committer wins",
@@ -133,7 +120,6 @@ const struct cc_ops cc_si_fcw = {
     .options = &table,
     .record_size = sizeof(struct fcw_record),
     .start = fcw_start,
-    .begin = fcw_begin,
     .statement = fcw_statement,
     .read = fcw_read,
     .claim = fcw_claim,
@@ -141,5 +127,4 @@ const struct cc_ops cc_si_fcw = {
     .prepare = fcw_prepare,
     .commit = fcw_commit,
     .abort = fcw_abort,
-    .blockers = fcw_blockers,
 };

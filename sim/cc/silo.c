@@ -23,12 +23,6 @@
 #include "sim/kit/validation.h"
 #include "sim/kit/writelock.h"
 
-static enum cc_status silo_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 /* The snapshot is never read. It makes the store keep deleted rows, which the validation of scans must see. */
 static enum cc_status silo_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
@@ -54,12 +48,6 @@ static enum cc_status silo_claim(struct cc *cc, struct txn *txn, struct row *row
         *base = validation_base(cc, row);
     }
     return status;
-}
-
-static void silo_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
-    (void)cc;
-    (void)txn;
-    (void)mark;
 }
 
 static enum cc_status silo_prepare(struct cc *cc, struct txn *txn) {
@@ -90,11 +78,9 @@ const struct cc_ops cc_silo = {
     .state_size = 1,
     .txn_size = sizeof(struct writelock_txn),
     .record_size = sizeof(struct writelock_head),
-    .begin = silo_begin,
     .statement = silo_statement,
     .read = silo_read,
     .claim = silo_claim,
-    .rollback = silo_rollback,
     .prepare = silo_prepare,
     .commit = silo_commit,
     .abort = silo_abort,

@@ -93,12 +93,6 @@ static struct ssi_txn *tail_of(const struct txn *txn) { return txn->tail; }
 
 static enum cc_status pivot(struct txn *txn) { return txn_refuse(txn, REASON_SSI_PIVOT); }
 
-static enum cc_status ssi_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 static bool is_serializable(const struct txn *txn) { return txn->level == LEVEL_SER; }
 
 /* ---- Snapshots ---- */
@@ -324,7 +318,6 @@ const struct cc_ops cc_ssi = {
     .record_size = sizeof(struct siread_record),
     .start = ssi_start,
     .stop = ssi_stop,
-    .begin = ssi_begin,
     .statement = ssi_statement,
     .range = ssi_range,
     .read = ssi_read,

@@ -97,12 +97,6 @@ static bool is_newest(const struct row *row) { return interval_of(row->record->n
 
 /* ---- Reading ---- */
 
-static enum cc_status tictoc_begin(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 /* The snapshot is never read. It makes the store keep deleted rows, which the validation of scans must see. */
 static enum cc_status tictoc_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
@@ -138,12 +132,6 @@ static enum cc_status tictoc_claim(struct cc *cc, struct txn *txn, struct row *r
         *base = validation_base(cc, row);
     }
     return status;
-}
-
-static void tictoc_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
-    (void)cc;
-    (void)txn;
-    (void)mark;
 }
 
 /* ---- Validation ---- */
@@ -336,11 +324,9 @@ const struct cc_ops cc_tictoc = {
     .txn_size = sizeof(struct tictoc_txn),
     .record_size = sizeof(struct writelock_head),
     .version_size = sizeof(struct interval),
-    .begin = tictoc_begin,
     .statement = tictoc_statement,
     .read = tictoc_read,
     .claim = tictoc_claim,
-    .rollback = tictoc_rollback,
     .prepare = tictoc_prepare,
     .commit = tictoc_commit,
     .abort = tictoc_abort,

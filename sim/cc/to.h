@@ -21,6 +21,6 @@ enum cc_status to_take(struct cc *cc, struct txn *txn, struct row *row, enum cha
 /* The fields of cc_ops that are the same for `to` and `to-thomas`. */
 #define TO_OPS                                                                                   \
     .levels = 1u << LEVEL_SER, .level = LEVEL_SER, .record_size = sizeof(struct timestamp_mark), \
-    .begin = timestamp_begin, .statement = timestamp_statement, .range = timestamp_range, .bounds_gap = to_bounds_gap
+    .begin = timestamp_begin, .range = timestamp_range, .bounds_gap = to_bounds_gap
 
 #endif

@@ -69,7 +69,6 @@ const struct cc_ops cc_to_thomas = {
     .read = to_read,
     .claim = thomas_claim,
     .rollback = timestamp_rollback,
-    .prepare = timestamp_prepare,
     .commit = thomas_commit,
     .abort = timestamp_end,
     .blockers = timestamp_blockers,

@@ -114,7 +114,6 @@ const struct cc_ops cc_version_column = {
     .claim = version_claim,
     .statement_end = locking_statement_end,
     .rollback = locking_rollback,
-    .prepare = locking_prepare,
     .commit = version_commit,
     .release = locking_release,
     .abort = locking_abort,

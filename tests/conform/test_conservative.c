@@ -22,7 +22,7 @@ static enum cc_status never_waits(enum cc_status status) {
 }
 
 static enum cc_status begin(struct cc *cc, struct txn *txn) {
-    enum cc_status status = inner->begin(cc, txn);
+    enum cc_status status = cc_begin(inner, cc, txn);
     CHECK(status == CC_OK || status == CC_WAIT);
     begins_waited += status == CC_WAIT;
     txn->work.searched = 0;

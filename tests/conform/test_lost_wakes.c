@@ -130,7 +130,7 @@ static void list_stale_blocker(struct cc *cc, const struct txn *waiting, struct 
     if (waiting->id == forgotten_id) {
         vector_push(out, stale_blocker);
     } else {
-        sound->blockers(cc, waiting, out, most);
+        cc_blockers(sound, cc, waiting, out, most);
     }
 }
 

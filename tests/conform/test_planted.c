@@ -29,7 +29,7 @@ static const struct harness *real_harness;
 
 /* Validation says no, and the transaction commits all the same. */
 static enum cc_status skip_validation(struct cc *cc, struct txn *txn) {
-    enum cc_status status = sound->prepare(cc, txn);
+    enum cc_status status = cc_prepare(sound, cc, txn);
     return status == CC_ABORT ? CC_OK : status;
 }
 
@@ -156,7 +156,7 @@ static enum cc_status leave_gaps_open(struct cc *cc, struct txn *txn, const stru
 static void publish_on_abort(struct cc *cc, struct txn *txn) {
     txn_publish(txn, cc->store, true);
     txn->writes.count = 0;
-    sound->abort(cc, txn);
+    cc_abort(sound, cc, txn);
 }
 
 /* A snapshot for each statement instead of one for the transaction. */

@@ -128,7 +128,7 @@ static void rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     if (txn->level != LEVEL_SER) {
         forget(txn, mark);
     }
-    inner->rollback(cc, txn, mark);
+    cc_rollback(inner, cc, txn, mark);
 }
 
 static void back(struct cc *cc, struct txn *txn, uint32_t mark) {
@@ -143,7 +143,7 @@ static void release(struct cc *cc, struct txn *txn) {
 
 static void give_up(struct cc *cc, struct txn *txn) {
     forget(txn, 0);
-    inner->abort(cc, txn);
+    cc_abort(inner, cc, txn);
 }
 
 /* ---- Random worlds ---- */

@@ -168,7 +168,7 @@ static void note_wait(struct cc *cc, const struct txn *txn, enum cc_status statu
         return;
     }
     struct txn_list list = {0};
-    cc->ops->blockers(cc, txn, &list, SIZE_MAX);
+    cc_blockers(cc->ops, cc, txn, &list, SIZE_MAX);
     say(token_under_way(txn), "?");
     bool comma = false;
     for (int number = 1; number < SCRIPT_TRANSACTIONS_MAX; number++) {
@@ -188,7 +188,7 @@ static enum cc_status spy_begin(struct cc *cc, struct txn *txn) {
     if (playing->kills[number] < 8) {
         playing->ages[number][playing->kills[number]] = txn->age;
     }
-    return playing->algorithm->begin(cc, txn);
+    return cc_begin(playing->algorithm, cc, txn);
 }
 
 static enum cc_status spy_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
@@ -217,7 +217,7 @@ static enum cc_status spy_claim(struct cc *cc, struct txn *txn, struct row *row,
 
 static enum cc_status spy_prepare(struct cc *cc, struct txn *txn) {
     enum txn_state before = (enum txn_state)txn->state;
-    enum cc_status status = playing->algorithm->prepare(cc, txn);
+    enum cc_status status = cc_prepare(playing->algorithm, cc, txn);
     note_wait(cc, txn, status, before);
     return status;
 }
@@ -241,7 +241,7 @@ static void spy_abort(struct cc *cc, struct txn *txn) {
     if (next_token(playing, 0, (uint64_t)number) < playing->token_count) {
         say(what, "");
     }
-    playing->algorithm->abort(cc, txn);
+    cc_abort(playing->algorithm, cc, txn);
 }
 
 /* ---- The workload ---- */

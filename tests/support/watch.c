@@ -38,7 +38,7 @@ static void check_no_cycle(struct cc *cc, struct txn *start) {
     vector_push(&found, start);
     for (size_t at = 0; at < found.count; at++) {
         next.count = 0;
-        watched->blockers(cc, found.items[at], &next, SIZE_MAX);
+        cc_blockers(watched, cc, found.items[at], &next, SIZE_MAX);
         for (size_t i = 0; i < next.count; i++) {
             struct txn *blocker = next.items[i];
             CHECK_MSG(blocker != start, "a cycle of waiters is not broken");
@@ -67,7 +67,7 @@ static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
     bool again = txn->state == TXN_WAITING;
     CHECK(*stage_of(txn) == (again ? STAGE_BEGUN : STAGE_NONE) && txn->state != TXN_IDLE);
     *stage_of(txn) = STAGE_BEGUN; /* one that waits at its begin may be aborted */
-    return after(cc, txn, watched->begin(cc, txn));
+    return after(cc, txn, cc_begin(watched, cc, txn));
 }
 
 static enum cc_status watch_statement(struct cc *cc, struct txn *txn, enum intent intent) {
@@ -132,7 +132,7 @@ static void watch_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     bool in_statement = *stage_of(txn) == STAGE_STATEMENT;
     CHECK(in_statement ? mark == txn->statement : *stage_of(txn) == STAGE_BEGUN && mark <= txn->statement + 1);
     check_versions_are_there(txn);
-    watched->rollback(cc, txn, mark);
+    cc_rollback(watched, cc, txn, mark);
 }
 
 /* From inside a statement, which does not end, but begins anew. */
@@ -145,7 +145,7 @@ static void watch_back(struct cc *cc, struct txn *txn, uint32_t mark) {
 
 static enum cc_status watch_prepare(struct cc *cc, struct txn *txn) {
     CHECK(*stage_of(txn) == STAGE_BEGUN);
-    enum cc_status status = after(cc, txn, watched->prepare(cc, txn));
+    enum cc_status status = after(cc, txn, cc_prepare(watched, cc, txn));
     if (status == CC_OK) {
         CHECK(!txn->doomed);
         *stage_of(txn) = STAGE_SEALED;
@@ -174,7 +174,7 @@ static void watch_abort(struct cc *cc, struct txn *txn) {
               "aborted twice, or after prepare's OK");
     check_versions_are_there(txn);
     *stage_of(txn) = STAGE_NONE;
-    watched->abort(cc, txn);
+    cc_abort(watched, cc, txn);
     CHECK(txn->locks.held == NULL && txn->locks.queued == NULL && txn_lock_count(txn) == 0);
 }
 

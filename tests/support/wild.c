@@ -108,7 +108,7 @@ static uint64_t lock_points;
 static const struct cc_ops *watched;
 
 static enum cc_status prepare(struct cc *cc, struct txn *txn) {
-    enum cc_status status = watched->prepare(cc, txn);
+    enum cc_status status = cc_prepare(watched, cc, txn);
     if (status == CC_OK) {
         struct witness_registers *r = actor_of(txn)->registers;
         r->sealed = ++seals;
@@ -134,7 +134,7 @@ static void statement_end_by_lock_point(struct cc *cc, struct txn *txn, bool fai
 
 static enum cc_status prepare_by_lock_point(struct cc *cc, struct txn *txn) {
     reach_lock_point(txn);
-    return watched->prepare(cc, txn);
+    return cc_prepare(watched, cc, txn);
 }
 
 static bool judge_next(struct oracle *oracle) {
