@@ -314,12 +314,6 @@ void locking_back(struct cc *cc, struct txn *txn, uint32_t mark) {
     predicate_lock_release(cc, &locking_of(cc)->predicates, txn, mark);
 }
 
-enum cc_status locking_prepare(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 void locking_commit(struct cc *cc, struct txn *txn) { txn_publish(txn, cc->store, false); }
 
 void locking_release(struct cc *cc, struct txn *txn) {

@@ -80,7 +80,6 @@ enum cc_status locking_claim(struct cc *cc, struct txn *txn, struct row *row, en
 void locking_statement_end(struct cc *cc, struct txn *txn, bool failed);
 void locking_rollback(struct cc *cc, struct txn *txn, uint32_t mark);
 void locking_back(struct cc *cc, struct txn *txn, uint32_t mark);
-enum cc_status locking_prepare(struct cc *cc, struct txn *txn);
 void locking_commit(struct cc *cc, struct txn *txn);
 void locking_release(struct cc *cc, struct txn *txn);
 void locking_abort(struct cc *cc, struct txn *txn);
@@ -105,11 +104,10 @@ enum cc_status locking_take(struct cc *cc, struct txn *txn, struct row *row, enu
 enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row);
 
 /* The fields of cc_ops that all algorithms with rigorous locking share. */
-#define LOCKING_OPS                                                                                                   \
-    .record_size = sizeof(struct lock_head), .stop = locking_stop, .begin = locking_begin, .range = locking_range,    \
-    .read = locking_read, .claim = locking_claim, .statement_end = locking_statement_end,                             \
-    .silent_levels = 1u << LEVEL_SER, .rollback = locking_rollback, .back = locking_back, .prepare = locking_prepare, \
-    .commit = locking_commit, .release = locking_release, .abort = locking_abort, .blockers = locking_blockers,       \
-    .bounds_gap = lock_bounds_gap
+#define LOCKING_OPS                                                                                                 \
+    .record_size = sizeof(struct lock_head), .stop = locking_stop, .begin = locking_begin, .range = locking_range,  \
+    .read = locking_read, .claim = locking_claim, .statement_end = locking_statement_end,                           \
+    .silent_levels = 1u << LEVEL_SER, .rollback = locking_rollback, .back = locking_back, .commit = locking_commit, \
+    .release = locking_release, .abort = locking_abort, .blockers = locking_blockers, .bounds_gap = lock_bounds_gap
 
 #endif

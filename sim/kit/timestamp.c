@@ -12,19 +12,6 @@ enum cc_status timestamp_begin(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
-enum cc_status timestamp_statement(struct cc *cc, struct txn *txn, enum intent intent) {
-    (void)cc;
-    (void)txn;
-    (void)intent;
-    return CC_OK;
-}
-
-enum cc_status timestamp_prepare(struct cc *cc, struct txn *txn) {
-    (void)cc;
-    (void)txn;
-    return CC_OK;
-}
-
 void timestamp_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     (void)mark;
     timestamp_wake(cc, txn);

@@ -70,8 +70,6 @@ enum cc_status timestamp_enter_gap(struct cc *cc, struct txn *txn, struct row *r
 void timestamp_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
 
 /* For cc_ops. A rollback wakes the transaction's waiters, because the version that they wait for may be gone. */
-enum cc_status timestamp_statement(struct cc *cc, struct txn *txn, enum intent intent);
-enum cc_status timestamp_prepare(struct cc *cc, struct txn *txn);
 void timestamp_rollback(struct cc *cc, struct txn *txn, uint32_t mark);
 
 #endif
