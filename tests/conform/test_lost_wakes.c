@@ -27,7 +27,7 @@ static void forget_one_waiter(void *world, struct txn *txn) {
     bool fits = txn->state == TXN_WAITING && !txn->doomed && (!only_at_commit || actor_of(txn)->phase == PHASE_PREPARE);
     if (forgotten_id == 0 && fits) {
         forgotten_id = txn->id;
-        fprintf(stderr, "T%d is forgotten\n", (int)(txn->id >> STORE_SLOT_BITS));
+        fprintf(stderr, "T%d is forgotten\n", (int)attempt_serial(txn->id));
     }
     if (txn->id != forgotten_id) {
         real_harness->wake(world, txn);
