@@ -40,7 +40,7 @@ void store_settle_slowly(struct store *store, struct table *table, struct record
 
 bool store_committed_value(const struct table *table, const struct record *record, int64_t key, int64_t *value) {
     if (record_is_settled(record)) {
-        *value = record_value(record);
+        *value = settled_value(record);
         return true;
     }
     const struct version *version = record->newest;

@@ -27,7 +27,7 @@
 /* ---- The encoding, private to the store: record->settled is value << 1 | 1 ---- */
 
 static inline bool record_is_settled(const struct record *record) { return (record->settled & 1) != 0; }
-static inline int64_t record_value(const struct record *record) { return (int64_t)record->settled >> 1; }
+static inline int64_t settled_value(const struct record *record) { return (int64_t)record->settled >> 1; }
 static inline bool settled_fits(int64_t value) { return (uint64_t)value + (UINT64_C(1) << 62) < UINT64_C(1) << 63; }
 
 /* A signature is the id of the attempt that last settled the record, with the statement in place of the slot. */
@@ -58,7 +58,7 @@ static inline struct version *store_see(struct store *store, struct table *table
     if (!record_is_settled(record)) {
         return store_see_unsettled(store, table, key, record);
     }
-    store->seen.value = record_value(record);
+    store->seen.value = settled_value(record);
     return &store->seen;
 }
 
@@ -78,7 +78,7 @@ static inline void store_settle(struct store *store, struct table *table, struct
         store_settle_slowly(store, table, record, writer, statement, value);
         return;
     }
-    table_add_to_sum(table, record_value(record), value);
+    table_add_to_sum(table, settled_value(record), value);
     settled_put(table, record, writer, statement, value);
 }
 

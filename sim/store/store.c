@@ -214,7 +214,7 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
 
 struct version *store_touch(struct store *store, struct table *table, int64_t key, struct record *record) {
     if (record_is_settled(record)) {
-        record->newest = store_new_version(store, 0, 0, record_value(record), false);
+        record->newest = store_new_version(store, 0, 0, settled_value(record), false);
         record->newest->stamp = STORE_STAMP_LOADER;
     } else if (record->newest == NULL) {
         bool absent = !table_is_dense(table, key) || table->initially_absent;

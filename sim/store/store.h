@@ -34,9 +34,6 @@
 #include "sim/store/layout.h"
 #include "sim/store/settled.h"
 
-enum { STORE_SLOT_BITS = ATTEMPT_SLOT_BITS };
-static inline int64_t settled_value(const struct table *t, const struct record *r) { return (void)t, record_value(r); }
-
 void store_init(struct store *store, size_t record_tail, const struct harness *harness);
 void store_free(struct store *store);
 
