@@ -86,6 +86,9 @@ static void draw_world(struct storm_world *world, const struct cc_ops *algorithm
     cost->log_force = drawn.log_force;
     cost->io_write = drawn.io_write;
     world->spec.certify = number % 3 == 0;
+    world->spec.system.mpl = 4 + (int64_t)(number % 9); /* long queues would make the test slow */
+    world->spec.warmup_ns = 0;
+    world->spec.duration_ns = 200000000;
 }
 
 static void plain_path_changes_nothing(void **state) {
@@ -142,11 +145,8 @@ static void prefetching_changes_nothing(void **state) {
         struct storm_world world;
         draw_world(&world, cc_registry[(number - 1) / AHEAD_WORLDS], 2 * number);
         world.spec.system.terminals = CROWD;
-        world.spec.system.mpl = 24;
         world.spec.system.cpus = 4;
         world.spec.system.start_within_ns = number % 4 < 2 ? 0 : 200000000; /* few or many pending events */
-        world.spec.warmup_ns = 0;
-        world.spec.duration_ns = 200000000;
         world.spec.without_ahead = true;
         taken += compare(world.spec, 2 * number).prefetches > 0;
         storm_world_free(&world);
