@@ -207,8 +207,9 @@ static double false_positives(const struct run_result *result, int unused) {
 /* Marks a metric that types.csv also reports for each type of transaction. */
 enum { BY_TYPE = 1 };
 
-#define ABORTS(reason, column, sentence) \
-    { "aborts_" column, "attempts", sentence, aborts_because, reason, BY_TYPE }
+#define ABORTS(reason, column, sentence)                                                      \
+    {"aborts_" column, "attempts",      "attempts aborted because the transaction " sentence, \
+     aborts_because,   REASON_##reason, BY_TYPE},
 #define ANOMALY(flaw, column, sentence) \
     { "anomalies" column, "commits", sentence, anomalies, flaw, 0 }
 
@@ -267,32 +268,7 @@ static const struct metric metrics[] = {
      fairness, 0, 0},
     {"gave_up", "transactions", "transactions that gave up after restart.max_attempts attempts", count, GAVE_UP,
      BY_TYPE},
-    ABORTS(REASON_DEADLOCK, "deadlock", "attempts aborted as the victim of a cycle of waiting transactions"),
-    ABORTS(REASON_TIMEOUT, "timeout", "attempts aborted because they waited for a lock longer than lock_timeout"),
-    ABORTS(REASON_NOWAIT, "nowait",
-           "attempts aborted because they met a conflicting lock where waiting is not allowed"),
-    ABORTS(REASON_WAIT_DIE, "wait_die",
-           "attempts aborted because they would have waited for an older transaction (wait-die)"),
-    ABORTS(REASON_WOUNDED, "wounded", "attempts aborted because they blocked an older transaction (wound-wait)"),
-    ABORTS(REASON_TS_LATE, "ts_late",
-           "attempts aborted because a transaction with a later timestamp had already read or written the same data"),
-    ABORTS(REASON_VALIDATION, "validation",
-           "attempts aborted because data that they had read was overwritten before their commit"),
-    ABORTS(REASON_WRITE_CONFLICT, "write_conflict",
-           "attempts aborted because a concurrent transaction changed the row first"),
-    ABORTS(REASON_SSI_PIVOT, "ssi_pivot",
-           "attempts aborted because they were part of two consecutive read-write conflicts that may belong to a cycle"
-           " (ssi)"),
-    ABORTS(REASON_CASCADE, "cascade",
-           "attempts aborted because they had read or overwritten data that was rolled back later"),
-    ABORTS(REASON_BUSY, "busy", "attempts aborted because the database was locked by another connection"),
-    ABORTS(
-        REASON_DEPTH, "depth",
-        "attempts aborted because they were part of a chain of waiting transactions that became too long (wait-depth)"),
-    ABORTS(REASON_DUPLICATE, "duplicate", "attempts aborted because they inserted a key that already exists"),
-    ABORTS(
-        REASON_EXCLUSION, "exclusion",
-        "attempts aborted because the serial safety net (ssn) found no consistent place for them in the serial order"),
+    REASONS(ABORTS) /* one column for each reason */
     {"false_positives", "attempts",
      "aborts counted in aborts_ssi_pivot and aborts_exclusion that were unnecessary: the commit would have closed "
      "no cycle. Decided after all overlapping transactions have ended. Empty if the run was not certified",

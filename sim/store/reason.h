@@ -3,24 +3,27 @@
 #ifndef CCSIM_STORE_REASON_H
 #define CCSIM_STORE_REASON_H
 
-enum reason {
-    REASON_NONE,
-    REASON_DEADLOCK,
-    REASON_TIMEOUT,
-    REASON_NOWAIT,
-    REASON_WAIT_DIE,
-    REASON_WOUNDED,
-    REASON_TS_LATE,
-    REASON_VALIDATION,
-    REASON_WRITE_CONFLICT,
-    REASON_SSI_PIVOT,
-    REASON_CASCADE,
-    REASON_BUSY,
-    REASON_DEPTH,     /* wait-depth limit */
-    REASON_DUPLICATE, /* an insert found its key in use, and the program retries */
-    REASON_EXCLUSION, /* serial safety net */
-    REASON_COUNT
-};
+/* Each text continues "The transaction ...". Digests contain the numbers of the reasons, so add new ones at the end. */
+#define REASONS(EACH)                                                                                                 \
+    EACH(DEADLOCK, "deadlock",                                                                                        \
+         "was chosen as the victim of a deadlock: a cycle of transactions that wait for each other")                  \
+    EACH(TIMEOUT, "timeout", "waited for a lock longer than lock_timeout")                                            \
+    EACH(NOWAIT, "nowait",                                                                                            \
+         "needed a row that another transaction held, and was not allowed to wait (no-wait, or NOWAIT)")              \
+    EACH(WAIT_DIE, "wait_die", "would have waited for an older transaction (wait-die)")                               \
+    EACH(WOUNDED, "wounded", "blocked an older transaction (wound-wait)")                                             \
+    EACH(TS_LATE, "ts_late", "accessed data that a transaction with a later timestamp had already used")              \
+    EACH(VALIDATION, "validation", "failed optimistic validation, because it conflicted with another transaction")    \
+    EACH(WRITE_CONFLICT, "write_conflict", "tried to change or lock a row that another transaction had taken first")  \
+    EACH(SSI_PIVOT, "ssi_pivot", "was part of two consecutive read-write conflicts that may belong to a cycle (ssi)") \
+    EACH(CASCADE, "cascade", "had read or overwritten data that was rolled back later")                               \
+    EACH(BUSY, "busy", "found the database locked by another connection")                                             \
+    EACH(DEPTH, "depth", "was part of a chain of waiting transactions that became too long (wait-depth)")             \
+    EACH(DUPLICATE, "duplicate", "tried to insert a key that already exists")                                         \
+    EACH(EXCLUSION, "exclusion", "had no consistent place in the serial order (ssn, the serial safety net)")
+
+#define REASON_CONSTANT(constant, name, sentence) REASON_##constant,
+enum reason { REASON_NONE, REASONS(REASON_CONSTANT) REASON_COUNT };
 
 struct reason_text {
     const char *name, *sentence;
