@@ -186,10 +186,14 @@ static void visit_pairs(const struct judge_graph *graph, const struct pairs *pai
         const struct pair *pair = &pairs->items[i];
         struct text steps = {0};
         size_t listed = 0, end = i;
+        const struct schedule_step *previous[2] = {NULL, NULL};
         for (; end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to; end++) {
             const struct schedule_step *first = &history->schedule->steps[history->ops[pairs->items[end].first].step];
             const struct schedule_step *second = &history->schedule->steps[history->ops[pairs->items[end].second].step];
-            if (listed++ < SHOWN_MAX) {
+            bool is_repeat = first == previous[0] && second == previous[1]; /* two steps may conflict in several ways */
+            previous[0] = first;
+            previous[1] = second;
+            if (!is_repeat && listed++ < SHOWN_MAX) {
                 text_add(&steps, "%s%.*s before %.*s", listed > 1 ? ", " : "", (int)first->length, first->text,
                          (int)second->length, second->text);
             }

@@ -204,3 +204,7 @@ Try `ccsim check --help'\'' for more information.' --json --dot c1
     { cat rows.txt; yes ' q2(P)' | head -n 50000 | tr -d '\n'; } >many.txt
     says 2 'many.txt:1:1: too much to judge: its steps touch more than 4000000 rows' many.txt
 }
+
+@test "--dot names each pair of conflicting steps once" {
+    [ "$("$ccsim" check --dot 'q1(P) i2(z,15) c2 q1(P) c1' | grep -o 'i2(z,15) before q1(P)' | wc -l)" -eq 1 ]
+}

@@ -232,6 +232,7 @@ static void both_find_cycles_through_rows_that_a_scan_rejects(void **state) {
     compare_none(&tally, "init x=5 y=1\npred Q: v=0\nr3(x) w2(y,0) w1(y,1) w1(x,1) c1 q3(Q) c3 c2");
     compare_none(&tally, "init y=1 z=2\nw3(y,0) w1(z,1) d2(y) r2(z) c2 c3 r1(y) c1");
     assert_int_equal(tally.cycles, tally.compared);
+    compare(&tally, "mvto", "init x=0 z=2\npred P: v>=2\nr1(z) d3(x) w1(x,3) c3 c1 w2(P,3) r2(x) c2"); /* no cycle */
     assert_int_equal(tally.differences, 0);
 }
 
