@@ -31,6 +31,7 @@ enum step_kind {
     STEP_THINK,     /* application time: uses no server resources, and locks stay held */
     STEP_SAVEPOINT, /* `savepoint` is its number, 0 .. STEP_SAVEPOINTS_MAX - 1 */
     STEP_ROLLBACK_TO,
+    STEP_LOCK_TABLE, /* `operand` is the enum table_mode */
     STEP_COMMIT,
     STEP_ROLLBACK, /* the program rolls back; this is not an abort, and no restart follows */
     STEP_RETRY,    /* aborts the attempt with the reason of the last error reply, and restarts */
@@ -51,7 +52,10 @@ struct step_extra {
     int64_t key_count;
     bool reads_source; /* read row `source` first and add its value (0 if absent) to the operand */
     int64_t source;
-    struct condition also; /* a second test on the rows */
+    struct table *source_table; /* NULL: the statement's own table */
+    bool weak_lock;             /* FOR KEY SHARE or FOR NO KEY UPDATE; only PostgreSQL distinguishes them */
+    bool holds_range;           /* HOLDLOCK; only SQL Server has it */
+    struct condition also;      /* a second test on the rows */
 };
 
 /* One step of a program. At most 80 bytes, so that filling it takes few stores. */
@@ -83,8 +87,9 @@ struct reply_row {
     int64_t key, value;
 };
 struct reply {
-    enum reply_status status;
-    int reason;                   /* enum reason of an error */
+    uint16_t status;              /* enum reply_status */
+    uint16_t reason;              /* enum reason of an error */
+    uint32_t unchanged;           /* rows among `count` that already had the new value, with engine.same_is_no_change */
     int64_t count;                /* rows read, changed or locked */
     const struct reply_row *rows; /* `count` rows: the result of a SELECT, or the old values of an UPDATE */
 };
@@ -107,7 +112,14 @@ struct workload_audit {
 
 /* What a transaction declares when it begins. A deferrable transaction is read-only and waits for a safe snapshot
  * instead of risking an abort. */
-enum declaration { DECLARES_NOTHING, DECLARES_READ_ONLY, DECLARES_DEFERRABLE };
+enum declaration {
+    DECLARES_NOTHING,
+    DECLARES_READ_ONLY,
+    DECLARES_DEFERRABLE,
+    /* These two bits may be added to the others: BEGIN IMMEDIATE, and WITH CONSISTENT SNAPSHOT. */
+    DECLARES_IMMEDIATE = 4,
+    DECLARES_SNAPSHOT = 8
+};
 
 /* Overrides the config's [restart] settings for one transaction type. */
 struct retry {
@@ -182,6 +194,7 @@ struct workload_ops {
                        int64_t key);
     /* Whether the programs set step.last_lock. If not, the lock point is unknown until the commit. */
     bool tells_last_lock;
+    bool handles_errors; /* the walker never retries a transaction because a statement failed (sim/cc/engine.h) */
     /* Returns whether the transaction declares itself read-only or deferrable. May be NULL. */
     enum declaration (*declares)(const void *state, const void *arguments);
     /* Returns the enum level that the transaction requests, or LEVEL_OWN for the algorithm's own level. NULL: always

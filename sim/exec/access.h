@@ -40,6 +40,7 @@ bool statement_pass_over_claim(struct world *world, struct actor *actor);
 bool statement_leave_out(struct world *world, struct actor *actor); /* the algorithm returned CC_SKIP */
 bool statement_leave_out_found(struct world *world, struct actor *actor);
 bool statement_leave_unwanted(struct world *world, struct actor *actor); /* the row does not match, or is a duplicate */
+bool statement_change_in_engine(struct world *world, struct actor *actor, struct version *base);
 bool statement_any_row_done(struct world *world, struct actor *actor);
 
 /* ---- Entries to the fast path: plain.c ---- */
@@ -114,8 +115,8 @@ ALWAYS_INLINE bool is_plain(const struct step *step) {
 }
 
 /* Makes the row with this key the actor's current row. */
-ALWAYS_INLINE struct row *meet_row(struct world *world, struct actor *actor, int64_t key) {
-    struct row *row = txn_row(&actor->txn, &world->store, actor->step.table, key);
+ALWAYS_INLINE struct row *meet_row(struct world *world, struct actor *actor, struct table *table, int64_t key) {
+    struct row *row = txn_row(&actor->txn, &world->store, table, key);
     actor->row = txn_row_number(&actor->txn, row);
     actor->row_first_visit = !row->visited;
     actor->row_written = false;
@@ -221,6 +222,8 @@ ALWAYS_INLINE bool use_row(struct world *world, struct actor *actor, struct row 
                            enum known known) {
     if (actor->step.kind == STEP_SELECT) {
         reply_row(actor, row->key, base->value, base->value, known);
+    } else if (world->ops->engine != NULL) {
+        return statement_change_in_engine(world, actor, base);
     } else {
         change_row(world, actor, row, base, known);
     }
@@ -309,8 +312,8 @@ ALWAYS_INLINE bool read_row(struct world *world, struct actor *actor, struct row
 
 /* Finds the row of a statement by key, and reads it. A blind write claims it instead. */
 ALWAYS_INLINE bool locate_row(struct world *world, struct actor *actor, enum known known) {
-    struct row *row = meet_row(world, actor, actor->step.first);
-    actor->blind = known == KNOWN_NOTHING && is_blind(&actor->step);
+    struct row *row = meet_row(world, actor, actor->step.table, actor->step.first);
+    actor->blind = known == KNOWN_NOTHING && is_blind(&actor->step) && world->ops->engine == NULL;
     if (actor->blind) {
         actor->phase = PHASE_CLAIM;
         return claim_row(world, actor, row);
@@ -331,9 +334,11 @@ ALWAYS_INLINE bool begin_statement(struct world *world, struct actor *actor, enu
     txn_begin_statement(txn, &world->store);
     txn->intent = (uint8_t)intent_of(step, known);
     txn->in_statement = true;
-    if (world->ops->statement != NULL &&
-        !walker_passes(world, actor, world->ops->statement(&world->cc, txn, (enum intent)txn->intent))) {
-        return walker_goes_on(actor);
+    if (world->ops->statement != NULL) {
+        txn->current = (struct txn_current){.table = step->table, .plain = known != KNOWN_NOTHING};
+        if (!walker_passes(world, actor, world->ops->statement(&world->cc, txn, (enum intent)txn->intent))) {
+            return walker_goes_on(actor);
+        }
     }
     report_statement(world, actor, known != KNOWN_NOTHING);
     bool one_row = known != KNOWN_NOTHING || (step->extra == NULL && !step->scan);

@@ -23,6 +23,8 @@ enum phase {
     PHASE_SUBMIT,
     PHASE_ENTER,
     PHASE_READY,
+    PHASE_PURGE,
+    PHASE_PURGED,
     PHASE_BEGIN,
     PHASE_NEXT,
     PHASE_STATEMENT,
@@ -31,6 +33,7 @@ enum phase {
     PHASE_RANGE,
     PHASE_READ,
     PHASE_CLAIM,
+    PHASE_INDEX,
     PHASE_LATCH,
     PHASE_DISK,
     PHASE_CPU,
@@ -39,6 +42,7 @@ enum phase {
     PHASE_PLAIN_DONE,
     PHASE_PLAIN_END,
     PHASE_STATEMENT_END,
+    PHASE_LOCK_TABLE,
     PHASE_SAVEPOINT,
     PHASE_ROLLBACK_TO,
     PHASE_PREPARE,
@@ -85,9 +89,12 @@ struct actor {
     size_t deferred;                          /* number of deferred writes that have been charged */
     uint32_t savepoints[STEP_SAVEPOINTS_MAX]; /* first statement undone by rolling back to it; 0: not set */
     struct checkpoints checkpoints;
+    bool owes_lookup;   /* a failed statement ends the attempt, and is not paid for yet */
+    bool paid_deadlock; /* the victim has been charged cost.deadlock */
     /* a statement on several rows */
     int64_t cursor;    /* next key of a scan */
     int64_t key_index; /* position in step.extra->keys */
+    int64_t operand;   /* step.operand without the value of the source row */
     VECTOR(struct reply_row) reply_rows;
     /* the wait */
     int64_t timer_ns; /* when its timer expires, or -1; stays set if the transaction wakes and waits again */
@@ -171,7 +178,7 @@ static inline const struct reply_row *actor_reply_rows(const struct actor *actor
 /* The row that a waiting actor waits for, or NULL if it waits for something else. */
 static inline const struct row *actor_awaited_row(const struct actor *actor) {
     bool is_at_row = actor->phase == PHASE_SOURCE || actor->phase == PHASE_RANGE || actor->phase == PHASE_READ ||
-                     actor->phase == PHASE_CLAIM || actor->phase == PHASE_PLAIN_READ;
+                     actor->phase == PHASE_CLAIM || actor->phase == PHASE_INDEX || actor->phase == PHASE_PLAIN_READ;
     return is_at_row && actor->row < actor->txn.rows.count ? &actor->txn.rows.items[actor->row] : NULL;
 }
 

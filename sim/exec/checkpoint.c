@@ -63,7 +63,7 @@ static void restore(struct world *world, struct actor *actor, size_t index) {
 /* The target statement has a checkpoint, because the attempt has started it and has not undone it. */
 bool checkpoint_go_back(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
-    uint32_t mark = txn->back_to;
+    uint32_t mark = txn->back_to, writes = txn->writes.count;
     size_t index = actor->checkpoints.count;
     while (index > 0 && actor->checkpoints.items[index - 1].statement >= mark) {
         index--;
@@ -88,7 +88,7 @@ bool checkpoint_go_back(struct world *world, struct actor *actor) {
     txn->statement++;
     checkpoint_take(world, actor);
     actor->phase = PHASE_STATEMENT;
-    int64_t service_ns = price_work(world, actor) + price_draw(actor, &world->spec->cost.cpu_abort);
+    int64_t service_ns = price_undo(world, actor, writes - txn->writes.count);
     if (price_cpu(world, actor, service_ns)) {
         /* Schedule an event even without a cost, so that the transactions woken by the rollback run first. */
         agenda_schedule(&world->agenda, txn->slot, world->agenda.now_ns);

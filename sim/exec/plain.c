@@ -89,7 +89,7 @@ bool plain_begin(struct world *world, struct actor *actor) {
     bool writes = step->kind == STEP_UPDATE;
     struct plain_change change = {.adds = writes ? step->operand : 0, .writes = writes};
     count_statement(world, actor, step->last_lock);
-    if (!table_is_dense(table, key) || txn_find_row(&actor->txn, table, key) != NULL) {
+    if ((writes && change.adds == 0) || !table_is_dense(table, key) || txn_find_row(&actor->txn, table, key) != NULL) {
         return begin_slowly(world, actor);
     }
     return world->is_silent ? plain_make(world, actor, table, key, change, true, true)

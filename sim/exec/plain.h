@@ -2,7 +2,7 @@
  * row by key (is_plain in access.h).
  *
  * The path applies in a plain world (world->is_plain): a row costs only cpu_access, and there are no round trips and
- * no checkpoints. It leaves out the table of phases, conditions, the latch and the disks. If the workload lists its
+ * no checkpoints or indexes. It leaves out the table of phases, conditions, the latch and the disks. If the workload lists its
  * accesses (struct plain_list), it also leaves out the calls of the program and the replies.
  *
  * In a silent world (world->is_silent), the algorithm needs no call at the start or end of a statement. It writes in
@@ -137,6 +137,7 @@ ALWAYS_INLINE bool plain_make(struct world *world, struct actor *actor, struct t
         plain_open_statement(txn, change);
     }
     if (!silent && ops->statement != NULL) {
+        txn->current = (struct txn_current){.table = table, .plain = true};
         enum cc_status status = ops->statement(&world->cc, txn, plain_intent(change));
         if (status != CC_OK) {
             return plain_leave_at_begin(world, actor, table, key, change, status);

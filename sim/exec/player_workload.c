@@ -284,7 +284,7 @@ static int isolation(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
     uint32_t current = player->txns[((const struct player_arguments *)arguments)->txn].current;
     int level = is_begin(player, current) ? player->schedule->steps[current].level - 1 : LEVEL_OWN;
-    return level >= 0 && (player->ops.levels & 1u << level) != 0 ? level : LEVEL_OWN;
+    return level >= 0 && (cc_levels(&player->ops, player->world.cc.options) & 1u << level) != 0 ? level : LEVEL_OWN;
 }
 
 const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm) {
@@ -393,6 +393,7 @@ const struct workload_ops player_workload = {
     .plan = footprint,
     .uses_again = uses_again,
     .tells_last_lock = true,
+    .handles_errors = true,
     .declares = declares,
     .isolation = isolation,
     .restored = restored,

@@ -65,6 +65,26 @@ __attribute__((noinline)) int64_t price_write(struct world *world, struct actor 
     return price_draw(actor, &world->spec->cost.cpu_write);
 }
 
+int64_t price_undo(struct world *world, struct actor *actor, uint32_t writes) {
+    const struct cost_settings *cost = &world->spec->cost;
+    int64_t service_ns = price_work(world, actor);
+    service_ns += price_draw(actor, &cost->cpu_abort);
+    service_ns += draw_many(actor, &cost->cpu_undo, writes);
+    service_ns += draw_many(actor, &cost->cpu_access, actor->owes_lookup);
+    actor->owes_lookup = false;
+    return service_ns;
+}
+
+bool price_purge(struct world *world, struct actor *actor) {
+    uint32_t removed = (uint32_t)(world->store.removed - world->purges_paid);
+    world->purges_paid = world->store.removed;
+    return price_cpu(world, actor, draw_many(actor, &world->spec->cost.cpu_purge, removed));
+}
+
+bool price_deadlock(struct world *world, struct actor *actor) {
+    return serve(&world->latch, actor, draw_many(actor, &world->spec->cost.deadlock, 1));
+}
+
 /* ---- The log ---- */
 
 /* Starts one log force for all waiting transactions. Its end is an event of the first one, the leader. */

@@ -30,6 +30,8 @@ struct log_group {
 
 bool price_disk(struct world *world, struct actor *actor, const struct distribution *service);
 bool price_latch(struct world *world, struct actor *actor);
+bool price_purge(struct world *world, struct actor *actor);
+bool price_deadlock(struct world *world, struct actor *actor);
 bool price_log(struct world *world, struct actor *actor);
 bool price_delay(struct world *world, struct actor *actor, int64_t delay_ns);
 /* Returns the CPU time for the work counted in txn->work, and resets the counts. */
@@ -38,5 +40,7 @@ int64_t price_work_done(struct world *world, struct actor *actor);
 int64_t price_write(struct world *world, struct actor *actor);
 /* Ends the force that `actor` leads, and resumes the other members of its group. */
 void price_log_done(struct world *world, struct actor *actor);
+/* Draws the CPU time of an abort or a rollback that has undone this many writes. */
+int64_t price_undo(struct world *world, struct actor *actor, uint32_t writes);
 
 #endif

@@ -86,7 +86,7 @@ void report_open(struct world *world) {
     if (!world->spec->certify) {
         return;
     }
-    world->certifier = certifier_new((enum certifier_level)world->ops->level, &world->agenda.now_ns);
+    world->certifier = certifier_new((enum certifier_level)world->level, &world->agenda.now_ns);
     if (cc_is_unrecoverable(world->ops, world->spec->algorithm_options)) {
         certifier_excuse_aborted_reads(world->certifier);
     }
@@ -112,7 +112,7 @@ void report_close(struct world *world) {
     }
     const struct certifier_counts *counts = certifier_counts(world->certifier), *before = &world->before_window;
     result->certified = true;
-    result->promise_broken = counts->broken > 0;
+    result->promise_broken = counts->broken > 0 && !world->cc.promise_waived;
     result->unrecoverable = counts->unrecoverable - before->unrecoverable;
     result->anomalies = counts->anomalies - before->anomalies;
     result->levels_broken = counts->broken_levels - before->broken_levels;
@@ -128,7 +128,7 @@ void report_close(struct world *world) {
 void report_begin_now(struct world *world, struct actor *actor) {
     actor->reported = certifier_begin(world->certifier, attempt_serial(actor->txn.id));
     actor->begin_stamp = world->store.stamp;
-    if (actor->txn.level != world->ops->level) {
+    if (actor->txn.level != world->level) {
         certifier_level(world->certifier, actor->reported, (enum certifier_level)actor->txn.level,
                         (enum certifier_level)world->ops->mixed);
     }

@@ -12,7 +12,12 @@ static void harness_wake(void *context, struct txn *txn) {
         return;
     }
     actor->wait_event = EVENT_WAKE;
-    agenda_schedule_now(&world->agenda, txn->slot);
+    const struct distribution *wake = &world->spec->cost.wake;
+    if (distribution_is_zero(wake)) {
+        agenda_schedule_now(&world->agenda, txn->slot);
+    } else {
+        agenda_schedule(&world->agenda, txn->slot, world->agenda.now_ns + distribution_draw(wake, &actor->service));
+    }
 }
 
 static bool harness_doom(void *context, struct txn *txn, int reason) {
@@ -146,5 +151,6 @@ void services_init(struct world *world) {
                                       .plan_uses = harness_plan_uses,
                                       .uses_again = harness_uses_again,
                                       .change_result = statement_result,
+                                      .describe = statement_describe,
                                       .now = harness_now};
 }

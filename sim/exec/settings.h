@@ -29,6 +29,7 @@ struct cost_settings {
     struct distribution cpu_access, cpu_write, cpu_lock, cpu_detect, cpu_validate, cpu_hop, cpu_abort;
     bool latch;
     struct distribution io_access, io_write, log_force, round_trip;
+    struct distribution wake, deadlock, cpu_undo, cpu_purge;
 };
 
 struct restart_settings {

@@ -1,5 +1,6 @@
 /* statement.c - the phases of a statement, and its rarer cases: scans, lists of keys, skipped rows and failures. The
  * common steps are in access.h. */
+#include "sim/kit/statement.h"
 #include "sim/base/check.h"
 #include "sim/base/wrap.h"
 #include "sim/exec/access.h"
@@ -7,10 +8,36 @@
 
 /* ---- The start of a statement ---- */
 
+static struct table *source_table_of(const struct step *step) {
+    return step->extra->source_table != NULL ? step->extra->source_table : step->table;
+}
+
+void statement_describe(const struct txn *txn, struct statement *out) {
+    _Static_assert((int)STEP_UPDATE == (int)STATEMENT_UPDATE && (int)STEP_INSERT == (int)STATEMENT_INSERT,
+                   "both enums of statements must have the same values");
+    const struct actor *actor = actor_seen(txn);
+    const struct step *step = &actor->step;
+    *out = (struct statement){.kind = (enum statement_kind)step->kind,
+                              .patience = patience_of(step),
+                              .scan = step->scan,
+                              .first = step->first,
+                              .last = step->last,
+                              .condition = step->condition,
+                              .limit = step->limit,
+                              .at_source = actor->phase == PHASE_SOURCE};
+    if (step->extra != NULL) {
+        out->also = step->extra->also;
+        out->weak_lock = step->extra->weak_lock;
+        out->holds_range = step->extra->holds_range;
+        out->source_table = step->extra->reads_source ? source_table_of(step) : NULL;
+    }
+}
+
 static bool begin_extra(struct world *world, struct actor *actor) {
+    actor->operand = actor->step.operand;
     actor->key_index = 0;
     if (actor->step.extra->reads_source) {
-        meet_row(world, actor, actor->step.extra->source);
+        meet_row(world, actor, source_table_of(&actor->step), actor->step.extra->source);
         actor->phase = PHASE_SOURCE;
     }
     return true;
@@ -45,9 +72,9 @@ bool statement_begin(struct world *world, struct actor *actor) {
 /* ---- The program's next step ---- */
 
 static const uint8_t phase_of_step[] = {
-    [STEP_THINK] = PHASE_NEXT,     [STEP_SAVEPOINT] = PHASE_SAVEPOINT, [STEP_ROLLBACK_TO] = PHASE_ROLLBACK_TO,
-    [STEP_COMMIT] = PHASE_PREPARE, [STEP_ROLLBACK] = PHASE_ROLLBACK,   [STEP_RETRY] = PHASE_ABORT,
-    [STEP_HOLD] = PHASE_NEXT};
+    [STEP_THINK] = PHASE_NEXT,     [STEP_SAVEPOINT] = PHASE_SAVEPOINT,  [STEP_ROLLBACK_TO] = PHASE_ROLLBACK_TO,
+    [STEP_COMMIT] = PHASE_PREPARE, [STEP_ROLLBACK] = PHASE_ROLLBACK,    [STEP_RETRY] = PHASE_ABORT,
+    [STEP_HOLD] = PHASE_NEXT,      [STEP_LOCK_TABLE] = PHASE_LOCK_TABLE};
 
 /* These three functions are not inlined, so that they do not compete for registers. */
 __attribute__((noinline)) bool statement_next_plain(struct world *world, struct actor *actor) {
@@ -59,8 +86,17 @@ __attribute__((noinline)) bool statement_next_any(struct world *world, struct ac
     return next_statement(world, actor, KNOWN_NOTHING);
 }
 
+/* Whether the last statement has failed, and the walker retries such transactions (sim/cc/engine.h). */
+static bool is_retried(const struct world *world, const struct actor *actor) {
+    return actor->reply.status == REPLY_ERROR && actor->reply.reason != REASON_DUPLICATE &&
+           world->ops->engine != NULL && !world->spec->workload->handles_errors;
+}
+
 __attribute__((noinline)) bool statement_next_other(struct world *world, struct actor *actor) {
     struct step *step = &actor->step;
+    if (step->kind == STEP_ROLLBACK && is_retried(world, actor)) {
+        step->kind = STEP_RETRY;
+    }
     actor->phase = phase_of_step[step->kind];
     if (step->kind == STEP_COMMIT && world->prices.round_trip_is_free) {
         return true;
@@ -71,6 +107,7 @@ __attribute__((noinline)) bool statement_next_other(struct world *world, struct 
     if (step->kind == STEP_HOLD) {
         return false;
     }
+    actor->txn.statement += step->kind == STEP_LOCK_TABLE;
     if (step->kind == STEP_RETRY) {
         CHECK(actor->reply.status == REPLY_ERROR);
         actor->txn.reason = (uint8_t)actor->reply.reason;
@@ -80,6 +117,10 @@ __attribute__((noinline)) bool statement_next_other(struct world *world, struct 
 
 /* After a failed statement the program decides how to continue, even if it has a list of accesses. */
 bool statement_next(struct world *world, struct actor *actor) {
+    if (is_retried(world, actor) && actor->reply.reason != REASON_NOWAIT) {
+        actor->step = (struct step){.kind = STEP_RETRY};
+        return statement_next_other(world, actor);
+    }
     bool is_listed = world->list.table != NULL && actor->reply.status == REPLY_OK;
     return is_listed ? plain_go_on(world, actor) : next_step(world, actor);
 }
@@ -113,8 +154,17 @@ bool statement_locate(struct world *world, struct actor *actor) {
         record = own < key ? NULL : record;
         key = own;
     }
-    actor->tail = record == step->table->end || key > step->last;
-    if (actor->tail && world->ops->range == NULL) {
+    enum cc_status status = CC_OK;
+    if (world->engine.next_row != NULL) {
+        status = world->engine.next_row(&world->cc, &actor->txn, &key);
+        /* A wait for the row or its gap continues until that call has been repeated. */
+        if (status != CC_OK && !walker_passes(world, actor, status)) {
+            return walker_goes_on(actor);
+        }
+        record = key == INT64_MAX ? step->table->end : NULL;
+    }
+    actor->tail = record == step->table->end || key > step->last || status == CC_SKIP;
+    if (actor->tail && (world->ops->range == NULL || status == CC_SKIP)) {
         walker_end_wait(world, actor); /* if the scan was waiting for a row, that row is gone */
         actor->phase = PHASE_STATEMENT_END;
         return true;
@@ -122,7 +172,7 @@ bool statement_locate(struct world *world, struct actor *actor) {
     if (record == step->table->end) {
         actor->row = txn_row_number(&actor->txn, txn_row_of_end(&actor->txn, step->table));
     } else {
-        meet_row(world, actor, key);
+        meet_row(world, actor, step->table, key);
     }
     actor->phase = world->ops->range != NULL ? PHASE_RANGE : PHASE_READ;
     return true;
@@ -153,6 +203,30 @@ bool statement_range(struct world *world, struct actor *actor) {
 bool statement_matches(const struct step *step, const struct row *row, const struct version *version) {
     return condition_holds(&step->condition, row->key, version->value) &&
            (step->extra == NULL || condition_holds(&step->extra->also, row->key, version->value));
+}
+
+bool statement_index(struct world *world, struct actor *actor) {
+    if (!walker_passes(world, actor, world->engine.update_index(&world->cc, &actor->txn, row_of(actor)))) {
+        return walker_goes_on(actor);
+    }
+    return pay_row(world, actor, row_of(actor));
+}
+
+bool statement_change_in_engine(struct world *world, struct actor *actor, struct version *base) {
+    struct row *row = row_of(actor);
+    const struct step *step = &actor->step;
+    if (world->engine.same_is_no_change && step->kind == STEP_UPDATE &&
+        changed(step, base, KNOWN_NOTHING).value == base->value) {
+        reply_row(actor, row->key, base->value, base->value, KNOWN_NOTHING);
+        actor->reply.unchanged++;
+        return pay_row(world, actor, row);
+    }
+    change_row(world, actor, row, base, KNOWN_NOTHING);
+    if (world->engine.update_index == NULL || !row->table->has_value_index) {
+        return pay_row(world, actor, row);
+    }
+    actor->phase = PHASE_INDEX;
+    return true;
 }
 
 bool statement_pay(struct world *world, struct actor *actor) { return pay_cpu(world, actor); }
@@ -318,7 +392,7 @@ bool statement_end(struct world *world, struct actor *actor) {
 }
 
 /* The reads of a failed statement do not count, except the read of a duplicate key. */
-void statement_fail(struct world *world, struct actor *actor) {
+static void undo_statement(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     for (size_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];
@@ -336,7 +410,43 @@ void statement_fail(struct world *world, struct actor *actor) {
         world->ops->statement_end(&world->cc, txn, true);
     }
     txn->in_statement = false;
+}
+
+void statement_restart(struct world *world, struct actor *actor) {
+    struct step *step = &actor->step;
+    undo_statement(world, actor);
+    if (step->extra != NULL) {
+        step->operand = actor->operand;
+        if (step->extra->keys != NULL) {
+            step->first = step->last = step->extra->keys[0];
+        }
+    }
+    actor->txn.statement++;
+    actor->phase = PHASE_STATEMENT;
+}
+
+/* The engine ends the attempt at once. A retry would usually meet a duplicate key again, so after that error the program
+ * rolls back unless it asks for a retry. */
+static void abort_for_error(struct world *world, struct actor *actor) {
+    actor->owes_lookup = true;
+    actor->phase = PHASE_ABORT;
+    if (actor->txn.reason == REASON_DUPLICATE && !world->spec->workload->handles_errors) {
+        struct step step;
+        world->workload_next(world->workload_state, actor->arguments, actor->registers, &actor->reply, &step);
+        actor->phase = step.kind == STEP_RETRY ? PHASE_ABORT : PHASE_ROLLBACK;
+    }
+}
+
+void statement_fail(struct world *world, struct actor *actor) {
+    struct txn *txn = &actor->txn;
+    if (actor->phase != PHASE_PREPARE && !world->engine.errors_abort) { /* a failed COMMIT has nothing to undo */
+        undo_statement(world, actor);
+    }
     actor->reply = (struct reply){.status = REPLY_ERROR, .reason = txn->reason};
+    if (world->engine.errors_abort) {
+        abort_for_error(world, actor);
+        return;
+    }
     actor->fold = digest_add(actor->fold, txn->reason);
     txn->reason = REASON_NONE;
     txn->plan_lost = true;

@@ -15,6 +15,7 @@ bool statement_locate(struct world *world, struct actor *actor);
 bool statement_range(struct world *world, struct actor *actor);
 bool statement_read(struct world *world, struct actor *actor);
 bool statement_claim(struct world *world, struct actor *actor);
+bool statement_index(struct world *world, struct actor *actor);
 bool statement_pay(struct world *world, struct actor *actor); /* the CPU part of the current row's price */
 bool statement_row_done(struct world *world, struct actor *actor);
 bool statement_end(struct world *world, struct actor *actor);
@@ -23,5 +24,9 @@ bool statement_end(struct world *world, struct actor *actor);
 struct image statement_result(void *world, const struct txn *txn, const struct row *row, const struct version *base);
 /* Undoes the current statement and gives the program an error reply. */
 void statement_fail(struct world *world, struct actor *actor);
+/* Undoes the current statement and starts it again: CC_AGAIN. */
+void statement_restart(struct world *world, struct actor *actor);
+/* harness.describe */
+void statement_describe(const struct txn *txn, struct statement *out);
 
 #endif

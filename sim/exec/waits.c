@@ -18,6 +18,8 @@ static void add_awaited(const struct actor *actor, struct text *out) {
         text_add(out, "row %" PRId64 " of %s", row->key, row->table->name);
     } else if (actor->phase == PHASE_LOCATE) {
         text_add(out, "the next row or gap in its scan of %s", actor->step.table->name);
+    } else if (actor->phase == PHASE_LOCK_TABLE) {
+        text_add(out, "a lock on the table %s", actor->step.table->name);
     } else if (actor->phase == PHASE_BEGIN) {
         text_add(out, "permission to begin");
     } else if (actor->phase == PHASE_PREPARE) {

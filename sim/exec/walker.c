@@ -4,14 +4,15 @@
  * the same instant, or false to pause until the actor's next event. After CC_WAIT the phase stays unchanged, so the
  * wake-up repeats the call. Phases in brackets are optional.
  *
- *   SUBMIT -> ENTER -> [READY: queued for admission] -> BEGIN -> NEXT
+ *   SUBMIT -> ENTER -> [READY: queued for admission] -> [PURGE -> PURGED] -> BEGIN -> NEXT
  *   NEXT: asks the program for a step ->
- *     a statement      STATEMENT -> [SOURCE -> its cost] -> LOCATE -> [RANGE] -> READ -> [CLAIM] -> LATCH -> DISK
- *                      -> CPU -> ROW_DONE -> LOCATE ...
+ *     a statement      STATEMENT -> [SOURCE -> its cost] -> LOCATE -> [RANGE] -> READ -> [CLAIM] -> [INDEX]
+ *                      -> LATCH -> DISK -> CPU -> ROW_DONE -> LOCATE ...
  *                      -> STATEMENT_END -> NEXT
  *                      (an empty scan or a failed statement ends, then pays: LATCH -> DISK -> CPU -> ROW_DONE -> NEXT)
  *     a plain access   (plain.h) [PLAIN_READ, if it has to wait] -> CPU -> PLAIN_DONE or PLAIN_END -> NEXT
  *     think            -> NEXT
+ *     lock table       LOCK_TABLE -> NEXT
  *     savepoint        SAVEPOINT -> NEXT ; ROLLBACK_TO -> NEXT
  *     commit           PREPARE -> LOG -> COMMIT -> DEFERRED -> RELEASE -> SUBMIT (the next transaction); if the
  *                      algorithm publishes early, PREPARE -> COMMIT -> LOG -> DURABLE -> DEFERRED ...; if none of
@@ -84,8 +85,9 @@ void walker_wait(struct world *world, struct actor *actor) {
     }
     actor->wait_event = EVENT_NONE;
     if (actor->timer_ns >= 0) {
+        int64_t now_ns = world->agenda.now_ns; /* the timer may have expired during cost.wake */
         actor->wait_event = EVENT_TIMER;
-        agenda_schedule(&world->agenda, txn->slot, actor->timer_ns);
+        agenda_schedule(&world->agenda, txn->slot, actor->timer_ns > now_ns ? actor->timer_ns : now_ns);
     }
     check_has_cause(world, actor);
 }
@@ -117,6 +119,10 @@ bool walker_passes_slowly(struct world *world, struct actor *actor, enum cc_stat
         walker_end_wait(world, actor);
         statement_fail(world, actor);
         return false;
+    case CC_AGAIN:
+        walker_end_wait(world, actor);
+        statement_restart(world, actor);
+        return false;
     case CC_OK:
     case CC_SKIP: break;
     }
@@ -132,24 +138,26 @@ bool walker_passes_slowly(struct world *world, struct actor *actor, enum cc_stat
 static void declare(const struct world *world, struct actor *actor) {
     const struct workload_ops *workload = world->spec->workload;
     enum declaration said = workload->declares(world->workload_state, actor->arguments);
-    actor->txn.declared.read_only = said != DECLARES_NOTHING;
-    actor->txn.declared.deferrable = said == DECLARES_DEFERRABLE;
+    actor->txn.declared = (struct txn_declared){.read_only = said & (DECLARES_READ_ONLY | DECLARES_DEFERRABLE),
+                                                .deferrable = said & DECLARES_DEFERRABLE,
+                                                .immediate = said & DECLARES_IMMEDIATE,
+                                                .snapshot = said & DECLARES_SNAPSHOT};
 }
 
 /* Sets the isolation level that the program asks for. Returns false if the algorithm does not support it. */
 static bool ask_for_level(struct world *world, struct actor *actor) {
     int asked = world->spec->workload->isolation(world->workload_state, actor->arguments);
-    enum level level = asked == LEVEL_OWN ? world->ops->level : (enum level)asked;
+    enum level level = asked == LEVEL_OWN ? world->level : (enum level)asked;
     world_set_level(world, &actor->txn, level);
     world->weakest = level < world->weakest ? level : world->weakest;
-    return (world->ops->levels & 1u << actor->txn.level) != 0;
+    return (cc_levels(world->ops, world->cc.options) & 1u << actor->txn.level) != 0;
 }
 
 static void stop_for_level(struct world *world, const struct actor *actor) {
     struct text sentence = {0};
     text_add(&sentence, "a transaction asks for %s, which %s cannot run: it runs ", level_names[actor->txn.level],
              world->ops->name);
-    level_list(world->ops->levels, &sentence);
+    level_list(cc_levels(world->ops, world->cc.options), &sentence);
     world_stop(world, RUN_NO_SUCH_LEVEL, text_string(&sentence));
     text_free(&sentence);
 }
@@ -175,7 +183,7 @@ static inline void clear_room(void *room, size_t size) {
     }
 }
 
-void walker_start_attempt(struct world *world, struct actor *actor) {
+ALWAYS_INLINE void start_attempt(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     CHECK(txn->state == TXN_IDLE && txn->rows.count == 0);
     txn->id = attempt_id(++world->serial, txn->slot);
@@ -206,9 +214,27 @@ void walker_start_attempt(struct world *world, struct actor *actor) {
     }
 }
 
+void walker_start_attempt(struct world *world, struct actor *actor) {
+    if (world->store.removed != world->purges_paid && !distribution_is_zero(&world->spec->cost.cpu_purge)) {
+        actor->phase = PHASE_PURGE;
+    } else {
+        start_attempt(world, actor);
+    }
+}
+
+static bool phase_purged(struct world *world, struct actor *actor) {
+    start_attempt(world, actor);
+    return true;
+}
+
 static bool phase_ready(struct world *world, struct actor *actor) {
     walker_start_attempt(world, actor);
     return true;
+}
+
+static bool phase_purge(struct world *world, struct actor *actor) {
+    actor->phase = PHASE_PURGED;
+    return price_purge(world, actor);
 }
 
 static bool phase_begin(struct world *world, struct actor *actor) {
@@ -222,8 +248,28 @@ static bool phase_begin(struct world *world, struct actor *actor) {
 
 /* ---- Steps ---- */
 
+static bool phase_lock_table(struct world *world, struct actor *actor) {
+    if (world->engine.lock_table == NULL) {
+        world_stop(world, RUN_NO_SUCH_LEVEL,
+                   "a transaction uses LOCK TABLE, which this algorithm does not have. "
+                   "Choose postgres-rc, postgres-rr or postgres-ser.");
+        return false;
+    }
+    const struct step *step = &actor->step;
+    enum cc_status status =
+        world->engine.lock_table(&world->cc, &actor->txn, step->table, (enum table_mode)step->operand);
+    if (!walker_passes(world, actor, status)) {
+        return walker_goes_on(actor);
+    }
+    actor->reply = (struct reply){0};
+    actor->phase = PHASE_NEXT;
+    return true;
+}
+
 static bool phase_savepoint(struct world *world, struct actor *actor) {
-    (void)world;
+    if (world->engine.savepoint != NULL) {
+        world->engine.savepoint(&world->cc, &actor->txn);
+    }
     CHECK(actor->step.savepoint >= 0 && actor->step.savepoint < STEP_SAVEPOINTS_MAX);
     actor->savepoints[actor->step.savepoint] = actor->txn.statement + 1;
     actor->reply = (struct reply){0};
@@ -232,7 +278,7 @@ static bool phase_savepoint(struct world *world, struct actor *actor) {
 }
 
 static bool phase_rollback_to(struct world *world, struct actor *actor) {
-    uint32_t mark = actor->savepoints[actor->step.savepoint];
+    uint32_t mark = actor->savepoints[actor->step.savepoint], writes = actor->txn.writes.count;
     CHECK_MSG(mark > 0, "rolls back to a savepoint that is not set");
     cc_rollback(world->ops, &world->cc, &actor->txn, mark);
     report_rollback(world, actor, mark);
@@ -244,7 +290,7 @@ static bool phase_rollback_to(struct world *world, struct actor *actor) {
     }
     actor->reply = (struct reply){0};
     actor->phase = PHASE_NEXT;
-    return price_cpu(world, actor, price_work(world, actor) + price_draw(actor, &world->spec->cost.cpu_abort));
+    return price_cpu(world, actor, price_undo(world, actor, writes - actor->txn.writes.count));
 }
 
 /* ---- The price of a row: latch, then disk, then CPU ---- */
@@ -361,9 +407,10 @@ static void undo_attempt(struct world *world, struct actor *actor) {
 }
 
 static bool phase_rollback(struct world *world, struct actor *actor) {
+    uint32_t writes = actor->txn.writes.count;
     undo_attempt(world, actor);
     actor->phase = PHASE_ROLLED_BACK;
-    return price_cpu(world, actor, price_work(world, actor) + price_draw(actor, &world->spec->cost.cpu_abort));
+    return price_cpu(world, actor, price_undo(world, actor, writes - actor->txn.writes.count));
 }
 
 static bool phase_rolled_back(struct world *world, struct actor *actor) {
@@ -376,17 +423,25 @@ static bool phase_rolled_back(struct world *world, struct actor *actor) {
 static bool phase_abort(struct world *world, struct actor *actor) {
     enum reason reason = (enum reason)actor->txn.reason;
     CHECK(reason != REASON_NONE);
+    if (reason == REASON_DEADLOCK && !actor->paid_deadlock && !price_deadlock(world, actor)) {
+        actor->paid_deadlock = actor->txn.doomed = true; /* later searches and wake-ups ignore a doomed transaction */
+        return false;
+    }
+    actor->paid_deadlock = false;
+    uint32_t writes = actor->txn.writes.count;
     undo_attempt(world, actor);
     tally_abort(world, actor, reason);
     note_end(world, actor, TRACE_ABORT, reason_texts[reason].name);
     actor->phase = PHASE_RESTART;
-    return price_cpu(world, actor, price_work(world, actor) + price_draw(actor, &world->spec->cost.cpu_abort));
+    return price_cpu(world, actor, price_undo(world, actor, writes - actor->txn.writes.count));
 }
 
 static bool (*const phases[PHASE_COUNT])(struct world *, struct actor *) = {
     [PHASE_SUBMIT] = traffic_submit,
     [PHASE_ENTER] = traffic_enter,
     [PHASE_READY] = phase_ready,
+    [PHASE_PURGE] = phase_purge,
+    [PHASE_PURGED] = phase_purged,
     [PHASE_BEGIN] = phase_begin,
     [PHASE_NEXT] = statement_next,
     [PHASE_STATEMENT] = statement_begin,
@@ -395,6 +450,7 @@ static bool (*const phases[PHASE_COUNT])(struct world *, struct actor *) = {
     [PHASE_RANGE] = statement_range,
     [PHASE_READ] = statement_read,
     [PHASE_CLAIM] = statement_claim,
+    [PHASE_INDEX] = statement_index,
     [PHASE_LATCH] = phase_latch,
     [PHASE_DISK] = phase_disk,
     [PHASE_CPU] = statement_pay,
@@ -403,6 +459,7 @@ static bool (*const phases[PHASE_COUNT])(struct world *, struct actor *) = {
     [PHASE_PLAIN_DONE] = plain_done,
     [PHASE_PLAIN_END] = plain_end,
     [PHASE_STATEMENT_END] = statement_end,
+    [PHASE_LOCK_TABLE] = phase_lock_table,
     [PHASE_SAVEPOINT] = phase_savepoint,
     [PHASE_ROLLBACK_TO] = phase_rollback_to,
     [PHASE_PREPARE] = phase_prepare,
@@ -460,7 +517,7 @@ static __attribute__((noinline)) bool handle_other_event(struct world *world, st
         actor->timer_ns = -1;
         world->ops->timer(&world->cc, txn, actor->timer_tag);
         if (!txn->doomed && actor->wait_event == EVENT_NONE) {
-            check_has_cause(world, actor);
+            walker_wait(world, actor); /* the call may have set the next timer */
         }
         return false;
     }

@@ -24,7 +24,7 @@ static void init_plainness(struct world *world) {
     world->is_plain = PLAIN_IS_BUILT && !world->spec->without_plain && world->prices.work_is_free &&
                       world->prices.write_is_free && world->prices.round_trip_is_free &&
                       world->prices.row_is_cpu_only && !world->cc.keeps_programs;
-    unsigned levels = workload->isolation != NULL ? ops->levels : 1u << ops->level;
+    unsigned levels = workload->isolation != NULL ? cc_levels(ops, world->cc.options) : 1u << world->level;
     bool ends_silently = ops->statement_end == NULL || (levels & ~ops->silent_levels) == 0;
     world->is_silent = ops->statement == NULL && ends_silently &&
                        (ops->flags & (CC_KEEPS_VERSIONS | CC_PRIVATE_WRITES | CC_EARLY_PUBLISH)) == 0;
@@ -94,6 +94,9 @@ static void init_workload(struct world *world) {
     world->workload_state = mem_new(1, workload->state_size);
     world->workload_next = workload->next;
     workload->load(world->workload_state, world->spec->workload_options, &world->store, &stream);
+    for (int i = 0; i < world->store.table_count && world->engine.update_index != NULL; i++) {
+        world->is_plain &= !world->store.tables[i].has_value_index;
+    }
     if (world->is_plain && workload->lists != NULL) {
         workload->lists(world->workload_state, &world->list);
     }
@@ -110,7 +113,11 @@ static void init_types(struct world *world) {
 }
 
 void world_init(struct world *world, const struct run_spec *spec, struct run_result *result) {
-    *world = (struct world){.spec = spec, .result = result, .ops = spec->algorithm, .weakest = spec->algorithm->level};
+    *world = (struct world){.spec = spec, .result = result, .ops = spec->algorithm};
+    world->level = world->weakest = cc_level(world->ops, spec->algorithm_options);
+    if (world->ops->engine != NULL) {
+        world->engine = *world->ops->engine;
+    }
     world->ahead.is_on = AHEAD_IS_BUILT && !spec->without_ahead;
     const struct workload_ops *workload = spec->workload;
     bool closed = spec->system.terminals > 0;

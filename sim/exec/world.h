@@ -35,6 +35,7 @@ struct world {
     uint64_t disk_count; /* length of `disks`: 1 if all disks share a queue */
     struct log_group log_group;
     struct prices prices;
+    uint64_t purges_paid; /* the value of store.removed up to which cost.cpu_purge has been charged */
     bool stopped;
 
     /* data and algorithm */
@@ -42,6 +43,8 @@ struct world {
     struct harness harness;
     struct cc cc;
     const struct cc_ops *ops;
+    struct engine engine;     /* a copy of *ops->engine, or all zero */
+    enum level level;         /* the promised level */
     enum level weakest;       /* the weakest level that a transaction has used */
     bool is_plain, is_silent; /* which form of the fast path applies: plain.h */
     bool has_begin_hooks;     /* the workload or the certifier is called when an attempt begins */

@@ -16,7 +16,8 @@ enum cc_status {
     CC_WAIT,  /* the transaction waits; the walker repeats the call after txn_wake */
     CC_SKIP,  /* skip this row: SKIP LOCKED, Thomas's write rule */
     CC_ERROR, /* the statement fails, but the transaction continues: NOWAIT, a duplicate key */
-    CC_ABORT  /* the attempt aborts with txn->reason */
+    CC_ABORT, /* the attempt aborts with txn->reason */
+    CC_AGAIN  /* the statement is undone like a failed one, and starts again with the next statement number */
 };
 /* What the statement will claim if the row matches: nothing, FOR SHARE, FOR UPDATE or a write. */
 enum intent { SEE, SEE_SHARE, SEE_UPDATE, SEE_WRITE };
@@ -67,10 +68,12 @@ struct cc {
     bool follows_sleepers;               /* the current deadlock search needs only blockers that wait */
     bool prices_searches;                /* cost.cpu_detect is set: no deadlock search may be skipped */
     bool keeps_programs;                 /* start() sets this if the algorithm uses txn_back */
-    bool detection_set;                  /* the timer of periodic deadlock detection is running */
-    bool vacuum_set;                     /* the timer of the next vacuum is running */
-    int64_t vacuum_period_ns;            /* 0: no vacuums */
-    uint64_t vacuums;                    /* number of vacuums so far */
+    bool
+        promise_waived; /* the engine broke its promise as the real one does: anomalies are counted, but are no error */
+    bool detection_set; /* the timer of periodic deadlock detection is running */
+    bool vacuum_set;    /* the timer of the next vacuum is running */
+    int64_t vacuum_period_ns; /* 0: no vacuums */
+    uint64_t vacuums;         /* number of vacuums so far */
     /* Lists the edges that deadlock searches follow. The default is ops->blockers; start() may replace it. */
     void (*blockers)(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
 };
@@ -85,7 +88,7 @@ static inline enum cc_status txn_fail(struct txn *txn, enum reason reason) {
     txn->reason = (uint8_t)reason;
     return CC_ERROR;
 }
-/* Makes the walker repeat the call in which `txn` waits, later in this instant. */
+/* Makes the walker repeat the call in which `txn` waits, after cost.wake. */
 static inline void txn_wake(struct cc *cc, struct txn *txn) { cc->harness->wake(cc->harness->world, txn); }
 /* Marks `txn` to abort later in this instant. Returns false and does nothing if it is sealed or has ended. */
 static inline bool txn_doom(struct cc *cc, struct txn *txn, enum reason reason) {

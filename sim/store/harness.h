@@ -12,6 +12,7 @@ struct txn;
 struct row;
 struct version;
 struct footprint;
+struct statement;
 
 /* The timers that belong to no transaction. */
 enum timer { TIMER_DEADLOCK, TIMER_VACUUM, TIMER_COUNT };
@@ -24,7 +25,7 @@ struct image {
 
 struct harness {
     void *world; /* first argument of every callback */
-    /* Ends the transaction's wait. The call that waited is repeated in a later event of the same instant. */
+    /* Ends the transaction's wait. The call that waited is repeated in a later event, after cost.wake. */
     void (*wake)(void *world, struct txn *txn);
     /* Makes the transaction abort in an urgent event of the same instant. It leaves its CPU or disk at once. Returns
      * false and does nothing if the transaction is sealed or has ended. `reason` is an enum reason. */
@@ -47,6 +48,8 @@ struct harness {
     /* The state that the row will have if the current statement changes `base`. */
     struct image (*change_result)(void *world, const struct txn *txn, const struct row *row,
                                   const struct version *base);
+    /* Describes the current statement (kit/statement.h). */
+    void (*describe)(const struct txn *txn, struct statement *out);
     /* The simulated time. Always 0 in the schedule player. */
     int64_t (*now)(void *world);
     /* Reports a deadlock. Each transaction of `cycle` waits for the previous one. The callback may be NULL. */

@@ -50,9 +50,10 @@ struct table {
     int64_t first_key, rows;
     int64_t initial_value;
     bool initially_absent;
-    bool signs;    /* copy of store.signs */
-    size_t stride; /* bytes of a record with its tail */
-    size_t reach;  /* offset of the last byte of a version's tail, for prefetching */
+    bool has_value_index; /* a non-unique index on the value; only real engines use it */
+    bool signs;           /* copy of store.signs */
+    size_t stride;        /* bytes of a record with its tail */
+    size_t reach;         /* offset of the last byte of a version's tail, for prefetching */
     char *dense;
     struct key_order *sparse;
     struct record *end;    /* a record after the last key, which bounds the last gap */

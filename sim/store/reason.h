@@ -20,7 +20,8 @@
     EACH(BUSY, "busy", "found the database locked by another connection")                                             \
     EACH(DEPTH, "depth", "was part of a chain of waiting transactions that became too long (wait-depth)")             \
     EACH(DUPLICATE, "duplicate", "tried to insert a key that already exists")                                         \
-    EACH(EXCLUSION, "exclusion", "had no consistent place in the serial order (ssn, the serial safety net)")
+    EACH(EXCLUSION, "exclusion", "had no consistent place in the serial order (ssn, the serial safety net)")          \
+    EACH(BUSY_SNAPSHOT, "busy_snapshot", "tried to write after another commit had outdated its snapshot (sqlite-wal)")
 
 #define REASON_CONSTANT(constant, name, sentence) REASON_##constant,
 enum reason { REASON_NONE, REASONS(REASON_CONSTANT) REASON_COUNT };

@@ -162,7 +162,7 @@ void solo_draw(struct solo *solo, uint64_t terminal, uint64_t number) {
 
 static void play_statement(struct solo *solo, const struct step *step, bool fails, struct reply *reply) {
     say_statement(solo, step);
-    *reply = (struct reply){.status = REPLY_ERROR, .reason = (int)solo->fails_for};
+    *reply = (struct reply){.status = REPLY_ERROR, .reason = (uint16_t)solo->fails_for};
     if (!fails && play(solo, step)) {
         int64_t count = step->kind == STEP_INSERT ? 1 : (int64_t)solo->found.count;
         *reply = (struct reply){.status = REPLY_OK, .count = count, .rows = solo->found.items};
@@ -176,7 +176,7 @@ static void play_statement(struct solo *solo, const struct step *step, bool fail
 /* False: it is over. */
 static bool play_end(struct solo *solo, enum step_kind kind, bool fails, struct reply *reply) {
     text_add(&solo->said, "%s", kind == STEP_COMMIT ? "c" : kind == STEP_RETRY ? "x" : "a");
-    *reply = (struct reply){.status = REPLY_ERROR, .reason = (int)solo->fails_for};
+    *reply = (struct reply){.status = REPLY_ERROR, .reason = (uint16_t)solo->fails_for};
     if (kind == STEP_COMMIT && !fails && solo->ops->committed != NULL) {
         solo->ops->committed(solo->state, solo->arguments, solo->registers);
     }

@@ -1,0 +1,53 @@
+/* engine.h - the part of the contract that only the models of real database engines need (cc_ops.engine).
+ *
+ * Two rules of the walker differ for an engine:
+ *  - No write is blind: read always comes before claim.
+ *  - If a statement fails with busy, busy_snapshot, timeout or deadlock, the program rolls back and begins again after the
+ *    restart delay. So does a program that gives up after nowait. A written schedule continues with its next step.
+ *
+ * Every function is optional. sim/kit/statement.h describes the current statement. */
+#ifndef CCSIM_CC_ENGINE_H
+#define CCSIM_CC_ENGINE_H
+
+#include "sim/base/table_mode.h"
+#include "sim/kit/instance.h"
+
+/* The error that the engine reports for a reason. */
+struct engine_error {
+    enum reason reason;
+    const char *code, *text;
+};
+
+/* A lock or a waiting request, for display. */
+struct engine_lock {
+    const struct table *table; /* NULL: the whole database */
+    bool whole_table;
+    int64_t key; /* INT64_MAX: the end of the table */
+    const char *mode;
+    bool gap, waits;
+};
+typedef void engine_show(void *context, const struct engine_lock *lock);
+
+struct engine {
+    const char *name;                  /* "PostgreSQL", "InnoDB", "SQLite", "SQL Server" or "Oracle" */
+    const struct engine_error *errors; /* ends with REASON_NONE */
+    bool errors_abort;                 /* a failed statement aborts its transaction */
+    bool same_is_no_change;            /* an update to the same value keeps its lock, but creates no version */
+    bool polls;                        /* waiters retry on a timer; in a schedule they retry after every step */
+
+    /* The promised level, if it depends on the options. It replaces cc_ops.level and cc_ops.levels. */
+    enum level (*promise)(const void *options);
+    /* Chooses the next row of a scan, before range and read. *key arrives as the first key after the row visited last,
+     * or INT64_MAX at the end of the table. The function may change it. CC_SKIP ends the scan without a call of range. */
+    enum cc_status (*next_row)(struct cc *cc, struct txn *txn, int64_t *key);
+    /* Called after row->own was linked in a table with has_value_index. It may wait, fail or refuse. */
+    enum cc_status (*update_index)(struct cc *cc, struct txn *txn, struct row *row);
+    /* LOCK TABLE. It has a statement number, but statement is not called, and statement_end only if it fails. */
+    enum cc_status (*lock_table)(struct cc *cc, struct txn *txn, struct table *table, enum table_mode mode);
+    /* SAVEPOINT. A rollback to it has the mark txn->statement + 1. */
+    void (*savepoint)(struct cc *cc, struct txn *txn);
+    /* Lists the transaction's locks that are not in the lock table of sim/kit/lock.h. */
+    void (*each_lock)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
+};
+
+#endif
