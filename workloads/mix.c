@@ -127,6 +127,7 @@ static void mix_load(void *memory, const void *values, struct store *store, stru
     for (size_t i = 0; i < state->mix->tables.count; i++) {
         const struct mix_table *table = &state->mix->tables.items[i];
         state->tables[i] = store_add_table(store, table->name, PROGRAM_FIRST_KEY, table->rows, table->value, false);
+        state->tables[i]->has_value_index = table->indexed;
         state->sequences[i] = table->rows;
     }
     state->scratch = mem_new(state->mix->value_count + 1, sizeof *state->scratch);
@@ -303,6 +304,10 @@ static bool set_statement(const struct running *running, const struct mix_instru
     if (i->tests.count > 0) {
         step->condition = condition_of(running, &i->tests.items[0]);
     }
+    if (i->weak_lock || i->holds_range) {
+        extra_of(running, step)->weak_lock = i->weak_lock;
+        extra_of(running, step)->holds_range = i->holds_range;
+    }
     if (i->tests.count > 1) {
         extra_of(running, step)->also = condition_of(running, &i->tests.items[1]);
     }
@@ -424,6 +429,11 @@ static bool perform(const struct running *running, const struct mix_instruction 
             return false;
         }
         r->awaits = true;
+        return true;
+    case MIX_LOCK_TABLE:
+        r->at++;
+        *step = i->form;
+        step->table = running->state->tables[i->table];
         return true;
     case MIX_THINK:
         r->at++;

@@ -32,7 +32,8 @@ enum {
 struct mix_table {
     char *name;
     int64_t rows, value;
-    bool grows; /* some step inserts into the table, so ids may exceed `rows` */
+    bool indexed; /* it has an index on the value */
+    bool grows;   /* some step inserts into the table, so ids may exceed `rows` */
 };
 
 /* Returns the last id of a scan that has no upper bound. */
@@ -102,6 +103,7 @@ struct mix_tests {
 
 enum mix_code {
     MIX_STATEMENT,
+    MIX_LOCK_TABLE,
     MIX_THINK,
     MIX_SAVEPOINT,
     MIX_ROLLBACK_TO,
@@ -131,7 +133,8 @@ struct mix_instruction {
     bool seen_of_set[MIX_KEYS_MAX];
     size_t row_count; /* 0: a predicate selects the rows */
     struct mix_sum low, high, operand, source;
-    int found; /* the `held` slot that receives the id of the first row found; -1: none */
+    int found;                   /* the `held` slot that receives the id of the first row found; -1: none */
+    bool weak_lock, holds_range; /* as in struct step_extra */
     enum mix_last last;
     /* Rows left to access from this instruction on: in this round of the loop, in each later round, and all others. */
     uint32_t left_round, left_per_round;

@@ -19,6 +19,7 @@ static bool reaches(const struct mix_instruction *program, const bool *reach, si
     case MIX_EACH: return reach[at + 1] || reach[i->target];
     case MIX_COMMIT:
     case MIX_ROLLBACK: return false;
+    case MIX_LOCK_TABLE:
     case MIX_THINK:
     case MIX_SAVEPOINT:
     case MIX_ROLLBACK_TO:

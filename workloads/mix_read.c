@@ -13,10 +13,11 @@ enum { SUGGESTION_BYTES = 160 };
 struct table_settings {
     int64_t rows;
     double value;
+    int index;
 };
 struct type_settings {
     double weight, rollback;
-    int isolation, declares;
+    int isolation, declares, begin;
     int64_t max_attempts;
     struct option_call delay;
 };
@@ -25,15 +26,19 @@ struct invariant_settings {
 };
 
 #define VALUE_MAX 1e15
+static const char *const index_names[] = {"none", "v", NULL};
 static const struct option table_rows[] = {
     {"rows", OPTION_COUNT, offsetof(struct table_settings, rows), "1000", 0, PROGRAM_ROWS_MAX, NULL, OPTION_REQUIRED,
      "number of rows in the table at the start. They have the ids 1, 2, 3, ..."},
     {"value", OPTION_NUMBER, offsetof(struct table_settings, value), "0", -VALUE_MAX, VALUE_MAX, NULL, 0,
      "initial value of each row of the table, a whole number"},
+    {"index", OPTION_CHOICE, offsetof(struct table_settings, index), "none", 0, 0, index_names, OPTION_ADDED,
+     "v: the table has a non-unique index on the value. Only the models of real engines use it"},
 };
 
 static const char *const isolation_names[] = {"own", "ru", "rc", "rr", "si", "ser", NULL};
 static const char *const declares_names[] = {"nothing", "read_only", "deferrable", NULL};
+static const char *const begin_names[] = {"plain", "immediate", "snapshot", NULL};
 static const char *const delay_choices[] = {"distribution", "adaptive", "backoff(duration, number, duration)", NULL};
 static const char *const level_choices[] = {"ru", "rc", "rr", "si", "ser", NULL};
 
@@ -47,6 +52,9 @@ static const struct option type_rows[] = {
     {"declares", OPTION_CHOICE, offsetof(struct type_settings, declares), "nothing", 0, 0, declares_names, 0,
      "what this transaction type declares when it begins. read_only: it will not write. deferrable: it is "
      "read-only and waits for a safe snapshot instead of risking an abort"},
+    {"begin", OPTION_CHOICE, offsetof(struct type_settings, begin), "plain", 0, 0, begin_names, OPTION_ADDED,
+     "how this transaction type begins. immediate: SQLite's BEGIN IMMEDIATE. snapshot: InnoDB's START "
+     "TRANSACTION WITH CONSISTENT SNAPSHOT. Other algorithms ignore it"},
     {"max_attempts", OPTION_COUNT, offsetof(struct type_settings, max_attempts), "3", 1, 1e9, NULL,
      OPTION_OPTIONAL | OPTION_MAY_BE_UNLIMITED,
      "number of attempts after which a transaction of this type gives up. Overrides restart.max_attempts"},
@@ -192,7 +200,10 @@ static void read_table(struct reading *reading, size_t header, const char *name)
         struct mix_reader *reader = open_entry(reading, value);
         mix_fail(reader, reader->text, "value: expected a whole number");
     }
-    struct mix_table table = {.name = mem_string(name), .rows = settings.rows, .value = (int64_t)settings.value};
+    struct mix_table table = {.name = mem_string(name),
+                              .rows = settings.rows,
+                              .value = (int64_t)settings.value,
+                              .indexed = settings.index != 0};
     vector_push(&mix->tables, table);
 }
 
@@ -204,7 +215,8 @@ static void set_type(struct reading *reading, size_t header, const struct type_s
     type->rollback = settings->rollback;
     type->draws_rollback = find_key(reading, header, "rollback") > 0;
     type->isolation = settings->isolation == 0 ? LEVEL_OWN : settings->isolation - 1;
-    type->declares = (enum declaration)settings->declares;
+    static const int begins[] = {DECLARES_NOTHING, DECLARES_IMMEDIATE, DECLARES_SNAPSHOT};
+    type->declares = (enum declaration)(settings->declares | begins[settings->begin]);
     type->delay = settings->delay;
     type->has_delay = find_key(reading, header, "delay") > 0;
     type->retry.max_attempts = settings->max_attempts;
@@ -212,7 +224,7 @@ static void set_type(struct reading *reading, size_t header, const struct type_s
 
 static void check_declaration(struct reading *reading, size_t header, const struct mix_type *type) {
     size_t entry = find_key(reading, header, "declares");
-    if (type->declares != DECLARES_NOTHING && type->writes && entry > 0) {
+    if ((type->declares & (DECLARES_READ_ONLY | DECLARES_DEFERRABLE)) != 0 && type->writes && entry > 0) {
         struct mix_reader *reader = open_entry(reading, entry);
         mix_fail(reader, reader->text, "declares: the steps of `%s` write or lock rows", type->name);
     }

@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/base/option_value.h"
+#include "sim/base/table_mode.h"
 
 enum { DEPTH_MAX = 16, SUGGESTION_BYTES = 160 };
 
@@ -134,11 +134,24 @@ static bool read_target(struct mix_scope *scope, struct mix_instruction *stateme
     return scans ? mix_read_predicate(scope, statement) : read_rows(scope, statement, (takes & ROWS) != 0);
 }
 
-/* Parses `:nowait`, `:skip` and a row limit such as `:1`. */
+/* Takes `key` after s, `nokey` after u, or `range` after any read. */
+static bool take_lock_hint(struct mix_reader *reader, struct mix_instruction *statement) {
+    enum step_locking locking = statement->form.locking;
+    bool weak = locking != LOCKING_NONE && mix_take_word(reader, locking == LOCKING_SHARE ? "key" : "nokey");
+    bool range = !weak && statement->form.kind == STEP_SELECT && mix_take_word(reader, "range");
+    statement->weak_lock |= weak;
+    statement->holds_range |= range;
+    return weak || range;
+}
+
+/* Parses lock hints, `:nowait`, `:skip` and a row limit such as `:1`. */
 static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *statement, unsigned takes) {
     struct mix_reader *reader = scope->reader;
     while (*reader->at == ':') {
         const char *at = ++reader->at;
+        if (take_lock_hint(reader, statement)) {
+            continue;
+        }
         bool nowait = mix_take_word(reader, "nowait"), skip = !nowait && mix_take_word(reader, "skip");
         if (nowait || skip) {
             statement->form.patience = nowait ? PATIENCE_NOWAIT : PATIENCE_SKIP_LOCKED;
@@ -149,7 +162,8 @@ static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *stat
         }
         int64_t limit;
         if (!isdigit((unsigned char)*at)) {
-            return mix_fail(reader, at, "expected nowait, skip, or a limit of rows");
+            return mix_fail(reader, at,
+                            "expected nowait, skip, range, key (after s), nokey (after u), or a limit of rows");
         }
         if (!mix_integer(reader, "a limit of rows", &limit)) {
             return false;
@@ -226,6 +240,22 @@ static bool read_statement(struct mix_scope *scope, size_t kind) {
 }
 
 /* ---- The other steps ---- */
+
+/* Parses the rest of `l(account, AX)`. */
+static bool read_lock_table(struct mix_scope *scope) {
+    struct mix_reader *reader = scope->reader;
+    struct mix_instruction lock = {.code = MIX_LOCK_TABLE, .found = -1, .form = {.kind = STEP_LOCK_TABLE}};
+    if (!mix_expect(reader, "(") || !mix_table_name(reader, &lock.table) || !mix_expect(reader, ",")) {
+        return false;
+    }
+    for (; lock.form.operand < TABLE_MODES; lock.form.operand++) {
+        if (mix_take_word(reader, table_mode_names[lock.form.operand])) {
+            emit(scope, &lock);
+            return mix_expect(reader, ")");
+        }
+    }
+    return mix_fail(reader, reader->at, "expected a mode of LOCK TABLE: AS, RS, RX, SUX, S, SRX, X or AX");
+}
 
 static bool read_think(struct mix_scope *scope) {
     struct mix_reader *reader = scope->reader;
@@ -365,7 +395,7 @@ static bool unknown_step(struct mix_scope *scope, const char *at, const char *wo
     char suggestion[SUGGESTION_BYTES];
     const char *meant = text_suggestion(suggestion, sizeof suggestion, word, words, sizeof words / sizeof words[0]);
     return mix_fail(scope->reader, at, "unknown step `%s`%s", word,
-                    meant[0] != '\0' ? meant : "; steps are r w u s q i d p f think if each expect rollback commit");
+                    meant[0] != '\0' ? meant : "; steps are r w u s q i d l p f think if each expect rollback commit");
 }
 
 /* Sets *ends if the step ends the transaction. */
@@ -393,6 +423,9 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
             return read_statement(scope, i) && read_else(scope, depth);
         }
     }
+    if (strcmp(word, "l") == 0) {
+        return read_lock_table(scope);
+    }
     if (strcmp(word, "if") == 0) {
         return read_if(scope, depth);
     }
@@ -415,7 +448,7 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
 static bool looks_like_step(const char *at) {
     static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect"};
     size_t length = mix_name_length(at);
-    bool is_step = length == 1 && strchr("rwusqidpf", *at) != NULL && at[1] == '(';
+    bool is_step = length == 1 && strchr("rwusqidlpf", *at) != NULL && at[1] == '(';
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         is_step = is_step || (length == strlen(words[i]) && strncmp(at, words[i], length) == 0);
     }

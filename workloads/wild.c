@@ -57,6 +57,10 @@ static const struct option options[] = {
      "level"},
     {"level", OPTION_CHOICE, FIELD(level), "rc", 0, 0, level_choices, 0,
      "isolation level that some transactions request. other_level sets their share"},
+    {"index", OPTION_BOOL, FIELD(index), "no", 0, 0, NULL, OPTION_ADDED,
+     "whether the table has an index on the value. Only the models of real engines use it"},
+    {"hinted", OPTION_SHARE, FIELD(hinted), "0", 0, 0, NULL, OPTION_ADDED,
+     "share of the locking SELECTs that use PostgreSQL's weaker lock strengths and SQL Server's HOLDLOCK"},
 };
 static const struct option_table option_table = OPTION_TABLE(options, struct wild_options);
 
@@ -119,6 +123,7 @@ static void wild_load(void *memory, const void *values, struct store *store, str
     state->last_key = state->first_row + o->rows + o->keys_after - 1;
     state->weight_sum = weight_sum(o);
     state->table = store_add_table(store, "wild", state->first_row, o->rows, UNTOUCHED_VALUE, false);
+    state->table->has_value_index = o->index;
     for (int64_t i = 0; i < o->rows; i++) {
         bool absent = stream_chance(stream, 0.2);
         int64_t value = between(stream, 0, WILD_VALUES - 1);
@@ -168,6 +173,8 @@ static void draw_statement(const struct wild_state *state, struct stream *stream
     bool blind = stream_chance(stream, o->blind);
     if (step->kind == STEP_SELECT) {
         step->locking = locks ? locking : LOCKING_NONE;
+        static const struct step_extra hints = {.weak_lock = true, .holds_range = true};
+        step->extra = locks && o->hinted > 0 && stream_chance(stream, o->hinted) ? &hints : NULL;
     } else {
         action->last_seen = stream_chance(stream, o->last_seen) && step->kind == STEP_UPDATE;
         step->value = blind || action->last_seen || step->kind == STEP_INSERT ? VALUE_SET : VALUE_ADD;

@@ -32,6 +32,8 @@ struct wild_options {
     struct distribution think;
     double other_level; /* share of the transactions that ask for `level` */
     int level;          /* enum level */
+    bool index;
+    double hinted;
 };
 
 extern const struct workload_ops workload_wild;

@@ -65,6 +65,10 @@ static void draw_cost(struct run_spec *spec, struct stream *stream) {
     cost->round_trip = draw_price(stream, 0.5, 500);
     struct distribution io_write = draw_price(stream, 0.0, 1000);
     cost->io_write = storm_chance(stream, 0.1) ? io_write : distribution_constant(0);
+    cost->wake = draw_price(stream, 0.7, 300);
+    cost->deadlock = draw_price(stream, 0.8, 1000);
+    cost->cpu_undo = draw_price(stream, 0.8, 100);
+    cost->cpu_purge = draw_price(stream, 0.8, 50);
 }
 
 static bool has_option(const struct cc_ops *algorithm, const char *name) {
@@ -119,6 +123,8 @@ static void draw_wild(struct wild_options *o, struct stream *stream) {
     o->rollback *= 0.3;
     o->impatient *= 0.5;
     o->think = draw_price(stream, 0.3, 1000);
+    o->index = storm_chance(stream, 0.3);
+    o->hinted = storm_chance(stream, 0.3) ? stream_unit(stream) : 0;
 }
 
 static void set_drawn(const struct option *option, struct stream *stream, void *values) {

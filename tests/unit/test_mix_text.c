@@ -58,7 +58,8 @@ static const char steps_before[] = "rows = 10\n[table job]\nrows = 0\n[transacti
 static void mistakes_in_steps(void **state) {
     (void)state;
     static const struct trial trials[] = {
-        {"x(account a)", "15:9: unknown step `x`; steps are r w u s q i d p f think if each expect rollback commit\n"},
+        {"x(account a)",
+         "15:9: unknown step `x`; steps are r w u s q i d l p f think if each expect rollback commit\n"},
         {"rollbak", "15:9: unknown step `rollbak`; did you mean rollback?\n"},
         {"r(acount a)", "15:11: unknown table `acount`; did you mean account?\n"},
         {"r(account b)", "15:19: unknown variable `b`\n"},
@@ -82,7 +83,8 @@ static void mistakes_in_steps(void **state) {
         {"r(account a):nowait", "15:22: :nowait and :skip are allowed only after u and s\n"},
         {"u(account *):0", "15:22: a limit must be 1 or more, and needs q, u or s with a predicate\n"},
         {"u(account a):1", "15:22: a limit must be 1 or more, and needs q, u or s with a predicate\n"},
-        {"u(account *):slip", "15:22: expected nowait, skip, or a limit of rows\n"},
+        {"u(account *):slip",
+         "15:22: expected nowait, skip, range, key (after s), nokey (after u), or a limit of rows\n"},
         {"f(s)", "15:11: no savepoint `s` is set on every path to this step\n"},
         {"if(count>0) (p(s)) f(s)", "15:30: no savepoint `s` is set on every path to this step\n"},
         {"rollback r(account a)", "15:18: this step is never reached: the transaction has ended before it\n"},
@@ -113,7 +115,7 @@ static void mistakes_in_steps(void **state) {
         {"r(acount a) w(account a, $a+1)", "15:11: unknown table `acount`; did you mean account?\n"},
         {"if(z>1) rollback r(account a)", "15:12: unknown variable `z`\n"},
         {"else rollback",
-         "15:9: unknown step `else`; steps are r w u s q i d p f think if each expect rollback commit\n"},
+         "15:9: unknown step `else`; steps are r w u s q i d l p f think if each expect rollback commit\n"},
         {"w(account a, 5)) r(account a)", "15:24: expected a step\n"},
         {"w(account a,\n  5, if=b)", "16:9: unknown variable `b`\n"},
     };
