@@ -44,7 +44,8 @@ struct engine {
     enum cc_status (*update_index)(struct cc *cc, struct txn *txn, struct row *row);
     /* LOCK TABLE. It has a statement number, but statement is not called, and statement_end only if it fails. */
     enum cc_status (*lock_table)(struct cc *cc, struct txn *txn, struct table *table, enum table_mode mode);
-    /* SAVEPOINT. A rollback to it has the mark txn->statement + 1. */
+    /* Called for SAVEPOINT. A later rollback to this savepoint calls cc_ops.rollback with `mark` set to the
+     * current txn->statement + 1. */
     void (*savepoint)(struct cc *cc, struct txn *txn);
     /* Lists the transaction's locks that are not in the lock table of sim/kit/lock.h. */
     void (*each_lock)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);

@@ -3,7 +3,7 @@
  * Reads use the transaction's snapshot. Writes are private until the commit, so two transactions may write the same
  * row, and the first to prepare wins. Prepare checks each row that the transaction wrote or read FOR UPDATE or FOR
  * SHARE. The transaction aborts if the row was changed since the snapshot, or if a sealed transaction will change
- * it. No transaction ever waits.
+ * it. A transaction is sealed once it has passed prepare. No transaction ever waits.
  *
  * Each record counts its sealed writers and its sealed locking readers. A writer aborts if either count is above
  * zero, so a locking read stays valid until its commit.

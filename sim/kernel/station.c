@@ -56,7 +56,8 @@ void station_reset(struct station *station) {
 
 /* ---- The queue ---- */
 
-/* Copies the queue to a new ring without the gaps. Doubles the size if the jobs fill half of the ring. */
+/* Copies the queue to a new ring without the gaps that removed jobs have left. Doubles the size if the jobs fill at
+ * least half of the ring. */
 static void widen(struct station *station) {
     uint64_t places = station->mask + 1;
     places = (uint64_t)station_queued(station) * 2 >= places ? places * 2 : places;

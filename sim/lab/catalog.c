@@ -22,16 +22,14 @@ static const struct option experiment_rows[] = {
      "number of independent runs of each point. Within a replication, all algorithms get the same transactions"},
     {"precision", OPTION_SHARE, offsetof(struct experiment_settings, precision), "0%", 0, 0, NULL, 0,
      "wanted precision of the mean, such as 2%. Each point gets more replications until its 95% confidence interval"
-     " is narrow enough. 0%: the number of replications is fixed"
-     "0%: as many as replications says"},
+     " is narrow enough. 0%: the number of replications is fixed"},
     {"precision_of", OPTION_TEXT, offsetof(struct experiment_settings, precision_of), "throughput_tps", 0, 0, NULL, 0,
      "the metric whose mean must reach `precision`"},
     {"replications_max", OPTION_COUNT, offsetof(struct experiment_settings, replications_max), "100", 2, 1e6, NULL, 0,
      "largest number of replications of a point if `precision` is set"},
     {"batches", OPTION_COUNT, offsetof(struct experiment_settings, batches), "0", 0, 1000, NULL, 0,
      "number of parts into which a single run is divided (replications = 1). The parts give the confidence "
-     "intervals and are written to batches.csv. 20 to 30 are a good choice. 0: none"
-     "written to batches.csv; 0: none"},
+     "intervals and are written to batches.csv. 20 to 30 are a good choice. 0: none"},
     {"warmup", OPTION_DURATION, offsetof(struct experiment_settings, warmup_ns), "20s", 0, SECONDS_MAX, NULL,
      OPTION_MAY_BE_AUTO,
      "simulated time before the measurement starts. auto: pilot runs find the warm-up of each point (MSER-5 rule)"},
@@ -51,8 +49,7 @@ static const struct option experiment_rows[] = {
 static const struct option workload_head_rows[] = {
     {"name", OPTION_TEXT, offsetof(struct named_settings, name), "hot_row", 0, 0, NULL, OPTION_REQUIRED,
      "name of the workload, whose options go in the same section. A list of workloads is the outermost axis, and "
-     "each has its options in [workload NAME]"
-     "the outermost axis"},
+     "each has its options in [workload NAME]"},
 };
 
 static const struct option variant_head_rows[] = {
@@ -70,16 +67,13 @@ static const struct option figure_rows[] = {
      "heading of the figure, by default the experiment's title; {section.key} stands for the value of that key"},
     {"source", OPTION_CHOICE, offsetof(struct figure_settings, source), "summary", 0, 0, figure_sources, 0,
      "the data to draw. summary: the means. series: a metric over time (needs experiment.series). histograms: a "
-     "cumulative distribution (needs experiment.histograms = yes)"
-     "histograms = yes"},
+     "cumulative distribution (needs experiment.histograms = yes)"},
     {"x", OPTION_TEXT, offsetof(struct figure_settings, x), "system.terminals", 0, 0, NULL, OPTION_OPTIONAL,
      "column on the x axis: an axis of the sweep or a metric. For a series it is time_s. For histograms it is "
-     "response or wait"
-     "or wait"},
+     "response or wait"},
     {"y", OPTION_TEXT, offsetof(struct figure_settings, y), "throughput_tps", 0, 0, NULL, OPTION_OPTIONAL,
      "metric on the y axis, drawn with its confidence interval. For a map it is an axis of the sweep. Histograms "
-     "take no y"
-     "ordinate"},
+     "take no y"},
     {"kind", OPTION_CHOICE, offsetof(struct figure_settings, kind), "curves", 0, 0, kind_choices, 0,
      "kind of figure. curves: y against x. map: a cell for each pair of x and y shows the best group and its lead"},
     {"value", OPTION_TEXT, offsetof(struct figure_settings, value), "throughput_tps", 0, 0, NULL, 0,

@@ -364,7 +364,8 @@ static bool is_all_zero(const struct drawing *drawing, const struct curve *curve
     return is_known;
 }
 
-/* Adds the legend entry. "(0)" marks a curve that is invisible on a logarithmic axis, "*" a misleading one. */
+/* Adds the legend entry. "(0)" marks a curve of zeros, which a logarithmic axis cannot show. "*" marks a curve
+ * with misleading times, for example because one terminal made nearly all commits (caption.h). */
 static void add_title(const struct drawing *drawing, const struct curve *curve, struct text *out) {
     bool is_missing =
         drawing->figure->source == FIGURE_SUMMARY && drawing->figure->log_y && is_all_zero(drawing, curve);

@@ -23,7 +23,7 @@ const struct anomaly manual_anomalies[] = {
     {"g_single", "a cycle with exactly one read-write dependency (read skew, lost update)"},
     {"g2_item", "a cycle with read-write dependencies on items (write skew)"},
     {"g2", "a cycle with read-write dependencies, predicates included (phantoms)"},
-    {"lost_update", "two transactions read a row, both write it, and the first write is overwritten unseen"},
+    {"lost_update", "two transactions read a row and then write it. The second writer has not seen the first write"},
     {"write_skew", "two transactions each read what the other writes, and write different rows"},
     {"phantom", "a condition matched rows that a concurrent transaction added, removed or changed"},
     {"P0", "dirty write: w1[x] .. w2[x] before T1 ends"},
