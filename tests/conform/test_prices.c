@@ -44,5 +44,45 @@ static void locks_are_paid_as_they_are_taken(void **state) {
     run_result_free(&result);
 }
 
-TEST_GROUP(prices, cmocka_unit_test(locks_are_paid_as_they_are_taken), cmocka_unit_test(every_price_is_paid_once),
-           cmocka_unit_test(locks_are_paid_at_the_cpus_or_at_the_latch))
+static void expect_tps(const char *settings, double tps) {
+    struct run_result result = run_of("2pl", "hot_row",
+                                      "system.terminals=4 cost.cpu_access=1ms workload.accesses=1 "
+                                      "workload.hot_rows=1 warmup=1s duration=20s %s",
+                                      settings);
+    runs_assert_within(runs_tps(&result), tps, .002, settings);
+    run_result_free(&result);
+}
+
+static void a_hot_row_is_idle_during_each_wake_up(void **state) {
+    (void)state;
+    expect_tps("workload.hot_access=increment cost.wake=1ms", 500);
+}
+
+/* Four readers upgrade together: each round has one commit and three deadlocks. */
+static void deadlocks_are_paid_one_after_another(void **state) {
+    (void)state;
+    expect_tps("workload.hot_access=read_write cost.deadlock=3ms", 100);
+}
+
+static void each_purged_version_is_paid(void **state) {
+    (void)state;
+    expect_ms("si", "cost.cpu_purge=1ms warmup=1s", 8);
+    expect_ms("2pl", "cost.cpu_purge=1ms", 4);
+}
+
+static void each_undone_write_is_paid(void **state) {
+    (void)state;
+    struct run_result result = run_of(
+        "2pl", "wild",
+        "system.terminals=1 cost.cpu_access=1ms cost.cpu_undo=3ms duration=4s "
+        "workload.steps_max=1 workload.rows=1 workload.keys_before=1000 workload.hot=0 workload.rollback=1 workload.select_key=0 "
+        "workload.select_range=0 workload.update_key=0 workload.update_range=0 workload.delete_key=0 workload.savepoint=0 "
+        "workload.rollback_to=0 workload.pause=0"); /* one insert, then a rollback */
+    runs_assert_within((double)result.rollbacks, 1000, .01, "rollbacks");
+    run_result_free(&result);
+}
+
+TEST_GROUP(prices, cmocka_unit_test(a_hot_row_is_idle_during_each_wake_up),
+           cmocka_unit_test(deadlocks_are_paid_one_after_another), cmocka_unit_test(each_purged_version_is_paid),
+           cmocka_unit_test(each_undone_write_is_paid), cmocka_unit_test(locks_are_paid_as_they_are_taken),
+           cmocka_unit_test(every_price_is_paid_once), cmocka_unit_test(locks_are_paid_at_the_cpus_or_at_the_latch))
