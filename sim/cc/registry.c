@@ -67,6 +67,29 @@ const struct cc_ops *const cc_registry[] = {
 /* clang-format on */
 const size_t cc_registry_count = sizeof cc_registry / sizeof cc_registry[0];
 
+/* A family reaches from its first algorithm in cc_registry to the start of the next family. */
+const char *cc_family(const struct cc_ops *ops) {
+    static const struct {
+        const struct cc_ops *first;
+        const char *name;
+    } families[] = {{&cc_none, "No control"},
+                    {&cc_2pl, "Locking"},
+                    {&cc_occ, "Optimistic"},
+                    {&cc_si, "Snapshots"},
+                    {&cc_to, "Timestamp ordering"}};
+    const char *name = NULL;
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        name = cc_registry[i]->engine != NULL ? "Other" : name;
+        for (size_t k = 0; k < sizeof families / sizeof families[0]; k++) {
+            name = cc_registry[i] == families[k].first ? families[k].name : name;
+        }
+        if (cc_registry[i] == ops) {
+            break;
+        }
+    }
+    return ops->engine != NULL ? ops->engine->name : name;
+}
+
 const struct cc_ops *cc_find(const char *name) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         if (strcmp(cc_registry[i]->name, name) == 0) {

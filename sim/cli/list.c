@@ -30,6 +30,7 @@ static void list_algorithms(json_t *list) {
         const struct cc_ops *ops = cc_registry[i];
         json_t *object = new_entry(ops->name, ops->summary);
         json_object_set_new(object, "promises", json_string(level_names[ops->level]));
+        json_object_set_new(object, "family", json_string(cc_family(ops)));
         json_object_set_new(object, "paper", ops->paper != NULL ? json_string(ops->paper) : json_null());
         json_array_append_new(list, object);
     }
@@ -123,13 +124,19 @@ static void add_summary(const json_t *object, struct text *out) {
     }
 }
 
-/* A summary stands beside its name, or below it if the terminal leaves too little room. */
+/* A summary stands beside its name, or below it if the terminal leaves too little room. A family is a
+ * heading in a terminal. In a pipe it is part of each line, so that scripts get one line for each algorithm. */
 static void print_lines(const json_t *list, const char *indent) {
     int width = name_width(list);
+    bool has_headings = terminal_width(stdout) != TERMINAL_UNLIMITED;
     bool below = strlen(indent) + (size_t)width + SUMMARY_WIDTH_MIN > terminal_width(stdout);
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *object = json_array_get(list, i);
         const char *promise = field(object, "promises");
+        const char *family = field(object, "family");
+        if (has_headings && strcmp(family, i > 0 ? field(json_array_get(list, i - 1), "family") : "") != 0) {
+            printf("%s%s%s:\n", i > 0 ? "\n" : "", indent, family);
+        }
         struct text name = {0}, line = {0};
         add_name(object, &name);
         text_add(&line, "%s%-*s", indent, below ? 0 : width, text_string(&name));
@@ -139,6 +146,9 @@ static void print_lines(const json_t *list, const char *indent) {
         size_t column = below ? strlen(indent) + SUMMARY_INDENT : line.length + 2;
         text_add(&line, "%s%*s", below ? "\n" : "", below ? (int)column : 2, "");
         add_summary(object, &line);
+        if (!has_headings && family[0] != '\0') {
+            text_add(&line, " [%s]", family);
+        }
         terminal_print_wrapped(stdout, line.bytes, column);
         putchar('\n');
         text_free(&name);
