@@ -27,7 +27,7 @@ struct acl87_state {
     uint64_t increments;
 };
 
-/* An access is key << 1 | write. */
+/* Each entry of `accesses` is key << 1, plus 1 if the transaction also writes that page. */
 struct acl87_arguments {
     uint8_t reads, writes;
     uint8_t writes_end; /* 1 + the index of the last page to write; 0: no writes */

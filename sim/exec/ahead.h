@@ -31,7 +31,7 @@ struct ahead {
     bool draws_early; /* a terminal's next arguments are drawn before its current transaction ends */
     const struct actor *passed[AHEAD_PASSED]; /* ring of the actors that were prefetched last */
     uint32_t passed_count;
-    uint32_t part;  /* the part of the agenda that held the previous event */
+    uint32_t part;  /* the subtree of the agenda (agenda_part) that held the previous event */
     int64_t now_ns; /* the time of the previous event */
 };
 

@@ -351,8 +351,7 @@ static const struct metric metrics[] = {
      warmup, 0, 0},
     {"drift", "share",
      "commits in the second half of the measured time minus those in the first half, divided by the mean of both. "
-     "About 0 in a steady state"
-     "the system had settled down",
+     "About 0 in a steady state",
      drift, 0, 0},
     {"backlog_growth_tps", "transactions/s",
      "growth of the number of transactions in the system, per second of measured time. About 0 if the system keeps "
