@@ -130,7 +130,7 @@ static bool parse_duration(const struct option *option, const char *text, void *
     int64_t value;
     const char *word = special_word(option);
     if (word != NULL && strcmp(text, word) == 0) {
-        *(int64_t *)field = OPTION_AUTO;
+        *(int64_t *)field = (option->flags & OPTION_MAY_BE_AUTO) != 0 ? OPTION_AUTO : OPTION_UNLIMITED;
         return true;
     }
     if (!option_value_duration(text, &value, error) || !within_bounds(option, text, (double)value / 1e9, error)) {
@@ -329,6 +329,9 @@ static void column_trimmed(const struct option *option, const char *text, struct
             return;
         }
         CHECK(option->type != OPTION_DURATION || special_word(option) != NULL);
+        if (option->type == OPTION_DURATION && (option->flags & OPTION_MAY_BE_AUTO) == 0) {
+            text = "inf";
+        }
         break;
     case OPTION_SHARE:
         CHECK(text_parse_share(text, &share));
