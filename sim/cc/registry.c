@@ -31,6 +31,10 @@ extern const struct cc_ops cc_mvcc_rc;
 extern const struct cc_ops cc_to;
 extern const struct cc_ops cc_to_thomas;
 extern const struct cc_ops cc_mvto;
+extern const struct cc_ops cc_sqlite_rollback;
+extern const struct cc_ops cc_sqlite_wal;
+extern const struct cc_ops cc_oracle_rc;
+extern const struct cc_ops cc_oracle_ser;
 
 /* In the order `ccsim list` shows. */
 /* clang-format off */
@@ -63,6 +67,10 @@ const struct cc_ops *const cc_registry[] = {
     &cc_to,
     &cc_to_thomas,
     &cc_mvto,
+    &cc_sqlite_rollback,
+    &cc_sqlite_wal,
+    &cc_oracle_rc,
+    &cc_oracle_ser,
 };
 /* clang-format on */
 const size_t cc_registry_count = sizeof cc_registry / sizeof cc_registry[0];
