@@ -49,7 +49,7 @@ struct cli_algorithms {
 };
 void cli_add_algorithms(const char *command, const char *list, struct cli_algorithms *algorithms);
 
-/* Returns `text`. An empty text is a usage error, whose message begins with `what`, such as "-o: the folder's". */
+/* Returns `text`, or exits with the usage error "WHAT name is empty". An example of `what` is "-o: the folder's". */
 const char *cli_named(const char *command, const char *what, const char *text);
 
 /* The arguments that all commands with configs share. Their argp keys are these constants and 'o'. Each command

@@ -18,7 +18,7 @@ static char *spell_quantity(const char *text) {
     return standard;
 }
 
-/* KEY=VALUE for an option of an algorithm. */
+/* Returns an algorithm's KEY=VALUE setting in the standard spelling. */
 static char *spell_setting(const char *text) {
     char *key = spelling_standard(text), *equals = strchr(key, '=');
     if (equals == NULL) {

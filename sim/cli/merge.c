@@ -9,7 +9,7 @@ enum { KEY_NO_PLOT = 256 };
 
 static const struct argp_option options[] = {
     {"output", 'o', "DIR", 0,
-     "write the result files to DIR (default: the only DIR given, or results/ and the name of the config)", 0},
+     "write the result files to DIR (default: the input folder, or results/CONFIG if there are several)", 0},
     {"quiet", 'q', NULL, 0, "do not print the table", 0},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "draw no figures", 0},
     {0}};

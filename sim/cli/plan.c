@@ -23,7 +23,7 @@ static const struct argp_option options[] = {
     {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
     {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
-    {"set", CLI_SET, "KEY=VALUE", 0, "replace a value of the config, or an axis", 0},
+    {"set", CLI_SET, "KEY=VALUE", 0, "override a key or a sweep axis of the config", 0},
     {"seed", CLI_SEED, "N", 0, "replace the experiment's seed", 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0, "keep only the points that match: --only algorithm=2pl", 0},
     {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},

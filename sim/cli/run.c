@@ -12,9 +12,9 @@
 enum { KEY_SHARD = 256, KEY_FRESH, KEY_DRY_RUN, KEY_NO_PLOT, KEY_HISTORY, WORKERS_MOST = 1024 };
 
 static const struct argp_option options[] = {
-    {"output", 'o', "DIR", 0, "write the result files to DIR (default: results/ and the name of the first config)", 0},
+    {"output", 'o', "DIR", 0, "write the result files to DIR (default: results/NAME, named after the first config)", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
-    {"set", CLI_SET, "KEY=VALUE", 0, "replace a value of the config, or an axis: --set workload.hot_rows=4", 0},
+    {"set", CLI_SET, "KEY=VALUE", 0, "override a key or a sweep axis of the config: --set workload.hot_rows=4", 0},
     {"seed", CLI_SEED, "N", 0, "replace the experiment's seed", 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0,
      "keep only the points that match: --only algorithm=2pl; --only replication=3 computes "

@@ -9,7 +9,8 @@
 
 #define SCHEDULE_INPUT_HELP "only print how the input was read: the steps, the rows and the predicates"
 
-/* Prints the mistakes to standard error, or else the warnings. Call it last, so that they stay in sight. */
+/* Prints the input's mistakes on stderr, or its warnings if it has no mistakes. Call it last, so that other output
+ * does not scroll them away. */
 void schedule_input_report(const struct schedule_book *book);
 
 /* Returns the warnings about the input as a list of strings. */

@@ -23,7 +23,7 @@ struct arguments {
     double seconds; /* 0: not given */
 };
 
-/* Plain seconds, or a duration with its unit. */
+/* Parses --seconds: a number of seconds, or a duration with a unit. */
 static double duration(const struct arguments *arguments, const char *text) {
     double seconds = 0;
     int64_t ns = 0;

@@ -18,8 +18,8 @@
 enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, SPANS_MOST = 200000 };
 
 static const struct argp_option options[] = {
-    {"output", 'o', "DIR", 0, "write the files to DIR (default: results/ and the name of the first config)", 0},
-    {"set", CLI_SET, "KEY=VALUE", 0, "replace a value of the config, or an axis: --set system.terminals=6", 0},
+    {"output", 'o', "DIR", 0, "write the files to DIR (default: results/NAME, named after the first config)", 0},
+    {"set", CLI_SET, "KEY=VALUE", 0, "override a key or a sweep axis of the config: --set system.terminals=6", 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0, "select the one point of the sweep to trace: --only algorithm=2pl", 0},
     {"from", KEY_FROM, "TIME", 0, "the simulated time at which the trace starts (default: the config's warm-up)", 0},
     {"for", KEY_FOR, "TIME", 0, "the length of the trace in simulated time (default: 100ms)", 0},

@@ -46,7 +46,7 @@ enum cascade_how { CASCADE_READ, CASCADE_OVERWRITE };
     {                                                                                                                 \
         .name = "recoverable", .type = OPTION_BOOL, .offset = offsetof(struct_type, member), .fallback = "yes",       \
         .help = when "a commit waits for the writers of the uncommitted rows that the transaction read or overwrote." \
-                     " With no, a committed transaction may have read data that is rolled back later"                 \
+                     " If set to no, a committed transaction may have read data that is rolled back later"            \
     }
 
 void cascade_start(struct cascade *cascade, bool recoverable, size_t tail_offset);

@@ -12,7 +12,7 @@
 #include "sim/base/terminal.h"
 #include "sim/lab/metrics.h"
 
-#define WIDE_SHARE      0.1  /* the precision to expect if none is set */
+#define WIDE_SHARE      0.1  /* tolerated relative half-width if `precision` is not set */
 #define DRIFT_SHARE     0.05 /* tolerated difference between the two halves of a run */
 #define SATURATED_SHARE 0.02 /* tolerated growth of the backlog, as a share of the arrivals */
 enum { SATURATED_BACKLOG = 10 };
@@ -45,7 +45,7 @@ void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds)
 
 /* The numbers of a summary row. */
 struct looked_at {
-    char *copy, **cells; /* from `replications` on */
+    char *copy, **cells; /* the cells start at the column `replications` */
 };
 
 struct estimate {
@@ -93,8 +93,9 @@ static void look_at_width(struct advice *advice, const struct experiment_facts *
     }
 }
 
-/* A single replication has no interval for the drift. It is estimated as twice the relative error of the throughput:
- * sqrt(2) for taking a half, and sqrt(2) for taking a difference. */
+/* Notes a warning and returns true if the two halves of the runs differ significantly. With one replication, the
+ * drift has no confidence interval, so twice the throughput's relative half-width is used. Halving the run widens
+ * the interval by sqrt(2), and so does subtracting the halves. */
 static bool look_at_drift(struct advice *advice, size_t point, const struct looked_at *row, size_t replications) {
     struct estimate drift = estimate_of(row, metric_number("drift"));
     struct estimate throughput = estimate_of(row, metric_number("throughput_tps"));

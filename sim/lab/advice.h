@@ -13,8 +13,8 @@
 enum advice_kind {
     ADVICE_NO_COMMITS,   /* nothing committed */
     ADVICE_ONE_TERMINAL, /* one terminal made nearly all commits */
-    ADVICE_WIDE,         /* an interval is wider than was asked for, or than a tenth of the mean */
-    ADVICE_UNSETTLED,    /* a pilot did not find the end of the warm-up; worst: the longest pilot, in seconds */
+    ADVICE_WIDE,         /* a confidence interval misses `precision`, or 10% if that is not set */
+    ADVICE_UNSETTLED,    /* a pilot did not find the end of the warm-up; the severity is its length in seconds */
     ADVICE_DRIFT,        /* the two halves of the measured time differ */
     ADVICE_SATURATED,    /* an open system cannot keep up with its arrivals */
     ADVICE_CORRELATED,   /* batches are too short to be independent */
@@ -26,8 +26,8 @@ struct advice {
         size_t points, worst_point;
         double worst;                 /* severity at the worst point; larger is worse */
         double remedy;                /* at the worst point: replications needed, or arrivals per second */
-        size_t replications;          /* at the worst point */
-        struct starvation starvation; /* of the worst, for the first two kinds */
+        size_t replications;          /* number of replications at the worst point */
+        struct starvation starvation; /* at the worst point; only for ADVICE_NO_COMMITS and ADVICE_ONE_TERMINAL */
     } kinds[ADVICE_KINDS];
 };
 
@@ -43,8 +43,9 @@ void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds)
 /* Prints one warning for each kind that was found, wrapped to the width of `out`. */
 void advice_print(const struct advice *advice, const struct experiment *experiment, FILE *out);
 
-/* Is half the width of the interval small enough for a relative precision? A half-width of g / (1 + g) of the estimated
- * mean is one of at most g of the true one, if the interval covers it (Law, Simulation Modeling and Analysis, 9.4). */
+/* Returns true if the confidence interval is narrow enough for the relative precision g. The half-width may be at
+ * most g / (1 + g) of the estimated mean. This limits the error to g of the true mean (Law, Simulation Modeling and
+ * Analysis, 9.4). */
 bool advice_is_precise(double mean, double half_width, double precision);
 /* Estimates the number of replications needed to reach `precision`. Returns infinity if the mean is 0. */
 double advice_replications(double mean, double half_width, size_t replications, double precision);

@@ -1,7 +1,7 @@
 /* axis.c - parses lists and ranges of values.
  *
- * A number of a range is a decimal: digits x 10^-places, with its unit apart. Sums are exact; products are, too, up to
- * 17 digits, and rounded to 17 beyond. */
+ * The numbers of a range are stored as decimals (digits x 10^-places), separately from their units. Sums are exact.
+ * Products are rounded to 17 digits. */
 #include "sim/lab/axis.h"
 
 #include <ctype.h>
@@ -94,7 +94,7 @@ static bool decimal_parse(const char *text, struct decimal *out, const char **en
     return digits > 0;
 }
 
-/* The same number with more places. False if it does not fit. */
+/* Extends `d` to `places` decimal places without changing its value. Returns false on overflow. */
 static bool decimal_widen(struct decimal *d, int places) {
     for (; d->places < places; d->places++) {
         if (d->digits >= digits_limit / 10 || d->digits <= -digits_limit / 10) {
@@ -223,7 +223,7 @@ static bool range_check(const struct range *range, const char *text, struct text
     return false;
 }
 
-/* `from`, `to` and `step` are cut out of `text`, which is for messages. */
+/* Parses a range from its three parts. `text` is the whole range, for error messages. */
 static bool range_make(const char *text, const char *from, const char *to, const char *step, struct range *range,
                        struct text *error) {
     struct quantity q[3];
@@ -301,7 +301,8 @@ static bool expand_product(const struct range *range, const char *text, struct a
 
 /* --- lists --- */
 
-/* Cuts the next value off *rest, in place: up to a blank or comma outside of brackets. NULL at the end. */
+/* Cuts the next value off *rest, in place. A value ends at a blank or comma outside brackets. Returns NULL if no
+ * value is left. */
 static char *next_token(char **rest) {
     char *at = *rest;
     while (is_blank(*at) || *at == ',') {
@@ -320,7 +321,7 @@ static char *next_token(char **rest) {
     return token;
 }
 
-/* The step that follows a range: `*2`, `* 2`, or what is glued to its end (`1..8*2`). */
+/* Copies the range's step to `step`. Accepts `1..8 *2`, `1..8 * 2` and `1..8*2`. Returns false if there is no step. */
 static bool take_step(char *to, char **rest, char *step, size_t size) {
     char *glued = strpbrk(to, "*+");
     if (glued != NULL) {

@@ -1,9 +1,8 @@
-/* axis.h - the values of a sweep, as typed: `2pl occ si`, `1..128 *2`, `0..1 +0.1`, `10ms..50ms +10ms`, or a mixture.
+/* axis.h - parses the values of a sweep: `2pl occ si`, `1..128 *2`, `0..1 +0.1`, `10ms..50ms +10ms`, or a mixture.
  *
- * Values are separated by blanks or commas outside of brackets. A range is `FROM..TO +STEP` or `FROM..TO *FACTOR`; it
- * ends at the last value that is not above TO. Its values are computed in decimal, digit by digit, so that the fourth
- * value of `0..1 +0.1` is 0.3. The numbers of a range carry the unit that the values shall have; where units differ
- * (`500us..2ms +500us`), all are counted in the smallest of them. */
+ * Values are separated by blanks or commas outside brackets. A range is `FROM..TO +STEP` or `FROM..TO *FACTOR`. It
+ * ends at the last value that is not above TO. Ranges use decimal arithmetic, so the fourth value of `0..1 +0.1` is
+ * exactly 0.3. If a range mixes units (`500us..2ms +500us`), its values get the smallest unit. */
 #ifndef CCSIM_LAB_AXIS_H
 #define CCSIM_LAB_AXIS_H
 
@@ -17,8 +16,8 @@ enum { AXIS_VALUES_MAX = 1000000 }; /* more values are counted, but not kept */
 
 struct axis_values {
     char **items;
-    size_t count, capacity; /* of the values kept */
-    uint64_t total;         /* of all values, if the range were written out */
+    size_t count, capacity; /* `count` includes only the stored values */
+    uint64_t total;         /* number of values, including those beyond AXIS_VALUES_MAX */
 };
 
 /* Fills the zeroed `values`. Returns false with a message if `text` is not a list of values. */

@@ -1,4 +1,4 @@
-/* caption.c - */
+/* caption.c - finds the starved points in the result files and writes the captions of figures. */
 #include "sim/lab/caption.h"
 
 #include <math.h>
@@ -9,7 +9,7 @@
 #include "sim/lab/table.h"
 #include "workloads/workload.h"
 
-enum { FIRST_AXIS = 2 /* after algorithm and workload */, LINES_MAX = 4, VALUES_MAX = 8 };
+enum { FIRST_AXIS = 2 /* the axis columns follow algorithm and workload */, LINES_MAX = 4, VALUES_MAX = 8 };
 
 void caption_add_change(const char *set, struct text *changes) {
     if (strncasecmp(set, "figure.", strlen("figure.")) != 0 &&
@@ -47,7 +47,8 @@ static bool is_row_of(const struct drawing_data *summary, size_t row, const stru
     return same;
 }
 
-/* 0 if no point matches. Rows are in the order of the points, with gaps, so the search resumes at `*next`. */
+/* Returns the number of terminals at the row's point, or 0 if no point matches. Rows are in the order of the points,
+ * so the search resumes at point `*next`. */
 static double terminals_of(const struct drawing_data *summary, size_t row, const struct experiment *experiment,
                            size_t *next) {
     double terminals = 0;
@@ -126,12 +127,13 @@ struct line {
 struct caption {
     const struct drawing_data *summary;
     VECTOR(size_t) keys; /* the columns that name a curve */
-    size_t along;        /* the axis whose values a line lists; 0: none */
+    size_t along;        /* column of the axis whose values a caption line lists; 0: none */
     struct line lines[LINES_MAX];
     size_t count, omitted;
 };
 
-/* Lines run along the figure's x if that is an axis, otherwise along the innermost axis that varies. */
+/* Chooses the axis whose values a caption line lists: the figure's x if that is an axis, otherwise the innermost
+ * axis that varies. */
 static void choose_columns(struct caption *caption, const struct figure *figure) {
     size_t end = axes_end(caption->summary), x = drawing_column(caption->summary, figure->x);
     for (size_t column = FIRST_AXIS; column < end; column++) {
@@ -151,7 +153,7 @@ static void line_free(struct line *line) {
     text_free(&line->sentence);
 }
 
-/* Finds or starts the line of a row. NULL if the caption is full. */
+/* Returns the caption line for a summary row, and creates it if needed. Returns NULL if the caption is full. */
 static struct line *line_of(struct caption *caption, size_t row, const struct starvation *starvation) {
     struct line wanted = {0};
     drawing_add_label(caption->summary, caption->keys.items, caption->keys.count, row, &wanted.curve);

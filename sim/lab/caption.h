@@ -8,8 +8,8 @@
 /* Adds one KEY=VALUE of --set to the line under a title, unless the key only concerns titles or figures. */
 void caption_add_change(const char *set, struct text *changes);
 
-/* Judges every row of summary.csv; free the array with mem_free. The experiment supplies the number of terminals
- * where that is not a column. It may be NULL. `runs` holds runs.csv and may be empty. */
+/* Checks every row of summary.csv for starvation. Free the returned array with mem_free. `experiment` supplies the
+ * number of terminals if no column does, and may be NULL. `runs` holds runs.csv and may be empty. */
 struct starvation *caption_judge(const struct drawing_data *summary, const struct drawing_data *runs,
                                  const struct experiment *experiment);
 
@@ -17,7 +17,8 @@ struct starvation *caption_judge(const struct drawing_data *summary, const struc
 bool *caption_misleading_rows(const struct figure *figure, const struct drawing_data *data,
                               const struct drawing_data *summary, const struct starvation *judged);
 
-/* Adds one line for each curve and reason, or nothing if no point starved. */
+/* Adds a caption that lists the starved points, with one line for each curve and reason. Adds nothing if no point
+ * starved. */
 void caption_add(const struct figure *figure, const struct drawing_data *summary, const struct starvation *judged,
                  struct text *out);
 

@@ -61,7 +61,7 @@ enum area {
     AREA_FIGURE,    /* [figure NAME] */
     AREA_ALGORITHM, /* the section of an algorithm of the registry */
     AREA_VARIANT,   /* [algorithm NAME] */
-    AREA_PROGRAM,   /* a section in which a workload is written: [table NAME] */
+    AREA_PROGRAM,   /* a section that defines part of a workload, such as [table NAME] */
     AREA_UNKNOWN
 };
 
@@ -76,7 +76,8 @@ extern const struct catalog_section catalog_sections[];
 extern const size_t catalog_section_count;
 const struct catalog_section *catalog_section_of(enum area area);
 
-/* Which kind of section a header names; *name: what follows "figure " or "algorithm ", else NULL. */
+/* Returns the kind of section that the header starts. Sets *name to the NAME of [figure NAME] or [algorithm NAME],
+ * otherwise to NULL. */
 enum area catalog_area(const char *header, const char **name);
 
 /* Returns the workload that defines this kind of section, such as `table NAME`, and sets *section. NULL if none
@@ -101,13 +102,13 @@ struct catalog_names {
 void catalog_add_sections(struct catalog_names *names);
 void catalog_add_algorithms(struct catalog_names *names);
 void catalog_add_workloads(struct catalog_names *names);
-void catalog_add_options(struct catalog_names *names, const struct option_table *options); /* `cpus` */
+void catalog_add_options(struct catalog_names *names, const struct option_table *options); /* adds short keys: `cpus` */
 void catalog_add_keys(struct catalog_names *names, const char *section,
-                      const struct option_table *options); /* `system.cpus` */
+                      const struct option_table *options); /* adds full keys: `system.cpus` */
 void catalog_names_free(struct catalog_names *names);
 
-/* Where an unknown key belongs, as the end of a sentence: "; it belongs to [system]", "; it is an option of the
- * workload bank" or "". */
+/* Adds a hint about a misplaced key to a message, such as "; it belongs to [system]" or "; it is an option of the
+ * workload bank". Adds nothing if no section has the key. */
 void catalog_owner(const char *key, struct text *out);
 
 #endif

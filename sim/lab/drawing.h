@@ -12,7 +12,7 @@
 struct drawing_data {
     char **cells; /* row after row, the header first */
     size_t width, rows;
-    const bool *misleading;        /* by row: the point is marked or left out; NULL: none is */
+    const bool *misleading;        /* true for each row that starvation makes misleading; may be NULL */
     const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
 };
 
@@ -32,7 +32,7 @@ static inline const char *drawing_cell(const struct drawing_data *data, size_t r
 static inline bool drawing_misleads(const struct drawing_data *data, size_t row) {
     return data->misleading != NULL && data->misleading[row];
 }
-/* data->width if there is no such column. */
+/* Returns the index of the named column, or data->width if there is none. */
 size_t drawing_column(const struct drawing_data *data, const char *name);
 bool drawing_varies(const struct drawing_data *data, size_t column);
 /* Returns the value for display: "inf" becomes "unlimited". */
@@ -42,7 +42,7 @@ void drawing_add_quoted(struct text *out, const char *words);
 /* Adds the name of a curve from these columns of one of its rows: "2pl, cpus 4". */
 void drawing_add_label(const struct drawing_data *data, const size_t *columns, size_t count, size_t row,
                        struct text *label);
-/* Add the commands that place wrapped text above or below the graph and make room for it. */
+/* These functions add gnuplot commands that place wrapped text above or below the graph and make room for it. */
 void drawing_add_title(const char *title, const char *changes, struct text *out);
 void drawing_add_caption(const char *caption, struct text *out);
 /* Adds the plot command of a figure without values. */

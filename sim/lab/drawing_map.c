@@ -15,7 +15,7 @@ struct map {
     const struct drawing_data *data;
     size_t x, y, group, value, ci;
     VECTOR(size_t) x_rows, y_rows, groups; /* rows in which a value first appears */
-    bool *wins;                            /* by group: does it win anywhere? */
+    bool *wins;                            /* for each group: whether it wins at least one cell */
 };
 
 /* Returns the index of the first of `rows` that equals `row` in `column`, or `count` if none does. */

@@ -39,7 +39,8 @@ static int add_lines(const char *words, size_t columns, struct text *out) {
     return count;
 }
 
-/* Labels are centred on the picture. gnuplot's own title is centred on the graph, and a wide legend pushes it out. */
+/* Draws the title as a label that is centred on the picture. gnuplot centres its own title on the graph, so a wide
+ * legend would push that title off the picture. */
 void drawing_add_title(const char *title, const char *changes, struct text *out) {
     text_add(out, "set label 1 ");
     double top = 0.96 - 0.05 * add_lines(title, TITLE_COLUMNS, out);

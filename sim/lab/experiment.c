@@ -123,7 +123,8 @@ static void state_facts(struct experiment *plan) {
     };
 }
 
-/* The plan for one of several workloads (NULL: the first); NULL if there are mistakes. */
+/* Builds the plan for the named workload, or for the first if `workload` is NULL. Returns NULL if the input has
+ * mistakes. */
 static struct experiment *load_one(const struct experiment_request *request, const char *workload,
                                    struct text *errors) {
     struct experiment *plan = mem_new(1, sizeof *plan);

@@ -1,9 +1,10 @@
-/* experiment.h - a config file as a plan: a grid of points, each a complete specification of runs.
+/* experiment.h - loads configs as a grid of points. Each point specifies its runs completely.
  *
- * experiment_load reads one or more INI files (later ones add to and replace what earlier ones set), applies --set and
- * --only, and checks every point it can before anything runs: all mistakes are reported at once, each as
- * `file:line: what is wrong; did you mean ...?`. The grid is never expanded in memory: a point is computed from its
- * number when asked for. Axes: the first the outermost; `zip` steps axes together. */
+ * experiment_load reads the INI files, of which later ones override earlier ones. It applies --set and --only, and
+ * validates the settings before anything runs. All mistakes are reported at once, each with its file and line.
+ *
+ * The grid is not stored: a point is computed from its number. The first axis changes least often. Axes that `zip`
+ * joins advance together. */
 #ifndef CCSIM_LAB_EXPERIMENT_H
 #define CCSIM_LAB_EXPERIMENT_H
 
@@ -24,15 +25,15 @@ enum figure_source {
     FIGURE_HISTOGRAMS, /* histograms.csv: the cumulative distribution of a time */
     FIGURE_SOURCES
 };
-extern const char *const figure_sources[]; /* their names, NULL-terminated */
+extern const char *const figure_sources[]; /* the names for enum figure_source, NULL-terminated */
 
 enum figure_kind { FIGURE_CURVES, FIGURE_MAP };
 
 struct figure {
     enum figure_kind kind;
-    char *name, *title; /* title: the experiment's unless given */
+    char *name, *title; /* the title defaults to the experiment's title */
     enum figure_source source;
-    char *x, *y, *group; /* column names of the source; but x of a histogram is its metric. group may be NULL */
+    char *x, *y, *group; /* column names; for a histogram, x names the metric. group may be NULL */
     char *value;         /* the metric that ranks the groups of a map; NULL for curves */
     bool lowest;         /* is the lowest value the best? */
     bool log_x, log_y;
@@ -40,21 +41,21 @@ struct figure {
 };
 
 struct experiment_facts {
-    const char *title, *stem; /* stem of the first config's name: the results folder */
+    const char *title, *stem; /* `stem` is the first config's base name; it names the results folder */
     uint64_t seed;
     int64_t replications;      /* per point; the initial number if `precision` is set */
     int64_t replications_most; /* upper limit; equals `replications` without a precision */
-    double precision;          /* relative half-width; 0: none is asked for */
-    size_t precision_metric;   /* its number in metrics_all */
+    double precision;          /* wanted half-width as a share of the mean; 0: not set */
+    size_t precision_metric;   /* index in metrics_all of the metric that must reach `precision` */
     int64_t batches;           /* 0: none */
     int64_t warmup_ns;         /* or OPTION_AUTO: pilot runs find it (pilot.h) */
     int64_t duration_ns;
     const char *compare; /* baseline algorithm of compare.csv; NULL if it is unset or does not run */
     bool certify;
     bool histograms;  /* write histograms.csv */
-    size_t points;    /* after --only */
+    size_t points;    /* number of points that --only has kept */
     size_t workloads; /* the points of each workload are consecutive */
-    size_t axes;      /* columns between `workload` and `replication`, `algorithm` not among them */
+    size_t axes;      /* number of swept keys, not counting the algorithm and the workload */
     const struct figure *figures;
     size_t figure_count;
 };
@@ -71,14 +72,14 @@ struct experiment_request {
     uint64_t seed;
     void (*note)(const char *lines); /* receives the notes about ambiguous input; may be NULL */
 };
-enum { EXPERIMENT_POINTS_MAX = 1000000 }; /* points x replications; more is refused with the count */
+enum { EXPERIMENT_POINTS_MAX = 1000000 }; /* limit on points x replications; larger experiments are refused */
 
 /* Returns NULL if the input has mistakes. `errors` then has one line for each. */
 struct experiment *experiment_load(const struct experiment_request *request, struct text *errors);
 void experiment_free(struct experiment *experiment);
 const struct experiment_facts *experiment_facts(const struct experiment *experiment);
 
-/* The name of a workload, counted from 0. */
+/* Returns the name of the workload with this index (from 0). */
 const char *experiment_workload(const struct experiment *experiment, size_t number);
 
 /* The key of axis number `axis` as a column name ("system.terminals"). */
@@ -89,7 +90,7 @@ const char *experiment_axis(const struct experiment *experiment, size_t axis);
 struct point {
     size_t number;
     struct run_spec spec;
-    const char *algorithm; /* the name in the config: a variant's own */
+    const char *algorithm; /* the name of the algorithm or variant, as in the config */
     struct text columns;   /* CSV cells of the axes, comma-separated, already quoted; empty if there are none */
     void *algorithm_options, *workload_options;
 };

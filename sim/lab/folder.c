@@ -1,4 +1,4 @@
-/* folder.c - */
+/* folder.c - compares the old and the new manifest, and deletes or sets aside outdated result files. */
 #include "sim/lab/folder.h"
 
 #include <errno.h>
@@ -31,7 +31,8 @@ static const char *string_of(const json_t *value) { return json_is_string(value)
 
 enum action { ACTION_DELETE, ACTION_SET_ASIDE };
 
-/* The name comes from a manifest, so it must not lead out of the folder. */
+/* Deletes a file or sets it aside. The name comes from a manifest, so it is checked: it must not lead out of the
+ * folder. */
 static void clear_file(struct folder *folder, const char *file, enum action action) {
     const char *path = path_of(folder, file);
     if (folder->failed || strchr(file, '/') != NULL || access(path, F_OK) != 0) {

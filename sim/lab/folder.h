@@ -9,8 +9,9 @@
 
 #include "sim/base/text.h"
 
-/* Call this just before the new files get their names. `manifest` is the text of the new manifest, and `summary_path` is
- * the finished new summary. Reports on stderr what was set aside. False with a sentence if a file cannot be moved. */
+/* Clears the folder of outdated files and reports on stderr which were set aside. Call it just before the new files
+ * get their final names. `manifest` is the text of the new manifest, and `summary_path` is the path of the new
+ * summary. Returns false with a message if a file cannot be moved. */
 bool folder_prepare(const char *name, const char *manifest, const char *summary_path, struct text *error);
 
 #endif

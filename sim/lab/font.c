@@ -1,4 +1,4 @@
-/* font.c - */
+/* font.c - finds the characters that no installed font has, and the packages that provide them. */
 #include "sim/lab/font.h"
 
 #include <stdio.h>
@@ -73,7 +73,8 @@ static bool coverage_read(bool *covered) {
     return pclose(list) == 0;
 }
 
-/* Marks each missing character in `covered`, so that it is named only once. */
+/* Returns true if the fonts cover the script. Each missing character is reported and then marked in `covered`, so
+ * that it is reported only once. */
 static bool covers_script(bool *covered, const char *script, struct text *error) {
     struct text packages = {0};
     size_t missing = 0;

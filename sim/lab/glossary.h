@@ -1,6 +1,6 @@
-/* glossary.h - the words that ccsim prints or that users search for, as far as no other table explains them.
+/* glossary.h - explains the terms that ccsim prints or that users search for, unless another help table covers them.
  *
- * To explain another word, add a row to glossary.c. A test checks that every name in `see` has an entry. */
+ * To explain another term, add a row to glossary.c. A test checks that every name in `see` has an entry. */
 #ifndef CCSIM_LAB_GLOSSARY_H
 #define CCSIM_LAB_GLOSSARY_H
 

@@ -20,15 +20,15 @@ struct reader {
     struct ini *ini;
     struct mistakes *mistakes;
     size_t source, line;
-    bool ended;        /* nothing more is read: end of file, or not a text at all */
+    bool ended;        /* reading has stopped: the file has ended or is not text */
     bool continues;    /* the line is indented and continues the previous value */
-    bool has_key;      /* a key was met since the last section header */
+    bool has_key;      /* the current section header has been followed by a key */
     bool expects_call; /* libinih should call the handler for this line */
     bool drops;        /* the key was rejected, so its continuation lines are ignored */
-    size_t column;     /* of the line's value */
+    size_t column;     /* the column at which the line's value starts */
     struct text text;  /* the line, without its comment */
-    struct text value; /* of the last entry, which owns the bytes */
-    int open_brackets; /* in that value; inside brackets, `word =` is not a key */
+    struct text value; /* the value of the last entry; that entry owns the bytes */
+    int open_brackets; /* unclosed brackets in `value`; inside brackets, `word =` is not a key */
 };
 
 static struct place here(const struct reader *reader) {
@@ -37,7 +37,7 @@ static struct place here(const struct reader *reader) {
 
 /* Reads a line that ends with LF, CR LF or CR, and keeps at most LINE_ROOM bytes. Returns false at the end of the file. */
 static bool read_raw_line(FILE *stream, struct text *line) {
-    enum { LINE_ROOM = INI_LINE_BYTES + 8 }; /* a longer line is still too long without its byte order mark */
+    enum { LINE_ROOM = INI_LINE_BYTES + 8 }; /* the extra bytes leave room for a byte order mark */
     text_clear(line);
     text_add_bytes(line, "", 0);
     int byte = getc(stream);
@@ -134,7 +134,7 @@ static bool open_section(struct reader *reader, const char *name, const char *mi
     return mistake == NULL;
 }
 
-/* Takes a section header. Cuts `header` in place. */
+/* Parses a section header and starts the section. Modifies `header`. */
 static bool take_section(struct reader *reader, char *header) {
     char *end = strchr(header, ']');
     if (end == NULL) {

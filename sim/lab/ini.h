@@ -35,7 +35,7 @@ struct ini_pieces {
 };
 
 struct ini_entry {
-    size_t section; /* number of the section header it stands under; a section may have several headers */
+    size_t section; /* index of the header above the entry; a section may have several headers */
     char *key, *value;
     size_t line;
     struct ini_pieces pieces;

@@ -21,7 +21,7 @@ struct journal_header {
     uint64_t build, plan;
     struct shard shard;
     const char *name, *command, *config; /* the experiment's name, command and effective config */
-    const char *columns;                 /* of the outcomes (outcome_columns); "" in journals of version 0.1.0 */
+    const char *columns;                 /* column names of the outcomes (outcome_columns); "" in version 0.1.0 */
 };
 
 /* The place of a run in the file. */
@@ -46,9 +46,9 @@ struct journal {
     char *path;
     const char *content; /* the file at the time of opening, mapped into memory; NULL if empty */
     size_t length;
-    struct journal_header header;          /* the last one found; build 0: there is none */
-    struct text name, command, config;     /* of that header */
-    VECTOR(struct journal_run) runs;       /* ordered by key, then by place */
+    struct journal_header header;          /* the last header in the file; its `build` is 0 if there is none */
+    struct text name, command, config;     /* storage for the strings of `header` */
+    VECTOR(struct journal_run) runs;       /* sorted by key, then by position in the file */
     VECTOR(struct journal_writer) writers; /* one for each header */
     struct text set_aside;                 /* where journal_open moved the previous file; empty if it did not */
     int descriptor;                        /* -1 if the journal is read-only */
@@ -73,7 +73,8 @@ struct journals {
 bool journal_read_folder(const char *folder, const char *except, struct journals *journals, struct text *error);
 
 /* Reads the part file, cuts off a torn last line and opens the file for appending. If the format is unknown, or if
- * `fresh` is set, the file is set aside and a new one is started. Returns false with a message on failure. Close it in any case. */
+ * `fresh` is set, the file is set aside and a new one is started. Returns false with a message on failure. Close the
+ * journal even after a failure. */
 bool journal_open(struct journal *journal, const char *path, const struct journal_header *header, bool fresh,
                   struct text *error);
 
@@ -82,7 +83,7 @@ bool journal_open(struct journal *journal, const char *path, const struct journa
 bool journal_find(const struct journal *journal, uint64_t key, size_t skip, struct journal_entry *entry);
 void journal_entry_free(struct journal_entry *entry);
 
-/* Appends a run. False with errno set. */
+/* Appends a run. On failure, returns false and sets errno. */
 bool journal_add(struct journal *journal, uint64_t key, const char *revision, const char *outcome, size_t length);
 
 /* Removes the file if journal_open created it. Call it only if no run was added. */

@@ -138,7 +138,8 @@ static enum lab_exit table_print(struct lab *lab) {
     printf("\n");
     print_narrower(lab);
     print_files(lab);
-    int error = fflush(stdout) != 0 ? errno : 0; /* first, so that the warnings follow the table in a shared log */
+    /* Flush the table first, so that the warnings follow it if both streams go to one log. */
+    int error = fflush(stdout) != 0 ? errno : 0;
     advice_print(&lab->results.advice, lab->experiment, stderr);
     if (error != 0 && error != EPIPE) {
         fprintf(stderr, "ccsim: standard output: %s; the files are in %s\n", strerror(error), lab->folder);

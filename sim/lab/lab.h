@@ -11,8 +11,8 @@
 
 extern const char lab_version[];
 
-/* Exit codes of the program, see docs and `ccsim --help`. When several apply: interrupted, then incomplete, then
- * broken, then usage. */
+/* The program's exit codes (see `ccsim --help`). If several apply, the first of these wins: interrupted, incomplete,
+ * broken, usage. */
 enum lab_exit { LAB_DONE = 0, LAB_BROKEN = 1, LAB_USAGE = 2, LAB_INCOMPLETE = 3, LAB_INTERRUPTED = 130 };
 
 struct lab_request {
@@ -21,11 +21,11 @@ struct lab_request {
     int64_t only_replication; /* 0: all */
     struct shard shard;       /* count 0: the whole experiment */
     bool fresh;               /* ignore stored runs */
-    bool quiet;               /* neither progress nor table */
+    bool quiet;               /* print neither the progress nor the table */
     bool plot;                /* draw the figures */
     const char *command;      /* as typed, without --only, -o and -j: the start of replay commands */
     const char *again;        /* the command to suggest after a failure; NULL: built from `command` */
-    const char *history;      /* NULL, or the file to which the only run's history goes */
+    const char *history;      /* the file for --history, which needs a single run; may be NULL */
     const char *selection;    /* the --only arguments, a blank before each; "" if there are none */
 };
 

@@ -90,7 +90,8 @@ bool lab_keep(struct lab *lab, size_t point, uint64_t key, const char *bytes, si
     return true;
 }
 
-/* The number of replications depends on this metric, so a run without it must be computed again. */
+/* Returns true if a stored run lacks the metric `precision_of`. The number of replications depends on that metric,
+ * so the run must be computed again. */
 static bool lacks_precision_metric(const struct lab *lab, const struct outcome *outcome, const char *columns) {
     if (lab->values == NULL) {
         return false;
@@ -138,7 +139,7 @@ static void count_unusable(struct lab_stored *stored, const char *path, const ch
 
 bool lab_find(struct lab *lab, size_t point, uint64_t key, struct text *found, struct outcome *outcome) {
     struct journal_entry entry = {0};
-    const struct journal *source = NULL; /* of `entry` */
+    const struct journal *source = NULL; /* the journal that holds `entry` */
     bool usable = false;
     for (size_t i = 0; i <= lab->others.count && !usable; i++) {
         const struct journal *journal = i == 0 ? &lab->journal : &lab->others.items[i - 1];

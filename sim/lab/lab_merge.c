@@ -19,7 +19,8 @@ static struct experiment *load(const struct journal_header *header) {
     return experiment;
 }
 
-/* The digest of the config as this program writes it, or 0. Another version may list other options with their defaults. */
+/* Returns the digest of the header's config, or 0 if it cannot be loaded. The config is loaded and printed again
+ * first, because another version may have listed a different set of default options. */
 static uint64_t plan_of(const struct journal_header *header) {
     struct experiment *experiment = load(header);
     if (experiment == NULL) {
@@ -75,8 +76,8 @@ static void report_no_parts(const char *folder) {
     fprintf(stderr, "ccsim: %s: there is no part file in it; `ccsim run --shard K/N` writes them\n", folder);
 }
 
-/* Sets `*bare` to a folder without part files, if there is one. Its shard may have had nothing to do, so such a folder is
- * an error only if runs are missing. */
+/* Reads the part files of all folders. Sets `*bare` to a folder without part files, if there is one. Its shard may
+ * have had nothing to do, so such a folder is an error only if runs are missing. */
 static bool read_parts(const struct merge_request *request, struct journals *parts, const char **bare) {
     struct text error = {0};
     bool good = true;

@@ -22,7 +22,7 @@ struct lab_point {
     bool is_mine;             /* this shard computes runs of the point */
     bool has_pilot;
     struct pilot pilot;
-    char *revision; /* of its runs (revision.h); NULL until it is needed */
+    char *revision; /* the revision of the point's runs (revision.h); NULL until it is needed */
 };
 
 /* Facts about reused and rejected stored runs, for lab_report_stored. */
@@ -30,7 +30,7 @@ struct lab_stored {
     size_t foreign, unusable;   /* runs of another build that were used; runs that were not used */
     struct text reason;         /* why the first unusable run was not used */
     VECTOR(const char *) paths; /* the journals with unusable runs */
-    struct text lacking;        /* columns that used runs lack (outcome_convert) */
+    struct text lacking;        /* columns that are missing from reused runs (outcome_convert) */
 };
 
 struct lab {
@@ -38,11 +38,11 @@ struct lab {
     const struct experiment_facts *facts;
     const struct lab_request *request;
     const char *folder;
-    char *workload;         /* name */
+    char *workload;         /* the names of the workloads, separated by commas */
     struct results results; /* not opened by a shard */
     struct journal journal; /* receives the finished runs */
     struct journals others; /* further journals to search for stored runs */
-    struct text columns;    /* outcome_columns */
+    struct text columns;    /* this program's column names, from outcome_columns */
     struct lab_stored stored;
     struct {
         size_t *items;
@@ -111,7 +111,7 @@ void lab_report_stored(const struct lab *lab);
 
 /* --- lab_rounds.c: warmup = auto, precision --- */
 
-/* Are points dealt to the shards, rather than jobs? */
+/* Returns true if shards are assigned whole points instead of single jobs. */
 bool lab_deals_points(const struct lab *lab);
 uint32_t *lab_deal(const struct lab *lab, uint32_t count);
 uint32_t lab_shard_of(const struct lab *lab, const uint32_t *shards, size_t job);

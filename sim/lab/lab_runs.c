@@ -142,7 +142,7 @@ static void simulate(void *context, size_t number, struct text *out) {
     text_free(&replay);
 }
 
-/* --- in the caller --- */
+/* --- in the parent process --- */
 
 /* Starts a message with `ccsim: algorithm=occ replication=2: `. Returns false after MESSAGES_MOST messages. */
 static bool message_begin(struct lab *lab, size_t job) {

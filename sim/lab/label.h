@@ -1,5 +1,5 @@
-/* label.h - what a column of a result file is called where people read it: `response_p99_ms` is "response p99 (ms)",
- * `system.think_time` is "think time (ms)". Units come from the tables of metrics and options. */
+/* label.h - display names of result columns. `response_p99_ms` becomes "response p99 (ms)", and `system.think_time`
+ * becomes "think time (ms)". Units come from the tables of metrics and options. */
 #ifndef CCSIM_LAB_LABEL_H
 #define CCSIM_LAB_LABEL_H
 
@@ -11,7 +11,7 @@ const char *label_unit(const char *column, const char *workload);
 
 void label_add(const char *column, const char *workload, struct text *out);
 
-/* The axis without its section. */
+/* Returns the key without its section: `system.cpus` becomes `cpus`. */
 const char *label_short(const char *column);
 /* The short name, or the whole name if another key in the header has the same short name. */
 const char *label_distinct(const char *column, char *const *header, size_t count);

@@ -13,7 +13,7 @@
 
 struct manifest {
     const struct experiment *experiment;
-    const char *workload, *command;           /* the command that replays it */
+    const char *workload, *command;           /* `command` repeats the experiment */
     size_t runs, runs_finished, runs_refused; /* refused: stopped by the simulator, reproducibly */
     bool tables[OUTCOME_TABLES];              /* which of the per-run CSV files exist */
     bool compared;                            /* compare.csv exists */

@@ -1,6 +1,8 @@
-/* metrics.h - every metric, declared once: column name with its unit, help, how it is computed from a run's raw
- * counts. The table gives the CSV header, docs/METRICS.md and `ccsim list metrics`. A metric that is not defined for a
- * run is not-a-number: an empty cell. */
+/* metrics.h - the table of all metrics. Each has a column name, a unit, a help text and a function that computes it
+ * from a run's counters.
+ *
+ * The CSV header, docs/METRICS.md and `ccsim list metrics` come from this table. A metric that is undefined for a
+ * run is NaN and is written as an empty cell. */
 #ifndef CCSIM_LAB_METRICS_H
 #define CCSIM_LAB_METRICS_H
 
@@ -11,7 +13,7 @@
 #include "sim/exec/run.h"
 
 struct metric {
-    const char *name; /* column */
+    const char *name; /* the CSV column name */
     const char *unit; /* for axis labels: "commits/s", "ms", "" */
     const char *help;
     double (*get)(const struct run_result *result, int argument);

@@ -1,5 +1,5 @@
-/* mistakes.c - sorting is by insertion: a config has few mistakes, and equal places keep their
- * order. */
+/* mistakes.c - collects and sorts mistakes. Insertion sort is fast enough here, and it keeps mistakes at the same
+ * position in their order. */
 #include "sim/lab/mistakes.h"
 
 #include <stdarg.h>
@@ -9,7 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/memory.h"
 
-/* Further mistakes are dropped. */
+/* Mistakes beyond this number are not recorded. */
 enum { MISTAKES_MAX = 1000 };
 
 void mistakes_add(struct mistakes *mistakes, struct place place, const char *format, ...) {

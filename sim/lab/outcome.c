@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Another version may have stored fewer or more tables. The sentence is always the last part. */
+/* Another version may have stored fewer or more tables. The message is always the last part of an outcome. */
 enum { PARTS_MOST = 32 };
 
 void outcome_add(const struct outcome *outcome, struct text *out) {
@@ -19,7 +19,7 @@ void outcome_add(const struct outcome *outcome, struct text *out) {
     text_add_bytes(out, outcome->sentence.bytes, outcome->sentence.length);
 }
 
-/* Takes `word` off the front. */
+/* If the text at `*at` starts with `word`, skips the word and returns true. */
 static bool take_word(const char **at, const char *end, const char *word) {
     size_t length = strlen(word);
     bool found = (size_t)(end - *at) > length && memcmp(*at, word, length) == 0;

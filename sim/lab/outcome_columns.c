@@ -80,7 +80,8 @@ static bool is_listed(const struct text *lacking, const char *column) {
     return false;
 }
 
-/* A version that did not know an abort reason never aborted for that reason. */
+/* Returns the value for a column that a stored run lacks. An abort count is 0, because a version without that abort
+ * reason never used it. Other columns stay empty and are added to `lacking`. */
 static const char *missing_cell(const char *column, struct text *lacking) {
     if (strncmp(column, "aborts_", strlen("aborts_")) == 0) {
         return "0";

@@ -23,7 +23,7 @@ static char *joined(const char *folder, const char *name, const char *suffix) {
 
 bool outfile_open(struct outfile *file, const char *folder, const char *name) {
     *file = (struct outfile){.path = joined(folder, name, ""), .temporary = joined(folder, name, ".tmp")};
-    unlink(file->temporary); /* a killed process may have left it */
+    unlink(file->temporary); /* a killed process may have left this file behind */
     file->descriptor = open(file->temporary, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (file->descriptor < 0) {
         file->error = errno;
@@ -160,7 +160,7 @@ bool outfile_make_folder(const char *folder, bool *created) {
     return failure == 0;
 }
 
-/* mkdir fails if the folder exists, so two processes never get the same number. */
+/* Creates the next free folder set-aside/N. mkdir fails if the folder exists, so two processes never get the same N. */
 static bool make_place(const char *folder, int length, struct text *place) {
     text_add(place, "%.*s/set-aside", length, folder);
     bool made = mkdir(text_string(place), FOLDER_MODE) == 0 || errno == EEXIST;

@@ -12,12 +12,12 @@
 struct outfile {
     char *path, *temporary; /* NULL: not open */
     int descriptor;
-    uint64_t size; /* bytes written, what is still in the buffer included */
+    uint64_t size; /* bytes written, including those still in the buffer */
     struct text buffer;
     int error; /* errno of the first failure; later writes do nothing */
 };
 
-/* False if it cannot be created; the reason is in `error`. */
+/* Creates the file under a temporary name. On failure, returns false and sets file->error. */
 bool outfile_open(struct outfile *file, const char *folder, const char *name);
 bool outfile_write(struct outfile *file, const char *bytes, size_t count);
 
@@ -27,7 +27,7 @@ bool outfile_read(struct outfile *file, uint64_t offset, char *bytes, size_t cou
 /* Forces the content to disk, still under the temporary name. */
 bool outfile_finish(struct outfile *file);
 
-/* After outfile_finish: gives the file its name. The folder's entry is forced to disk too. */
+/* Gives the file its final name and forces the folder to disk. Call outfile_finish first. */
 bool outfile_commit(struct outfile *file);
 
 /* Changes the name that outfile_commit will give the file. It must be on the same file system. */
@@ -40,14 +40,14 @@ void outfile_close(struct outfile *file);
  * the workers of a killed ccsim exit. */
 bool outfile_lock(int descriptor);
 
-/* Makes the folder and those above it. `created` says whether the last one is new. False with errno set on failure. */
+/* Creates the folder and its parents. Sets *created if the folder is new. On failure, returns false and sets errno. */
 bool outfile_make_folder(const char *folder, bool *created);
 
-/* Moves FOLDER/NAME into the folder `place`. If `place` is empty, a new folder FOLDER/set-aside/N is created first and
- * stored there. False with errno set. */
+/* Moves the file FOLDER/NAME into the folder that `place` names. If `place` is an empty text, creates
+ * FOLDER/set-aside/N first and stores that path in `place`. On failure, returns false and sets errno. */
 bool outfile_set_aside(const char *path, struct text *place);
 
-/* The whole file, terminated, to be freed with mem_free; NULL with errno set on failure. */
+/* Returns the file's content as a string. Free it with mem_free. On failure, returns NULL and sets errno. */
 char *outfile_load(const char *path);
 
 #endif

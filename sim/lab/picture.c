@@ -96,7 +96,7 @@ static void execute(enum picture_program program, const char *script, const char
     }
 }
 
-/* Runs the script in its folder; the exit status, or -1. */
+/* Runs the script in its folder. Returns the program's exit status, or -1 on failure. */
 static int run(enum picture_program program, const char *folder, const char *script, const char *format,
                const char *temporary) {
     fflush(NULL);
@@ -125,7 +125,7 @@ static bool is_whole(const char *path, const char *format) {
     return good && memmem(tail, TAIL, ending, strlen(ending)) != NULL;
 }
 
-/* SVG needs no fonts here: it stores text as text, and the viewer draws it. */
+/* Checks that the installed fonts cover the picture's text. SVG always passes, because the viewer draws its text. */
 static bool has_fonts(enum picture_program program, const char *folder, const char *name, const char *format,
                       const char *again) {
     if (strcmp(format, "svg") == 0) {

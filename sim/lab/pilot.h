@@ -24,7 +24,7 @@
 enum { PILOT_PIECES = 1000, PILOT_BATCH = 5, PILOT_RUNS = 3, PILOT_LENGTHS = 3 };
 
 struct pilot {
-    int64_t warmup_ns, length_ns; /* length: of the longest pilot that ran */
+    int64_t warmup_ns, length_ns; /* length_ns is the duration of the longest pilot that ran */
     bool settled;
 };
 

@@ -38,19 +38,18 @@ struct variant {
 
 /* The option to which a full key refers. */
 struct target {
-    const char *section;         /* for AREA_PROGRAM, a header such as "transaction transfer"; else NULL */
-    enum area area;              /* of the option: SYSTEM, COST, RESTART, WORKLOAD, PROGRAM, EXPERIMENT or
-                                    ALGORITHM */
+    const char *section; /* for AREA_PROGRAM, a header such as "transaction transfer"; else NULL */
+    enum area area;      /* the option's area: SYSTEM, COST, RESTART, WORKLOAD, PROGRAM, EXPERIMENT or ALGORITHM */
     const struct option *option; /* NULL: an option of a workload or algorithm that is itself unknown */
-    const char *scope;           /* the section of the one algorithm that it concerns; NULL: all */
+    const char *scope;           /* the algorithm section to which the key is limited; NULL: no limit */
 };
 
 struct axis {
     char *key;            /* column name */
-    struct target target; /* of `algorithm`: AREA_EXPERIMENT */
+    struct target target; /* the swept option; the algorithm axis has AREA_EXPERIMENT */
     const char *text;     /* as typed */
     struct axis_values values;
-    bool *keeps;     /* by value: does --only keep it? */
+    bool *keeps;     /* for each value: whether --only keeps it */
     bool restricted; /* did --only name the axis? */
     struct place place;
 };
@@ -69,11 +68,11 @@ struct dimension {
 struct candidate {
     const char *name;
     const struct cc_ops *ops;
-    const char *own_section;     /* the algorithm's: "2pl" */
+    const char *own_section;     /* the algorithm's section, such as "2pl" */
     const char *variant_section; /* "algorithm NAME"; NULL: no variant */
     bool levels_reported;        /* its unsupported isolation levels have been reported */
     struct run_spec spec;
-    void *algorithm_options, *workload_options; /* NULL: it has none */
+    void *algorithm_options, *workload_options; /* NULL if the algorithm or workload has no options */
 };
 
 struct experiment {
@@ -83,7 +82,7 @@ struct experiment {
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
     struct mistakes mistakes;
-    struct mistakes notes; /* about valid input that the user may have meant differently */
+    struct mistakes notes; /* notes on valid input that the user may have meant differently */
     bool malformed;        /* a syntax error may have dropped lines, so missing keys are not reported */
     struct {
         struct setting *items;
@@ -108,7 +107,7 @@ struct experiment {
         struct experiment **items;
         size_t count, capacity;
     } others;                /* the plans of the remaining workloads */
-    const char *alternative; /* the key (terminals or arrival_rate) that --set of the other one removed */
+    const char *alternative; /* the key that --set removed when it switched between terminals and arrival_rate */
     struct {
         struct axis *items;
         size_t count, capacity;
@@ -154,7 +153,8 @@ struct place plan_whole(void); /* the place for mistakes without a line: the fir
 
 /* --- plan_set.c: --set and --seed --- */
 
-/* Applies either the --set of workload.name or all others. The workload comes first, because the keys depend on it. */
+/* Applies only --set workload.name if `names_workload` is set, otherwise all other --set arguments. The workload
+ * must be set first, because it determines which keys exist. */
 void plan_take_sets(struct experiment *plan, const struct experiment_request *request, bool names_workload);
 void plan_take_seed(struct experiment *plan, const struct experiment_request *request);
 
@@ -163,11 +163,12 @@ void plan_take_seed(struct experiment *plan, const struct experiment_request *re
 /* Convert ccsim's own words to lower case, in place. For a full key, `section` is "". */
 void plan_fold_header(char *header);
 void plan_fold_key(const struct experiment *plan, const char *section, char *key, const char *value);
-/* Returns a copy of a list of names in the standard spelling. The plan's variants keep their case; it may be NULL. */
+/* Returns a copy of a list of names in the standard spelling. Names of variants keep their case. `plan` may be NULL. */
 char *plan_fold_names(const struct experiment *plan, const char *names);
-/* Rewrites the value if it names algorithms, workloads, metrics or keys. */
+/* Converts the value to its standard spelling if it names algorithms, workloads, metrics or keys. */
 void plan_spell_names(const struct experiment *plan, struct setting *setting);
-/* Rewrites all other values. The workload and the variants must be known. */
+/* Converts the values that plan_spell_names skips to their standard spelling. The workload and the variants must be
+ * known. */
 void plan_spell_values(struct experiment *plan);
 
 /* --- plan_list.c: lists and decimal commas --- */
@@ -209,11 +210,11 @@ const struct axis *plan_find_axis(const struct experiment *plan, const char *key
 /* --- plan_point.c: candidates and points --- */
 
 void plan_make_candidates(struct experiment *plan);
-/* Does the axis concern the candidate? */
+/* Returns true if the axis applies to the candidate's algorithm. */
 bool plan_axis_holds(const struct experiment *plan, const struct axis *axis, const struct candidate *candidate);
 /* Returns the setting of a full key in the candidate's variant or algorithm section, or NULL. */
 const struct setting *plan_override(const struct experiment *plan, const struct candidate *candidate, const char *key);
-/* The setting that holds for the candidate, or NULL: the default. Axes are not looked at. */
+/* Returns the setting that applies to the candidate, or NULL if the default applies. Ignores the axes. */
 const struct setting *plan_setting(const struct experiment *plan, const struct candidate *candidate, enum area area,
                                    const struct option *option);
 

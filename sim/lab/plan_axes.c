@@ -213,7 +213,7 @@ static void unknown_axis(struct experiment *plan, struct place place, const char
     catalog_names_free(&names);
 }
 
-/* Puts the axis of that key into the zip's dimension. */
+/* Adds the axis named `key` to the dimension of the zipped axes. */
 static void zip_axis(struct experiment *plan, const struct setting *zip, struct dimension *dimension, const char *key) {
     const struct axis *axis = plan_find_axis(plan, key);
     if (axis == NULL) {
@@ -393,7 +393,7 @@ static void keep_positions(struct experiment *plan, struct dimension *dimension)
     }
 }
 
-/* --- the count --- */
+/* --- counting the points --- */
 
 static uint64_t multiply(uint64_t a, uint64_t b) { return b != 0 && a > UINT64_MAX / b ? UINT64_MAX : a * b; }
 

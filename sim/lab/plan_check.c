@@ -18,7 +18,7 @@ const struct variant *plan_variant(const struct experiment *plan, const char *na
 }
 
 bool plan_value_fits(const struct option *option, const char *value, struct text *error) {
-    /* Parse into scratch space. The option's offset is reset, because its own struct is not there. */
+    /* Parse into scratch space. It holds only this value, so the copy of the option gets the offset 0. */
     struct option alone = *option;
     alone.offset = 0;
     union option_any any;
@@ -181,7 +181,7 @@ const struct option *plan_option_of(const struct experiment *plan, const struct 
     return option;
 }
 
-/* Checks that workload.name names a workload. Its type allows any text. */
+/* Checks that workload.name names a workload. Parsing does not check this, because the option accepts any text. */
 static void check_served(const struct setting *setting, const struct option *option, struct text *error) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
@@ -213,7 +213,7 @@ static void check_setting(struct experiment *plan, const struct setting *setting
 
 /* --- what is missing --- */
 
-/* The place of a section, or of the first file if it is not there. */
+/* Returns the position of the section's header. If the section is missing, returns the first file as a whole. */
 static struct place section_place(const struct experiment *plan, const char *header, bool *found) {
     for (size_t i = 0; i < plan->sections.count; i++) {
         if (strcmp(plan->sections.items[i].header, header) == 0) {

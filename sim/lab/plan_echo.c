@@ -11,7 +11,7 @@
 
 enum { KEY_WIDTH = 14, LINE_WIDTH = 110 };
 
-/* The value, broken at blanks into indented lines. */
+/* Adds the value, wrapped at blanks into indented lines. */
 static void add_wrapped(struct text *out, const char *value, size_t column) {
     while (*value != '\0') {
         size_t word = strcspn(value, " ");
@@ -27,7 +27,8 @@ static void add_wrapped(struct text *out, const char *value, size_t column) {
     text_add(out, "\n");
 }
 
-/* Whether reading the bare value again would remove a comment or quotes from it. */
+/* Returns true if the value needs quotes, because the config reader would otherwise strip a comment or quotes from
+ * it. */
 static bool needs_quotes(const char *value) {
     return value[0] == ';' || strstr(value, " ;") != NULL || strstr(value, "\t;") != NULL ||
            (value[0] != '\0' && spelling_quoted_length(value) == strlen(value));
@@ -109,7 +110,7 @@ static bool algorithm_is_swept(const struct experiment *plan) { return plan_find
 /* Adds [experiment]. It lists the algorithms unless [sweep] does. */
 static void add_experiment(const struct experiment *plan, struct text *out) {
     struct option_table before = experiment_options, behind = experiment_options;
-    before.count = 1; /* title */
+    before.count = 1; /* only `title` comes before `algorithm` */
     behind.options += 2;
     behind.count -= 2;
     add_header("experiment", out);
@@ -147,7 +148,7 @@ static void add_given(const struct experiment *plan, const char *section, struct
     }
 }
 
-/* The sections in which the workload is written. */
+/* Adds the sections that define the workload, such as [table NAME]. */
 static void add_program(const struct experiment *plan, struct text *out) {
     for (size_t i = 0; i < plan->sections.count; i++) {
         if (plan->sections.items[i].area == AREA_PROGRAM) {

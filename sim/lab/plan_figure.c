@@ -1,4 +1,4 @@
-/* plan_figure.c - [figure NAME]: which columns are drawn against which. */
+/* plan_figure.c - validates the [figure NAME] sections and builds the figures' descriptions. */
 #include <stdio.h>
 #include <string.h>
 
@@ -13,7 +13,7 @@ enum { SUGGESTION_BYTES = 160 };
 /* The columns that a figure's x, y, group or value may name. */
 struct column_kind {
     bool axes, metrics, pieces; /* allow sweep axes, metrics, columns of series.csv except time_s */
-    const char *const *others;  /* NULL-terminated, or NULL */
+    const char *const *others;  /* further allowed names, NULL-terminated; may be NULL */
     const char *what;
 };
 

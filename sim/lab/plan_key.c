@@ -1,6 +1,8 @@
-/* plan_key.c - the identity of a run: a digest of the algorithm, the workload and every option of both, of the system, the
- * prices and the restart policy, the times, the seed and the replication. Labels (titles, names of variants, figures) and the
- * rest of the grid have no part in it. */
+/* plan_key.c - computes the key that identifies a run.
+ *
+ * The key is a digest of the algorithm and the workload with their options, the system, the costs, the restart
+ * policy, the times, the seed and the replication. Titles, names of variants, figures and the other points of the
+ * grid do not affect it. */
 #include "sim/base/digest.h"
 #include "sim/base/memory.h"
 #include "sim/lab/plan.h"

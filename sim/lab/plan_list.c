@@ -23,7 +23,7 @@ bool plan_list_fits(const struct option *option, const char *text) {
     return fits;
 }
 
-/* Whether a word outside of brackets is digits, a comma, digits and a unit, and has no other comma inside. */
+/* Returns true if the text has a word like `0,5ms` outside brackets: digits, a single comma, digits and a unit. */
 static bool has_comma_before_unit(const char *text) {
     int depth = 0;
     for (const char *at = text; *at != '\0'; at++) {
@@ -70,7 +70,8 @@ void plan_note_commas(struct experiment *plan, const struct option *option, cons
     text_free(&error);
 }
 
-/* A profile has blanks and commas of its own. Its second word is a duration. */
+/* Returns true if the words form one profile of arrival rates rather than a list. A profile's second word is a
+ * duration. */
 static bool is_profile(const struct option *option, const struct axis_values *words) {
     int64_t duration_ns;
     return option->type == OPTION_PROFILE && text_parse_duration(words->items[1], &duration_ns);

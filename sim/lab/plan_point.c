@@ -13,7 +13,7 @@
 static const enum area run_areas[] = {AREA_SYSTEM, AREA_COST, AREA_RESTART, AREA_WORKLOAD, AREA_ALGORITHM};
 enum { RUN_AREAS = sizeof run_areas / sizeof run_areas[0] };
 
-/* --- which value holds --- */
+/* --- precedence of settings --- */
 
 /* Finds an option in an algorithm's section. The algorithm's options appear there by name, other options by full
  * key. */
@@ -99,7 +99,7 @@ static void check_overrides(struct experiment *plan, const struct axis *axis) {
     }
 }
 
-/* An axis that concerns no algorithm of the experiment would run the same points again and again. */
+/* Reports an axis that applies to none of the experiment's algorithms. All its values would give the same runs. */
 static void check_concerns(struct experiment *plan, const struct axis *axis) {
     bool concerns = axis->target.scope == NULL || axis->target.option == NULL;
     for (size_t i = 0; i < plan->candidates.count && !concerns; i++) {

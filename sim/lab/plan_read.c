@@ -115,7 +115,7 @@ static struct ini read_file(struct experiment *plan, const struct experiment_req
     return ini;
 }
 
-/* The sections of all files come first, because a key may name a variant that a later file defines. */
+/* Reads the sections of all files before any keys, because a key may name a variant that a later file defines. */
 static void read_files(struct experiment *plan, const struct experiment_request *request) {
     struct ini *files = mem_new(request->file_count, sizeof *files);
     for (size_t source = 0; source < request->file_count; source++) {
@@ -148,7 +148,7 @@ bool target_may_differ(const struct target *target) {
     }
 }
 
-/* Every full key there is, for suggestions. */
+/* Adds all valid full keys as candidates for "did you mean". */
 static void add_all_keys(const struct experiment *plan, struct catalog_names *names) {
     vector_push(names, "algorithm");
     for (size_t i = 0; i < catalog_section_count; i++) {

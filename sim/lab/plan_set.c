@@ -8,7 +8,8 @@
 #include "sim/base/spelling.h"
 #include "sim/lab/plan.h"
 
-/* Where the key stands in a file: `section` and `key` point into `full` or to what outlives it. */
+/* Splits a full key into the section and the key that a config file would use. The results are not copies. They stay
+ * valid as long as `full` does. */
 static void split_key(const struct target *target, const char *full, const char **section, const char **key) {
     const char *dot = target->section != NULL && target->scope == NULL ? strrchr(full, '.') : strchr(full, '.');
     *section = target->scope != NULL     ? target->scope
@@ -17,7 +18,7 @@ static void split_key(const struct target *target, const char *full, const char 
     *key = dot != NULL ? dot + 1 : full;
 }
 
-/* terminals and arrival_rate exclude each other: --set of one takes the other away. */
+/* terminals and arrival_rate exclude each other, so a --set of one removes the other. */
 static void drop_alternative(struct experiment *plan, const char *key) {
     static const char *const pair[2] = {"system.terminals", "system.arrival_rate"};
     const char *other = strcmp(key, pair[0]) == 0 ? pair[1] : strcmp(key, pair[1]) == 0 ? pair[0] : NULL;
@@ -84,7 +85,7 @@ static void set_key(struct experiment *plan, const char *full, const char *value
     drop_alternative(plan, full);
 }
 
-/* What a config could not hold either. */
+/* Rejects a --set value that a config file could not hold: one with a control character or the start of a comment. */
 static bool set_is_sound(const char *value, struct text *error) {
     bool is_quoted = spelling_quoted_length(value) == strlen(value);
     for (const char *at = value; *at != '\0'; at++) {
@@ -100,7 +101,7 @@ static bool set_is_sound(const char *value, struct text *error) {
     return true;
 }
 
-/* `set` is cut in place. */
+/* Applies one --set KEY=VALUE. Modifies the string `set`. */
 static void take_set(struct experiment *plan, char *set, struct place place, bool names_workload) {
     struct text error = {0};
     char *equals = strchr(set, '=');

@@ -54,7 +54,8 @@ static void check_names(struct experiment *plan, struct place place) {
     }
 }
 
-/* [workload NAME] of the plan's own workload is read as [workload], with precedence; those of the others are dropped. */
+/* Merges [workload NAME] of the workload `own` into [workload], overriding its keys. Drops the sections of other
+ * workloads. */
 static void merge_sections(struct experiment *plan, const char *own) {
     for (size_t i = plan->settings.count; i-- > 0;) {
         struct setting *setting = &plan->settings.items[i];

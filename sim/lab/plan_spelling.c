@@ -49,7 +49,7 @@ void plan_fold_header(char *header) {
     }
 }
 
-/* Whether the header of such a section has a name, as in [figure NAME]. */
+/* Returns true if a header that starts with `word` includes a name, as [figure NAME] does. */
 static bool takes_name(const char *word, size_t length) {
     struct text header = {0};
     const char *name;
@@ -59,7 +59,7 @@ static bool takes_name(const char *word, size_t length) {
     return area == AREA_FIGURE || area == AREA_PROGRAM;
 }
 
-/* In a section such as [invariant], the user names the keys. */
+/* Returns true if the key is a name that the user chose, as in [invariant]. */
 static bool is_users_key(const char *section, const char *key, const char *value) {
     const struct workload_section *kind;
     const struct workload_ops *workload = catalog_program(section, &kind);
@@ -137,7 +137,7 @@ static void replace_value(struct setting *setting, char *value) {
 
 enum value_kind { VALUE_OTHER, VALUE_NAMES, VALUE_ALGORITHMS, VALUE_KEY, VALUE_KEYS };
 
-/* The options of type text whose values are not free text. */
+/* Classifies the setting's value. The table lists the text options that do not hold free text. */
 static enum value_kind kind_of(const struct setting *setting) {
     static const struct {
         const char *key;
@@ -178,7 +178,8 @@ void plan_spell_names(const struct experiment *plan, struct setting *setting) {
     }
 }
 
-/* Keeps the positions of the value's pieces right, because messages about a program give line and column. */
+/* Removes the quotes around a value. Adjusts the positions of its pieces, so that errors get the right line and
+ * column. */
 static void unquote(struct setting *setting) {
     char *inner = spelling_unquoted(setting->value);
     size_t shift = (size_t)(strstr(setting->value, inner) - setting->value);

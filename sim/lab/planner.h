@@ -24,7 +24,8 @@
 #include "sim/lab/lab.h"
 
 enum planner_variable { PLANNER_ARRIVAL_RATE, PLANNER_TERMINALS, PLANNER_MPL, PLANNER_CPUS, PLANNER_VARIABLES };
-extern const char *const planner_keys[PLANNER_VARIABLES]; /* "system.arrival_rate" */
+/* the full key of each variable, such as "system.arrival_rate" */
+extern const char *const planner_keys[PLANNER_VARIABLES];
 
 /* `METRIC < VALUE`, or with <=, > or >=. VALUE is a number in the metric's unit, or has a unit: 50ms, 5%, 100/s. */
 struct planner_objective {
@@ -42,14 +43,14 @@ struct planner_request {
     enum planner_variable vary;
     const struct planner_objective *objectives;
     size_t objective_count;
-    double from, to; /* bounds of the search; 0: the planner's own */
+    double from, to; /* bounds of the search; 0: the default bound */
     int workers;     /* 0: one per processor */
     bool quiet, json;
-    const char *command; /* `ccsim run` and what is needed to replay a run, without --only */
+    const char *command; /* the start of a `ccsim run` command that replays a run, without --only */
 };
 
-/* Prints the answer on stdout, messages on stderr. LAB_DONE if there is an answer, "nothing meets the objectives"
- * included. */
+/* Runs the search and prints the answer on stdout and messages on stderr. Returns LAB_DONE if there is an answer,
+ * even if it is that nothing meets the objectives. */
 enum lab_exit planner_run(const struct planner_request *request);
 
 #endif

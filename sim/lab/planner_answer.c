@@ -27,7 +27,7 @@ static void estimate_whole(const double *edges, size_t count, struct answer *ans
     answer->estimate = answer->value;
 }
 
-/* Does the first value ask less of the system than the second? */
+/* Returns true if `first` means less load or more CPUs than `second`. */
 static bool is_safer(const struct planner *planner, double first, double second) {
     return planner_wants_least(planner) ? first > second : first < second;
 }
@@ -75,7 +75,7 @@ void planner_estimate(struct planner *planner, struct answer *answer) {
     mem_free(edges);
 }
 
-/* Means over the replications in which a metric is defined. */
+/* Averages each metric over the replications in which it is defined. */
 static void measure_metrics(const struct planner *planner, struct answer *answer) {
     size_t metric_count, replications = (size_t)planner->facts->replications;
     metrics_all(&metric_count);
@@ -109,7 +109,8 @@ static bool has_failed(const struct probe *probe) {
     return probe->outcome.end == PROBE_LOST || probe->outcome.end == PROBE_REFUSED;
 }
 
-/* The search turns back at a failed run, so the edge that it found may be the edge of the failures. */
+/* Records the point's crashed or stopped runs. The search treats such a run as missing the objectives, so its result
+ * may only show where the failures begin. */
 static void find_failures(const struct planner *planner, struct answer *answer) {
     for (size_t i = 0; i < planner->probes.count; i++) {
         const struct probe *probe = &planner->probes.items[i];

@@ -1,4 +1,5 @@
-/* planner_json.c - the answer as one JSON object: the sentence, what was asked, and for each point what was found. */
+/* planner_json.c - prints the planner's answer as one JSON object, with the summary sentence, the request and the
+ * result for each point. */
 #include <jansson.h>
 #include <math.h>
 

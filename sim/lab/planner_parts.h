@@ -25,7 +25,7 @@ enum probe_end {
 struct probe_outcome {
     enum probe_end end;
     bool broken;                         /* the run violated a promised isolation level or invariant */
-    bool keeps_up;                       /* the backlog did not grow, and few gave up */
+    bool keeps_up;                       /* the backlog did not grow, and few transactions gave up */
     double metrics[PLANNER_METRICS_MAX]; /* in the order of metrics_all */
     struct toll toll;
 };
@@ -63,14 +63,14 @@ enum limit_kind { LIMIT_ROWS, LIMIT_ELSEWHERE, LIMIT_STATION, LIMIT_ADMISSION, L
 struct limit {
     enum limit_kind kind;
     double ms;          /* per commit */
-    double utilization; /* of a station; else not-a-number */
+    double utilization; /* NaN unless the bottleneck is a station, such as the CPUs */
     char name[96];      /* "row hot 1 (97% of the waits for rows)", "CPUs", "aborts (validation)" */
 };
 
 /* A value at which every replication was tried. */
 struct rung {
     double value;
-    bool met;    /* in every replication */
+    bool met;    /* the objectives were met in every replication */
     bool failed; /* a run crashed or was stopped */
     double throughput, response_ms;
 };
@@ -78,26 +78,27 @@ struct rung {
 struct answer {
     size_t point;
     char *algorithm;
-    struct text place;                   /* `2pl workload.hot_rows=4` */
+    struct text place;                   /* the point's label, such as `2pl workload.hot_rows=4` */
     bool found;                          /* some value meets the objectives in every replication */
     bool found_once;                     /* some value meets them in at least one replication */
     bool open_end;                       /* the search reached its bound without finding the edge */
-    double estimate, low, high;          /* of the edge; low = high where there is no interval */
+    double estimate, low, high;          /* the estimated edge and its interval; low = high if there is no interval */
     double value;                        /* the recommended value, at which `metrics` were measured */
     double other_end;                    /* lowest value that meets the objectives (CPUs: highest); 0: no such limit */
     double current;                      /* the value in the config; 0 if there is none or several */
-    double metrics[PLANNER_METRICS_MAX]; /* means */
+    double metrics[PLANNER_METRICS_MAX]; /* means over the replications */
     size_t binding;                      /* the objective with the least margin */
     struct limit limits[PLANNER_LIMITS_MAX];
     size_t limit_count;
     struct rung rungs[PLANNER_RUNGS_MAX]; /* only if the varied key is an integer */
-    size_t rung_count, peak, knee; /* rungs of the most throughput, and of the most throughput per response time */
+    /* peak: index of the rung with the highest throughput; knee: with the highest throughput / response time */
+    size_t rung_count, peak, knee;
     struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the rungs as input for usl_fit */
     bool fitted;
     struct usl usl;
     size_t failed_runs;           /* runs that crashed or were stopped; with any of them, `found` is false */
     const struct probe *failed;   /* the failed run with the lowest value, or NULL */
-    struct starvation starvation; /* at `value`, in the first replication that shows any */
+    struct starvation starvation; /* from the first replication that starves at `value` */
 };
 
 struct planner {
@@ -105,7 +106,7 @@ struct planner {
     const struct experiment *experiment; /* with the varied key at `start` */
     const struct experiment_facts *facts;
     double start, least, most; /* the first value and the bounds of the search */
-    bool nothing_beyond;       /* the bound is natural: one CPU, or an mpl that admits all terminals */
+    bool nothing_beyond;       /* the bound cannot be extended: one CPU, or an mpl that admits all terminals */
     double rungs[PLANNER_RUNGS_MAX];
     size_t rung_count;
     struct {
@@ -130,19 +131,20 @@ static inline bool planner_is_whole(const struct planner *planner) {
     return planner->request->vary != PLANNER_ARRIVAL_RATE;
 }
 
-/* Is the lowest value looked for, not the highest? */
+/* Returns true if the search seeks the lowest value that meets the objectives, as it does for CPUs. */
 static inline bool planner_wants_least(const struct planner *planner) { return planner->request->vary == PLANNER_CPUS; }
 
 /* --- planner_probe.c --- */
 
 /* Sets the varied key. */
 void planner_put(enum planner_variable vary, double value, struct run_spec *spec);
-double planner_value_of(enum planner_variable vary, const struct run_spec *spec); /* 0: not given, or a profile */
+/* Returns the value of the varied key in `spec`, or 0 if it is unset or a profile of rates. */
+double planner_value_of(enum planner_variable vary, const struct run_spec *spec);
 /* Adds the --only arguments that select the point, leaving out the varied key. */
 void planner_add_selection(const struct planner *planner, size_t point, struct text *out);
-/* Asks for a probe, if there is none yet. */
+/* Requests a probe, unless the same probe exists already. */
 void planner_ask(struct planner *planner, size_t point, uint64_t replication, double value);
-/* Computes what was asked for. LAB_DONE, LAB_INTERRUPTED or LAB_INCOMPLETE. */
+/* Computes the requested probes. Returns LAB_DONE, LAB_INTERRUPTED or LAB_INCOMPLETE. */
 enum lab_exit planner_compute(struct planner *planner);
 const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value);
 

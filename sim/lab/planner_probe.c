@@ -183,7 +183,7 @@ static void simulate(void *context, size_t job, struct text *out) {
     text_free(&replay);
 }
 
-/* --- in the caller --- */
+/* --- in the parent process --- */
 
 static void tell(struct planner *planner, const struct probe *probe, const char *sentence, size_t length) {
     if (++planner->messages > MESSAGES_MOST) {

@@ -60,7 +60,7 @@ static bool is_repeated(const struct planner *planner, size_t objective) {
     return first < objective;
 }
 
-/* --- the sentence --- */
+/* --- the summary sentence --- */
 
 static bool starves(const struct answer *answer) { return answer->starvation.kind != STARVATION_NONE; }
 
@@ -402,7 +402,7 @@ static void add_limits(const struct answer *answer, struct text *out) {
     text_add(out, "%s\n", answer->limit_count == 0 ? "nothing queues or waits" : "");
 }
 
-/* --- the sweep and its law --- */
+/* --- the sweep and the fitted scalability law --- */
 
 /* Turns rounding noise around zero into 0. */
 static double tidy(double value) { return fabs(value) < 1e-9 ? 0 : value; }

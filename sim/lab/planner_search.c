@@ -18,7 +18,7 @@
 
 enum { RATE_DIGITS = 4, AROUND = 2 };
 #define RATE_WIDTH .005 /* relative width at which the bisection of a rate stops */
-#define HOPE       2    /* assumed limit on the margin's gain, as a multiple of its change over AROUND trials */
+#define HOPE       2    /* safety factor on how much the margin can improve between trials; see has_hope */
 
 void planner_open_lanes(struct planner *planner) {
     for (uint64_t replication = 1; replication <= (uint64_t)planner->facts->replications; replication++) {
@@ -116,11 +116,12 @@ static double beside(const struct planner *planner, const struct lane *lane, boo
     if (edge.outside > 0) {
         return between(planner, edge.inside, edge.outside);
     }
-    /* An upper limit that is met is assumed to be met at lower rates too. */
+    /* If all objectives are upper limits, assume that they also hold at lower rates, and do not search there. */
     return up || planner_asks_for_more(planner) ? outwards(planner, edge.inside, up) : 0;
 }
 
-/* May the objectives be met between the closest value and that neighbour? */
+/* Returns true if a value between the best trial and `neighbour` might meet the objectives. Assumes that the margin
+ * improves by at most HOPE times its spread within AROUND trials of the best one. */
 static bool has_hope(const struct lane *lane, const struct trial *neighbour) {
     double margin = lane->tried.items[lane->first].margin, least = margin;
     for (size_t i = 0; i < lane->tried.count; i++) {

@@ -69,7 +69,7 @@ struct plot {
     const struct plot_request *request;
     struct manifest_figures manifest;
     struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
-    VECTOR(char *) sets;           /* every KEY=VALUE of the run's command, then of the request */
+    VECTOR(char *) sets;           /* the --set arguments of `ccsim run`, then those of `ccsim plot` */
     struct data data[FIGURE_SOURCES];
     struct starvation *judged; /* by row of summary.csv */
 };
@@ -106,7 +106,7 @@ static void sets_collect(struct plot *plot) {
     text_free(&word);
 }
 
-/* Each argument is KEY or KEY=VALUE. `other` may be NULL. */
+/* Returns true if both strings name the same key. Each is KEY or KEY=VALUE. `other` may be NULL. */
 static bool same_key(const char *set, const char *other) {
     size_t length = strcspn(set, "= ");
     return other != NULL && strcspn(other, "= ") == length && strncasecmp(set, other, length) == 0;
@@ -119,7 +119,8 @@ static bool is_set_from(const struct plot *plot, size_t first, const char *key) 
     return first < plot->sets.count;
 }
 
-/* Skips the axes that the figure shows. A title from the command line is up to date and gets no changes. */
+/* Adds the --set changes to show under the title, except for keys that the figure plots. Adds nothing if the title
+ * itself comes from --set. */
 static void add_changes(const struct plot *plot, const struct figure *figure, struct text *out) {
     struct text title_key = {0};
     text_add(&title_key, "figure.%s.title", figure->name);
@@ -169,7 +170,7 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     return good;
 }
 
-/* Without a readable runs.csv, only the means are judged. */
+/* Checks each point for starvation. If runs.csv cannot be read, only the means in summary.csv are checked. */
 static void points_judge(struct plot *plot) {
     struct data runs = {0};
     struct text path = {0};
@@ -247,7 +248,8 @@ static enum lab_exit figures_draw(struct plot *plot) {
     return end;
 }
 
-/* Without --set the config is optional, so that results of an algorithm that this build lacks can be drawn. */
+/* Loads the manifest's config. A failure is an error only with --set, so that this build can still draw the results
+ * of an algorithm that it lacks. */
 static bool config_load(struct plot *plot, struct text *errors) {
     const char *name = "the config in manifest.json";
     struct experiment_request request = {.files = &name,

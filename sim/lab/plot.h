@@ -1,7 +1,7 @@
-/* plot.h - figures from a results folder, through gnuplot.
+/* plot.h - draws the figures of a results folder with gnuplot.
  *
- * Everything comes from the folder: what to draw from manifest.json, the numbers from summary.csv. Each figure's script
- * stays beside it: it reads summary.csv by column names and can be edited and run again by hand. */
+ * manifest.json describes the figures, and the CSV files hold the numbers. Each figure's script is saved beside it.
+ * The script selects columns by name, and users can edit it and run it again. */
 #ifndef CCSIM_LAB_PLOT_H
 #define CCSIM_LAB_PLOT_H
 
@@ -24,7 +24,7 @@ enum lab_exit plot_draw(const struct plot_request *request);
 /* Draws the figures as the manifest describes them. */
 enum lab_exit plot_folder(const char *folder, const char *format, FILE *list);
 
-/* LAB_INCOMPLETE, and the command that completes them, if results are missing from the folder. */
+/* If runs are missing from the folder, prints the command that computes them and returns LAB_INCOMPLETE. */
 enum lab_exit plot_completeness(const char *folder);
 
 #endif

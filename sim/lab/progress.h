@@ -1,5 +1,4 @@
-/* progress.h - one line on stderr that says how far the runs are and when they will be done; only where stderr is a
- * terminal. */
+/* progress.h - shows the progress of the runs and the remaining time in one line on stderr, if stderr is a terminal. */
 #ifndef CCSIM_LAB_PROGRESS_H
 #define CCSIM_LAB_PROGRESS_H
 
@@ -14,8 +13,8 @@ struct progress {
 };
 
 void progress_start(struct progress *progress, size_t total, bool quiet);
-void progress_show(struct progress *progress, size_t settled); /* at most five times a second */
-void progress_clear(struct progress *progress);                /* before anything else is printed */
+void progress_show(struct progress *progress, size_t settled); /* redraws at most five times a second */
+void progress_clear(struct progress *progress);                /* call it before printing anything else */
 
 /* Returns the seconds since `began` on the monotonic clock. */
 double progress_seconds_since(const struct timespec *began);

@@ -20,7 +20,7 @@ enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT };
 struct sheet {
     char **cells; /* row after row; row 0 is the header */
     size_t width, rows;
-    size_t starvation; /* the place of REPORT_STARVATION, or `width` */
+    size_t starvation; /* index of the column REPORT_STARVATION, or `width` if it is absent */
     struct grid grid;
 };
 
@@ -194,7 +194,7 @@ static void rows_group(struct sheet *sheet) {
     }
 }
 
-/* Adds one note for each algorithm and reason. */
+/* Adds the notes on starved points, one for each algorithm and reason. */
 static void add_starvation_notes(const struct sheet *sheet, size_t width, struct text *out) {
     struct text notes = {0}, note = {0};
     bool has_times = false;

@@ -1,4 +1,4 @@
-/* report_grid.c - */
+/* report_grid.c - measures the columns of a table, chooses a layout that fits and formats the rows. */
 #include "sim/lab/report_grid.h"
 
 #include <string.h>
@@ -22,7 +22,8 @@ struct layout {
 
 static size_t larger(size_t a, size_t b) { return a > b ? a : b; }
 
-/* The break at a blank, before a slash or behind an underscore that gives the narrowest heading; 0 if there is none. */
+/* Returns the position at which a line break makes the heading narrowest, or 0 if there is none. A heading can break
+ * at a blank, before a slash or after an underscore. */
 static size_t heading_break(const char *heading) {
     size_t length = strlen(heading), best = 0;
     for (size_t at = 1; at < length; at++) {
@@ -93,7 +94,7 @@ static size_t panel_end(const struct layout *layout, size_t from, size_t width) 
     return end;
 }
 
-/* Returns 0 if a column does not fit beside the keys. */
+/* Returns the number of panels that the table needs, or 0 if some column does not fit beside the key columns. */
 static size_t panel_count(const struct layout *layout, size_t width) {
     size_t panels = 0;
     for (size_t from = layout->grid->keys, end; from < layout->columns.count; from = end, panels++) {
@@ -105,7 +106,7 @@ static size_t panel_count(const struct layout *layout, size_t width) {
     return panels;
 }
 
-/* `line` counts the heading's lines first, then the rows. An empty line is left out. */
+/* Adds one line of a panel, unless it is empty. `line` counts the heading's lines first, then the rows. */
 static void panel_add_line(const struct layout *layout, size_t from, size_t end, size_t line, struct text *out) {
     size_t start = out->length, blanks = 0;
     for (size_t c = 0; c < end; c = c + 1 == layout->grid->keys ? from : c + 1) {

@@ -15,7 +15,7 @@
 struct grid_column {
     char *heading;
     char **cells;  /* one for each row */
-    bool words;    /* aligned to the left; numbers are aligned to the right */
+    bool words;    /* the cells are words, aligned to the left; numbers are aligned to the right */
     bool attached; /* stays in the same table as the column before it */
 };
 

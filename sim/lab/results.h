@@ -25,16 +25,17 @@ struct results {
     const struct experiment *experiment;
     char *folder;
     bool folder_is_new;
-    int folder_lock; /* descriptor: one program writes at a time */
+    int folder_lock; /* locked descriptor of the folder, which keeps other processes from writing */
     int64_t only_replication;
     size_t points, jobs, first_unwritten, finished; /* `jobs` counts all possible jobs */
     struct results_slot *slots;                     /* by job */
     struct outfile tables[OUTCOME_TABLES];          /* opened at their first row; runs.csv is opened at once */
     struct outfile summary, compare, manifest;      /* `compare` is opened only if experiment.compare is set */
-    struct table_batches *batches;                  /* by point, if any are asked for; count 0: none are known */
+    struct table_batches *batches; /* batch statistics for each point, if `batches` is set; count 0: not known */
     struct advice advice;
-    VECTOR(double) narrower; /* by how much pairing narrows the interval of the throughput, by compared point */
-    struct text report;      /* the summary as far as the table on the terminal shows it */
+    /* for each compared point: the factor by which pairing narrows the throughput's confidence interval */
+    VECTOR(double) narrower;
+    struct text report; /* the summary rows for the table on the terminal */
 };
 enum { RESULTS_REPORT_POINTS = 1000 };
 
@@ -58,7 +59,8 @@ static inline bool results_have(const struct results *results, enum outcome_tabl
     return results->tables[table].path != NULL;
 }
 
-/* The rows of a point, read back into `rows` (each to be freed), in the order of their replications; returns how many. */
+/* Reads the point's rows back into `rows`, in the order of the replications, and returns their number. The caller
+ * frees each row. */
 size_t results_rows_of_point(struct results *results, size_t point, char **rows);
 /* Writes all rows that are held in memory, skipping unfinished jobs. */
 void results_write_all(struct results *results);
@@ -72,7 +74,8 @@ bool results_all_well(struct results *results, struct text *error);
 /* Writes the summary and fills `report` and `advice`. Call it after the last row. Returns false on a file error. */
 bool results_summarize(struct results *results, struct text *error);
 
-/* Puts the files in place, `manifest` with this content. Outdated files are cleared away first (folder.h). */
+/* Writes `manifest` to manifest.json and gives all files their final names. Outdated files are cleared away first
+ * (folder.h). */
 bool results_commit(struct results *results, const struct text *manifest, struct text *error);
 
 /* For an interrupted experiment: redirects the files to the subfolder `interrupted` if the folder holds complete

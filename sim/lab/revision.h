@@ -29,8 +29,9 @@ struct revisions {
 };
 extern const struct revisions revisions_now;
 
-/* Adds the numbers above 0 that concern the run: `algorithm.ssi=1,cpu_detect=2`. Adds nothing if the run is as it was in
- * version 0.1.0. A draft has the digest of this build instead of a number. */
+/* Adds the non-zero revision numbers that apply to the run, such as `algorithm.ssi=1,cpu_detect=2`. Adds nothing if
+ * the run is unchanged since version 0.1.0. An algorithm or workload marked `.draft` gets the digest of this build
+ * instead of a number. */
 void revisions_add(const struct revisions *revisions, const struct run_spec *spec, struct text *out);
 
 #endif

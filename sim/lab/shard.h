@@ -11,7 +11,7 @@
 
 #include "sim/base/text.h"
 
-/* Shard `number` of `count`, from 1; 0 of 0: all of the experiment. */
+/* Shard `number` of `count`, numbered from 1. If both are 0, it stands for the whole experiment. */
 struct shard {
     uint32_t number, count;
 };
@@ -24,7 +24,7 @@ bool shard_parse(const char *words, struct shard *shard, struct text *error);
  * false with a message if they are missing or invalid. */
 bool shard_from_environment(struct shard *shard, struct text *source, struct text *error);
 
-/* The shard of every job, 1 .. count; to be freed with mem_free. */
+/* Returns an array with the shard number (1 to `count`) of each job. Free it with mem_free. */
 uint32_t *shard_deal(size_t jobs, uint32_t count);
 
 #endif

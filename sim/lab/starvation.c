@@ -1,15 +1,15 @@
-/* starvation.c - see the header.
+/* starvation.c - detects starvation from the metrics of a run or a point.
  *
- * If terminal i makes the share p(i) of the commits, Jain's index times the number of terminals is 1 / sum p(i)^2: the
- * effective number of terminals that commit. The largest share is at least the inverse of this number. */
+ * If terminal i makes the share p(i) of the commits, Jain's index times the number of terminals is 1 / sum p(i)^2.
+ * This is the effective number of terminals that commit. The largest share is at least the inverse of this number. */
 #include "sim/lab/starvation.h"
 
 #include <string.h>
 
 #include "sim/lab/metrics.h"
 
-#define EFFECTIVE_TERMINALS_MAX 1.25 /* one terminal then makes at least 80% of the commits */
-enum { COMMITS_MIN = 20 };           /* fewer commits can come from one terminal by chance */
+#define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one terminal makes at least 80% of the commits */
+enum { COMMITS_MIN = 20 };           /* with fewer commits, one terminal may make them all by chance */
 
 static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
 
@@ -56,7 +56,7 @@ struct starvation starvation_judge(starvation_reader *read, const void *row, dou
 void starvation_judge_replication(struct starvation *point, starvation_reader *read, const void *run,
                                   double terminals) {
     struct starvation found = starvation_judge(read, run, terminals);
-    /* Under a light load, a replication without any transaction is an ordinary sample. */
+    /* An idle replication does not count as starved: under a light load, a run may have no transactions. */
     if (point->kind == STARVATION_NONE && found.kind != STARVATION_NONE && found.cause != STARVATION_IDLE) {
         *point = found;
         point->partial = true;

@@ -22,7 +22,7 @@ enum starvation_cause {
 struct starvation {
     enum starvation_kind kind;
     enum starvation_cause cause;
-    const char *abort_reason; /* the most frequent one, such as "deadlock"; NULL if nothing aborted */
+    const char *abort_reason; /* the most frequent reason, such as "deadlock"; NULL if nothing aborted */
     bool partial;             /* found in a replication, but not in the means of its point */
 };
 

@@ -74,7 +74,8 @@ double statistics_lag1(const double *values, size_t count) {
 size_t statistics_mser(const double *values, size_t count, size_t batch) {
     CHECK(batch >= 1);
     size_t batches = count / batch, last_candidate = batches - batches / 4, best = 0;
-    double mean = 0, squares = 0, least = (double)INFINITY; /* of the batches from here on (Welford's update) */
+    /* `mean` and `squares` cover the batches after the current cut. They are updated by Welford's method. */
+    double mean = 0, squares = 0, least = (double)INFINITY;
     for (size_t first = batches; first-- > 0;) {
         double value = statistics_mean(values + first * batch, batch), rest = (double)(batches - first);
         double deviation = value - mean;

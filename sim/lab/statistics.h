@@ -1,27 +1,27 @@
-/* statistics.h - what replications say about a mean: average, spread, and the half-width of its confidence interval.
+/* statistics.h - means, standard deviations and confidence intervals over replications.
  *
- * Replications are independent, so Student's t applies to their means (Law, Simulation Modeling and Analysis, ch. 9).
- * The quantile comes from GSL and therefore from libm, whose last bit differs between machines: it is rounded to 12
- * significant digits, and everything after it is plain IEEE arithmetic, so results are the same bytes everywhere. */
+ * Replications are independent, so Student's t applies to their means (Law, Simulation Modeling and Analysis, ch.
+ * 9). GSL computes the t quantile with libm, whose last bit differs between machines. So the quantile is rounded to
+ * 12 significant digits. All later steps are plain IEEE arithmetic and give identical results everywhere. */
 #ifndef CCSIM_LAB_STATISTICS_H
 #define CCSIM_LAB_STATISTICS_H
 
 #include <stddef.h>
 
-/* Not-a-number for no values. */
+/* Returns the mean, or NaN if `count` is 0. */
 double statistics_mean(const double *values, size_t count);
 
 /* The sample's standard deviation (divisor count - 1); not-a-number for fewer than two values. */
 double statistics_sd(const double *values, size_t count);
 
-/* The 97.5% point of Student's t with that many degrees of freedom (1 or more). */
+/* Returns the 97.5% quantile of Student's t. `degrees` is the number of degrees of freedom, at least 1. */
 double statistics_t95(size_t degrees);
 
 /* Half the width of the 95% confidence interval of the mean; not-a-number for fewer than two values. */
 double statistics_half_width95(const double *values, size_t count);
 
-/* The correlation of each value with the next (lag 1): for independent ones around -1/count, give or take 2/sqrt(count).
- * Not-a-number for fewer than three values, and if all are equal. */
+/* Returns the correlation of each value with the next (lag 1). For independent values it is about -1/count +-
+ * 2/sqrt(count). Returns NaN if there are fewer than three values or all are equal. */
 double statistics_lag1(const double *values, size_t count);
 
 /* Returns how many initial values to discard as warm-up, by MSER (White, Cobb, Spratt, Proceedings of WSC 2000). The
@@ -39,7 +39,7 @@ struct statistics_pair {
 };
 struct statistics_pair statistics_compare(const double *values, const double *base, size_t count);
 
-/* `value` rounded to that many significant decimal digits (1..17). */
+/* Rounds `value` to `digits` significant decimal digits (1 to 17). */
 double statistics_round(double value, int digits);
 
 #endif

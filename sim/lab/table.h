@@ -1,13 +1,12 @@
-/* table.h - the rows of runs.csv, summary.csv and types.csv: RFC 4180 cells, one text per row.
+/* table.h - formats and parses the rows of the CSV files (RFC 4180). A row ends with '\n'. The columns are:
  *
- *   runs.csv     algorithm, workload, the other axes, replication, seed, sim_seconds, metrics, audit, digest
- *   types.csv    algorithm, workload, the other axes, replication, seed, sim_seconds, type, the metrics by type;
- *                one row for each type of transaction of a run whose workload has several
- *   series.csv, histograms.csv   the same places, then the columns of table_series.c
- *   summary.csv  the same with `replications` instead of replication, and a _ci95 behind each metric
+ * - runs.csv: algorithm, workload, the other axes, replication, seed, sim_seconds, the metrics, audit, digest.
+ * - types.csv: like runs.csv up to sim_seconds, then type and the metrics by type. A run has one row for each
+ *   transaction type, if its workload has several.
+ * - series.csv and histograms.csv: like runs.csv up to seed, then the columns of table_series.c.
+ * - summary.csv: like runs.csv, with `replications` instead of `replication` and a _ci95 column after each metric.
  *
- * A summary row is computed from the text of the run rows, not from the numbers behind them: what is read back from a
- * file gives the same bytes as what has just been computed. A row ends with '\n'. */
+ * A summary row is computed from the text of the runs' rows, so stored runs and new runs give identical summaries. */
 #ifndef CCSIM_LAB_TABLE_H
 #define CCSIM_LAB_TABLE_H
 
@@ -37,12 +36,12 @@ void table_place_cells(const struct table_place *place, struct text *row);
 /* Adds each line of `lines` with `place` in front. */
 void table_add_lines(const struct text *place, const char *lines, size_t length, struct text *out);
 
-/* The header of runs.csv has all columns. The cells start at sim_seconds. */
+/* table_runs_header adds all column names of runs.csv. table_runs_cells adds only the cells from sim_seconds on. */
 void table_runs_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_runs_cells(const struct run_result *result, struct text *row);
 
 void table_types_header(const char *const *axes, size_t axis_count, struct text *row);
-/* A line for each type; none if there is one type only. `options` are the workload's. */
+/* Adds a line for each transaction type, or nothing if there is only one type. `options` are the workload's options. */
 void table_types_cells(const struct workload_ops *workload, const void *options, const struct run_result *result,
                        struct text *lines);
 
@@ -63,11 +62,11 @@ struct table_batches {
     size_t count;
     double half_widths[TABLE_BATCH_COLUMNS], lag1;
 };
-void table_batches_read(const char *lines, size_t length, struct table_batches *out); /* `out` zeroed before */
-/* Not-a-number for a metric that batches do not give. */
+void table_batches_read(const char *lines, size_t length, struct table_batches *out); /* the caller zeroes `out` */
+/* Returns the half-width of the metric's confidence interval, or NaN if batches do not record the metric. */
 double table_batches_half_width(const struct table_batches *batches, const char *metric);
 
-/* A row of runs.csv, its last cells taken apart. */
+/* A row of runs.csv, split into cells from the column `replication` on. */
 struct table_run {
     char *bytes;  /* a copy of the row; as a string, it ends before `replication` */
     char **cells; /* replication, seed, sim_seconds, the metrics, audit, digest */
@@ -78,8 +77,9 @@ void table_run_free(struct table_run *run);
 /* Returns metric number `metric` from the text of table_runs_cells. */
 double table_runs_metric(const char *cells, size_t length, size_t metric);
 
-/* `runs`: rows of one point, ordered by replication, `count` >= 1 of them. Each metric is averaged over the rows in
- * which it is defined; the half-width needs two, or else comes from `batches` (NULL: there are none). */
+/* table_summary_row summarises the rows of one point. `runs` must hold at least one row and be sorted by
+ * replication. Each metric is averaged over the rows in which it is defined. With a single row, the half-width comes
+ * from `batches`, which may be NULL. */
 void table_summary_header(const char *const *axes, size_t axis_count, struct text *row);
 void table_summary_row(const char *const *runs, size_t count, const struct table_batches *batches, struct text *row);
 
@@ -92,11 +92,11 @@ bool table_compare_row(const char *const *runs, size_t count, const char *base, 
 /* Reads the throughput columns from a row of compare.csv. */
 void table_compare_read(const char *row, struct statistics_pair *throughput);
 
-/* Takes a record apart in place: cells unquoted and terminated. Returns what follows the record, or NULL if it was the
- * last; `*count` is set to the number of cells, of which the first `room` are stored. */
+/* Splits a CSV record into unquoted cells, in place. Stores at most `room` cells and sets `*count` to the number
+ * found. Returns the start of the next record, or NULL after the last. */
 char *table_split(char *record, char **cells, size_t room, size_t *count);
 
-/* A cell as a number: not-a-number if it is empty or no number, infinity for `inf`. */
+/* Parses a cell as a number. Returns NaN if it is empty or not numeric, and infinity for `inf`. */
 double table_value(const char *cell);
 
 #endif

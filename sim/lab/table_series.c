@@ -11,7 +11,7 @@
 #define NS_PER_MS 1e6
 #define NS_PER_S  1e9
 
-/* A piece of the measured window: what happened between two samples. */
+/* The interval of the measured time between two consecutive samples. */
 struct piece {
     struct run_sample from, to;
 };
@@ -42,11 +42,14 @@ static double dead(const struct piece *p) {
     return average(p, p->to.versions_dead_area_ns - p->from.versions_dead_area_ns);
 }
 
-/* Named as in runs.csv; `time_s` is the end of the piece, counted from the end of the warm-up. */
+/* The columns of series.csv, named as in runs.csv. `time_s` is the end of the interval, counted from the end of the
+ * warm-up. */
 static const struct column {
     const char *name;
     double (*get)(const struct piece *piece);
-    bool adds_up, tells_dependence; /* the run's value is the sum of its pieces; used for table_batches.lag1 */
+    /* adds_up: the run's value is the sum over its intervals. tells_dependence: the column counts towards
+     * table_batches.lag1. */
+    bool adds_up, tells_dependence;
 } columns[] = {
     {"time_s", time_of, false, false},
     {"throughput_tps", throughput, false, true},

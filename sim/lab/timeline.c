@@ -1,4 +1,5 @@
-/* timeline.c - the gnuplot script reads trace.csv by column names and can be edited and run again. */
+/* timeline.c - writes trace.csv and the scripts for the timeline and the wait-for graph. The gnuplot script selects
+ * columns by name, and users can edit it and run it again. */
 #include "sim/lab/timeline.h"
 
 #include <inttypes.h>
@@ -62,7 +63,8 @@ void timeline_csv(const struct trace *trace, struct text *out) {
 
 /* ---- The timeline ---- */
 
-/* The colours are those of Okabe and Ito. The heights differ too, for print and for colour-blind readers. */
+/* The style of each state's bars, in Okabe and Ito's colours. The heights differ too, for print and for colour-blind
+ * readers. */
 static const struct {
     const char *title, *colour;
     double half_height;

@@ -22,7 +22,8 @@ void timeline_csv(const struct trace *trace, struct text *out);
 void timeline_script(const struct trace *trace, const struct timeline_words *words, struct text *out);
 void timeline_graph(const struct trace *trace, const struct timeline_words *words, struct text *out);
 
-/* The middle of the first stretch in which the most transactions wait; the middle of the window if none ever does. */
+/* Returns the middle of the first period with the most waiting transactions. If no transaction waits, returns the
+ * middle of the trace. */
 int64_t timeline_busiest_ns(const struct trace *trace);
 
 #endif

@@ -1,5 +1,5 @@
-/* usl.c - the start is a linear least-squares fit: N / X = (1 + a (N - 1) + b N (N - 1)) / c is linear in
- * 1/c, a/c and b/c. */
+/* usl.c - fits the universal scalability law. The initial guess comes from linear least squares, because N / X = (1
+ * + a (N - 1) + b N (N - 1)) / c is linear in 1/c, a/c and b/c. */
 #include "sim/lab/usl.h"
 
 #include <gsl/gsl_blas.h>
@@ -39,7 +39,8 @@ static int derivatives(const gsl_vector *at, void *data, gsl_matrix *out) {
     return GSL_SUCCESS;
 }
 
-/* The linear fit, each row weighted by X/N so that relative errors of X count alike. */
+/* Computes the initial guess by a linear fit. Each row is weighted by X/N, so that relative errors of X count
+ * equally. */
 static bool start(const struct sample *sample, gsl_vector *at) {
     gsl_matrix *rows = gsl_matrix_alloc(sample->count, PARAMETERS),
                *covariance = gsl_matrix_alloc(PARAMETERS, PARAMETERS);

@@ -21,19 +21,20 @@ struct usl_point {
 struct usl {
     double a, b, c;
     double a_error, b_error, c_error; /* standard errors */
-    double n_least, n_most;           /* of the points */
+    double n_least, n_most;           /* the range of n that was measured */
     double miss_most;                 /* the largest |measured - fitted| / measured */
 };
 
 enum { USL_POINTS_LEAST = 5 };
 #define USL_TOLERANCE .05 /* the largest relative error at which the fit holds at a point */
 
-/* Least squares by Levenberg and Marquardt. False if there are too few points, or the search does not settle. */
+/* Fits the law by least squares (Levenberg-Marquardt). Returns false if there are too few points or the fit does not
+ * converge. */
 bool usl_fit(const struct usl_point *points, size_t count, struct usl *fit);
 
 double usl_at(const struct usl *fit, double n);
 
-/* Does the fit miss the point? */
+/* Returns true if the fit's relative error at the point exceeds USL_TOLERANCE. */
 bool usl_misses(const struct usl *fit, const struct usl_point *point);
 
 /* Sets *n to the peak of the fitted curve. Returns false if the peak is outside the measured range, if the fit

@@ -1,13 +1,13 @@
 /* workers.c - the worker processes and their pipes.
  *
- * A worker reads batches (first job, number of jobs) from its order pipe and writes one message per job (job, length,
- * bytes) to its answer pipe; it exits when the order pipe closes. It works through a batch in order, so the job it
- * died in is the first of its batch that has not been answered.
+ * A worker reads batches (first job, number of jobs) from its order pipe. It writes one message per job (job,
+ * length, bytes) to its answer pipe, and exits when the order pipe closes. It runs a batch in order, so if it dies,
+ * the first unanswered job is the one that it was running.
  *
- * Invariants: every job is in exactly one place: not handed out yet (next_job on), in `returned`, in the batch of one
- * worker, or settled. A worker has at most one batch.
- *
- * Signals are let in only while waiting in ppoll, so none is missed between a look at the flag and the wait. */
+ * Invariants:
+ * 1. Each job is either unassigned (from next_job on), in `returned`, in one worker's batch, or settled.
+ * 2. A worker has at most one batch.
+ * 3. Signals are unblocked only in ppoll, so none is missed between checking the interruption flag and waiting. */
 #include "sim/lab/workers.h"
 
 #include <errno.h>
@@ -39,7 +39,7 @@ struct worker {
     pid_t process; /* 0: not running */
     int orders, answers;
     struct batch batch; /* the jobs that have no answer yet */
-    struct text inbox;  /* answers read, the last one perhaps in part */
+    struct text inbox;  /* the answers read so far; the last may be incomplete */
 };
 
 struct crew {
@@ -73,7 +73,7 @@ static bool write_all(int descriptor, const char *bytes, size_t count) {
     return true;
 }
 
-/* False at the end of the pipe. */
+/* Reads exactly `count` bytes. Returns false if the pipe ends first. */
 static bool read_all(int descriptor, char *bytes, size_t count) {
     while (count > 0) {
         ssize_t got = read(descriptor, bytes, count);

@@ -15,11 +15,11 @@ struct workers_plan {
     size_t jobs; /* numbered from 0 */
     int workers; /* processes, at least 1 */
     void *context;
-    void (*run)(void *context, size_t job, struct text *answer); /* in a worker */
+    void (*run)(void *context, size_t job, struct text *answer); /* called in a worker process */
     bool (*done)(void *context, size_t job, const char *answer,
-                 size_t length);                              /* in the caller; false stops everything */
-    void (*lost)(void *context, size_t job, int wait_status); /* in the caller, if the job's worker died */
-    void (*tick)(void *context); /* in the caller, after answers and several times a second; may be NULL */
+                 size_t length);                              /* called in the parent; returning false stops all jobs */
+    void (*lost)(void *context, size_t job, int wait_status); /* called in the parent if the worker died */
+    void (*tick)(void *context); /* called in the parent after answers and several times a second; may be NULL */
 };
 
 enum workers_end {
