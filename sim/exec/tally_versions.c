@@ -12,7 +12,8 @@ static void change(struct version_gauge *gauge, uint64_t number, int64_t now_ns)
 
 void tally_versions(struct world *world) {
     struct version_tally *tally = &world->versions;
-    uint64_t stored = world->store.extra_versions, dead = store_dead(&world->store);
+    uint64_t stored = world->store.extra_versions + world->store.uncleaned;
+    uint64_t dead = store_dead(&world->store) + world->store.uncleaned;
     if (stored != tally->stored.number || dead != tally->dead.number) {
         change(&tally->stored, stored, world->agenda.now_ns);
         change(&tally->dead, dead, world->agenda.now_ns);

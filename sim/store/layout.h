@@ -80,6 +80,7 @@ struct store {
     size_t version_tail;   /* bytes of the algorithm's tail after each version */
     struct pool versions;
     uint64_t extra_versions; /* versions stored besides each row's newest committed one */
+    uint64_t uncleaned;      /* purged versions that count as stored and dead until the algorithm resets this */
     struct {
         struct dead *items;
         size_t first, count, capacity; /* a ring */
