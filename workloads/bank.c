@@ -45,7 +45,7 @@ struct bank_arguments {
     bool is_audit, rollback;
     int8_t amount;
     uint8_t source;      /* index of the payer in `account` */
-    uint32_t account[2]; /* in the order of access */
+    uint32_t account[2]; /* the two accounts, in the order in which the transfer accesses them */
 };
 
 enum stage { STAGE_BEGIN, STAGE_READ, STAGE_DECIDE, STAGE_WRITE, STAGE_WRITE_NEXT, STAGE_AUDIT, STAGE_END };
@@ -75,7 +75,7 @@ static const struct option options[] = {
     {"audit_fraction", OPTION_SHARE, FIELD(audit_fraction), "0", 0, 0, NULL, 0,
      "share of the transactions that are audits, which add up all accounts. The others are transfers"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the accounts. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of accounts. 0: uniform. Higher values put more load on the lowest ids"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };
@@ -125,7 +125,7 @@ static void bank_draw(void *memory, const struct draw *draw, void *values) {
     const struct bank_state *state = memory;
     const struct bank_options *o = &state->options;
     struct bank_arguments *a = values;
-    uint64_t pair[2]; /* source, target */
+    uint64_t pair[2]; /* the payer's and the payee's account */
     draw_pair(state, draw->stream, pair);
     a->amount = (int8_t)(1 + stream_below(draw->stream, AMOUNT_MAX));
     a->rollback = stream_chance(draw->stream, o->rollback);

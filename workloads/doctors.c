@@ -37,7 +37,7 @@ struct doctors_state {
     bool *off_call;     /* the committed state of each doctor */
     int64_t *absent;    /* for each shift: number of doctors off call */
     uint64_t abandoned; /* number of commits that left a shift with no doctor on call */
-    int64_t first;      /* the first abandoned shift */
+    int64_t first;      /* the first shift that was left with no doctor on call */
 };
 
 struct doctors_arguments {
@@ -64,7 +64,7 @@ static const struct option options[] = {
     {"app_time", OPTION_DISTRIBUTION, FIELD(app_time), "0", 0, 0, NULL, 0,
      "time between reading the roster and going off call. It uses no server CPU, and locks stay held"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the shifts. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of shifts. 0: uniform. Higher values put more load on the lowest ids"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };

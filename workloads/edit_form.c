@@ -39,7 +39,7 @@ struct edit_form_options {
     double theta, rollback;
 };
 
-/* In the order of type_names. */
+/* The transaction types. Their order must match type_names. */
 enum kind { KIND_EDIT, KIND_READ, KIND_SAVE, KIND_COUNT };
 enum next { NEXT_ANOTHER, NEXT_SAVE, NEXT_AGAIN };
 
@@ -54,7 +54,7 @@ struct edit_form_state {
     struct edit_form_options options;
     struct table *documents;
     struct zipf zipf;          /* popularity of the documents */
-    VECTOR(struct user) users; /* by terminal */
+    VECTOR(struct user) users; /* one entry for each terminal */
     uint64_t edits;            /* number of committed saves */
 };
 
@@ -93,7 +93,7 @@ static const struct option options[] = {
      "number of different contents that a document can have. With fewer, an edit is more likely to restore an "
      "earlier content, which protection = compare does not notice"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the documents. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of documents. 0: uniform. Higher values put more load on the lowest ids"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the edits that the user cancels: the save rolls back instead of committing"},
 };

@@ -38,12 +38,12 @@ struct hot_row_state {
     int32_t two_statement_max; /* packed accesses up to this value take two statements: a read and a write */
     uint16_t writes;           /* increments per transaction, unless they are drawn at random */
     bool all_write;            /* all cold accesses are increments */
-    bool draws_more;           /* more random draws follow those of the rows */
+    bool draws_more;           /* a transaction draws more random numbers after it has drawn its rows */
     bool draws_few;            /* use draw_uniform_few: the cold accesses are few and uniform */
     bool sorts_few;            /* use sort_few_accesses to sort by key */
-    bool draws_in_order;       /* use draw_in_order: draws_few and sorts_few, but not draws_more */
+    bool draws_in_order;       /* use draw_in_order, which draws and sorts the rows in one pass */
     bool rows_are_far;         /* the table is large enough for prefetching to help */
-    size_t cold_count;         /* accesses of a transaction to cold rows */
+    size_t cold_count;         /* number of cold rows that each transaction accesses */
     uint64_t cold_rows;
     uint64_t cold_scale; /* ordered_scale(cold_rows) */
     uint64_t increments;
@@ -57,7 +57,7 @@ enum { NO_ACCESS = 0, ACCESS_WRITES = 1, ACCESS_KEY_SHIFT = 1 };
 _Static_assert(PROGRAM_ROWS_MAX < INT32_MAX >> ACCESS_KEY_SHIFT, "a key and a flag fit 31 bits");
 
 struct hot_row_arguments {
-    uint16_t writes; /* increments that a commit makes */
+    uint16_t writes; /* number of rows that the transaction increments */
     bool rollback;
     int32_t accesses[ACCESSES_MAX + 1];
 };
@@ -92,7 +92,7 @@ static const struct option options[] = {
     {"write_fraction", OPTION_SHARE, FIELD(write_fraction), "0", 0, 0, NULL, 0,
      "share of the accesses to cold (not hot) rows that increment the row in one statement. The others read it"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the cold rows. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of cold rows. 0: uniform. Higher values put more load on the lowest ids"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
      "order of a transaction's accesses. random: as drawn. by_key: ascending keys, so the hot row is first"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
@@ -407,7 +407,7 @@ static void hot_row_lists(const void *memory, struct plain_list *list) {
                                 .key_shift = ACCESS_KEY_SHIFT};
 }
 
-/* The hot row counts as remaining until it is written. */
+/* Counts the rows that the transaction still has to access. The hot row is included until it is written. */
 static uint64_t hot_row_remaining(const void *memory, const void *values, const void *registers) {
     (void)values;
     const struct hot_row_state *state = memory;

@@ -57,14 +57,14 @@ struct job_queue_state {
     struct store *store;
     struct table *jobs;
     int64_t first_left;            /* all initial jobs with a lower id have left the table */
-    VECTOR(struct worker) workers; /* by terminal */
+    VECTOR(struct worker) workers; /* one entry for each terminal */
     int64_t next_id;
     uint64_t posted, done;
     uint64_t repeated;   /* jobs that a worker finished after they had been deleted or freed */
     uint64_t taken_away; /* jobs whose lease expired although their worker had not crashed */
 };
 
-/* In the order of type_names. */
+/* The transaction types. Their order must match type_names. */
 enum kind { KIND_WORK, KIND_POST, KIND_CLAIM, KIND_FINISH, KIND_GIVE_BACK, KIND_COUNT };
 
 struct job_queue_arguments {
@@ -85,8 +85,9 @@ struct job_queue_registers {
     bool empty; /* the claim found no waiting job */
 };
 
-/* give_back flags a claim as seen by subtracting SEEN from its token. A token is odd if its worker will crash. Only
- * the audit uses that bit, to count the jobs that were taken from live workers. */
+/* The periodic lease check (give_back) flags a claimed job by subtracting SEEN from its token, and frees the job if
+ * it is still flagged at the next check. A token is odd if its worker will crash. Only the audit uses that bit, to
+ * count the jobs that were taken from live workers. */
 #define SEEN (INT64_C(1) << 62)
 enum { TERMINAL_BITS = 20 };
 
@@ -207,7 +208,7 @@ static const struct condition waits = {.operator= CONDITION_EQ, .constant = 0};
 static int64_t find_head(struct job_queue_state *state) {
     int64_t head, behind = PROGRAM_FIRST_KEY + state->options.jobs;
     store_next(state->store, state->jobs, state->first_left, NULL, &head);
-    /* Stay within the initial jobs: later jobs may be inserted out of id order. */
+    /* Do not advance first_left beyond the initial jobs, because later jobs may be inserted out of id order. */
     state->first_left = head < behind ? head : behind;
     return head != INT64_MAX ? head : state->first_left;
 }
@@ -254,7 +255,7 @@ static void remove_job(const struct job_queue_state *state, const struct job_que
     r->stage = STAGE_REMOVED;
     *step = (struct step){
         .kind = STEP_DELETE, .table = state->jobs, .first = r->job, .last = r->job, .last_lock = !a->refill};
-    if (a->kind == KIND_FINISH) { /* the modulus ignores the SEEN flag */
+    if (a->kind == KIND_FINISH) { /* compare the token modulo SEEN, so that a flagged claim matches too */
         step->condition = (struct condition){.operator= CONDITION_EQ, .modulus = SEEN, .constant = a->token};
     }
 }
@@ -375,7 +376,8 @@ static void job_queue_next(void *memory, const void *values, void *registers, co
     }
 }
 
-/* A job counts as remaining until it is deleted or marked. Each statement of give_back counts the whole table. */
+/* Counts the rows that the transaction still has to access. A job is included until it is deleted or marked as
+ * claimed. Each statement of the lease check (give_back) counts as accessing the whole table. */
 static uint64_t job_queue_remaining(const void *memory, const void *values, const void *registers) {
     const struct job_queue_state *state = memory;
     const struct job_queue_arguments *a = values;

@@ -32,7 +32,7 @@ enum {
 struct mix_table {
     char *name;
     int64_t rows, value;
-    bool indexed; /* it has an index on the value */
+    bool indexed; /* the table has an index on the value */
     bool grows;   /* some step inserts into the table, so ids may exceed `rows` */
 };
 
@@ -43,7 +43,7 @@ static inline int64_t mix_last_id(const struct mix_table *table) { return table-
 
 enum mix_term_kind {
     MIX_TERM_CONSTANT,
-    MIX_TERM_DRAWN,        /* values[slot] */
+    MIX_TERM_DRAWN,        /* a drawn variable, stored in values[slot] */
     MIX_TERM_DRAWN_OF_SET, /* the current element of a set in an `each` loop */
     MIX_TERM_HELD,
     MIX_TERM_SEEN,
@@ -70,9 +70,9 @@ enum mix_source {
     MIX_BETWEEN,  /* a number low .. high */
     MIX_CHANCE,   /* 1 with probability `share`, otherwise 0 */
     MIX_CONSTANT, /* the number `low` */
-    MIX_SEQUENCE, /* held: the next number of a table's sequence, taken by every attempt */
-    MIX_LAST,     /* held: the number last taken from a table's sequence */
-    MIX_FOUND     /* held: the row that a step found (`as`) */
+    MIX_SEQUENCE, /* the next number of a table's sequence; each attempt takes a new one */
+    MIX_LAST,     /* the number last taken from a table's sequence */
+    MIX_FOUND     /* the id of the row that a step found and named with `as` */
 };
 struct mix_variable {
     char *name;
@@ -90,7 +90,7 @@ struct mix_variable {
 
 /* ---- Programs ---- */
 
-struct mix_test { /* left OPERATOR right; in a predicate the left side is the row */
+struct mix_test { /* a comparison; in a predicate, its left side is the row's value or id */
     struct mix_sum left, right;
     enum condition_operator operator;
     bool of_id;
@@ -136,7 +136,8 @@ struct mix_instruction {
     int found;                   /* the `held` slot that receives the id of the first row found; -1: none */
     bool weak_lock, holds_range; /* as in struct step_extra */
     enum mix_last last;
-    /* Rows left to access from this instruction on: in this round of the loop, in each later round, and all others. */
+    /* Numbers of rows still to be accessed from this instruction on. left_round is for the current loop iteration,
+     * left_per_round for each later iteration, and left_beside for all other rows. */
     uint32_t left_round, left_per_round;
     uint64_t left_beside;
 };

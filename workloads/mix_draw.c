@@ -73,7 +73,8 @@ static int by_value(const void *a, const void *b) {
     return (*x > *y) - (*x < *y);
 }
 
-/* A uniform set without `not` uses stream_distinct, as the built-in workloads do. */
+/* Draws a set of distinct values. A uniform set with no excluded rows uses stream_distinct, so it gets the same rows
+ * as in the built-in workloads. */
 static void draw_set(const struct mix_variable *variable, struct stream *stream, int64_t *values) {
     uint64_t ranks[MIX_VALUES_MAX];
     uint64_t rows = (uint64_t)(variable->high - variable->low) + 1;

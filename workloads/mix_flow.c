@@ -62,7 +62,7 @@ struct mention {
 
 static int order_of(int64_t a, int64_t b) { return (a > b) - (a < b); }
 
-/* 0 if both name the row by the same expression. */
+/* Orders two row references. Returns 0 if they name a row by the same expression. */
 static int compare_rows(const struct mention *a, const struct mention *b) {
     int order = a->table != b->table ? order_of(a->table, b->table) : order_of(a->term_count, b->term_count);
     for (uint32_t i = 0; order == 0 && i < a->term_count; i++) {
@@ -112,8 +112,8 @@ static struct next_use *find_next_uses(const struct mix_type *type) {
     return uses;
 }
 
-/* Counts backwards the rows that are accessed for the last time: in the current round of a loop, and outside it. At the
- * start of a loop, all its rounds are added to the second count. */
+/* Computes for each instruction how many rows remain to be accessed. Walks the program backwards and counts each row
+ * at its last access. `round` counts the rows of one loop iteration, and `beside` counts all other rows. */
 static void find_left(const struct mix *mix, struct mix_type *type) {
     struct next_use *uses = find_next_uses(type);
     uint32_t round = 0;

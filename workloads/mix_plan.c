@@ -58,7 +58,7 @@ static enum planned_use use_of(const struct step *form) {
     return form->kind == STEP_INSERT ? PLANNED_INSERT : PLANNED_WRITE;
 }
 
-/* Ignores ids below 1, because the running transaction skips them too. */
+/* Adds a row to the plan. Ignores ids below 1, because the running transaction skips them too. */
 static void add_row(struct planning *planning, const struct mix_instruction *i, struct mix_sum row,
                     enum planned_use use) {
     int64_t key = value_of(planning, row);

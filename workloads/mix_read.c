@@ -33,7 +33,7 @@ static const struct option table_rows[] = {
     {"value", OPTION_NUMBER, offsetof(struct table_settings, value), "0", -VALUE_MAX, VALUE_MAX, NULL, 0,
      "initial value of each row of the table, a whole number"},
     {"index", OPTION_CHOICE, offsetof(struct table_settings, index), "none", 0, 0, index_names, OPTION_ADDED,
-     "v: the table has a non-unique index on the value. Only the models of real engines use it"},
+     "secondary index of the table. v: a non-unique index on the value. Only the models of real engines use it"},
 };
 
 static const char *const isolation_names[] = {"own", "ru", "rc", "rr", "si", "ser", NULL};

@@ -134,7 +134,7 @@ static bool read_target(struct mix_scope *scope, struct mix_instruction *stateme
     return scans ? mix_read_predicate(scope, statement) : read_rows(scope, statement, (takes & ROWS) != 0);
 }
 
-/* Takes `key` after s, `nokey` after u, or `range` after any read. */
+/* Parses a lock hint: `key` for an s step, `nokey` for a u step, or `range` for any read. */
 static bool take_lock_hint(struct mix_reader *reader, struct mix_instruction *statement) {
     enum step_locking locking = statement->form.locking;
     bool weak = locking != LOCKING_NONE && mix_take_word(reader, locking == LOCKING_SHARE ? "key" : "nokey");
@@ -398,7 +398,7 @@ static bool unknown_step(struct mix_scope *scope, const char *at, const char *wo
                     meant[0] != '\0' ? meant : "; steps are r w u s q i d l p f think if each expect rollback commit");
 }
 
-/* Sets *ends if the step ends the transaction. */
+/* Parses one step. Sets *ends if the step ends the transaction. */
 static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     struct mix_reader *reader = scope->reader;
     char word[MIX_NAME_MAX + 1];

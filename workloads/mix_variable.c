@@ -309,5 +309,6 @@ void mix_read_variable(struct mix_reader *reader, struct mix_type *type, const c
     if (read_source(reader, variable) && read_rest(reader, type, variable)) {
         mix_at_end(reader);
     }
-    place(reader, type, variable); /* even after an error, or it would share another variable's slot */
+    /* Assign a slot even after an error. Otherwise the variable would share another variable's slot. */
+    place(reader, type, variable);
 }

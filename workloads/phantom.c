@@ -34,7 +34,7 @@ struct phantom_state {
 struct phantom_arguments {
     uint8_t type, value; /* `value` is the value of the row to insert */
     bool rollback;
-    uint32_t group, item; /* from 0 */
+    uint32_t group, item; /* the group and the key within it, both counted from 0 */
 };
 
 enum stage { STAGE_BEGIN, STAGE_AGAIN, STAGE_PAUSE, STAGE_END };
@@ -62,7 +62,7 @@ static const struct option options[] = {
     {"insert_fraction", OPTION_SHARE, FIELD(insert_fraction), "50%", 0, 0, NULL, 0,
      "share of the writing transactions that insert a row. The others delete a row"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the groups. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of groups. 0: uniform. Higher values put more load on the lowest ids"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };

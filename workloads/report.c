@@ -66,9 +66,9 @@ static const struct option options[] = {
     {"report_fraction", OPTION_SHARE, FIELD(report_fraction), "1%", 0, 0, NULL, 0,
      "in an open system: share of the transactions that are reports"},
     {"deferrable", OPTION_BOOL, FIELD(deferrable), "no", 0, 0, NULL, 0,
-     "reports declare themselves deferrable: they wait for a safe snapshot instead of risking an abort"},
+     "whether reports are DEFERRABLE, so that they wait for a safe snapshot instead of risking an abort"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the accounts that are updated. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of accounts to update. 0: uniform. Higher values put more load on the lowest ids"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
      "share of the transactions that end with a rollback instead of a commit"},
 };

@@ -30,7 +30,7 @@ enum {
     STATEMENTS_MAX = 5,
     UNLUCKY_DRAWS_MAX = 1000
 };
-#define UNIT (INT64_C(1) << COUNT_BITS) /* a balance of 1 in a packed row */
+#define UNIT (INT64_C(1) << COUNT_BITS) /* adding UNIT to a row's value raises its balance by 1 */
 enum type { TYPE_BALANCE, TYPE_DEPOSIT, TYPE_TRANSACT, TYPE_AMALGAMATE, TYPE_CHECK, TYPE_COUNT };
 enum write_check { WRITE_CHECK_PLAIN, WRITE_CHECK_PROMOTE };
 enum { SAVINGS, CHECKING, ACCOUNTS };

@@ -126,7 +126,8 @@ static void tpcc_load(void *memory, const void *values, struct store *store, str
     add_tables(state, store);
 }
 
-/* An order stores its customer's place + 1, so that 0 marks an initial order. */
+/* Returns the order's customer, as an index in last-name order. A new order stores this index + 1. An initial order
+ * stores 0, and its customer is looked up by the order's number. */
 int64_t tpcc_order_customer(const struct tpcc_state *state, int64_t order, int64_t value) {
     int64_t place = (value >> TPCC_REST) - 1;
     CHECK(place < state->customers && (place >= 0 || tpcc_is_loaded(state, order)));

@@ -61,7 +61,8 @@ struct tpcc_options {
     int64_t keying_time_ns, think_time_ns;
 };
 
-/* NURand(A, x, x + n - 1) - x of clause 2.1.6; A is one less than a power of two. */
+/* Parameters of TPC-C's non-uniform distribution NURand (clause 2.1.6), shifted to the range 0 .. n-1. Its constant
+ * A is one less than a power of two. */
 struct nurand {
     uint64_t a, x, n, c;
 };
@@ -80,10 +81,11 @@ struct tpcc_state {
     int64_t items, customers, names; /* `customers` is per district; each customer has one initial order */
     int64_t undelivered;             /* number of initial orders per district that start undelivered (the newest) */
     struct nurand draw_item, draw_customer, draw_name;
-    uint16_t place_of_id[TPCC_CUSTOMERS]; /* a customer's place, by C_ID - 1; places are in the order of last names */
-    /* Maps between initial orders and the places of their customers. Both count from 0. */
+    uint16_t place_of_id[TPCC_CUSTOMERS]; /* maps C_ID - 1 to the customer's index in last-name order */
+    /* The customer of each initial order, and the reverse map. Orders count from 0 here. Customers are indices in
+     * last-name order. */
     uint16_t customer_of_order[TPCC_CUSTOMERS], order_of_customer[TPCC_CUSTOMERS];
-    uint16_t first_of_name[TPCC_NAMES + 1]; /* the place of the first customer of that name */
+    uint16_t first_of_name[TPCC_NAMES + 1]; /* for each last name: the index of its first customer */
     struct tpcc_books books;
 };
 
@@ -93,19 +95,20 @@ struct tpcc_line {
     uint8_t quantity;
 };
 
-/* Warehouses, districts (of all warehouses), customers (by place) and items count from 0, orders from 1. */
+/* The drawn input of a transaction. Orders count from 1. Warehouses, districts, customers and items count from 0.
+ * Districts are numbered across all warehouses, and customers in last-name order. */
 struct tpcc_arguments {
     uint8_t type, line_count, carrier, threshold;
     bool by_name, fails; /* fails: the order's last item does not exist */
     uint16_t amount, warehouse;
     uint32_t district, customer_district;
-    uint32_t customer; /* the customer's place, or with by_name the number of the last name */
+    uint32_t customer; /* the customer's index in last-name order; with by_name: the number of a last name */
     int64_t history;   /* key of the history row that a Payment inserts */
     struct tpcc_line lines[TPCC_LINES_MAX];
 };
 
 struct tpcc_registers {
-    int64_t seen;      /* the value of a row to be written */
+    int64_t seen;      /* the value read from the row that is written next */
     int64_t order;     /* number of the current order */
     int64_t credited;  /* total that this Delivery has added to customers' balances */
     uint32_t customer; /* the customer's place in the order of last names */

@@ -49,8 +49,8 @@ static void draw_constants(struct tpcc_state *state, struct stream *stream) {
     state->draw_name = nurand_of(255, 0, state->names, TPCC_NAMES, stream);
 }
 
-/* The first customers get one last name each, and the rest get random names (clause 4.3.3.1). Places are sorted by
- * name, in random order within a name. */
+/* Gives each last name to one customer, and random names to the remaining customers (clause 4.3.3.1). Then sorts the
+ * customers by name. Customers with the same name are in random order. */
 static void give_names(struct tpcc_state *state, struct stream *stream) {
     uint16_t name_of_id[TPCC_CUSTOMERS] = {0}, order[TPCC_CUSTOMERS] = {0};
     for (int64_t id = 0; id < state->customers; id++) {

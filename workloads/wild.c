@@ -66,7 +66,7 @@ static const struct option_table option_table = OPTION_TABLE(options, struct wil
 
 struct action {
     struct step step;
-    bool last_seen; /* a write of what the program read last, plus the operand */
+    bool last_seen; /* the step writes the value last read plus its operand */
 };
 
 struct wild_state {
@@ -189,8 +189,8 @@ static void draw_statement(const struct wild_state *state, struct stream *stream
     }
 }
 
-/* Tracks the savepoints as sim/exec will. marks[i] is the first statement that a rollback to savepoint i undoes; 0:
- * not set. */
+/* Tracks which savepoints will exist when the drawn program runs. marks[i] is the first statement that a rollback to
+ * savepoint i undoes, or 0 if that savepoint is not set. */
 struct savepoints {
     int statements;
     int marks[SAVEPOINTS];

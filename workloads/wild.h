@@ -27,7 +27,7 @@ struct wild_options {
     double first_key; /* an integer; may be negative */
     int64_t keys_before, rows, keys_after;
     int64_t steps_max;
-    int64_t weights[WILD_ACTIONS]; /* not all 0 */
+    int64_t weights[WILD_ACTIONS]; /* relative frequency of each kind of step; at least one must be above 0 */
     double locking, impatient, conditional, limited, blind, last_seen, rollback, hot;
     struct distribution think;
     double other_level; /* share of the transactions that ask for `level` */

@@ -43,16 +43,17 @@ enum step_locking {
     LOCKING_UPDATE
 } __attribute__((packed)); /* SELECT .. FOR SHARE, FOR UPDATE */
 enum step_patience { PATIENCE_BLOCK, PATIENCE_NOWAIT, PATIENCE_SKIP_LOCKED } __attribute__((packed));
-enum step_value { VALUE_SET, VALUE_ADD } __attribute__((packed)); /* := operand, += operand */
+/* Whether a write stores its operand or adds it to the row's value. */
+enum step_value { VALUE_SET, VALUE_ADD } __attribute__((packed));
 enum { STEP_SAVEPOINTS_MAX = 8 };
 
 /* Rarely used parts of a statement, for written schedules, mixes and statements with several keys. */
 struct step_extra {
-    const int64_t *keys; /* a statement over several keys, the first of which is step.first; or NULL */
+    const int64_t *keys; /* the keys of a multi-key statement, starting with step.first; otherwise NULL */
     int64_t key_count;
     bool reads_source; /* read row `source` first and add its value (0 if absent) to the operand */
     int64_t source;
-    struct table *source_table; /* NULL: the statement's own table */
+    struct table *source_table; /* the table of row `source`; NULL: the statement's own table */
     bool weak_lock;             /* FOR KEY SHARE or FOR NO KEY UPDATE; only PostgreSQL distinguishes them */
     bool holds_range;           /* HOLDLOCK; only SQL Server has it */
     struct condition also;      /* a second test on the rows */
@@ -68,12 +69,12 @@ struct step {
     int32_t limit;         /* largest number of rows, as in SQL's LIMIT; 0: no limit */
     uint8_t savepoint;
     bool scan; /* the statement covers a key range, including its absent keys */
-    /* This statement takes the transaction's last new lock, upgrades included: later ones touch only rows that it holds
-     * in the mode they need. No insert and no scan can follow. */
+    /* Set if the transaction needs no new lock or upgrade after this statement. Later statements may only access
+     * rows that are already locked in a sufficient mode. They must not insert or scan. */
     bool last_lock;
     struct table *table;
-    int64_t first, last;        /* keys; a step by key has first == last and scan false */
-    struct condition condition; /* zero: any present row */
+    int64_t first, last;        /* the key range; for a single key, first == last and `scan` is false */
+    struct condition condition; /* the WHERE clause; a zeroed condition matches every existing row */
     int64_t operand;
     union {
         const struct distribution *think; /* STEP_THINK: sim/exec draws a new duration each time */
@@ -89,7 +90,7 @@ struct reply_row {
 struct reply {
     uint16_t status;              /* enum reply_status */
     uint16_t reason;              /* enum reason of an error */
-    uint32_t unchanged;           /* rows among `count` that already had the new value, with engine.same_is_no_change */
+    uint32_t unchanged;           /* rows that an update set to their old value; only with engine.same_is_no_change */
     int64_t count;                /* rows read, changed or locked */
     const struct reply_row *rows; /* `count` rows: the result of a SELECT, or the old values of an UPDATE */
 };
@@ -104,7 +105,7 @@ struct draw {
 enum workload_verdict { AUDIT_NONE, AUDIT_OK, AUDIT_BROKEN };
 struct workload_audit {
     enum workload_verdict verdict;
-    int level; /* enum level that protects the invariant */
+    int level; /* the enum level that is needed to guarantee the invariant */
     bool lost_updates_known;
     uint64_t lost_updates;
     struct text message; /* describes the violation if the verdict is AUDIT_BROKEN */
@@ -153,7 +154,7 @@ struct plain_list {
      * list. */
     size_t accesses_at;
     size_t position_at; /* offset in the registers of the next item's index, a uint32_t */
-    uint32_t asked;     /* items up to this value are not plain, so `next` is called for them */
+    uint32_t asked;     /* sim/exec still calls `next` for items that are at most this value */
     uint32_t key_shift;
 };
 
@@ -166,8 +167,8 @@ struct workload_ops {
     const struct option_table *options;
     size_t state_size;                     /* size of the state of one run; it is zeroed before load */
     size_t arguments_size, registers_size; /* sizes per transaction */
-    /* The bytes of the arguments and registers that these options need. Only these are allocated. NULL: the full
-     * size. */
+    /* These return how many bytes of the arguments and the registers are used with these options. Only those bytes
+     * are allocated. If a function is NULL, the full size is allocated. */
     size_t (*arguments_used)(const void *options);
     size_t (*registers_used)(const void *options);
     /* Returns false and writes a message if the options contradict each other. May be NULL. */
@@ -189,12 +190,12 @@ struct workload_ops {
     /* Returns the number of rows that the program still expects to access. NULL: unknown. */
     uint64_t (*remaining)(const void *state, const void *arguments, const void *registers);
     /* Whether a later statement uses this row again. Called from the statement with `last_lock` onwards. May be NULL
-     * if no statement follows that statement. */
+     * if `last_lock` is only ever set on a transaction's final statement. */
     bool (*uses_again)(const void *state, const void *arguments, const void *registers, const struct table *table,
                        int64_t key);
     /* Whether the programs set step.last_lock. If not, the lock point is unknown until the commit. */
     bool tells_last_lock;
-    bool handles_errors; /* the walker never retries a transaction because a statement failed (sim/cc/engine.h) */
+    bool handles_errors; /* if set, a failed statement never causes an automatic retry (sim/cc/engine.h) */
     /* Returns whether the transaction declares itself read-only or deferrable. May be NULL. */
     enum declaration (*declares)(const void *state, const void *arguments);
     /* Returns the enum level that the transaction requests, or LEVEL_OWN for the algorithm's own level. NULL: always

@@ -52,7 +52,7 @@ struct kind_limits {
 
 struct ycsb_state {
     struct table *usertable;
-    enum kind last_plain;      /* kinds up to this value use step_read_or_increment */
+    enum kind last_plain;      /* request kinds up to this one are a single read or increment */
     int64_t next_key;          /* key of the next insert */
     uint64_t updates, inserts; /* totals of the committed transactions */
     struct kind_limits limits;
@@ -61,7 +61,7 @@ struct ycsb_state {
 };
 
 struct ycsb_arguments {
-    uint16_t updates, inserts; /* number of requests of these kinds */
+    uint16_t updates, inserts; /* number of updates and inserts in the transaction */
     bool rollback;
     int64_t blind_value;
     uint32_t requests[REQUESTS_MAX + 1];
@@ -96,9 +96,9 @@ static const struct option options[] = {
     {"insert_fraction", OPTION_SHARE, FIELD(insert_fraction), "0", 0, 0, NULL, 0,
      "share of the requests that append a new row to the table. Only scans read these rows"},
     {"theta", OPTION_NUMBER, FIELD(theta), "0", 0, ZIPF_THETA_MAX, NULL, 0,
-     "Zipf skew of the rows. 0: uniform. Higher values favour the first ones more"},
+     "Zipf skew in the choice of rows. 0: uniform. Higher values put more load on the lowest ids"},
     {"distinct", OPTION_BOOL, FIELD(distinct), "yes", 0, 0, NULL, 0,
-     "the requests of a transaction use distinct keys. For a scan, only its first key counts"},
+     "whether the requests of a transaction use distinct keys. For a scan, only its first key counts"},
     {"order", OPTION_CHOICE, FIELD(order), "random", 0, 0, order_names, 0,
      "order of a transaction's requests. random: as drawn. by_key: ascending keys, inserts last"},
     {"rollback", OPTION_SHARE, FIELD(rollback), "0", 0, 0, NULL, 0,
@@ -304,7 +304,7 @@ static void ycsb_lists(const void *memory, struct plain_list *list) {
     }
 }
 
-/* A row counts as remaining until its request is finished. A scan counts all keys of its range. */
+/* Counts the rows of the unfinished requests. A scan counts as all keys of its range. */
 static uint64_t ycsb_remaining(const void *memory, const void *values, const void *registers) {
     const struct ycsb_state *state = memory;
     const struct ycsb_arguments *a = values;

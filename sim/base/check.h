@@ -23,7 +23,7 @@ void check_slow_enable(void);
  * command are copied. Call it at the start of each run. */
 void check_context(const int64_t *now_ns, const char *replay_command);
 
-/* Prints and aborts. `format` may be NULL. */
+/* Reports a failed CHECK and aborts the process. `format` may be NULL. */
 _Noreturn void check_failed(const char *expression, const char *file, int line, const char *format, ...)
     __attribute__((format(printf, 4, 5), cold));
 

@@ -5,7 +5,7 @@
 
 #include "sim/base/check.h"
 
-/* The other constructors also return this constant if their mean is 0, so that distribution_is_zero is true. */
+/* A distribution with the mean 0 is also stored as a constant, so that distribution_is_zero recognises it. */
 struct distribution distribution_constant(int64_t value_ns) {
     CHECK(value_ns >= 0);
     return (struct distribution){
@@ -71,7 +71,7 @@ double distribution_cv2(const struct distribution *d) {
     switch (d->kind) {
     case DISTRIBUTION_CONSTANT: return 0;
     case DISTRIBUTION_EXPONENTIAL: return 1;
-    case DISTRIBUTION_UNIFORM: { /* of whole numbers, both ends included */
+    case DISTRIBUTION_UNIFORM: { /* draws whole nanoseconds, both bounds included */
         double values = (double)(d->high_ns - d->low_ns) + 1, mean = ((double)d->low_ns + (double)d->high_ns) / 2;
         return (values * values - 1) / 12 / (mean * mean);
     }

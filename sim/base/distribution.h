@@ -20,10 +20,10 @@ enum distribution_kind {
 struct distribution {
     enum distribution_kind kind;
     bool takes_time;         /* false: every draw is 0 */
-    int stages;              /* erlang */
-    int64_t mean_ns;         /* also the value of a constant; erlang: of the sum of all stages */
-    int64_t low_ns, high_ns; /* uniform: both ends included */
-    double mu, sigma;        /* lognormal: of the logarithm of nanoseconds */
+    int stages;              /* number of stages of an Erlang distribution */
+    int64_t mean_ns;         /* mean of the whole duration (Erlang: of all stages together) */
+    int64_t low_ns, high_ns; /* inclusive bounds of a uniform distribution */
+    double mu, sigma;        /* lognormal: mean and standard deviation of log(duration in ns) */
     double mean;             /* mean_ns as a double, for exponential draws */
 };
 

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 struct few {
-    uint64_t count, filter; /* start at 0 */
+    uint64_t count, filter; /* both are 0 for an empty set */
 };
 
 /* Adds the number to the filter. True: the number is certainly new. False: it may be a duplicate. */

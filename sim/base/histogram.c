@@ -36,7 +36,7 @@ static __attribute__((cold, noinline)) void record_first(struct histogram *histo
 void histogram_record(struct histogram *histogram, int64_t value_ns) {
     CHECK(value_ns >= 0);
     uint64_t value = (uint64_t)value_ns;
-    int block = 64 - BIN_BITS - __builtin_clzll(value | BINS / 2); /* 0 for all below BINS */
+    int block = 64 - BIN_BITS - __builtin_clzll(value | BINS / 2); /* values below BINS go to block 0 */
     uint64_t *counts = histogram->counts[block];
     if (__builtin_expect(counts == NULL, 0)) {
         record_first(histogram, block, value_ns);
@@ -100,7 +100,8 @@ uint64_t histogram_below(const struct histogram *histogram, int step, int64_t *e
     enum { PER_OCTAVE = 16 };
     CHECK(step >= 0 && step < HISTOGRAM_STEPS);
     int octave = step / PER_OCTAVE;
-    int64_t edge = PER_OCTAVE + step % PER_OCTAVE + 1; /* in sixteenths of the octave, or below 16 ns in ns */
+    /* The step's upper edge, in sixteenths of the power of two at which its octave starts. Octave 0 does not use it. */
+    int64_t edge = PER_OCTAVE + step % PER_OCTAVE + 1;
     *edge_ns = octave == 0 ? step + 1 : edge << (octave - 1);
     uint64_t sum = 0;
     for (int block = 0; block < BLOCKS; block++) {

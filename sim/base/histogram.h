@@ -13,14 +13,14 @@ struct histogram {
 
 void histogram_clear(struct histogram *histogram); /* keeps the memory */
 void histogram_free(struct histogram *histogram);
-void histogram_record(struct histogram *histogram, int64_t value_ns); /* value >= 0 */
+void histogram_record(struct histogram *histogram, int64_t value_ns); /* value_ns must not be negative */
 
 /* Returns a quantile (0..1) by the nearest-rank method, or -1 if the histogram is empty. The result is the middle of
  * a bin, but at most the largest value. */
 int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile);
 
-/* For plots, which use 16 steps per power of two, numbered from 0. Puts the upper edge of `step` into *edge_ns and
- * returns the number of values below it. Up to 32 ns, each step is 1 ns wide. */
+/* Plots use coarser bins, called steps: 16 per power of two, and 1 ns wide up to 32 ns. histogram_below stores the
+ * upper edge of `step` (counted from 0) in *edge_ns and returns the number of values below that edge. */
 enum { HISTOGRAM_STEPS = 16 * 58 };
 uint64_t histogram_below(const struct histogram *histogram, int step, int64_t *edge_ns);
 

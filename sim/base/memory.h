@@ -38,7 +38,7 @@ void mem_unmap(void *block, size_t count, size_t size);
 
 struct pool {
     size_t size;       /* bytes of one object, a multiple of 8, at least 8 */
-    size_t slab_count; /* objects of the next slab */
+    size_t slab_count; /* number of objects that the next slab will hold */
     void *free_list;   /* free objects, linked by their first words */
     char *next, *end;  /* the unused part of the newest slab */
     void *slabs;       /* all slabs, newest first, linked by their first words */

@@ -94,7 +94,8 @@ static bool parse_count(const struct option *option, const char *text, void *fie
     return true;
 }
 
-/* The option's bounds apply to the first argument, if that is a duration. */
+/* Parses a value of the form name(argument, ...). If the first argument is a duration, it must be within the
+ * option's bounds. */
 static bool parse_call(const struct option *option, const char *text, void *field, struct text *error) {
     struct option_call call;
     if (!option_value_call(text, option->choices, &call, error)) {
@@ -165,7 +166,7 @@ static bool parse_text(const char *text, void *field, struct text *error) {
     return true;
 }
 
-/* One `rate` or `rate duration`. */
+/* Parses one part of a rate profile: `rate` or `rate duration`. */
 static bool parse_profile_part(char *text, struct option_profile *profile, struct text *error) {
     char *rate = text_trim(text);
     char *duration = rate + strcspn(rate, " \t\r\n");
@@ -193,7 +194,7 @@ static bool parse_profile_part(char *text, struct option_profile *profile, struc
     return true;
 }
 
-/* Modifies `copy`. */
+/* Parses the comma-separated parts of a rate profile. Splits `copy` in place. */
 static bool parse_profile_parts(char *copy, struct option_profile *profile, struct text *error) {
     bool some = false;
     for (char *next = copy; next != NULL;) {
@@ -251,7 +252,8 @@ static bool parse_trimmed(const struct option *option, const char *text, void *f
     return false;
 }
 
-/* Returns true and adds a message if `text` has the right type once its commas are points. */
+/* Detects a decimal comma. Returns true and adds a message if replacing the commas in `text` by points gives a value
+ * of the option's type. */
 static bool has_decimal_comma(const struct option *option, const char *text, struct text *error) {
     union option_any *scratch = mem_new(1, sizeof *scratch);
     struct option unbounded = *option;

@@ -30,21 +30,22 @@ enum option_type {
 #define OPTION_UNLIMITED INT64_MAX
 #define OPTION_AUTO      (-1)
 enum { OPTION_TEXT_SIZE = 512, OPTION_CALL_ARGUMENTS = 3 };
-enum { OPTION_PROFILE_PARTS = 2016 }; /* a day by the minute needs 1440; a week in steps of 5 minutes needs 2016 */
+/* The largest number of parts in a rate profile: enough for a week in steps of 5 minutes. */
+enum { OPTION_PROFILE_PARTS = 2016 };
 
-/* OPTION_CALL: a choice such as "period(duration)" or "backoff(duration, number, duration)" declares its arguments'
- * types by the words duration, number, count, distribution. One choice may be the bare word "distribution": then any
- * duration or distribution is accepted as well. */
+/* The value of an OPTION_CALL: a choice and its arguments. A choice such as "backoff(duration, number, duration)"
+ * names the type of each argument: duration, number, count or distribution. If the bare word "distribution" is among
+ * the choices, the option also accepts any duration or distribution. */
 struct option_call {
     int choice;
     int64_t integer[OPTION_CALL_ARGUMENTS]; /* duration (ns) and count arguments, by position */
     double number[OPTION_CALL_ARGUMENTS];   /* number arguments, by position */
-    struct distribution distribution;       /* of a distribution argument, or of the bare one */
+    struct distribution distribution;       /* a distribution, given as an argument or as the whole value */
 };
 
 /* OPTION_PROFILE: a Poisson rate that changes at given times; the last part lasts for ever. */
 struct option_profile {
-    int count; /* 0: not given */
+    int count; /* number of parts; 0: the option is not set */
     struct {
         double per_second;
         int64_t duration_ns;
@@ -62,33 +63,33 @@ union option_any {
 };
 
 enum option_flag {
-    OPTION_MAY_BE_UNLIMITED = 1, /* COUNT accepts `unlimited` */
+    OPTION_MAY_BE_UNLIMITED = 1, /* an OPTION_COUNT accepts `unlimited` */
     OPTION_REQUIRED = 2,         /* no default: `fallback` is an example for the documentation */
-    OPTION_MAY_BE_NEVER = 8,     /* COUNT accepts `never`: OPTION_UNLIMITED */
-    OPTION_MAY_BE_AUTO = 16,     /* DURATION accepts `auto`: OPTION_AUTO */
+    OPTION_MAY_BE_NEVER = 8,     /* an OPTION_COUNT accepts `never`, stored as OPTION_UNLIMITED */
+    OPTION_MAY_BE_AUTO = 16,     /* an OPTION_DURATION accepts `auto`, stored as OPTION_AUTO */
     OPTION_OPTIONAL = 4,         /* no default; the field stays zero if the option is not set */
-    /* For every option that is newer than version 0.1.0. Its default must leave all outcomes as they were. The option
-     * is then part of a run's key only where it has another value, so results that were stored without it stay valid. */
+    /* Set this flag on every option added after version 0.1.0, and choose a default that changes no result. At its
+     * default, the option is left out of the hash that identifies a run. So older stored results stay valid. */
     OPTION_ADDED = 32
 };
 
 struct option {
     const char *name;
     enum option_type type;
-    size_t offset;              /* of the value in the options' struct */
-    const char *fallback;       /* the default as typed */
+    size_t offset;              /* byte offset of the option's field in the struct of values */
+    const char *fallback;       /* the default, written as a user would type it */
     double min, max;            /* bounds; in seconds for a DURATION or the mean of a DISTRIBUTION. Both 0: none */
     const char *const *choices; /* NULL-terminated, for CHOICE and CALL */
     unsigned flags;
-    const char *help; /* one sentence, its first letter lower-case unless a name */
+    const char *help; /* starts in lower case, unless the first word is a name */
 };
 
 struct option_table {
     const struct option *options;
     size_t count;
-    size_t size; /* bytes of the struct */
+    size_t size; /* size in bytes of the struct that holds the values */
 };
-/* An initialiser. */
+/* Initialises a struct option_table from an array of options and the type of the struct that holds their values. */
 #define OPTION_TABLE(array, values_type) \
     { (array), sizeof(array) / sizeof(array)[0], sizeof(values_type) }
 
@@ -96,9 +97,9 @@ struct option_table {
  * a bug in a table. */
 void options_default(const struct option_table *table, void *values);
 
-/* Parses `text` into values. On a mistake returns false, leaves the value alone and adds to `error` one sentence
- * without a full stop, such as "`5` has no unit (ns, us, ms, s, min, h)" or "`lrg` is none of wait, period(duration);
- * did you mean ..?". */
+/* Parses `text` into the option's field in `values`. If the text is invalid, returns false and leaves the field
+ * unchanged. It then adds one sentence without a full stop to `error`, such as "`5` has no unit (ns, us, ms, s, min,
+ * h)". */
 bool option_parse(const struct option *option, const char *text, void *values, struct text *error);
 
 /* Returns a value of the option, or a list of values, in the standard spelling (spelling.h): `True` becomes `yes`.
@@ -114,14 +115,13 @@ void option_column(const struct option *option, const char *text, struct text *o
  * the order of the options and of the choices of an option, and append new ones at the end. */
 uint64_t option_digest(const struct option_table *table, const void *values, uint64_t digest);
 
-/* Whether the option of that name has the value that `text` means: option_is(table, values, "victim", "youngest"). */
+/* Whether the named option equals the parsed `text`. Example: option_is(table, values, "victim", "youngest"). */
 bool option_is(const struct option_table *table, const void *values, const char *name, const char *text);
 
 /* The option of that name, or NULL. */
 const struct option *option_find(const struct option_table *table, const char *name);
 
-/* The type as documentation names it: "duration", "yes or no", "whole number or unlimited", "wait |
- * period(duration)". */
+/* Adds the option's type as the documentation shows it, such as "yes or no" or "wait | period(duration)". */
 void option_type_name(const struct option *option, struct text *out);
 
 /* Adds the option's bounds, if it has any: "1 .. 1000000", "1us or more". */

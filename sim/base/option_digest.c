@@ -58,7 +58,7 @@ static uint64_t field_digest(const struct option *option, const void *values) {
     return add_field(0, option->type, (const char *)values + option->offset);
 }
 
-/* Whether the option has the value that `text` means; NULL: the value of an option that is not given. */
+/* Whether the option equals the parsed `text`. If `text` is NULL, compares with the value of an unset option. */
 static bool has_value(const struct option_table *table, const void *values, const struct option *option,
                       const char *text) {
     void *other = mem_new(1, table->size);

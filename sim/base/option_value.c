@@ -296,7 +296,7 @@ static bool read_bare(const char *text, const char *name, const char *const *cho
     return false;
 }
 
-/* Modifies `copy`. */
+/* Parses `name` or `name(argument, ...)` as one of `choices`. `copy` is a copy of `text` and is split in place. */
 static bool read_call(const char *text, char *copy, const char *const *choices, struct option_call *call,
                       struct text *error) {
     char *name, *arguments[ROOM];

@@ -27,11 +27,11 @@ extern const char *const option_distribution_forms[];
 /* Sets *value to the index of `text` in `choices`. */
 bool option_value_choice(const char *text, const char *const *choices, int *value, struct text *error);
 
-/* One of `choices` with its arguments, see struct option_call. A choice that is the bare word `distribution`, or
- * `duration`, stands for any value of that kind (a duration goes to integer[0]). */
+/* Parses one of `choices` with its arguments (see struct option_call). The choices `distribution` and `duration`
+ * accept any value of that type. Such a duration is stored in integer[0]. */
 bool option_value_call(const char *text, const char *const *choices, struct option_call *value, struct text *error);
 
-/* "wait, period(duration)": the choices with `separator` between them. */
+/* Adds the choices to `out`, joined by `separator`. Example: "wait, period(duration)". */
 void option_value_choices(const char *const *choices, const char *separator, struct text *out);
 
 /* Adds a duration in the largest unit that gives a whole number, or in seconds if no unit does. */

@@ -15,7 +15,7 @@
 enum { ORDERED_MOST = 16, ORDERED_PLACES = 64, ORDERED_HOMES = ORDERED_PLACES - ORDERED_MOST + 1 };
 
 struct ordered {
-    uint64_t taken; /* a bit for each place; starts at 0 */
+    uint64_t taken; /* bit i is set if place i holds a number; 0 for an empty set */
     uint32_t numbers[ORDERED_PLACES];
 };
 

@@ -24,7 +24,9 @@ uint64_t stream_family(const struct stream_key *key) {
 
 void stream_open_one(struct stream *stream, uint64_t family, uint64_t number) {
     uint64_t hash = random_mix((family ^ number) + GOLDEN);
-    stream->state[0] = random_mix(hash + GOLDEN); /* never all zero: the mixer maps one word only to 0 */
+    /* xoshiro needs a state that is not all zero. At most one of these words is 0, because random_mix is a
+     * bijection. */
+    stream->state[0] = random_mix(hash + GOLDEN);
     stream->state[1] = random_mix(hash + 2 * GOLDEN);
     stream->state[2] = random_mix(hash + 3 * GOLDEN);
     stream->state[3] = random_mix(hash + 4 * GOLDEN);
@@ -97,7 +99,7 @@ static void draw_few(struct stream *stream, uint64_t bound, uint64_t *out, uint6
     *stream = local;
 }
 
-/* The cases of stream_distinct for which stream_repeats is false. */
+/* The slow path of stream_distinct, for more than 64 numbers or more than half of the range. */
 static __attribute__((noinline)) void draw_many(struct stream *stream, uint64_t bound, uint64_t *out, uint64_t count) {
     uint64_t taken = 0;
     if (count > bound / 2) {
@@ -133,9 +135,9 @@ static const double LN2_HIGH = 0x1.62e42fefa0000p-1, LN2_LOW = 0x1.cf79abc9e3b3a
 static const double LN2_16TH_HIGH = 0x1.62e42fefa0000p-5, LN2_16TH_LOW = 0x1.cf79abc9e3b3ap-44;
 static const double SIXTEEN_BY_LN2 = 0x1.71547652b82fep+4;
 
-/* x = 2^e m with m in [sqrt(1/2), sqrt(2)), and log m = 2 artanh(s) = 2 (s + s^3/3 + s^5/5 + ...) with s = (m-1)/(m+1),
- * |s| < .1716: eleven terms of the series reach 2^-57. Even and odd ones are summed apart, for the processor to do both
- * at once. */
+/* Splits x into 2^e m, with m in [sqrt(1/2), sqrt(2)). Then log m = 2 (s + s^3/3 + s^5/5 + ...), where s =
+ * (m-1)/(m+1). Since |s| < .1716, eleven terms give an accuracy of 2^-57. Even and odd terms have separate sums,
+ * which the CPU computes in parallel. */
 double exact_log(double x) {
     CHECK(x > 0 && x <= DBL_MAX);
     int64_t exponent = 0;
@@ -145,7 +147,8 @@ double exact_log(double x) {
     }
     uint64_t bits;
     memcpy(&bits, &x, sizeof bits);
-    uint64_t above = bits - UINT64_C(0x3fe6a09e667f3bcd); /* beyond sqrt(1/2): its top bits count powers of two */
+    /* Subtracting the bit pattern of sqrt(1/2) leaves the exponent of x = 2^e m in the top 12 bits. */
+    uint64_t above = bits - UINT64_C(0x3fe6a09e667f3bcd);
     int64_t power = (int64_t)above >> 52;
     bits -= (uint64_t)power << 52;
     exponent += power;
@@ -159,7 +162,7 @@ double exact_log(double x) {
     return e * LN2_HIGH + (2 * s + (2 * tail + e * LN2_LOW));
 }
 
-/* 2^power, a normal number. */
+/* Returns 2^power. The result must be in the range of normal doubles. */
 static double power_of_two(int64_t power) {
     uint64_t bits = (uint64_t)(1023 + power) << 52;
     double result;
@@ -167,8 +170,9 @@ static double power_of_two(int64_t power) {
     return result;
 }
 
-/* x = (16 k + j) log(2)/16 + r with |r| < .0217: exp x = 2^k 2^(j/16) exp r, and seven terms of the series of exp r
- * reach 2^-59. Gives k, and the rest, near 1 to 2. */
+/* Splits exp(x) into 2^k and a factor between about 1 and 2. Sets *k and returns the factor. With x = (16 k + j)
+ * log(2)/16 + r, the factor is 2^(j/16) exp(r). Since |r| < .0217, seven terms of the series of exp(r) give an
+ * accuracy of 2^-59. */
 static inline double exp_split(double x, int64_t *k) {
     static const double sixteenths[16] = {
         0x1.0000000000000p+0, 0x1.0b5586cf9890fp+0, 0x1.172b83c7d517bp+0, 0x1.2387a6e756238p+0,

@@ -18,10 +18,10 @@
 enum stream_purpose {
     STREAM_PROGRAM = 1, /* arguments of a terminal's n-th transaction (terminal 0: arrivals) */
     STREAM_THINK = 2,   /* think times and the first start of a terminal */
-    STREAM_SERVICE = 3, /* CPU, disk and log times, choice of disk, of a terminal's transactions */
+    STREAM_SERVICE = 3, /* service times (CPU, disk, log) and the choice of a disk */
     STREAM_RESTART = 4, /* restart delays */
     STREAM_ARRIVAL = 5, /* times between arrivals */
-    STREAM_LOAD = 6,    /* initial content */
+    STREAM_LOAD = 6,    /* initial content of the tables */
     STREAM_TEST = 7,
 };
 
@@ -63,7 +63,7 @@ static inline double stream_unit(struct stream *stream) { return (double)(stream
 
 __extension__ typedef unsigned __int128 random_wide;
 
-/* Uniform in 0 .. bound-1, exactly (Lemire's rejection, 2019); bound > 0. */
+/* Draws an integer from 0 .. bound-1 without bias (Lemire's rejection method, 2019). Needs bound > 0. */
 static inline uint64_t stream_below(struct stream *stream, uint64_t bound) {
     random_wide product = (random_wide)stream_bits(stream) * bound;
     if (__builtin_expect((uint64_t)product < bound, 0)) {
@@ -86,7 +86,8 @@ extern const struct random_layer random_layers[RANDOM_LAYERS];
 extern const double random_heights[RANDOM_LAYERS + 1]; /* exp(-x) at each layer's right end; the last is 1 */
 double random_exponential_edge(struct stream *stream, unsigned layer, uint64_t position); /* the rare slow path */
 
-/* Exponential with mean 1 (ziggurat, Marsaglia and Tsang 2000): 8 bits choose the layer, 53 others the place in it. */
+/* Draws from the exponential distribution with mean 1, by the ziggurat method (Marsaglia and Tsang 2000). Of 64
+ * random bits, 8 choose the layer and 53 choose the position in that layer. */
 ALWAYS_INLINE double stream_exponential(struct stream *stream) {
     uint64_t bits = stream_bits(stream);
     const struct random_layer *layer = &random_layers[bits % RANDOM_LAYERS];
@@ -97,12 +98,12 @@ ALWAYS_INLINE double stream_exponential(struct stream *stream) {
     return random_exponential_edge(stream, (unsigned)(bits % RANDOM_LAYERS), position);
 }
 
-/* Normal with mean 0 and standard deviation 1 (Marsaglia's polar method; the second value of a pair is thrown away, so
- * that a stream has no state but its bits). */
+/* Draws from the standard normal distribution, by Marsaglia's polar method. The method yields two values. The second
+ * is discarded, so that the stream need not store it. */
 double stream_normal(struct stream *stream);
 
-/* Fills `out` with `count` distinct numbers of 0 .. bound-1, uniform over all ordered choices; count <= bound.
- * Time O(count^2) for small counts, O(count log count) for large ones; never proportional to bound. */
+/* Fills `out` with `count` distinct numbers from 0 .. bound-1, in random order. Needs count <= bound. Takes
+ * O(count^2) time for small counts and O(count log count) for large counts, however large `bound` is. */
 void stream_distinct(struct stream *stream, uint64_t bound, uint64_t *out, uint64_t count);
 
 /* Whether stream_distinct simply calls stream_below for each number and redraws duplicates. */
@@ -115,8 +116,8 @@ static inline uint64_t random_mix(uint64_t x) {
     return x ^ (x >> 31);
 }
 
-/* Natural logarithm (x > 0, finite) and exponential, within 1e-14 relative (in fact a few units of the last place), the
- * same bits on every processor. exact_exp gives infinity above 709.78 and 0 below -745.13. */
+/* Versions of log and exp that give identical results on every processor. The relative error is below 1e-14.
+ * exact_log needs a finite x > 0. exact_exp returns infinity above 709.78 and 0 below -745.13. */
 double exact_log(double x);
 double exact_exp(double x);
 

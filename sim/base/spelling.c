@@ -89,7 +89,7 @@ char *spelling_plain(const char *text) {
 
 /* --- numbers and units --- */
 
-/* Returns the standard name of the unit at *at and moves *at behind it, or returns NULL. */
+/* If a unit starts at *at, advances *at past it and returns its standard name. Otherwise returns NULL. */
 static const char *take_unit(const char **at) {
     enum { NAMES = 6 };
     static const char *const units[][NAMES] = {{"ns", "nsec"},
@@ -116,7 +116,8 @@ static const char *take_unit(const char **at) {
     return NULL;
 }
 
-/* The functions add_* add the standard form of what stands at `at`, and return the text behind it. */
+/* The add_* functions below read one token at `at`, append its standard spelling to `out`, and return the rest of
+ * the input. */
 static const char *add_unit(const char *at, struct text *out) {
     const char *next = at + strspn(at, BLANKS);
     bool is_rate = *next == '/';
@@ -136,7 +137,7 @@ static const char *add_digits(const char *at, struct text *out) {
     return at;
 }
 
-/* Returns the number of zeros that a `k` or `M` at *at stands for, and moves *at behind it. */
+/* Consumes a `k` or `M` at *at. Returns the number of zeros that it stands for: 3, 6, or 0 if there is neither. */
 static size_t take_multiplier(const char **at) {
     const char *letter = *at + strspn(*at, BLANKS);
     if (*letter == '\0' || strchr("kKM", *letter) == NULL || is_in_word(letter[1]) ||
@@ -197,7 +198,7 @@ char *spelling_standard(const char *text) {
 
 /* --- commas --- */
 
-/* Whether the comma stands between two runs of digits that no other point or comma joins to further digits. */
+/* Whether the comma could be a decimal comma. True for `1,5`, but false for the lists `1,5,7` and `0.1,5`. */
 static bool may_be_decimal(const char *text, const char *comma) {
     const char *start = comma, *end = comma + 1 + strspn(comma + 1, DIGITS);
     while (start > text && is_digit(start[-1])) {

@@ -9,8 +9,9 @@
 
 enum { TERMINAL_NARROWEST = 40, TERMINAL_UNLIMITED = 1 << 30 };
 
-/* The number of columns for output to `stream`, at least TERMINAL_NARROWEST. COLUMNS counts first, then the size of the
- * terminal. Without COLUMNS, a pipe or a file has TERMINAL_UNLIMITED columns, so that scripts get whole lines. */
+/* Returns the width for output to `stream`, at least TERMINAL_NARROWEST. The environment variable COLUMNS overrides
+ * the terminal's size. Without COLUMNS, a pipe or a file has the width TERMINAL_UNLIMITED, so that scripts get whole
+ * lines. */
 size_t terminal_width(FILE *stream);
 
 /* The number of columns that UTF-8 text occupies, whatever the user's locale. A Chinese character occupies two columns,

@@ -108,14 +108,15 @@ char *text_number(char *buffer, double value) {
         snprintf(buffer, SIZE, "%.13f", value);
         drop_trailing_zeros(buffer);
     } else {
-        snprintf(buffer, SIZE, "%.9g", value + 0.0); /* + 0.0: no minus zero */
+        snprintf(buffer, SIZE, "%.9g", value + 0.0); /* adding 0.0 turns -0 into 0 */
     }
     point_only(buffer);
     return buffer;
 }
 
-/* Reads [+-] digits [. digits] [e [+-] digits] with at least one digit before the exponent: no hexadecimal, "inf" or
- * "nan", which strtod would take. Returns what follows, or NULL if there is no number or none that fits a double. */
+/* Parses a decimal number with an optional sign, fraction and exponent. Unlike strtod, it rejects hexadecimal
+ * numbers, "inf" and "nan". Returns the rest of the text, or NULL if the number is missing or does not fit into a
+ * double. */
 static const char *scan_number(const char *text, double *value) {
     static locale_t c_locale;
     if (c_locale == (locale_t)0) {
@@ -338,7 +339,7 @@ static size_t distance(const char *a, const char *b) {
     return last[width];
 }
 
-/* Accepts a distance of up to a third of the longer word's length, rounded. */
+/* Suggests a candidate only if its edit distance is at most a third (rounded) of the longer word's length. */
 const char *text_nearest(const char *word, const char *const *candidates, size_t count) {
     const char *nearest = NULL;
     size_t best = SIZE_MAX, length = strlen(word);

@@ -21,8 +21,9 @@ void text_clear(struct text *text);
 void text_free(struct text *text);
 const char *text_string(const struct text *text); /* "" if nothing was added */
 
-/* `value` with at most 9 significant digits, '.' as decimal point whatever the locale, no exponent between 1e-5 and
- * 1e9, "inf" for infinity and "" for not-a-number; `buffer` holds at least 32 bytes and is returned. */
+/* Formats `value` into `buffer` (at least 32 bytes) and returns the buffer. Uses at most 9 significant digits and a
+ * decimal point in every locale. Values between 1e-5 and 1e9 have no exponent. Infinity becomes "inf", and NaN
+ * becomes "". */
 char *text_number(char *buffer, double value);
 
 /* These functions parse all of `text`, ignoring blanks around it. They return false if it is invalid or out of
@@ -38,8 +39,9 @@ bool text_parse_rate(const char *text, double *per_second);
 /* Adds the string and an end marker to `digest` (digest.h), and returns the result. */
 uint64_t text_digest(uint64_t digest, const char *text);
 
-/* Splits `name(a, b)` in place into its name and arguments (blanks trimmed); plain `name` has none. Returns the number
- * of arguments, or -1 for unbalanced brackets, an empty argument or more than `room`. */
+/* Splits `name(a, b)` in place into a name and arguments, and trims their blanks. Returns the number of arguments,
+ * which is 0 for a plain `name`. Returns -1 for unbalanced brackets, an empty argument or more than `room`
+ * arguments. */
 int text_split_call(char *text, char **name, char **arguments, int room);
 
 /* Trims blanks at both ends in place and returns the first non-blank. */

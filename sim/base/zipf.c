@@ -172,7 +172,7 @@ static inline bool is_hopeless(int *unlucky, bool found) {
 
 /* Draws a few distinct ranks. Needs theta > 0. */
 static void draw_few(const struct zipf *zipf, struct stream *stream, uint64_t *ranks, size_t count) {
-    struct stream local = *stream; /* stays in registers */
+    struct stream local = *stream; /* a local copy can stay in CPU registers */
     struct few few = {0};
     int unlucky = 0;
     while (few.count < count) {
@@ -191,7 +191,7 @@ static void draw_few(const struct zipf *zipf, struct stream *stream, uint64_t *r
 struct rank_set {
     uint64_t *ranks;
     size_t count;
-    uint64_t slots[SLOTS]; /* rank + 1 */
+    uint64_t slots[SLOTS]; /* each slot holds a rank + 1, or 0 if it is free */
 };
 
 /* Returns false if the rank is there already. */

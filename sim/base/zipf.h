@@ -24,7 +24,7 @@ struct zipf {
     struct zipf_part parts[ZIPF_PARTS]; /* set if theta is not 0 */
 };
 
-/* 0 < n <= 2^52, 0 <= theta <= ZIPF_THETA_MAX. */
+/* zipf_init needs 0 < n <= 2^52 and 0 <= theta <= ZIPF_THETA_MAX. */
 enum { ZIPF_THETA_MAX = 10 };
 void zipf_init(struct zipf *zipf, uint64_t n, double theta);
 

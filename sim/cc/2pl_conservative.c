@@ -27,7 +27,7 @@ struct conservative_options {
     int phantoms;
 };
 
-/* A key at which the walk takes locks, and the locks that it needs there. */
+/* One key of the transaction's declared accesses, and the locks to acquire on that key. */
 struct stop {
     struct table *table;
     int64_t key;
@@ -35,8 +35,9 @@ struct stop {
     enum lock_mode mode; /* lock on the record; MODE_NONE: only the gap before it is locked */
 };
 
-/* Progress of the walk through the plan. The items before `first` are done, and so are the keys below `position` in
- * that item's table. `stop` is kept during a wait: a new search could find an earlier key that appeared meanwhile. */
+/* How far the transaction has got in locking its plan. All items before `first` are locked, and so are the keys
+ * below `position` in that item's table. `stop` is the key being locked. It is kept during a wait, because a new
+ * search could find a lower key that was inserted meanwhile. */
 struct conservative_txn {
     size_t first;
     int64_t position;
@@ -46,7 +47,7 @@ struct conservative_txn {
 };
 
 static const struct option options[] = {
-    /* predicate locks would need the new values */
+    /* Predicate locks are not offered: they need the values to be written, which a plan does not contain. */
     LOCKING_OPTION_PHANTOMS_BY_KEY(struct conservative_options, phantoms),
 };
 static const struct option_table table = OPTION_TABLE(options, struct conservative_options);
@@ -211,7 +212,7 @@ static enum cc_status take_stop(struct cc *cc, struct txn *txn, const struct sto
     return status;
 }
 
-/* Advances the walk past its current stop. */
+/* Moves on in the plan, past the key that has just been locked. */
 static void walk_on(const struct footprint *plan, struct conservative_txn *walk) {
     walk->stopped = false;
     if (walk->stop.key < INT64_MAX) {
@@ -249,7 +250,7 @@ static enum cc_status read(struct cc *cc, struct txn *txn, struct row *row, enum
         return locking_read(cc, txn, row, intent, patience, seen);
     }
     *seen = store_newest(cc->store, row->table, row->key, row->record);
-    CHECK((*seen)->absent && (*seen)->stamp != 0); /* invariant 2 */
+    CHECK((*seen)->absent && (*seen)->stamp != 0); /* every existing row was locked at the begin (invariant 2) */
     return CC_OK;
 }
 

@@ -12,7 +12,7 @@
 #include "sim/base/table_mode.h"
 #include "sim/kit/instance.h"
 
-/* The error that the engine reports for a reason. */
+/* Maps the reason of an abort or a failed statement to the error that the real engine reports. */
 struct engine_error {
     enum reason reason;
     const char *code, *text;
@@ -42,7 +42,8 @@ struct engine {
     enum cc_status (*next_row)(struct cc *cc, struct txn *txn, int64_t *key);
     /* Called after row->own was linked in a table with has_value_index. It may wait, fail or refuse. */
     enum cc_status (*update_index)(struct cc *cc, struct txn *txn, struct row *row);
-    /* LOCK TABLE. It has a statement number, but statement is not called, and statement_end only if it fails. */
+    /* Runs LOCK TABLE. The command gets a statement number, but cc_ops.statement is not called for it.
+     * cc_ops.statement_end is called only if it fails. */
     enum cc_status (*lock_table)(struct cc *cc, struct txn *txn, struct table *table, enum table_mode mode);
     /* Called for SAVEPOINT. A later rollback to this savepoint calls cc_ops.rollback with `mark` set to the
      * current txn->statement + 1. */

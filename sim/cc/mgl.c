@@ -64,10 +64,11 @@ struct mgl {
 };
 struct mgl_txn {
     enum granule goal;
-    uint32_t pending;                    /* while waiting for a new lock: 1 + its index in txn->rows; else 0 */
-    uint32_t count[STORE_TABLES_MAX];    /* row or page locks held, by table */
-    uint32_t next_try[STORE_TABLES_MAX]; /* count at which to try escalation again; 0: at `escalation` */
-    /* Progress of the scan in `statement`: the last key that it met is `upto` - 1. */
+    uint32_t pending;                 /* while waiting for a new lock: 1 + its index in txn->rows; else 0 */
+    uint32_t count[STORE_TABLES_MAX]; /* row or page locks held, by table */
+    /* For each table: the lock count at which to retry a failed escalation. If 0, the option `escalation` applies. */
+    uint32_t next_try[STORE_TABLES_MAX];
+    /* The statement number of the latest scan, and the key after the last key that this scan visited. */
     uint32_t statement;
     int64_t upto;
 };

@@ -110,7 +110,7 @@ static enum cc_status mvto_claim(struct cc *cc, struct txn *txn, struct row *row
         }
     }
     if (change == PUT_DELETE && *base != row->record->newest) {
-        return txn_refuse(txn, REASON_TS_LATE); /* invariant 4 */
+        return txn_refuse(txn, REASON_TS_LATE); /* a delete must not go below a younger write (invariant 4) */
     }
     return CC_OK;
 }

@@ -24,7 +24,7 @@ static const struct option options[] = {
      .offset = offsetof(struct occ_options, check),
      .fallback = "start",
      .choices = check_choices,
-     .help = "when validation fails. start: a row that the transaction read was overwritten since the "
+     .help = "what makes a validation fail. start: a row that the transaction read was overwritten since the "
              "transaction's start. version: the row was overwritten since it was read"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct occ_options);

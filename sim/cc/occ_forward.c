@@ -224,7 +224,8 @@ static bool has_dependents(const struct txn *txn, size_t write) {
     return head_of(txn->rows.items[txn->writes.items[write].row].record)->dependents > 0;
 }
 
-/* The txn->row_filter bits of the rows that `txn` wrote and that active transactions have accessed. */
+/* Returns a bit filter, in the format of txn->row_filter, of the rows that `txn` wrote and that an active
+ * transaction has also accessed. */
 static uint64_t filter_of_contested(const struct txn *txn) {
     uint64_t bits = 0;
     for (size_t i = 0; i < txn->writes.count; i++) {

@@ -43,7 +43,8 @@ static enum cc_status fcw_read(struct cc *cc, struct txn *txn, struct row *row, 
                                enum patience patience, struct version **seen) {
     (void)patience;
     *seen = snapshot_version(cc, txn, row);
-    /* The claim is needed only to record a locking read, or to count the work of reaching an older version. */
+    /* A write skips fcw_claim if it read its own version or the newest one. In other cases fcw_claim must run: it
+     * records a locking read and counts the work of finding an older version. */
     row->claimed = intent == SEE_WRITE && (row->own != NULL || *seen == row->record->newest);
     return CC_OK;
 }
@@ -76,7 +77,7 @@ static bool lost(struct cc *cc, const struct txn *txn, const struct row *row) {
     return newest->stamp > txn->snapshot.stamp || tail->writers > 0 || (row->own != NULL && tail->lockers > 0);
 }
 
-/* Adds `sign` to the counts of the rows written and locked. */
+/* Adds `sign` (1 or -1) to the `writers` or `lockers` count of each row that the transaction wrote or locked. */
 static void seal(struct txn *txn, int sign) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         struct row *row = &txn->rows.items[i];

@@ -46,11 +46,11 @@ static const struct option_table table = OPTION_TABLE(options, struct ssn_option
 struct ssn_version {
     uint64_t writer;   /* stamp of the version's writer */
     uint64_t reader;   /* stamp of the latest sealed reader; 0: none */
-    uint64_t replaced; /* low of the sealed transaction that replaced the version; 0: none */
+    uint64_t replaced; /* low(T) of the sealed transaction T that replaced the version; 0: none */
 };
 
-/* The transaction with `stamp` relied on the keys first .. last holding no rows but those that it saw. With
- * `deletes`, it deleted the row with this key. */
+/* Records that the transaction with commit stamp `stamp` read the keys first .. last, so that a later insert in this
+ * range is ordered after it. If `deletes` is set, it records the delete of one row instead. */
 struct mark {
     const struct table *table;
     int64_t first, last;
@@ -58,7 +58,7 @@ struct mark {
     bool deletes;
 };
 
-/* The largest stamps among the folded marks of a table (rule 5). */
+/* Summarises a table's discarded old marks by their largest commit stamps (rule 5). */
 struct folded {
     uint64_t relied_on, deleted;
 };
@@ -304,7 +304,7 @@ static enum cc_status ssn_prepare(struct cc *cc, struct txn *txn) {
 
 /* ---- Commit and abort ---- */
 
-/* Folds old marks into the stamps of their tables (rule 5), and reuses their memory. */
+/* Discards old marks and keeps only their largest commit stamps for each table (rule 5). */
 static void fold(struct cc *cc) {
     struct ssn_state *state = cc->state;
     uint64_t oldest = cc->snapshot_first != NULL ? tail_of(cc->snapshot_first)->began : state->clock;

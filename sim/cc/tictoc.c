@@ -53,8 +53,8 @@ static const struct option_table table = OPTION_TABLE(options, struct tictoc_opt
 
 /* Timestamps that stand for all absent rows of a table (rule 4). */
 struct absence {
-    uint64_t deleted;   /* the latest delete */
-    uint64_t relied_on; /* the latest commit that relied on a row not being there, scans included */
+    uint64_t deleted;   /* commit timestamp of the latest delete */
+    uint64_t relied_on; /* latest commit timestamp of a transaction that scanned or found a row absent */
 };
 struct tictoc_state {
     struct absence absence[STORE_TABLES_MAX];

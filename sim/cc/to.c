@@ -136,7 +136,8 @@ static enum cc_status raw_read(struct cc *cc, struct txn *txn, struct row *row, 
                                struct version **seen) {
     *seen = store_newest(cc->store, row->table, row->key, row->record);
     if ((*seen)->writer > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE); /* even if the transaction has its own version below */
+        /* A younger transaction wrote the row. The reader aborts even if it has written an older version itself. */
+        return txn_refuse(txn, REASON_TS_LATE);
     }
     enum cc_status status = cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience);
     if (status == CC_OK && row->own == NULL) {
@@ -162,7 +163,7 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
     return status == CC_OK ? enter(cc, txn, row, change, *base) : status;
 }
 
-/* ---- The cc_ops of both forms ---- */
+/* ---- Entry points for both strict = yes and strict = no ---- */
 
 static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {

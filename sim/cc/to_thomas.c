@@ -31,7 +31,7 @@ static enum cc_status thomas_claim(struct cc *cc, struct txn *txn, struct row *r
         }
     }
     if (change == PUT_DELETE && *base != row->record->newest) {
-        return txn_refuse(txn, REASON_TS_LATE); /* invariant 2 */
+        return txn_refuse(txn, REASON_TS_LATE); /* a delete must not go below a younger write (invariant 2) */
     }
     return CC_OK;
 }

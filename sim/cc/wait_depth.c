@@ -42,7 +42,7 @@ static bool is_live(struct cc *cc, const struct txn *txn, struct txn *other) {
     return !other->doomed;
 }
 
-/* Whether `other` is longer than `txn` and not doomed. */
+/* Whether `other` is not doomed and has a greater length (number of locks) than `txn`. */
 static bool is_longer(struct cc *cc, const struct txn *txn, struct txn *other) {
     (void)cc;
     return !other->doomed && length_of(other) > length_of(txn);

@@ -21,7 +21,7 @@ enum access_kind {
     ACCESS_OWN     /* the reader's own version, visited by a scan */
 };
 
-/* Uses no bit fields: their extra instructions cost more than the saved bytes gain. */
+/* One read or update of a row. The flags are not bit fields, because those would be slower. */
 struct access {
     int64_t key;
     uint64_t writer;            /* the attempt that wrote the version; 0: the initial load */
@@ -43,8 +43,8 @@ _Static_assert(sizeof(struct access) == 64, "an entry fills one cache line");
 struct access_list {
     struct access *items; /* items, count and capacity form a VECTOR */
     size_t count, capacity;
-    /* The first `replaced` entries are updates, each of which wrote the newest version of its row. graph_unfold
-     * converts them to installs when the graph needs them. */
+    /* The number of entries at the start of the list that are updates. Each wrote the newest version of its row.
+     * graph_unfold converts them to struct install on demand. */
     size_t replaced;
     bool is_noted; /* the caller may append reads and updates inline; cleared by certifier_install */
 };

@@ -24,15 +24,15 @@ enum anomaly_name {
 };
 
 struct anomaly_text {
-    const char *name;      /* "G-single" */
+    const char *name;      /* such as "G-single" */
     const char *title;     /* a few words, such as "dirty write" */
     const char *paragraph; /* the definition, the harm, and the levels that prevent it */
     const char *example;   /* a schedule that shows the anomaly or property */
 };
 extern const struct anomaly_text anomaly_texts[ANOMALY_COUNT];
 
-/* "conflict-serializable" to "rigorous", in the order of enum judge_property. Bernstein, Hadzilacos, Goodman,
- * "Concurrency Control and Recovery in Database Systems" (1987). */
+/* The help texts of the properties of a schedule, indexed by enum judge_property. The definitions follow Bernstein,
+ * Hadzilacos, Goodman, "Concurrency Control and Recovery in Database Systems" (1987). */
 extern const struct anomaly_text property_texts[];
 extern const unsigned property_text_count;
 

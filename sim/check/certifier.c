@@ -105,8 +105,8 @@ void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t
     }
 }
 
-/* Marks both sides of a dirty read, which is judged when the writer ends. Returns false if the writer is not another
- * running attempt. */
+/* Records a dirty read in the reader and the writer, so that it can be judged when the writer ends. Returns false if
+ * the writer is not another running attempt. */
 static bool note_dirty(struct certifier *certifier, struct node *txn, uint64_t writer_id) {
     struct node *writer = find_in(&certifier->active, writer_id);
     if (writer == NULL || writer == txn) {
@@ -171,7 +171,8 @@ void certifier_unread(struct certifier *certifier, struct node *txn) {
     }
 }
 
-/* Returns the index of the scan's first read. The scan owns the statement's last reads of `table` whose keys ascend. */
+/* Returns the index of the first read of the scan that has just ended. Searches backwards through the statement's
+ * reads as long as they are in `table` and in key order. */
 static size_t scan_from(const struct node *txn, unsigned table) {
     const struct access *accesses = txn->accesses.items;
     size_t from = txn->accesses.count;

@@ -50,9 +50,9 @@ enum certifier_sight {
 struct certifier_read {
     int64_t key;
     uint64_t writer; /* the attempt that wrote the version */
-    /* The store may purge a deleted row and later recreate it with an absent version of writer 0. Such a read sets
-     * `anew`. It counts as a read of the version beneath the one that `under` committed, or of the newest version if
-     * `under` is 0. */
+    /* Set if the row is absent and its deleter is unknown, because the store has purged the deleted row. The
+     * certifier then looks up the version that was read: it is the version before the one that attempt `under`
+     * wrote, or the newest version if `under` is 0. */
     bool anew;
     uint64_t under;
     uint32_t number; /* rises with each version that the writer makes of the row; see certifier_install.number */
@@ -83,7 +83,7 @@ struct certifier_counts {
     uint64_t commits;
     uint64_t anomalies; /* commits with at least one anomaly */
     uint64_t by_name[FLAW_COUNT];
-    uint64_t broken;          /* commits that broke the promise */
+    uint64_t broken;          /* commits that violated the algorithm's promised isolation level */
     uint64_t broken_levels;   /* commits that broke a requested level; exceeds `broken` only with mixed levels */
     uint64_t false_positives; /* refused attempts that would have closed no cycle (needless.c) */
     uint64_t unrecoverable;   /* commits of attempts that read from a writer that is still running */

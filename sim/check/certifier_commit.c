@@ -15,8 +15,8 @@
 
 /* ---- Verdicts ---- */
 
-/* Counts an anomaly once per commit. `owed`: a transaction's requested level forbids it. `breaks`: the algorithm's
- * promise forbids it too. */
+/* Counts an anomaly, at most once per commit. `owed` is true if the level that a transaction requested forbids the
+ * anomaly. `breaks` is true if the algorithm's promised level forbids it too. */
 static void count(struct certifier *certifier, struct node *node, enum flaw flaw, bool owed, bool breaks) {
     if (flaw != FLAW_COUNT && (node->named & 1u << flaw) == 0) {
         node->named |= 1u << flaw;
@@ -235,7 +235,8 @@ static void match_dead(struct certifier *certifier, struct node *node) {
     }
 }
 
-/* Marks the waiting readers that are on a cycle already. That cycle has been counted, so the search skips them. */
+/* Among the committed transactions that read this node's uncommitted versions, marks those that are already on a
+ * cycle. The next search skips them, so that no cycle is counted twice. */
 static void note_cyclic(struct certifier *certifier, struct node *node) {
     for (size_t i = 0; i < node->waiting.count; i++) {
         struct waiting_reader *waiting = &node->waiting.items[i];
@@ -311,8 +312,8 @@ static __attribute__((noinline)) bool place(struct certifier *certifier, struct 
     return backward;
 }
 
-/* Whether the node overwrote each version that it read with the row's newest version. Such a node has no outgoing
- * edge, so its commit needs no lookup. */
+/* Whether the attempt updated every row that it read, and each update is the newest version of its row. Such a node
+ * has no outgoing edge, so its commit needs no lookup. */
 static bool replaced_all_it_read(const struct node *node) {
     return node->accesses.replaced == node->accesses.count && !node->asks_chains && node->waiting.count == 0 &&
            node->scans.count == 0 && node->level != CERTIFIER_SI;

@@ -26,7 +26,7 @@ struct certifier {
     FILE *record;
     int64_t recorded_ns;
     struct text witness;
-    bool witness_breaks; /* the witness describes a broken promise */
+    bool witness_breaks; /* the stored anomaly report is about a violation of the promised level */
 };
 
 static inline struct node *find_in(const struct node_list *list, uint64_t id) {

@@ -34,7 +34,7 @@ static bool is_serial(const struct edge *edge) {
     return edge->from->level == CERTIFIER_SER && edge->to->level == CERTIFIER_SER;
 }
 
-/* The state after one more edge, or STATE_NONE if the sort forbids it. */
+/* Returns the search state after following `edge`, or STATE_NONE if the wanted kind of cycle cannot use this edge. */
 static int step(const struct search *search, int state, const struct edge *edge) {
     enum edge_kind kind = edge->kind;
     switch (search->sort) {

@@ -8,10 +8,10 @@
 /* Restrictions on the edges of a cycle. */
 enum cycle_sort {
     CYCLE_ANY,
-    CYCLE_WRITES, /* ww only */
-    CYCLE_FLOW,   /* ww and wr */
-    CYCLE_SINGLE, /* at most one rw, predicate or not */
-    CYCLE_ITEMS,  /* no predicate rw */
+    CYCLE_WRITES, /* only write-write (ww) edges */
+    CYCLE_FLOW,   /* only write-write and write-read (wr) edges */
+    CYCLE_SINGLE, /* at most one read-write (rw) edge, on a row or a predicate */
+    CYCLE_ITEMS,  /* no rw edge on a predicate */
     CYCLE_APART,  /* no two rw edges next to each other */
     /* For mixed isolation levels (certifier.h): */
     CYCLE_OWED,       /* only edges that count at the levels that the transactions requested */
@@ -23,7 +23,7 @@ struct cycle {
     VECTOR(struct edge) edges;
 };
 
-/* The shortest cycle of that sort through `start`, beginning with an edge out of it; false if there is none. */
+/* Finds the shortest cycle of the given sort that starts and ends at `start`. Returns false if there is none. */
 bool cycle_find(struct graph *graph, struct node *start, enum cycle_sort sort, struct cycle *cycle);
 
 /* Finds the simplest kind of cycle through `start`, stores it in `cycle`, and returns its Adya class. A cycle must

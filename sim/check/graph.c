@@ -344,7 +344,8 @@ bool graph_is_read_by(const struct graph *graph, const struct install *install, 
     return predicate_passed_over(graph, node, install);
 }
 
-/* Renews the scanner's entry among the readers of the version. True if a scan left out the row because of it. */
+/* Recomputes whether `scanner` belongs in the version's list of readers. Returns true if this version is the reason
+ * why one of its scans did not return the row. */
 static bool index_again(struct graph *graph, struct install *install, struct node *scanner) {
     if (scanner == install->writer) {
         return false;
@@ -473,7 +474,8 @@ static void mark(void *context, const struct edge *edge) {
     }
 }
 
-/* Removes the closed nodes that no open node can reach. If too many closed nodes remain, drops the oldest. */
+/* Garbage-collects the graph: removes the nodes that cannot join a new cycle (see "Pruning" in graph.h). If too many
+ * closed nodes remain, also drops the oldest of them. */
 static __attribute__((noinline)) void sweep(struct graph *graph, uint64_t closed_seq) {
     graph_index(graph);
     graph->search++;

@@ -106,15 +106,19 @@ struct node {
     uint64_t seq, snapshot_seq, statement_seq;
     struct node *previous, *next; /* links in the list of active, committed, aborted or refused nodes */
     uint32_t named;               /* bit set of enum flaw: the anomalies counted for this commit */
-    bool counted, owed, broke;    /* already counted in anomalies, broken_levels, broken (certifier_counts) */
+    /* Whether this commit is already included in the counters `anomalies`, `broken_levels` and `broken` of struct
+     * certifier_counts. */
+    bool counted, owed, broke;
 
     int64_t begin_ns, end_ns;
     VECTOR(struct scan) scans;
     VECTOR(struct waiting_reader) waiting;
     struct node *scan_previous, *scan_next; /* links in graph->scanners */
-    uint64_t gained_at;                     /* the last commit that gave one of its scans an edge from a third node */
-    uint64_t judged_after;                  /* for a refused attempt: the highest attempt id at the time it ended */
-    uint64_t marks[NODE_MARKS];             /* for each search state: the latest search that reached this node */
+    /* A commit that inserts a version beneath another can add an edge from the upper version's writer to a scan of
+     * this node. This is the number of the latest such commit. */
+    uint64_t gained_at;
+    uint64_t judged_after;      /* for a refused attempt: the highest attempt id at the time it ended */
+    uint64_t marks[NODE_MARKS]; /* for each search state: the latest search that reached this node */
 };
 
 _Static_assert(offsetof(struct node, accesses) == 0, "access_list_of");
@@ -187,7 +191,8 @@ bool graph_is_above(const struct graph *graph, const struct access *access, uint
  * for the initial load or a pruned version. */
 uint64_t graph_writer_beneath(const struct graph *graph, uint32_t table, int64_t key, uint64_t under);
 
-/* Whether the access makes edges of its own. Rows that a scan passed over are handled in predicate.c. */
+/* Whether the access counts as a direct read when edges are computed. predicate.c handles the rows that a scan
+ * visited but did not return. */
 static inline bool access_counts(const struct access *access) {
     return access->kind <= ACCESS_ABSENT && !access->pending && !access->gone;
 }
@@ -208,10 +213,10 @@ void graph_add(struct graph *graph, struct node *node, bool is_linked);
 /* Adds the node's access `number` to the lists of readers, after the writer of this dirty read has committed. */
 void graph_index_late(struct graph *graph, struct node *node, size_t number);
 
-/* A version was linked beneath another, which therefore replaced a different value. Corrects that value and the edges
- * from both versions to committed scans. */
+/* Call it after `install` was inserted beneath a newer version. Updates the `before` value of the newer version, and
+ * the edges from both versions to committed scans. */
 void graph_index_beneath(struct graph *graph, struct install *install);
-/* Does a wr edge lead from the version to `node`, by a read or by a row that a scan visited? */
+/* Whether `node` has a write-read dependency on this version, through a read or through a row that its scan visited. */
 bool graph_is_read_by(const struct graph *graph, const struct install *install, const struct node *node);
 
 /* Removes the nodes that cannot join a new cycle. Nodes with seq <= closed_seq are closed. */
@@ -229,19 +234,22 @@ void graph_index(struct graph *graph);
  * any. */
 bool predicate_edges(struct graph *graph, struct node *node, void (*visit)(void *context, const struct edge *edge),
                      void *context);
-/* Visits the wr edges from `node` to scans that did not visit a row that `node` had taken out of their predicate. */
+/* Visits the write-read edges from `node` to scans that never visited a row, where `node` made the change that
+ * stopped the row from matching. */
 void predicate_seen(struct graph *graph, struct node *node, void (*visit)(void *context, const struct edge *edge),
                     void *context);
-/* Whether a scan of `node` did not visit the row, and this version was the last to take it out of the predicate. */
+/* Whether a scan of `node` depends on this version without having visited its row. That is the case if the version
+ * is the last change before the scan that stopped the row from matching. */
 bool predicate_saw_leave(const struct node *node, const struct install *install);
-/* Whether an unlinked version would change the result of a scan of `node`, if it directly followed the version of
- * install->behind. */
+/* Whether the uncommitted version `install` would change the result of a scan of `node`. Assumes that it directly
+ * follows the version written by attempt install->behind. */
 bool predicate_would_change(const struct graph *graph, const struct node *node, const struct install *install);
-/* The last version, up to the one that the access saw, that changed whether the row matches. NULL if none is kept. */
+/* Returns the latest version that changed whether the row matches the scan, ignoring versions newer than the one
+ * that was read. Returns NULL if the graph has no such version. */
 struct install *predicate_last_change(const struct graph *graph, const struct scan *scan, const struct access *access);
-/* Did a scan of `node` visit the row and pass over it because of that version? */
+/* Whether a scan of `node` visited the row and rejected it because of the change that this version made. */
 bool predicate_passed_over(const struct graph *graph, const struct node *node, const struct install *install);
-/* Does the version move its row into or out of the predicate of a scan of `node`? */
+/* Whether the version makes its row start or stop matching a scan of `node`. */
 bool predicate_concerns(const struct node *node, const struct install *install);
 /* Whether the version changes whether its row satisfies the scan's condition. */
 bool predicate_changes(const struct scan *scan, const struct install *install);

@@ -15,15 +15,15 @@ struct locker {
 struct row_state {
     uint32_t top; /* the newest write; top_of skips undone writes */
     struct locker *items;
-    size_t count, capacity; /* the lives that locked the row with a u or s step; some may have ended */
+    size_t count, capacity; /* the attempts that read the row with a lock; some may have ended */
 };
 
 struct builder {
     struct history *history;
     struct row_state *rows;
-    uint32_t *lives_now; /* for each transaction: its current life, or HISTORY_NONE */
+    uint32_t *lives_now; /* for each transaction: its current attempt, or HISTORY_NONE */
     unsigned *attempts;
-    uint32_t *slots; /* hash table of the touches; holds index + 1 */
+    uint32_t *slots; /* hash table over history->touches; a slot holds an index + 1 */
     size_t slot_count;
     size_t visits;
     uint32_t step;
@@ -55,7 +55,7 @@ struct history_image history_image_of(const struct history *history, uint32_t ro
     return write == HISTORY_NONE ? history->start[row] : history->ops[write].after;
 }
 
-/* --- touches --- */
+/* --- the rows and predicates that each attempt has accessed --- */
 
 static size_t touch_slot(const struct builder *builder, uint32_t life, uint32_t object) {
     size_t mask = builder->slot_count - 1;
@@ -167,7 +167,8 @@ static void write_row(struct builder *builder, uint32_t life, uint32_t row, uint
     builder->rows[row].top = op;
 }
 
-/* Undoes the life's writes after step `since`, or all of them if `whole` is set. `op` is the rollback operation. */
+/* Undoes the attempt's writes after step `since`, or all its writes if `whole` is set. `op` is the rollback
+ * operation. */
 static void take_back(struct builder *builder, uint32_t life, uint32_t op, uint32_t since, bool whole) {
     struct history *history = builder->history;
     struct history_life *owner = &history->lives[life];
@@ -185,7 +186,7 @@ static void take_back(struct builder *builder, uint32_t life, uint32_t op, uint3
 
 /* --- locks, for NOWAIT and SKIP LOCKED --- */
 
-/* Does another unfinished transaction keep this one from locking the row? */
+/* Whether another unfinished transaction holds a conflicting lock on the row. */
 static bool is_held(struct builder *builder, uint32_t life, uint32_t row, bool exclusive) {
     const struct history *history = builder->history;
     struct row_state *state = &builder->rows[row];
@@ -260,7 +261,7 @@ static void change_row(struct builder *builder, uint32_t life, const struct sche
     write_row(builder, life, row, step->predicate, after);
 }
 
-/* Notes the first omission of the current step. */
+/* Records that the current step left out rows, at most once per step. */
 static void omit(struct builder *builder, uint32_t life, enum caveat_kind kind) {
     struct history *history = builder->history;
     size_t count = history->omissions.count;
@@ -297,7 +298,7 @@ static bool visit(struct builder *builder, uint32_t life, const struct schedule_
     return true;
 }
 
-/* Whether the row would match without the unfinished transaction that wrote it last. */
+/* Whether the row would match the predicate if the uncommitted changes of its last writer were undone. */
 static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate, uint32_t row) {
     const struct history *history = builder->history;
     uint32_t top = top_of(builder, row), below = top;
@@ -312,8 +313,8 @@ static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate
     return history_match(history, predicate, row, history_image_of(history, row, below)) != HISTORY_NO;
 }
 
-/* Whether the scan will neither skip a locked row nor reach its limit. Notes the omission otherwise. A row that another
- * transaction is changing counts as skipped even if its new value does not match. */
+/* Whether the scan is complete: it skips no locked row and does not reach its limit. Otherwise records that rows
+ * were left out. A row that another transaction is changing counts as skipped, even if its new value does not match. */
 static bool is_whole(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     const struct history *history = builder->history;
     uint32_t matches = 0;
@@ -336,7 +337,8 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
     return true;
 }
 
-/* The predicate of a whole scan is judged. Any other scan only reads the rows that it obtains. */
+/* Adds the operations of a scan. A complete scan counts as a read of its predicate. A scan that skips rows or stops
+ * early counts only as reads of the rows that it returns. */
 static void scan(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     struct history *history = builder->history;
     bool whole = (step->limit == 0 && !step->skip && !step->nowait) || is_whole(builder, life, step);
@@ -358,7 +360,7 @@ static void scan(struct builder *builder, uint32_t life, const struct schedule_s
     }
 }
 
-/* --- lives --- */
+/* --- begin and end of attempts --- */
 
 static uint32_t open_life(struct builder *builder, uint32_t txn) {
     struct history *history = builder->history;

@@ -14,7 +14,9 @@
 #include "sim/check/caveat.h"
 #include "sim/check/schedule.h"
 
-#define HISTORY_NONE UINT32_MAX /* no operation; in `seen`: the initial row; in `end`: never ended */
+/* An index that refers to no operation. In `seen` it means the row's initial value. In `end` it means that the
+ * attempt never ended. */
+#define HISTORY_NONE UINT32_MAX
 
 enum history_kind {
     HISTORY_READ,  /* reads one row */
@@ -38,10 +40,10 @@ struct history_op {
     uint32_t step;
     uint32_t seen; /* the write that this operation read or overwrote, or HISTORY_NONE */
     uint32_t gone; /* for a write: the operation that undid it, or HISTORY_NONE */
-    /* For a write: the life's previous write. For an undone write: the next write undone by the same rollback. For a
-     * rollback: the first write that it undid. */
+    /* Links writes into lists. A write points to the attempt's previous write. A rollback points to the first write
+     * that it undid, and each undone write points to the next. */
     uint32_t chain;
-    uint32_t touch;             /* read, write, scan: index into touches */
+    uint32_t touch;             /* for a read, write or scan: its index in history.touches */
     struct history_image after; /* for a write: the new content of the row */
 };
 
@@ -49,22 +51,22 @@ enum history_state { HISTORY_ACTIVE, HISTORY_COMMITTED, HISTORY_ABORTED };
 
 struct history_life {
     uint32_t txn;
-    unsigned attempt; /* 1, 2, ... */
+    unsigned attempt; /* counts the attempts of the transaction, from 1 */
     enum history_state state;
     uint32_t first, last, end; /* indices of operations, or HISTORY_NONE if there is no such operation yet */
     uint32_t last_write;       /* the newest write that has not been undone */
-    uint32_t touches;          /* the newest of its touches, chained by next_of_life */
+    uint32_t touches;          /* head of the attempt's list of history_touch, linked by next_of_life */
     uint32_t last_step;
 };
 
-/* A touch records that a life accessed a row or a predicate. `object` is the row's index, or row_count plus the
+/* Records that an attempt accessed a row or a predicate. `object` is the row's index, or row_count plus the
  * predicate's index. */
 struct history_touch {
     uint32_t life, object, next_of_life;
     struct history_image last_read; /* the last value that an r, u, s or q step returned; initially unknown */
 };
 
-/* A step that passed over rows for which the history has no operation. */
+/* A step that left out rows because of SKIP LOCKED or a limit. */
 struct history_omission {
     enum caveat_kind kind;
     uint32_t life, step;
@@ -86,7 +88,7 @@ struct history {
 
 enum { HISTORY_OPS_MAX = 4000000 };
 
-/* Checks that each transaction begins and ends in a valid order. If not, adds mistakes to the book and returns
+/* Checks that each transaction begins and ends in a valid order. If not, records the errors in `book` and returns
  * false. */
 bool history_order(struct schedule_book *book, const char *source, const struct schedule *schedule);
 
@@ -103,7 +105,7 @@ bool history_changes(const struct history *history, uint32_t predicate, uint32_t
 /* Returns the row's content after `write`, or its initial content for HISTORY_NONE. */
 struct history_image history_image_of(const struct history *history, uint32_t row, uint32_t write);
 
-/* Whether the operation is part of the committed projection: its life committed, and it is not an undone write. */
+/* Whether the operation is part of the committed history: its attempt committed, and it is not an undone write. */
 static inline bool history_counts(const struct history *history, const struct history_op *op) {
     return history->lives[op->life].state == HISTORY_COMMITTED &&
            (op->kind != HISTORY_WRITE || op->gone == HISTORY_NONE);

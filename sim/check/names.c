@@ -1,4 +1,4 @@
-/* names.c - see names.h. FNV-1a, linear probing, at most half full. */
+/* names.c - the hash table behind names.h. It uses FNV-1a and linear probing, and is at most half full. */
 #include "sim/check/names.h"
 
 #include <string.h>
@@ -37,7 +37,7 @@ static void grow(struct names *names) {
 }
 
 uint32_t names_find(const struct names *names, const char *name, size_t length) {
-    /* free: 0 - 1 = NAMES_NONE */
+    /* A free slot holds 0, and 0 - 1 wraps around to NAMES_NONE. */
     return names->slot_count == 0 ? NAMES_NONE : names->slots[slot_of(names, name, length)] - 1;
 }
 

@@ -1,4 +1,4 @@
-/* names.h - numbers names in the order in which they first appear: an open-addressing hash over an array of strings. */
+/* names.h - a hash table that gives each name a number, in order of first appearance. */
 #ifndef CCSIM_CHECK_NAMES_H
 #define CCSIM_CHECK_NAMES_H
 

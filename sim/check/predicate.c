@@ -26,7 +26,7 @@ bool predicate_concerns(const struct node *node, const struct install *install) 
     return false;
 }
 
-/* The number of the scan's first access with a key >= `key`. */
+/* Returns the index of the scan's first access with a key >= `key`. */
 static size_t place_of(const struct node *node, const struct scan *scan, int64_t key) {
     size_t low = scan->from, high = scan->to;
     while (low < high) {
@@ -141,7 +141,8 @@ bool predicate_passed_over(const struct graph *graph, const struct node *node, c
     return false;
 }
 
-/* For a row that the scan did not visit: was this version the last to take it out of the predicate? */
+/* Whether this version is the last change before the scan that stopped its row from matching. Only for rows that the
+ * scan did not visit. */
 static bool left_by(const struct node *scanner, const struct scan *scan, const struct install *install) {
     if (!in_range(scan, install) || !predicate_changes(scan, install)) {
         return false;
@@ -164,8 +165,8 @@ bool predicate_saw_leave(const struct node *node, const struct install *install)
     return false;
 }
 
-/* Whether the scan saw a version that would hide `install`: its own, an uncommitted one, or one newer than
- * install->behind's. */
+/* Whether the scan saw a version that would hide `install`: the scanner's own version, an uncommitted version, or a
+ * version newer than the one that `install` replaces. */
 static bool saw_newer(const struct graph *graph, const struct node *node, const struct scan *scan,
                       const struct install *install) {
     size_t place = place_of(node, scan, install->key);
@@ -199,7 +200,8 @@ static bool leads_to_deletion(const struct graph *graph, const struct install *i
     return install->after_absent;
 }
 
-/* The index of the first version that can matter to a scan that did not visit its row, or the number of versions. */
+/* Returns the index of the node's first version that passes leads_to_deletion, or installs.count if none does. Only
+ * such versions can affect a scan that did not visit their row. */
 static size_t first_leaving(const struct graph *graph, const struct node *node) {
     size_t number = 0;
     while (number < node->installs.count && !leads_to_deletion(graph, &node->installs.items[number])) {

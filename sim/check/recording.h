@@ -27,8 +27,8 @@ struct recording_verdict {
 /* Records that the transaction skipped a locked row, if the certifier writes a history file. */
 void recording_skip_locked(struct certifier *certifier, const struct node *txn);
 
-/* Reads the next line that has words into `line`, with single blanks between them and without its comment. Adds the
- * lines read to *number. Returns the length: 0 at the end of the file, RECORDING_LINE_BYTES if the words do not fit. */
+/* Reads the next non-empty line into `line`, removes its comment and collapses its blanks. Advances the line counter
+ * *number. Returns the line's length, 0 at the end of the file, or RECORDING_LINE_BYTES if the line is too long. */
 enum { RECORDING_LINE_BYTES = 1024 };
 size_t recording_next_line(FILE *file, char line[RECORDING_LINE_BYTES], uint64_t *number);
 

@@ -1,4 +1,4 @@
-/* recording_lines.c - splits a history file into lines, whichever editor saved it. */
+/* recording_lines.c - splits a history file into lines. They may end with LF, CR LF or CR. */
 #include "sim/check/recording.h"
 
 #include "sim/base/encoding.h"

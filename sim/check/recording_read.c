@@ -30,7 +30,7 @@ struct attempt {
     uint32_t statement;
     int64_t last_key; /* the key of the current statement's latest read */
     bool read_any, descends;
-    bool passed_rows; /* the statement passed over rows, and no `q` line has accounted for them */
+    bool passed_rows; /* the statement passed over rows, and its scan has no `q` line yet */
     bool left_out;    /* the attempt passed over rows that cannot be judged */
     UT_hash_handle hh;
 };

@@ -3,8 +3,8 @@
 
 #include "sim/check/certifier_parts.h"
 
-/* Whether a new anomaly replaces the witness, which is then cleared. The first broken promise takes precedence over
- * the first anomaly. */
+/* Whether to describe this anomaly. If so, clears the stored description. Only one anomaly is described: the first
+ * that violates the promised level, or else the first of all. */
 static bool is_wanted(struct certifier *certifier, bool breaks) {
     if (certifier->witness_breaks || (!breaks && certifier->witness.length > 0)) {
         return false;

@@ -12,8 +12,8 @@
 enum { ARITY = AGENDA_ARITY, NODE = AGENDA_NODE, BLIND_BITS = 6, CACHE_LINE = 64 };
 _Static_assert(ARITY *NODE == CACHE_LINE, "siblings fill a cache line");
 
-/* Like agenda_replay, but stops at an ancestor that does not change. The lowest levels are not tested, because a
- * mispredicted branch costs more than recomputing them. */
+/* Stores a key in a leaf and recomputes its ancestors, but stops early at an unchanged ancestor. The lowest levels
+ * are always recomputed, which is cheaper than a mispredicted branch. */
 static void replace_any(struct agenda *agenda, uint32_t at, agenda_key key) {
     agenda_key *node = agenda->node;
     uint32_t watched = at >> BLIND_BITS, root = agenda->root;
@@ -78,7 +78,8 @@ static void remove_hole(struct agenda *agenda) {
 
 /* ---- The line: events at the present instant ---- */
 
-enum { ASIDE = (ARITY - 1) * NODE }; /* from the root to the last of its siblings, which are empty */
+/* Byte distance from the root to its last sibling. That spare node holds the first event of agenda->line. */
+enum { ASIDE = (ARITY - 1) * NODE };
 
 static void close_line(struct agenda *agenda) {
     *agenda_at(agenda->node, agenda->aside) = AGENDA_EMPTY;
@@ -86,15 +87,15 @@ static void close_line(struct agenda *agenda) {
     agenda->aside = agenda->first = agenda->last = 0;
 }
 
-/* Puts the first event of the line into the tree and recomputes the root. */
+/* Copies the first event of the FIFO queue agenda->line into the tree and recomputes the root. */
 static void play_first(struct agenda *agenda) {
     agenda_key first = agenda->line[agenda->first];
     *agenda_at(agenda->node, agenda->aside) = first;
     *agenda_at(agenda->node, agenda->root) = agenda_min(first, *agenda_at(agenda->node, agenda->aside - ASIDE));
 }
 
-/* Whether the event can join the line. A new line needs a node above the root. An existing line must have room and
- * stay sorted. */
+/* Whether the event can be appended to the FIFO queue agenda->line. Starting the queue needs a spare tree level
+ * above the root. A queue in use must have room and stay sorted. */
 static bool fits_line(const struct agenda *agenda, agenda_key key) {
     if (agenda->aside == 0) {
         return agenda->root != NODE;
@@ -126,7 +127,7 @@ void agenda_leave_line(struct agenda *agenda, uint32_t slot) {
     }
 }
 
-/* Gives every event in the line an ordinary leaf. */
+/* Empties the FIFO queue agenda->line by moving each of its events to a leaf of the tree. */
 static void dissolve_line(struct agenda *agenda) {
     uint32_t first = agenda->first, last = agenda->last;
     close_line(agenda);
@@ -191,7 +192,8 @@ void agenda_reserve(struct agenda *agenda, uint32_t slots) {
     if (slots <= agenda->slots) {
         return;
     }
-    uint32_t room = slots > 2 * agenda->slots ? slots : 2 * agenda->slots; /* at least doubles */
+    /* The capacity at least doubles, so that the tree is rarely rebuilt. */
+    uint32_t room = slots > 2 * agenda->slots ? slots : 2 * agenda->slots;
     uint32_t width = agenda->width > 0 ? agenda->width : ARITY;
     while (width < room) {
         width *= ARITY;
@@ -234,7 +236,7 @@ ALWAYS_INLINE void put(struct agenda *agenda, uint32_t slot, agenda_key key) {
     }
 }
 
-/* An event at the present instant. */
+/* Schedules an event at the present instant: in the FIFO queue agenda->line if possible, otherwise in the tree. */
 static void put_now(struct agenda *agenda, uint32_t slot, agenda_key key) {
     if (agenda->leaf[slot] == 0 && agenda->hole == 0 && fits_line(agenda, key)) {
         join_line(agenda, slot, key);
@@ -315,7 +317,8 @@ uint32_t agenda_pop(struct agenda *agenda, int64_t limit_ns) {
     return slot;
 }
 
-/* The second earliest event is the smallest sibling on the path of the earliest one. */
+/* Finds the second earliest event by comparing the siblings along the path from the earliest event's leaf to the
+ * root. */
 uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot) {
     CHECK(agenda_pending(agenda, slot));
     agenda_key next = AGENDA_EMPTY;

@@ -35,25 +35,28 @@
 
 __extension__ typedef unsigned __int128 agenda_key;
 
-enum { AGENDA_LINE = 64 }; /* capacity of the line; further events get ordinary leaves */
+/* Capacity of the FIFO queue for events at the present instant. Further events go into the tree. */
+enum { AGENDA_LINE = 64 };
 
 struct agenda {
     agenda_key *node; /* numbered from 1 at the top, level by level; siblings share a cache line */
     void *block;      /* the allocation that contains `node` */
-    uint32_t *leaf;   /* by slot: byte offset of its key in `node`, or in `line` + AGENDA_LINED; 0: none */
-    uint32_t slots;   /* capacity */
-    uint32_t width;   /* number of the first leaf, a power of four */
-    uint32_t used;    /* number of leaves in use */
-    uint32_t span;    /* leaves below the root */
-    uint32_t root;    /* byte offset of the lowest inner node above all pending events */
-    uint32_t hole;    /* byte offset of the hole; 0: none */
-    uint64_t next;    /* low half of the next key, without the slot */
+    /* For each slot: the byte offset of its event in `node`, or 0 if it has no event. For an event in `line`: the
+     * byte offset in `line` plus AGENDA_LINED. */
+    uint32_t *leaf;
+    uint32_t slots; /* number of slots allocated */
+    uint32_t width; /* number of the first leaf, a power of four */
+    uint32_t used;  /* number of leaves in use */
+    uint32_t span;  /* number of leaves below the root, used or not */
+    uint32_t root;  /* byte offset of the lowest inner node above all pending events */
+    uint32_t hole;  /* byte offset of the leaf whose event was just taken out; 0: none */
+    uint64_t next;  /* low half of the next key, without the slot */
     int64_t now_ns;
     uint64_t end_ns;              /* events at this time or later are not returned */
     uint64_t handled;             /* number of events returned so far */
     uint32_t aside;               /* byte offset of the node for the line's first event; 0: no line */
-    uint32_t first, last;         /* the line is line[first] .. line[last - 1] */
-    agenda_key line[AGENDA_LINE]; /* AGENDA_EMPTY: the event was removed */
+    uint32_t first, last;         /* the queued events are line[first] .. line[last - 1] */
+    agenda_key line[AGENDA_LINE]; /* FIFO queue of events at the present instant; AGENDA_EMPTY if removed */
 };
 
 #define AGENDA_NONE      UINT32_MAX
@@ -82,12 +85,13 @@ static inline void agenda_limit(struct agenda *agenda, int64_t limit_ns);
 static inline uint32_t agenda_come(struct agenda *agenda);
 /* Stops the clock: agenda_come returns AGENDA_NONE until a new limit is set. */
 static inline void agenda_stop(struct agenda *agenda);
-/* Removes the event that agenda_next has just returned. Faster than agenda_cancel, because it leaves a hole. */
+/* Removes the event that agenda_next has just returned. Faster than agenda_cancel, because it keeps the leaf for the
+ * next event to reuse. */
 static inline void agenda_take_out(struct agenda *agenda, uint32_t slot);
 /* Replaces the pending event of `from` by an event of `to` at `time_ns` >= now. The slot `to` must be reserved and
  * have no pending event. */
 static inline void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32_t to, int64_t time_ns);
-/* agenda_next and agenda_take_out. */
+/* Like agenda_next, but also removes the event. */
 uint32_t agenda_pop(struct agenda *agenda, int64_t limit_ns);
 
 /* Returns the slot of the second earliest event, or AGENDA_NONE. `slot` is the result of agenda_next. */
@@ -102,7 +106,7 @@ static inline uint32_t agenda_first_of(const struct agenda *agenda, uint32_t par
 /* Whether any event is pending. Valid only after agenda_next returned AGENDA_NONE. */
 static inline bool agenda_any(const struct agenda *agenda);
 
-/* ---- The tree: the operations of every event are inline ---- */
+/* ---- Tree operations, inline because they run for every event ---- */
 
 enum { AGENDA_ARITY = 4, AGENDA_SLOT_BITS = ATTEMPT_SLOT_BITS, AGENDA_NODE = sizeof(agenda_key) };
 enum { AGENDA_PARTS = AGENDA_ARITY * AGENDA_ARITY * AGENDA_ARITY };
@@ -111,7 +115,7 @@ enum { AGENDA_LINED = 1 }; /* marks an offset into the line; offsets are multipl
 #define AGENDA_ORDINARY  (UINT64_C(1) << 63)
 #define AGENDA_NEXT_STEP (UINT64_C(1) << AGENDA_SLOT_BITS)
 
-/* The outcome is unpredictable, so this must not become a branch. gcc uses conditional moves. */
+/* Returns the smaller key. A branch would often be mispredicted here; gcc compiles this form to conditional moves. */
 static inline agenda_key agenda_min(agenda_key a, agenda_key b) { return a < b ? a : b; }
 
 /* Nodes are addressed by byte offsets, so one XOR gives the address of a sibling. */
@@ -148,11 +152,14 @@ ALWAYS_INLINE agenda_key agenda_key_of(int64_t time_ns, uint64_t low) {
 /* Returns the low half of the key for a new event. */
 ALWAYS_INLINE uint64_t agenda_low(struct agenda *agenda, uint32_t slot) {
     uint64_t next = agenda->next;
-    CHECK(!__builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next)); /* 39 bits are used up */
+    /* Fails if the 39-bit counter of scheduled events overflows. */
+    CHECK(!__builtin_add_overflow(next, AGENDA_NEXT_STEP, &agenda->next));
     return next | slot;
 }
 
-uint32_t agenda_rest(struct agenda *agenda); /* slow path of agenda_come: a hole, or no event before the limit */
+/* The slow path of agenda_come. It runs if an emptied leaf is still in the tree, or no event is due before the
+ * limit. */
+uint32_t agenda_rest(struct agenda *agenda);
 
 static inline void agenda_limit(struct agenda *agenda, int64_t limit_ns) { agenda->end_ns = (uint64_t)limit_ns + 1; }
 static inline void agenda_stop(struct agenda *agenda) { agenda->end_ns = 0; }

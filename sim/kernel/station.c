@@ -26,7 +26,7 @@ void station_free(struct station *station) {
     station->line = NULL;
 }
 
-/* The integral if `number` jobs had been present since time 0. */
+/* Returns number x now: the job-nanoseconds that `number` jobs would have accumulated since time 0. */
 static station_area present(const struct station *station, int64_t number) {
     return (station_area)number * (uint64_t)station->agenda->now_ns;
 }
@@ -42,8 +42,8 @@ void station_settle(struct station *station) {
         present(station, station_queued(station)) - (area_of(station->queue_in) - area_of(station->queue_out));
 }
 
-/* served_ns restarts at minus the service that running jobs have already received. They add their whole service when
- * they finish. */
+/* A running job adds its whole service time to served_ns when it finishes. So the reset subtracts the part that the
+ * job has already received. */
 void station_reset(struct station *station) {
     station_settle(station);
     station->served_ns -= (int64_t)station->busy_ns;
@@ -78,7 +78,8 @@ static void widen(struct station *station) {
     station->tail = INT64_MIN + count;
 }
 
-/* Moves the barrier to the end of the free part of the ring. Call it only while all servers are busy. */
+/* Makes room in the queue and updates `barrier`, the position up to which jobs can be appended without checks. Call
+ * it only while all servers are busy. */
 static void make_room(struct station *station) {
     if ((uint64_t)(station->tail - station->head) * 2 > station->mask) {
         widen(station);

@@ -25,7 +25,8 @@
 
 #define STATION_UNLIMITED INT64_MAX
 
-__extension__ typedef unsigned __int128 station_area; /* number x nanoseconds, wide enough for any run */
+/* A number of jobs integrated over time, in job-nanoseconds. 128 bits are enough for any run. */
+__extension__ typedef unsigned __int128 station_area;
 
 /* A sum modulo 2^128, in two halves so that adding to it is one addition with carry. */
 struct station_sum {
@@ -41,8 +42,8 @@ struct station_job {
 
 struct station {
     struct agenda *agenda;
-    int64_t servers;           /* or STATION_UNLIMITED */
-    int64_t busy;              /* servers at work */
+    int64_t servers;           /* number of servers, or STATION_UNLIMITED */
+    int64_t busy;              /* number of busy servers */
     struct station_job **line; /* the queue: a ring */
     uint64_t mask;             /* size of the ring - 1; the size is a power of two */
     int64_t head, tail;
@@ -53,14 +54,14 @@ struct station {
     struct station_sum queue_in, queue_out, busy_in, busy_out;
     station_area busy_ns;  /* integral of busy from the last reset to the last station_settle */
     station_area queue_ns; /* integral of the queue length over the same time */
-    int64_t served_ns;     /* service since the last reset of the jobs that finished or left */
+    int64_t served_ns;     /* service time given since the last reset to jobs that have finished or left */
     int64_t reset_ns;      /* time of the last reset */
 };
 
 void station_init(struct station *station, struct agenda *agenda, int64_t servers);
 void station_free(struct station *station);
 
-/* Joins the queue, or starts at once. The agenda must have room for its slot. */
+/* Starts serving the job if a server is idle, and queues it otherwise. The agenda must have room for the job's slot. */
 void station_join(struct station *station, struct station_job *job, int64_t service_ns);
 
 /* Ends the job's service, starts the next job and returns the service time. Call it when agenda_next has returned
@@ -89,8 +90,10 @@ static inline int64_t station_queued(const struct station *station) {
 
 /* ---- Inline forms of station_join and station_finish, for the main loop ---- */
 
-void station_join_slowly(struct station *station, struct station_job *job); /* at the barrier */
-struct station_job *station_pass_gaps(struct station *station);             /* returns the first job, or NULL */
+/* The slow path of station_join, for when a server may be idle or the ring may be full. */
+void station_join_slowly(struct station *station, struct station_job *job);
+/* Skips the empty entries that removed jobs left at the head of the queue. Returns the first job, or NULL. */
+struct station_job *station_pass_gaps(struct station *station);
 
 static inline struct station_job **station_place(const struct station *station, int64_t place) {
     return &station->line[(uint64_t)place & station->mask];
