@@ -35,14 +35,18 @@ enum { SLOTS_FIRST = 64, VISITS_MAX = 4 * HISTORY_OPS_MAX };
 
 enum history_match history_match(const struct history *history, uint32_t predicate, uint32_t row,
                                  struct history_image image) {
-    const struct condition *condition = &history->schedule->predicates[predicate].condition;
-    if (!image.present) {
-        return HISTORY_NO;
+    const struct schedule_predicate *where = &history->schedule->predicates[predicate];
+    const struct condition *tests[] = {&where->condition, &where->also};
+    enum history_match match =
+        image.present && schedule_in_range(where, &history->schedule->rows[row]) ? HISTORY_YES : HISTORY_NO;
+    for (size_t i = 0; i < 2 && match != HISTORY_NO; i++) {
+        if (!image.known && tests[i]->operator!= CONDITION_TRUE && !tests[i]->of_id) {
+            match = HISTORY_MAYBE;
+        } else if (!condition_holds(tests[i], history->schedule->rows[row].id, image.value)) {
+            match = HISTORY_NO;
+        }
     }
-    if (!image.known && condition->operator!= CONDITION_TRUE && !condition->of_id) {
-        return HISTORY_MAYBE;
-    }
-    return condition_holds(condition, history->schedule->rows[row].id, image.value) ? HISTORY_YES : HISTORY_NO;
+    return match;
 }
 
 bool history_changes(const struct history *history, uint32_t predicate, uint32_t row, struct history_image before,
@@ -317,9 +321,10 @@ static bool is_missed(struct builder *builder, uint32_t life, uint32_t predicate
  * were left out. A row that another transaction is changing counts as skipped, even if its new value does not match. */
 static bool is_whole(struct builder *builder, uint32_t life, const struct schedule_step *step) {
     const struct history *history = builder->history;
-    uint32_t matches = 0;
+    uint32_t matches = 0, passed = 0;
     for (size_t i = 0; i < history->schedule->row_count; i++) {
         uint32_t row = history->by_id[i];
+        passed += history->schedule->rows[row].table == step->table;
         bool match = history_match(history, step->predicate, row, current(builder, row)) != HISTORY_NO;
         if (is_skipped(builder, life, step, row) && (match || is_missed(builder, life, step->predicate, row))) {
             if (step->skip) {
@@ -328,7 +333,7 @@ static bool is_whole(struct builder *builder, uint32_t life, const struct schedu
             return false;
         }
         if (match && ++matches == step->limit) {
-            if (matches <= i) {
+            if (matches < passed) {
                 omit(builder, life, CAVEAT_LIMITED_SCAN);
             }
             return false;
@@ -397,6 +402,7 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     builder->history->lives[life].last_step = builder->step;
     switch (step->kind) {
     case SCHEDULE_BEGIN:
+    case SCHEDULE_LOCK_TABLE:
     case SCHEDULE_SAVEPOINT: return;
     case SCHEDULE_COMMIT: end_life(builder, life, HISTORY_COMMITTED); return;
     case SCHEDULE_ROLLBACK: end_life(builder, life, HISTORY_ABORTED); return;

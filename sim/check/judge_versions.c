@@ -81,7 +81,7 @@ static bool belongs(const struct versions *versions, uint32_t row, uint32_t plac
         present = !op->absent;
         value = op->value;
     }
-    return present && condition_holds(&versions->input->schedule->predicates[predicate].condition, start->id, value);
+    return present && schedule_matches(&versions->input->schedule->predicates[predicate], start, value);
 }
 
 /* Whether the read saw a version that was never installed. Such a read makes no edge. */

@@ -82,12 +82,16 @@ void schedule_open(struct schedule_parser *parser) {
 
 struct given_id {
     int64_t id;
+    uint8_t table;
     const struct schedule_setting *setting; /* NULL: x, y or z by default */
     const char *name;
 };
 
 static int by_id(const void *a, const void *b) {
     const struct given_id *left = a, *right = b;
+    if (left->id == right->id && left->table != right->table) {
+        return left->table - right->table;
+    }
     return left->id != right->id ? (left->id > right->id) - (left->id < right->id)
                                  : (left->setting != NULL) - (right->setting != NULL);
 }
@@ -95,7 +99,7 @@ static int by_id(const void *a, const void *b) {
 /* Finds the row's id from an id line, or the default id of x, y or z. Returns false if it has neither. */
 static bool find_given(const struct schedule_parser *parser, const char *name, struct given_id *given) {
     uint32_t number = names_find(&parser->setting_names, name, strlen(name));
-    *given = (struct given_id){.name = name};
+    *given = (struct given_id){.name = name, .table = schedule_home_of(parser, name)};
     if (number < parser->ids.count && parser->ids.items[number].name != NULL) {
         given->setting = &parser->ids.items[number];
         given->id = given->setting->value;
@@ -120,7 +124,7 @@ static void give_ids(struct schedule_parser *parser, struct schedule *schedule) 
     }
     for (size_t i = 1; i < givens.count; i++) {
         const struct given_id *first = &givens.items[i - 1], *second = &givens.items[i];
-        if (first->id == second->id) {
+        if (first->id == second->id && first->table == second->table) {
             schedule_mistake(parser->book, parser->source, second->setting->line, second->setting->column,
                              "%s and %s have the same id", first->name, second->name);
         }
@@ -147,6 +151,7 @@ static void make_rows(struct schedule_parser *parser, struct schedule *schedule)
     for (size_t i = 0; i < schedule->row_count; i++) {
         bool listed = i < parser->inits.count;
         schedule->rows[i] = (struct schedule_row){.name = parser->rows.items[i],
+                                                  .table = schedule_home_of(parser, parser->rows.items[i]),
                                                   .present = listed || !parser->with_init,
                                                   .value = listed ? parser->inits.items[i].value : 0};
     }
@@ -159,12 +164,11 @@ static void make_predicates(struct schedule_parser *parser, struct schedule *sch
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         struct schedule_predicate *predicate = &schedule->predicates[i];
         char *name = parser->predicates.items[i];
-        *predicate = (struct schedule_predicate){.name = name, .condition.operator= CONDITION_TRUE };
         const struct schedule_predicate *declared = schedule_declared(parser, name);
-        if (declared != NULL) {
-            predicate->declared = true;
-            predicate->condition = declared->condition;
-        }
+        *predicate = declared != NULL ? *declared : SCHEDULE_ALL_ROWS;
+        predicate->name = name;
+        predicate->declared = declared != NULL;
+        predicate->table = schedule_home_of(parser, name);
     }
 }
 
@@ -220,6 +224,7 @@ void schedule_close(struct schedule_parser *parser) {
     schedule.steps = parser->steps.items;
     schedule.step_count = parser->steps.count;
     if (book->mistake_count == 0) {
+        schedule_assign_tables(parser, &schedule);
         schedule_raise_doubts(parser, &schedule);
     }
     names_free(&parser->txns);
@@ -348,6 +353,7 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
     vector_free(&parser->unended);
     vector_free(&parser->inits);
     vector_free(&parser->ids);
+    vector_free(&parser->homes);
     vector_free(&parser->declared);
 }
 

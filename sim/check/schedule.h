@@ -1,8 +1,8 @@
 /* schedule.h - parses the written schedules for `ccsim check` and `ccsim play`.
  *
- * Each line of a text is a `# comment`, a header line (`init x=10 y=20`, `pred P: v>=10` or `P: v>=10`, `id x=7`) or
- * a schedule. An indented line continues the schedule above it. A header line applies to the schedules below it
- * until it is replaced: by another `init`, a `pred` of the same name, or an `id` of the same row.
+ * Each line of a text is a `# comment`, a header line (`init x=10 y=20`, `pred P: v>=10` or `P: v>=10`, `id x=7`,
+ * `table u: k P`, `index v`) or a schedule. An indented line continues the schedule above it. A header line applies to
+ * the schedules below it until another line of the same kind and name replaces it.
  *
  * Textbook spellings, tables and files with one step on each line are read too (docs/SCHEDULES.md).
  *
@@ -17,11 +17,13 @@
 
 #include "sim/base/condition.h"
 #include "sim/base/memory.h"
+#include "sim/base/table_mode.h"
 
 /* Limits of the input. Constants and steps are limited so that no sum of constants overflows int64_t. */
 enum {
     SCHEDULE_STEPS_MAX = 1000000,
     SCHEDULE_NAME_MAX = 64,
+    SCHEDULE_TABLES_MAX = 16, /* including the unnamed table */
     SCHEDULE_NUMBER_MAX = 999999999,
     SCHEDULE_MISTAKES_MAX = 1000
 };
@@ -42,6 +44,7 @@ enum schedule_kind {
     SCHEDULE_ROLLBACK_TO, /* f1(s) */
     SCHEDULE_COMMIT,      /* c1 */
     SCHEDULE_ROLLBACK,    /* a1 */
+    SCHEDULE_LOCK_TABLE,  /* l1(a,AX) */
     SCHEDULE_KINDS
 };
 
@@ -71,6 +74,11 @@ struct schedule_step {
     bool nowait, skip;                     /* u and s: NOWAIT, SKIP LOCKED */
     uint32_t limit;                        /* q, u, s with a predicate: LIMIT; 0: none */
     bool read_only, deferrable, immediate; /* flags of a begin step; deferrable implies read_only */
+    bool snapshot;                         /* for a begin step: WITH CONSISTENT SNAPSHOT */
+    bool weak_lock;                        /* s1(x):key, u1(x):nokey */
+    bool holds_range;                      /* :range, SQL Server's HOLDLOCK */
+    uint8_t table;                         /* index into tables: the table that the step accesses or locks */
+    uint8_t table_mode;                    /* for an l step: enum table_mode */
     uint8_t level;                         /* for a begin step: the requested enum certifier_level + 1, or 0 */
     uint32_t savepoint;                    /* for p and f steps: index into savepoints */
     uint32_t target;                       /* for an f step: the index of the p step that set its savepoint */
@@ -81,7 +89,8 @@ struct schedule_step {
 
 struct schedule_row {
     char *name;
-    int64_t id;
+    uint8_t table;
+    int64_t id;   /* unique within the table */
     bool present; /* the row exists at the start; without `init`, all rows exist with value 0 */
     int64_t value;
 };
@@ -89,8 +98,27 @@ struct schedule_row {
 struct schedule_predicate {
     char *name;
     bool declared; /* an undeclared predicate matches every row */
-    struct condition condition;
+    uint8_t table;
+    int64_t first, last;              /* the range that the bounds on the id leave */
+    struct condition condition, also; /* the first two tests; bounds on the id come last */
 };
+
+#define SCHEDULE_ALL_ROWS ((struct schedule_predicate){.first = INT64_MIN, .last = INT64_MAX - 1})
+
+/* Whether the row is in the predicate's table and range of ids. */
+static inline bool schedule_in_range(const struct schedule_predicate *predicate, const struct schedule_row *row) {
+    return row->table == predicate->table && row->id >= predicate->first && row->id <= predicate->last;
+}
+/* Whether the row matches the predicate if it has this value. */
+static inline bool schedule_matches(const struct schedule_predicate *predicate, const struct schedule_row *row,
+                                    int64_t value) {
+    return schedule_in_range(predicate, row) && condition_holds(&predicate->condition, row->id, value) &&
+           condition_holds(&predicate->also, row->id, value);
+}
+/* Whether a range of ids cannot express the test. */
+static inline bool schedule_is_filter(const struct condition *test) {
+    return test->operator!= CONDITION_TRUE &&(!test->of_id || test->modulus > 0 || test->operator== CONDITION_NE);
+}
 
 struct schedule {
     struct schedule_row *rows;
@@ -104,8 +132,11 @@ struct schedule {
     uint32_t *row_list;
     struct schedule_step *steps;
     size_t step_count;
-    bool with_init; /* an init line or --init lists the initial rows */
-    uint32_t line;  /* the schedule's first line in the text */
+    const char *tables[SCHEDULE_TABLES_MAX]; /* their names; tables[0] is NULL, the unnamed table */
+    size_t table_count;
+    bool has_value_index; /* `index v` */
+    bool with_init;       /* an init line or --init lists the initial rows */
+    uint32_t line;        /* the schedule's first line in the text */
 };
 
 struct schedule_mistake {

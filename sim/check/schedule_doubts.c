@@ -61,7 +61,8 @@ static void warn_of_steps(struct schedule_parser *parser, const struct schedule 
     struct span *spans = NULL;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        bool unlock = step->kind == SCHEDULE_UPDATE_LOCK && !step->skip && !step->nowait;
+        bool unlock = step->kind == SCHEDULE_UPDATE_LOCK && !step->skip && !step->nowait && !step->weak_lock &&
+                      !step->holds_range;
         bool negative = typed && step->value.form == SCHEDULE_CONSTANT && step->value.constant < 0;
         if (step->row_count != 1 || !(unlock || negative)) {
             continue;

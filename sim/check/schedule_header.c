@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/base/text.h"
 
@@ -184,6 +185,57 @@ static bool read_condition(struct schedule_parser *parser, struct condition *con
     return schedule_integer(parser, "the constant to compare with", &condition->constant);
 }
 
+static void narrow_range(struct schedule_predicate *predicate, const struct condition *bound) {
+    enum condition_operator is = bound->operator;
+    if (is == CONDITION_EQ || is == CONDITION_GE || is == CONDITION_GT) {
+        predicate->first = MAX(predicate->first, bound->constant + (is == CONDITION_GT));
+    }
+    if (is == CONDITION_EQ || is == CONDITION_LE || is == CONDITION_LT) {
+        predicate->last = MIN(predicate->last, bound->constant - (is == CONDITION_LT));
+    }
+}
+
+/* Returns false if the predicate has no room for the test. A bound needs none, because the range implies it. */
+static bool add_test(struct schedule_predicate *predicate, struct condition test) {
+    bool filters = schedule_is_filter(&test);
+    if (!filters) {
+        narrow_range(predicate, &test);
+    } else if (schedule_is_filter(&predicate->also)) {
+        return false;
+    }
+    if (predicate->condition.operator== CONDITION_TRUE ||(filters && !schedule_is_filter(&predicate->condition))) {
+        predicate->also = predicate->condition;
+        predicate->condition = test;
+    } else if (filters || predicate->also.operator== CONDITION_TRUE) {
+        predicate->also = test;
+    }
+    return true;
+}
+
+/* Reads tests that are joined by `&`, `&&` or `and`. */
+static bool read_tests(struct schedule_parser *parser, struct schedule_predicate *predicate) {
+    for (;;) {
+        schedule_skip_blanks(parser);
+        const char *start = parser->at;
+        struct condition test;
+        if (!read_condition(parser, &test)) {
+            return false;
+        }
+        if (!add_test(predicate, test)) {
+            return schedule_fail(parser, start, "a predicate has at most two tests besides the bounds on the id");
+        }
+        schedule_skip_blanks(parser);
+        size_t length = schedule_name_length(parser);
+        if (!schedule_word_is(parser->at, parser->at + length, "and")) {
+            length = strspn(parser->at, "&");
+        }
+        if (length == 0) {
+            return true;
+        }
+        parser->at += length;
+    }
+}
+
 /* Adds a predicate or replaces the one with the same name. A predicate from the command line is never replaced. */
 static void declare(struct schedule_parser *parser, const struct schedule_predicate *predicate) {
     for (size_t i = 0; i < parser->declared.count; i++) {
@@ -205,7 +257,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
     schedule_skip_blanks(parser);
     const char *start = parser->at;
     size_t length = schedule_name_length(parser);
-    struct schedule_predicate predicate = {.declared = true};
+    struct schedule_predicate predicate = SCHEDULE_ALL_ROWS;
     if (length == 0 || !schedule_upper(*start)) {
         schedule_note(parser, start, "expected a predicate's name in upper case, such as P: v>=10");
         return;
@@ -223,8 +275,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
         return;
     }
     parser->at++;
-    schedule_skip_blanks(parser);
-    if (!read_condition(parser, &predicate.condition)) {
+    if (!read_tests(parser, &predicate)) {
         return;
     }
     if (!end_of_header(parser)) {

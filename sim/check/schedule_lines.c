@@ -8,8 +8,8 @@
 #include "sim/base/encoding.h"
 #include "sim/base/text.h"
 
-static const char *const keywords[] = {"init", "pred", "id"};
-enum { KEYWORD_INIT, KEYWORD_PRED, KEYWORD_ID, KEYWORDS };
+static const char *const keywords[] = {"init", "pred", "id", "table", "index"};
+enum { KEYWORD_INIT, KEYWORD_PRED, KEYWORD_ID, KEYWORD_TABLE, KEYWORD_INDEX, KEYWORDS };
 
 /* Whether the line begins like `P: v>1`. `T1: R(A)`, `B1:ro` and `A := 5` do not. */
 static bool at_short_predicate(const struct schedule_parser *parser) {
@@ -26,6 +26,8 @@ static bool at_short_predicate(const struct schedule_parser *parser) {
            (parser->table.count == 0 && !schedule_begins_step(parser->at, parser->end));
 }
 
+static bool precedes_table(const struct schedule_parser *parser);
+
 /* Reads the line if it is a header line. */
 static bool read_header(struct schedule_parser *parser) {
     const char *end = parser->at + schedule_name_length(parser);
@@ -33,9 +35,10 @@ static bool read_header(struct schedule_parser *parser) {
     while (keyword < KEYWORDS && !schedule_word_is(parser->at, end, keywords[keyword])) {
         keyword++;
     }
+    bool is_caption = keyword >= KEYWORD_TABLE && schedule_upper(*parser->at) && precedes_table(parser); /* Table 1 */
     if (at_short_predicate(parser)) {
         keyword = KEYWORD_PRED;
-    } else if (keyword < KEYWORDS) {
+    } else if (keyword < KEYWORDS && !is_caption) {
         parser->at = end;
     } else {
         return false;
@@ -44,6 +47,8 @@ static bool read_header(struct schedule_parser *parser) {
     switch (keyword) {
     case KEYWORD_INIT: schedule_init_line(parser, false); break;
     case KEYWORD_PRED: schedule_predicate_line(parser); break;
+    case KEYWORD_TABLE: schedule_members_line(parser); break;
+    case KEYWORD_INDEX: schedule_index_line(parser); break;
     default: schedule_id_line(parser); break;
     }
     return true;

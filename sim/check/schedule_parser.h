@@ -7,8 +7,8 @@
 #include "sim/check/names.h"
 #include "sim/check/schedule.h"
 
-#define SCHEDULE_LETTERS "brwusqidpfca" /* by enum schedule_kind */
-enum { SCHEDULE_NO_TXN = -1, SCHEDULE_LOCKING = 'l' /* stands for any explicit lock or unlock step */ };
+#define SCHEDULE_LETTERS "brwusqidpfcal" /* by enum schedule_kind */
+enum { SCHEDULE_NO_TXN = -1, SCHEDULE_LOCKING = 'l' /* stands for LOCK TABLE and any lock or unlock step */ };
 
 enum schedule_warning {
     SCHEDULE_WARN_INFERRED,
@@ -76,6 +76,10 @@ struct schedule_parser {
     VECTOR(struct schedule_setting) inits;
     VECTOR(struct schedule_setting) ids; /* indexed like setting_names; `name` is NULL if no id is given */
     VECTOR(struct schedule_predicate) declared;
+    const char *table_names[SCHEDULE_TABLES_MAX]; /* from index 1; the book owns them */
+    uint8_t named_tables;
+    VECTOR(uint8_t) homes; /* indexed like setting_names: the table of each row or predicate */
+    bool has_value_index;
     bool with_init, init_fixed; /* init_fixed: --init overrides the init lines */
     size_t declared_fixed;      /* the number of leading entries of `declared` that come from --pred */
 
@@ -123,6 +127,9 @@ void schedule_predicate_line(struct schedule_parser *parser);
 /* Reads one step; false after a mistake. */
 bool schedule_read_step(struct schedule_parser *parser);
 
+/* schedule_flags.c: reads the flags after a step. Returns false after a mistake. */
+bool schedule_take_flags(struct schedule_parser *parser, struct schedule_step *step);
+
 /* --- schedule.c --- */
 
 void schedule_open(struct schedule_parser *parser);
@@ -167,6 +174,20 @@ bool schedule_is_rule(const char *at, const char *end);
 void schedule_resolve_names(struct schedule_parser *parser);
 /* Returns the header's declaration of a predicate, or NULL. */
 const struct schedule_predicate *schedule_declared(const struct schedule_parser *parser, const char *name);
+
+/* --- schedule_schema.c --- */
+
+/* These read the rest of a `table` or an `index` line. */
+void schedule_members_line(struct schedule_parser *parser);
+void schedule_index_line(struct schedule_parser *parser);
+/* Returns the table of a row or predicate. */
+uint8_t schedule_home_of(const struct schedule_parser *parser, const char *name);
+/* Whether the text after the head is like `(a,` with a declared table a. */
+bool schedule_locks_table(const struct schedule_parser *parser, const struct schedule_head *head);
+/* Reads the `a,AX` of such a step. */
+bool schedule_take_table_lock(struct schedule_parser *parser, struct schedule_step *step);
+/* Gives the schedule its tables, and each step its table. Reports steps that are not one statement on one table. */
+void schedule_assign_tables(struct schedule_parser *parser, struct schedule *schedule);
 
 /* --- schedule_doubts.c --- */
 

@@ -72,9 +72,8 @@ static char take_operation(const char **from, const char *end) {
     } words[] = {{"read_item", 'r'}, {"write_item", 'w'}, {"read", 'r'},   {"write", 'w'},
                  {"commit", 'c'},    {"com", 'c'},        {"abort", 'a'},  {"rollback", 'a'},
                  {"begin", 'b'},     {"start", 'b'},      {"insert", 'i'}, {"delete", 'd'}};
-    static const char *const locking[] = {"l",      "x",     "sl",    "xl",        "rl",        "wl",
-                                          "ul",     "ru",    "wu",    "ls",        "lx",        "lock",
-                                          "unlock", "slock", "xlock", "read_lock", "write_lock"};
+    static const char *const locking[] = {"x",  "sl", "xl",   "rl",     "wl",    "ul",    "ru",        "wu",
+                                          "ls", "lx", "lock", "unlock", "slock", "xlock", "read_lock", "write_lock"};
     const char *word = *from, *at = word;
     while (at < end &&
            (schedule_letter(*at) || (*at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2])))) {

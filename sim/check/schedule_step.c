@@ -8,32 +8,31 @@
 
 #include "sim/base/text.h"
 
-/* The parts that a kind of step accepts in and after its brackets. */
+/* The parts that a kind of step accepts in its brackets. */
 enum {
     ROWS = 1,       /* names of rows */
     ONE_ROW = 2,    /* at most one name */
     PREDICATE = 4,  /* a predicate instead of rows */
     VALUE = 8,      /* a value */
     CONDITION = 16, /* +=, if= */
-    PATIENCE = 32,  /* :nowait, :skip */
-    LIMIT = 64,     /* :1, with a predicate */
-    SAVEPOINT = 128,
-    FLAGS = 256 /* the flags of a begin step, such as :ro */
+    SAVEPOINT = 32,
+    TABLE = 64 /* a table and a lock mode */
 };
 
 static const unsigned grammar[SCHEDULE_KINDS] = {
-    [SCHEDULE_BEGIN] = FLAGS,
+    [SCHEDULE_BEGIN] = 0,
     [SCHEDULE_READ] = ROWS,
     [SCHEDULE_WRITE] = ROWS | ONE_ROW | PREDICATE | VALUE | CONDITION,
-    [SCHEDULE_UPDATE_LOCK] = ROWS | PREDICATE | PATIENCE | LIMIT,
-    [SCHEDULE_SHARE_LOCK] = ROWS | PREDICATE | PATIENCE | LIMIT,
-    [SCHEDULE_QUERY] = ONE_ROW | PREDICATE | LIMIT,
+    [SCHEDULE_UPDATE_LOCK] = ROWS | PREDICATE,
+    [SCHEDULE_SHARE_LOCK] = ROWS | PREDICATE,
+    [SCHEDULE_QUERY] = ONE_ROW | PREDICATE,
     [SCHEDULE_INSERT] = ROWS | ONE_ROW | VALUE,
     [SCHEDULE_DELETE] = ROWS | ONE_ROW | PREDICATE,
     [SCHEDULE_SAVEPOINT] = SAVEPOINT,
     [SCHEDULE_ROLLBACK_TO] = SAVEPOINT,
     [SCHEDULE_COMMIT] = 0,
     [SCHEDULE_ROLLBACK] = 0,
+    [SCHEDULE_LOCK_TABLE] = TABLE,
 };
 
 /* The step being read. */
@@ -212,6 +211,9 @@ static bool take_rows(struct reading *reading) {
 
 static bool take_object(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
+    if ((reading->takes & TABLE) != 0) {
+        return schedule_take_table_lock(parser, reading->step);
+    }
     if ((reading->takes & SAVEPOINT) != 0) {
         return take_name(parser, "the savepoint's name", &parser->savepoints, &reading->step->savepoint);
     }
@@ -287,121 +289,6 @@ static bool take_brackets(struct reading *reading, bool opened) {
     return true;
 }
 
-/* --- flags after the brackets --- */
-
-static bool refuse_flag(struct reading *reading, const char *start) {
-    static const char *const of_begin[] = {"ro", "deferrable", "immediate", "ru", "rc", "rr", "si", "ser"};
-    static const char *const of_locks[] = {"nowait", "skip"};
-    struct schedule_parser *parser = reading->parser;
-    bool begin = (reading->takes & FLAGS) != 0;
-    struct text word = {0};
-    char suggestion[64];
-    while (parser->at < parser->end && !schedule_blank(*parser->at) && *parser->at != ':' &&
-           word.length < SCHEDULE_NAME_MAX) {
-        text_add_bytes(&word, parser->at++, 1);
-    }
-    text_suggestion(suggestion, sizeof suggestion, text_string(&word), begin ? of_begin : of_locks,
-                    begin ? sizeof of_begin / sizeof of_begin[0] : 2);
-    if ((reading->takes & (FLAGS | PATIENCE)) == 0) {
-        schedule_note(parser, start, "`%s' is not a valid limit. Write a number", text_string(&word));
-    } else {
-        schedule_note(parser, start, "`%s' is not one of %s%s", text_string(&word),
-                      begin ? "ro, deferrable, immediate, ru, rc, rr, si, ser" : "nowait, skip or a limit", suggestion);
-    }
-    text_free(&word);
-    return false;
-}
-
-static bool take_limit(struct reading *reading) {
-    struct schedule_parser *parser = reading->parser;
-    const char *start = parser->at;
-    int64_t limit = 0;
-    if (reading->step->row_count > 1 || !schedule_upper(*schedule_after_blanks(reading->inside, parser->end))) {
-        return schedule_fail(parser, start, "a limit needs a predicate, but this step names rows. Remove the limit");
-    }
-    if (reading->step->limit > 0) {
-        return schedule_fail(parser, start, "there is a limit already");
-    }
-    if (!schedule_integer(parser, "the limit", &limit)) {
-        return false;
-    }
-    if (limit < 1 || limit > SCHEDULE_NUMBER_MAX) {
-        return schedule_fail(parser, start, "a limit must be a number from 1 to %d", SCHEDULE_NUMBER_MAX);
-    }
-    reading->step->limit = (uint32_t)limit;
-    return true;
-}
-
-/* Returns the level that a flag such as the `rc` of b1:rc names, plus 1. Returns 0 for other flags. */
-static uint8_t level_of(const struct reading *reading, const char *start, size_t length) {
-    static const char *const names[] = {"ru", "rc", "rr", "si", "ser"};
-    for (size_t i = 0; (reading->takes & FLAGS) != 0 && i < sizeof names / sizeof names[0]; i++) {
-        if (schedule_word_is(start, start + length, names[i])) {
-            return (uint8_t)(i + 1);
-        }
-    }
-    return 0;
-}
-
-static bool take_flag(struct reading *reading) {
-    struct schedule_parser *parser = reading->parser;
-    struct schedule_step *step = reading->step;
-    const struct {
-        const char *name;
-        unsigned needs;
-        bool *flag;
-    } flags[] = {{"ro", FLAGS, &step->read_only},
-                 {"deferrable", FLAGS, &step->deferrable},
-                 {"immediate", FLAGS, &step->immediate},
-                 {"nowait", PATIENCE, &step->nowait},
-                 {"skip", PATIENCE, &step->skip}};
-    const char *start = parser->at;
-    size_t length = schedule_name_length(parser);
-    if ((reading->takes & LIMIT) != 0 && start < parser->end && *start >= '0' && *start <= '9') {
-        return take_limit(reading);
-    }
-    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
-        if ((reading->takes & flags[i].needs) != 0 && schedule_word_is(start, start + length, flags[i].name)) {
-            if (*flags[i].flag) {
-                return schedule_fail(parser, start, "%s is given twice", flags[i].name);
-            }
-            *flags[i].flag = true;
-            parser->at += length;
-            return true;
-        }
-    }
-    uint8_t level = level_of(reading, start, length);
-    if (level == 0) {
-        return refuse_flag(reading, start);
-    }
-    if (step->level != 0) {
-        return schedule_fail(parser, start, "there is a level already");
-    }
-    step->level = level;
-    parser->at += length;
-    return true;
-}
-
-static bool take_flags(struct reading *reading) {
-    struct schedule_parser *parser = reading->parser;
-    struct schedule_step *step = reading->step;
-    while ((reading->takes & (FLAGS | PATIENCE | LIMIT)) != 0 && at_char(parser, ':')) {
-        const char *start = ++parser->at;
-        if (!take_flag(reading)) {
-            return false;
-        }
-        if (step->nowait && step->skip) {
-            return schedule_fail(parser, start, "nowait and skip exclude each other");
-        }
-        if (step->immediate && (step->read_only || step->deferrable)) {
-            return schedule_fail(parser, start,
-                                 "immediate announces writes, so it cannot be combined with ro or deferrable");
-        }
-    }
-    step->read_only = step->read_only || step->deferrable;
-    return true;
-}
-
 /* --- the whole step --- */
 
 static bool refuse_operation(struct schedule_parser *parser, const struct schedule_head *head) {
@@ -410,8 +297,11 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
     if (head->letter == SCHEDULE_LOCKING) {
         return schedule_fail(
             parser, at,
-            "`%.*s' is a lock or unlock step, but the algorithms take their own locks. Remove such steps, including u1(x) if it means \"unlock\"",
-            length, at);
+            "`%.*s' is a lock or unlock step, but the algorithms take their own locks. Remove such steps, including u1(x) if it means \"unlock\"%s",
+            length, at,
+            schedule_word_is(at, head->word_end, "l")
+                ? ". For LOCK TABLE, declare the table in a line such as `table a:'"
+                : "");
     }
     if (at == parser->end) {
         return schedule_fail(parser, at, "expected a step after the transaction, as in T1:R(A)");
@@ -425,7 +315,7 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
 
 static bool take_head(struct reading *reading, const struct schedule_head *head) {
     struct schedule_parser *parser = reading->parser;
-    if (head->letter == 0 || head->letter == SCHEDULE_LOCKING) {
+    if (head->letter == 0 || (head->letter == SCHEDULE_LOCKING && !schedule_locks_table(parser, head))) {
         return refuse_operation(parser, head);
     }
     parser->at = head->end;
@@ -496,10 +386,10 @@ bool schedule_read_step(struct schedule_parser *parser) {
     struct reading reading = {.parser = parser, .step = &step};
     struct schedule_head head = schedule_read_head(start, parser->end, parser->implied_txn != SCHEDULE_NO_TXN);
     bool good = take_head(&reading, &head);
-    bool brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT)) != 0;
+    bool brackets = (reading.takes & (ROWS | PREDICATE | SAVEPOINT | TABLE)) != 0;
     good = good && (!brackets || take_brackets(&reading, head.in_brackets));
     const char *flags = parser->at;
-    if (!good || !take_flags(&reading)) {
+    if (!good || !schedule_take_flags(parser, &step)) {
         return false;
     }
     if (!at_boundary(parser)) {

@@ -154,26 +154,38 @@ static bool parse_schedules(const struct request *request, struct schedule_book 
 
 /* ---- Levels ---- */
 
-/* Removes the algorithms that lack an isolation level that the schedules request. This is an error unless the user
- * chose `all`. */
+static void refuse_step(const struct request *request, const struct schedule_step *step, const char *name,
+                        unsigned levels) {
+    fprintf(stderr, "%s:%" PRIu32 ":%" PRIu32 ": %.*s asks for ", source_name(request), step->line, step->column,
+            (int)step->length, step->text);
+    if (step->kind == SCHEDULE_LOCK_TABLE) {
+        fprintf(stderr, "LOCK TABLE, which %s does not have. Choose postgres-rc, postgres-rr or postgres-ser\n", name);
+        return;
+    }
+    struct text list = {0};
+    level_list(levels, &list);
+    fprintf(stderr, "%s, which %s cannot run; it can run %s\n", level_names[step->level - 1], name, text_string(&list));
+    text_free(&list);
+}
+
+/* Removes the algorithms that lack an isolation level or a LOCK TABLE that the schedules request. This is an error
+ * unless the user chose `all`. */
 static bool check_levels(struct request *request, const struct schedule_book *book) {
     bool good = true;
     size_t kept = 0;
     for (size_t k = 0; k < request->algorithms.count; k++) {
         const struct cc_ops *algorithm = request->algorithms.items[k];
         const struct schedule_step *step = NULL;
+        void *options = options_of(request, algorithm);
+        unsigned levels = cc_levels(algorithm, options);
+        mem_free(options);
         for (size_t i = 0; step == NULL && i < book->count; i++) {
-            step = play_cannot_run(&book->schedules[i], algorithm);
+            step = play_cannot_run(&book->schedules[i], algorithm, levels);
         }
         if (step == NULL) {
             request->algorithms.items[kept++] = algorithm;
         } else if (!request->algorithms.all) {
-            struct text levels = {0};
-            level_list(algorithm->levels, &levels);
-            fprintf(stderr, "%s:%" PRIu32 ":%" PRIu32 ": %.*s asks for %s, which %s cannot run; it can run %s\n",
-                    source_name(request), step->line, step->column, (int)step->length, step->text,
-                    level_names[step->level - 1], algorithm->name, text_string(&levels));
-            text_free(&levels);
+            refuse_step(request, step, algorithm->name, levels);
             good = false;
         }
     }

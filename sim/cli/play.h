@@ -26,8 +26,8 @@ void play_add_serial(const struct play *play, struct text *out);
 void play_add_op(const struct play *play, uint32_t step, struct text *out);
 /* Adds the final state, such as "x=1 y=2" or "no rows". */
 void play_add_final(const struct play *play, struct text *out);
-/* Adds the name of a locked granule, such as "page 3". */
-void play_add_granule(const struct play_lock *lock, struct text *out);
+/* Adds the name of a locked granule, such as "page 3", "table u" or "the end". */
+void play_add_granule(const struct play *play, const struct play_lock *lock, struct text *out);
 /* Adds a lock table, such as "x: T1 X (queue: T2 X) | gap before y: T1". */
 void play_add_locks(const struct play *play, const struct play_moment *moment, struct text *out);
 

@@ -26,11 +26,14 @@ static json_t *json_locks(const struct play *play, const struct play_moment *mom
         json_t *object = json_object(), *row = json_null();
         if (lock->level > 0) {
             struct text granule = {0};
-            play_add_granule(lock, &granule);
+            play_add_granule(play, lock, &granule);
             json_object_set_new(object, "granule", json_string(text_string(&granule)));
             text_free(&granule);
         } else if (lock->row != PLAY_NONE) {
             row = json_string(play->schedule->rows[lock->row].name);
+        }
+        if (lock->table > 0 && lock->level < 3) {
+            json_object_set_new(object, "table", json_string(play->schedule->tables[lock->table]));
         }
         json_object_set_new(object, "row", row);
         json_object_set_new(object, "gap", json_boolean(lock->gap));

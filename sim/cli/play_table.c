@@ -102,33 +102,37 @@ static void add_cell(const struct play *play, const struct play_event *event, st
 
 /* ---- Locks ---- */
 
-void play_add_granule(const struct play_lock *lock, struct text *out) {
-    static const char *const levels[] = {"row", "page", "table", "database"};
+void play_add_granule(const struct play *play, const struct play_lock *lock, struct text *out) {
+    static const char *const levels[] = {"the end", "page", "table", "database"};
     text_add(out, "%s", levels[lock->level]);
     if (lock->level == 1) {
         text_add(out, " %" PRId64, lock->page);
+    }
+    if (lock->table > 0 && lock->level < 3) {
+        text_add(out, " %s%s", lock->level < 2 ? "of " : "", play->schedule->tables[lock->table]);
     }
 }
 
 /* Adds one lock or request to the line of a lock table. `last` is the previous entry, or NULL. */
 static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *last,
                      struct text *out) {
-    bool same = last != NULL && last->row == lock->row && last->gap == lock->gap && last->level == lock->level;
+    bool same = last != NULL && last->row == lock->row && last->gap == lock->gap && last->level == lock->level &&
+                last->table == lock->table;
     bool queue = lock->waits && (!same || !last->waits);
     if (last != NULL && last->waits && (!same || !lock->waits)) {
         text_add(out, ")");
     }
     if (!same) {
         text_add(out, "%s%s", last != NULL ? " | " : "", lock->gap ? "gap before " : "");
-        if (lock->level > 0) {
-            play_add_granule(lock, out);
+        if (lock->level > 0 || lock->row == PLAY_NONE) {
+            play_add_granule(play, lock, out);
         } else {
-            text_add(out, "%s", lock->row != PLAY_NONE ? play->schedule->rows[lock->row].name : "the end");
+            text_add(out, "%s", play->schedule->rows[lock->row].name);
         }
         text_add(out, ":");
     }
     text_add(out, "%s T%" PRId64, queue ? " (queue:" : same ? "," : "", play->schedule->txns[lock->txn]);
-    if (!lock->gap) {
+    if (!lock->gap || play->algorithm->engine != NULL) {
         text_add(out, " %s", lock->mode);
     }
 }

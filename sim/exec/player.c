@@ -62,9 +62,10 @@ static void remember_read(struct player_txn *txn, struct play_row read) {
 }
 
 static void take_rows(struct player *player, uint32_t number, struct play_step *step, const struct reply *reply) {
+    const struct table *table = player->txns[number].actor->step.table;
     step->has_rows = true;
     for (int64_t i = 0; i < reply->count; i++) {
-        struct play_row row = {.row = player_row(player, reply->rows[i].key), .value = reply->rows[i].value};
+        struct play_row row = {.row = player_row(player, table, reply->rows[i].key), .value = reply->rows[i].value};
         vector_push(&step->rows, row);
         if (player->is_referenced[row.row]) {
             remember_read(&player->txns[number], row);
@@ -88,7 +89,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
     case SCHEDULE_INSERT:
     case SCHEDULE_DELETE:
         step->has_count = true;
-        step->count = reply->count;
+        step->count = reply->count - reply->unchanged;
         break;
     case SCHEDULE_ROLLBACK_TO: player_undo_reads(player, &player->txns[number].actor->txn, index); break;
     case SCHEDULE_SAVEPOINT: player->marks[index] = player->txns[number].actor->savepoints[0]; break;
@@ -236,11 +237,15 @@ static bool lacks_savepoint(const struct player *player, uint32_t index) {
     return kind_of(player, index) == SCHEDULE_ROLLBACK_TO && player->marks[player->schedule->steps[index].target] == 0;
 }
 
+static bool lacks_table_locks(const struct player *player, uint32_t index) {
+    return kind_of(player, index) == SCHEDULE_LOCK_TABLE && player->world.engine.lock_table == NULL;
+}
+
 static void run_step(struct player *player, uint32_t index, bool late) {
     uint32_t number = player->play->step_txns[index];
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[index];
-    if (is_skipped(player, number, index) || lacks_savepoint(player, index)) {
+    if (is_skipped(player, number, index) || lacks_savepoint(player, index) || lacks_table_locks(player, index)) {
         step->outcome = PLAY_SKIP;
         note(player, PLAY_DONE, index, number);
         return;
@@ -339,11 +344,25 @@ static void sort_aborts(struct player *player, size_t first) {
     }
 }
 
+/* If the engine polls, retries each waiting call once. Returns whether any call finished. */
+static bool poll_waiters(struct player *player) {
+    size_t events = player->play->events.count;
+    if (player->world.engine.polls) {
+        for (struct txn *txn = player->world.cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+            txn_wake(&player->world.cc, txn);
+        }
+        resume_all(player);
+    }
+    return player->play->events.count > events;
+}
+
 static void settle(struct player *player) {
     size_t first_end = player->play->ends.count;
-    do {
+    for (bool moved = true; moved;) {
         resume_all(player);
-    } while (run_one_put_off(player));
+        moved = poll_waiters(player);
+        moved = run_one_put_off(player) || moved;
+    }
     sort_aborts(player, first_end);
     waits_check_all(&player->world);
 }
@@ -363,12 +382,12 @@ static bool can_go_on(const struct player *player) {
 }
 
 /* Lets time pass until the next timer; false if there is none that could change anything. */
-static bool fire_timer(struct player *player) {
+static bool fire_timer(struct player *player, int64_t until_ns) {
     struct world *world = &player->world;
     if (world->cc.waiting_first == NULL) {
         return false;
     }
-    uint32_t slot = agenda_next(&world->agenda, INT64_MAX - 1);
+    uint32_t slot = agenda_next(&world->agenda, until_ns);
     if (slot == AGENDA_NONE) {
         return false;
     }
@@ -385,11 +404,19 @@ static bool fire_timer(struct player *player) {
     return !only_itself; /* a periodic deadlock search that found nothing would repeat forever */
 }
 
+/* An engine may repeat a timer forever, as SQLite does without a timeout. The player gives up after an hour. */
+#define ENGINE_WAIT_NS INT64_C(3600000000000)
+
 static void let_time_pass(struct player *player) {
-    while (!can_go_on(player) && fire_timer(player)) {
+    int64_t until_ns = player->ops.engine != NULL ? player->world.agenda.now_ns + ENGINE_WAIT_NS : INT64_MAX - 1;
+    while (!can_go_on(player) && fire_timer(player, until_ns)) {
         if (player->doomed.count > 0 || first_woken(player) != NULL) {
+            size_t events = player->play->events.count;
             note(player, PLAY_TIMER, PLAY_NONE, PLAY_NONE);
             settle(player);
+            if (player->play->events.count == events + 1) { /* the timer changed nothing */
+                player->play->events.count = events;
+            }
         }
     }
 }
@@ -449,7 +476,7 @@ void play_schedule(struct play *play, const struct schedule *schedule, const str
     player->schedule = schedule;
     player->play = play;
     player_open(player, &spec, options);
-    play->has_locks = locks && player->ops.bounds_gap == lock_bounds_gap;
+    play->has_locks = locks && (player->ops.bounds_gap == lock_bounds_gap || player->world.engine.each_lock != NULL);
     for (uint32_t i = 0; i < play->step_count; i++) {
         give(player, i);
     }

@@ -11,6 +11,7 @@
  *     rollback, a transaction skips all steps.
  *   - last_lock, uses_again and remaining look ahead in the schedule. The first two stop at the transaction's next c
  *     or a. Every scan or insert is assumed to need a new lock.
+ *   - If the engine polls, every waiting call is retried after each step.
  *   - Timers (lock timeouts, delayed deadlock detection) fire only when no further step can run.
  *   - If the schedule has no commit and no rollback, a commit step is appended for each transaction, in the order of
  *     their last steps.
@@ -109,9 +110,10 @@ struct play_event {
 struct play_lock {
     uint32_t row; /* index into schedule->rows, or PLAY_NONE for the gap after the last row */
     uint32_t txn;
-    const char *mode; /* S, U or X; for a page, table or database also IS, IX or SIX */
+    const char *mode; /* S, U or X; for a page, table or database also IS, IX or SIX; or an engine's mode */
     bool waits, gap;
     uint8_t level; /* 0: the row, 1: its page, 2: the table, 3: the database */
+    uint8_t table; /* index into schedule->tables */
     int64_t page;
 };
 struct play_moment {
@@ -157,8 +159,10 @@ void play_schedule(struct play *play, const struct schedule *schedule, const str
                    const void *options, bool locks);
 void play_free(struct play *play);
 
-/* The first begin that asks for a level which the algorithm cannot run, or NULL. */
-const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm);
+/* Returns the first step that asks for a level outside the bit set `levels`, or for a LOCK TABLE that the algorithm
+ * lacks. Returns NULL if there is none. play_schedule ignores such a level and skips such a LOCK TABLE. */
+const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm,
+                                            unsigned levels);
 
 /* Whether the algorithm keeps old versions or skips obsolete writes. Strict, rigorous and P0 to P3 do not apply to
  * such an algorithm. */

@@ -38,54 +38,110 @@ void play_add_numbers(const struct play_numbers *numbers, struct text *out) {
 
 struct lock_view {
     struct player *player;
-    uint32_t row;
-    int level;
-    int64_t page;
+    struct play_lock shown; /* the fields that the caller knows */
 };
 
 static void show_lock(void *context, const struct lock *lock) {
     struct lock_view *view = context;
-    struct play_lock shown = {.row = view->row,
-                              .txn = player_number(actor_of(lock->owner)),
-                              .mode = lock_mode_names[lock->mode],
-                              .waits = lock->waits,
-                              .gap = lock->gap,
-                              .level = (uint8_t)view->level,
-                              .page = view->page};
-    vector_push(&view->player->play->locks, shown);
+    view->shown.txn = player_number(actor_of(lock->owner));
+    view->shown.mode = lock_mode_names[lock->mode];
+    view->shown.waits = lock->waits;
+    view->shown.gap = lock->gap;
+    vector_push(&view->player->play->locks, view->shown);
 }
 
-/* Records the locks on the database, the table and each page, in this order. */
-static void note_granules(struct player *player, struct lock_view *view) {
-    for (view->level = 3; view->level > 0; view->level--) {
+/* Records the locks on the database, each table and each page, in this order. */
+static void note_granules(struct player *player) {
+    for (uint8_t level = 3; level > 0; level--) {
         const struct record *last = NULL;
         for (size_t i = 0; i < player->schedule->row_count; i++) {
-            view->row = player->by_id[i];
-            int64_t id = player->schedule->rows[view->row].id;
+            const struct schedule_row *row = &player->schedule->rows[player->by_id[i]];
+            struct lock_view view = {player, {.row = player->by_id[i], .table = row->table, .level = level}};
             const struct record *record =
-                player->ops.granule(&player->world.cc, player->table, id, view->level, &view->page);
+                player->ops.granule(&player->world.cc, player->tables[row->table], row->id, level, &view.shown.page);
             if (record != NULL && record != last) {
-                lock_each(record, show_lock, view);
+                lock_each(record, show_lock, &view);
             }
             last = record;
         }
     }
 }
 
-static void note_locks(struct player *player) {
-    struct lock_view view = {.player = player};
-    if (player->ops.granule != NULL) {
-        note_granules(player, &view);
-    }
-    for (size_t i = 0; i < player->schedule->row_count; i++) {
+static void note_row_locks(struct player *player, struct table *table) {
+    struct lock_view view = {player, {.table = (uint8_t)table->index}};
+    size_t end = player_position(player, table, INT64_MAX);
+    for (size_t i = player_position(player, table, INT64_MIN); i < end; i++) {
         int64_t id = player->schedule->rows[player->by_id[i]].id;
-        view.row = player->by_id[i];
-        struct record *record = store_record(&player->world.store, player->table, id);
+        view.shown.row = player->by_id[i];
+        struct record *record = store_record(&player->world.store, table, id);
         lock_each(record, show_lock, &view);
-        store_release(&player->world.store, player->table, id, record);
+        store_release(&player->world.store, table, id, record);
     }
-    view.row = PLAY_NONE;
-    lock_each(player->table->end, show_lock, &view);
+    view.shown.row = PLAY_NONE;
+    lock_each(table->end, show_lock, &view);
+}
+
+/* The order of display: coarse locks first, then by table and id, a row before its gap, holders before waiters. */
+static bool is_before(const struct schedule *schedule, const struct play_lock *a, const struct play_lock *b) {
+    if (a->level != b->level) {
+        return a->level > b->level;
+    }
+    if (a->table != b->table) {
+        return a->table < b->table;
+    }
+    if (a->row != b->row) {
+        return b->row == PLAY_NONE || (a->row != PLAY_NONE && schedule->rows[a->row].id < schedule->rows[b->row].id);
+    }
+    return a->gap != b->gap ? b->gap : b->waits && !a->waits;
+}
+
+/* Inserts the lock into the current lock table if it is of the wanted kind: held or awaited. */
+static void show_engine_lock(void *context, const struct engine_lock *lock) {
+    const struct lock_view *view = context;
+    struct play *play = view->player->play;
+    struct play_lock shown = view->shown;
+    if (lock->waits != shown.waits) {
+        return;
+    }
+    shown.mode = lock->mode;
+    shown.gap = lock->gap;
+    shown.level = lock->table == NULL ? 3 : lock->whole_table ? 2 : 0;
+    shown.table = (uint8_t)(lock->table != NULL ? lock->table->index : 0);
+    shown.row =
+        shown.level > 0 || lock->key == INT64_MAX ? PLAY_NONE : player_row(view->player, lock->table, lock->key);
+    size_t at = play->locks.count, first = play->moments[view->player->now].first_lock;
+    vector_push(&play->locks, shown);
+    for (; at > first && is_before(play->schedule, &shown, &play->locks.items[at - 1]); at--) {
+        play->locks.items[at] = play->locks.items[at - 1];
+    }
+    play->locks.items[at] = shown;
+}
+
+/* Waiters are listed in the order in which they began to wait. */
+static void note_engine_locks(struct player *player) {
+    struct world *world = &player->world;
+    for (uint32_t i = 0; i < player->schedule->txn_count; i++) {
+        if (player->txns[i].state == PLAYER_LIVE) {
+            struct lock_view view = {player, {.txn = i}};
+            world->engine.each_lock(&world->cc, &player->txns[i].actor->txn, show_engine_lock, &view);
+        }
+    }
+    for (struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        struct lock_view view = {player, {.txn = player_number(actor_of(txn)), .waits = true}};
+        world->engine.each_lock(&world->cc, txn, show_engine_lock, &view);
+    }
+}
+
+static void note_locks(struct player *player) {
+    if (player->ops.granule != NULL) {
+        note_granules(player);
+    }
+    for (size_t i = 0; i < player->schedule->table_count && player->ops.bounds_gap == lock_bounds_gap; i++) {
+        note_row_locks(player, player->tables[i]);
+    }
+    if (player->world.engine.each_lock != NULL) {
+        note_engine_locks(player);
+    }
 }
 
 void player_moment(struct player *player) {
@@ -104,9 +160,10 @@ void player_final(struct player *player) {
     play->final = mem_new(player->schedule->row_count, sizeof *play->final);
     for (size_t i = 0; i < player->schedule->row_count; i++) {
         int64_t id = player->schedule->rows[i].id;
-        struct record *record = store_record(store, player->table, id);
-        const struct version *version = store_committed(store, player->table, id, record);
+        struct table *table = player->tables[player->schedule->rows[i].table];
+        struct record *record = store_record(store, table, id);
+        const struct version *version = store_committed(store, table, id, record);
         play->final[i] = (struct play_final){.present = !version->absent, .value = version->value};
-        store_release(store, player->table, id, record);
+        store_release(store, table, id, record);
     }
 }

@@ -59,42 +59,42 @@ static void harness_deadlock(void *context, struct txn *const *cycle, size_t cou
 
 /* ---- Rows ---- */
 
-uint32_t player_row(const struct player *player, int64_t id) {
+static int compare_rows(const struct schedule_row *left, const struct schedule_row *right) {
+    return left->table != right->table ? left->table - right->table : (left->id > right->id) - (left->id < right->id);
+}
+
+size_t player_position(const struct player *player, const struct table *table, int64_t id) {
+    struct schedule_row wanted = {.table = (uint8_t)table->index, .id = id};
     size_t low = 0, high = player->schedule->row_count;
-    while (high - low > 1) {
+    while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (player->schedule->rows[player->by_id[middle]].id <= id) {
-            low = middle;
+        if (compare_rows(&player->schedule->rows[player->by_id[middle]], &wanted) < 0) {
+            low = middle + 1;
         } else {
             high = middle;
         }
     }
-    CHECK(low < player->schedule->row_count && player->schedule->rows[player->by_id[low]].id == id);
-    return player->by_id[low];
+    return low;
 }
 
-struct row_id {
-    int64_t id;
-    uint32_t row;
-};
+uint32_t player_row(const struct player *player, const struct table *table, int64_t id) {
+    size_t at = player_position(player, table, id);
+    CHECK(at < player->schedule->row_count && player->schedule->rows[player->by_id[at]].id == id);
+    return player->by_id[at];
+}
 
-static int by_id(const void *a, const void *b) {
-    int64_t left = ((const struct row_id *)a)->id, right = ((const struct row_id *)b)->id;
-    return (left > right) - (left < right);
+static int by_id(const void *a, const void *b, void *context) {
+    const struct schedule_row *rows = context;
+    return compare_rows(&rows[*(const uint32_t *)a], &rows[*(const uint32_t *)b]);
 }
 
 static void sort_rows(struct player *player) {
     size_t count = player->schedule->row_count;
-    struct row_id *rows = mem_new(count, sizeof *rows);
-    for (uint32_t i = 0; i < count; i++) {
-        rows[i] = (struct row_id){.id = player->schedule->rows[i].id, .row = i};
-    }
-    qsort(rows, count, sizeof *rows, by_id);
     player->by_id = mem_new(count, sizeof *player->by_id);
-    for (size_t i = 0; i < count; i++) {
-        player->by_id[i] = rows[i].row;
+    for (uint32_t i = 0; i < count; i++) {
+        player->by_id[i] = i;
     }
-    mem_free(rows);
+    qsort_r(player->by_id, count, sizeof *player->by_id, by_id, player->schedule->rows);
 }
 
 static void open_rows(struct player *player) {

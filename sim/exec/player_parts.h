@@ -60,10 +60,10 @@ struct player {
     uint32_t now;                  /* the most recently issued step */
     VECTOR(uint32_t) put_off;      /* the postponed steps, in written order */
     VECTOR(struct actor *) doomed; /* the transactions that must be aborted or rolled back next */
-    uint32_t *by_id;               /* the schedule's rows in order of their ids */
+    uint32_t *by_id;               /* the schedule's rows in order of their tables and ids */
     bool *is_referenced;           /* for each row: whether a $ refers to it */
     uint32_t *marks; /* for each savepoint step: the first statement that a rollback to it undoes; 0: not set */
-    struct table *table;
+    struct table *tables[SCHEDULE_TABLES_MAX];
     /* for the verdict */
     struct cc_ops ops;                                  /* the algorithm, wrapped by player_watch */
     void (*publishing)(void *context, struct txn *txn); /* the certifier's hook, called by player_publishing */
@@ -83,7 +83,9 @@ void player_close(struct player *player, struct spec *spec);
 /* Returns the index of the actor's transaction in schedule->txns. */
 static inline uint32_t player_number(const struct actor *actor) { return (uint32_t)actor->number - 1; }
 /* Returns the index in schedule->rows of the row with this id. */
-uint32_t player_row(const struct player *player, int64_t id);
+uint32_t player_row(const struct player *player, const struct table *table, int64_t id);
+/* Returns the position in player->by_id of the first row that is not before this id of this table. */
+size_t player_position(const struct player *player, const struct table *table, int64_t id);
 
 /* player_moment.c: records a waiter's blockers, the current lock table, and the final rows. */
 void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out);

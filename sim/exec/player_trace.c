@@ -62,10 +62,15 @@ static uint32_t writer_of(const struct player *player, uint32_t row, const struc
 
 /* ---- Reads ---- */
 
-static struct trace_event seen_as(const struct player *player, const struct txn *txn, const struct row *row,
+static bool matches(struct player *player, const struct txn *txn, uint32_t row, int64_t value) {
+    const struct schedule *schedule = player->schedule;
+    uint32_t predicate = schedule->steps[txn_of(player, txn)->current].predicate;
+    return is_by_key(txn) || schedule_matches(&schedule->predicates[predicate], &schedule->rows[row], value);
+}
+
+static struct trace_event seen_as(struct player *player, const struct txn *txn, const struct row *row,
                                   const struct version *version) {
-    const struct condition *condition = &actor_seen(txn)->step.condition;
-    uint32_t number = player_row(player, row->key);
+    uint32_t number = player_row(player, row->table, row->key);
     return (struct trace_event){.kind = version->writer == txn->id ? TRACE_OWN : TRACE_READ,
                                 .row = number,
                                 .other = writer_of(player, number, row->record, version, NULL),
@@ -73,7 +78,7 @@ static struct trace_event seen_as(const struct player *player, const struct txn 
                                     version->stamp == 0 && version->writer != 0 ? (uint32_t)version->statement : 0,
                                 .source = actor_seen(txn)->phase == PHASE_SOURCE,
                                 .scan = !is_by_key(txn),
-                                .matched = !version->absent && condition_holds(condition, row->key, version->value),
+                                .matched = !version->absent && matches(player, txn, number, version->value),
                                 .absent = version->absent,
                                 .value = version->value};
 }
@@ -106,7 +111,7 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
     struct player *player = player_of(cc);
     enum cc_status status = player->play->algorithm->claim(cc, txn, row, change, patience, base);
     if (status == CC_SKIP && actor_seen(txn)->step.patience == PATIENCE_SKIP_LOCKED) {
-        struct trace_event *found = find_seen(player, txn, player_row(player, row->key));
+        struct trace_event *found = find_seen(player, txn, player_row(player, row->table, row->key));
         if (found != NULL) {
             found->dropped = true;
         }
@@ -165,9 +170,11 @@ static void sift(struct player *player, struct txn *txn, bool failed) {
 static void note_omission(struct player *player, const struct txn *txn) {
     const struct actor *actor = actor_seen(txn);
     int64_t last = actor->reply.count - 1;
+    const struct table *table = actor->step.table;
+    const uint32_t *rows = &player->by_id[player_position(player, table, INT64_MIN)];
     if (has_skipped(actor)) {
         push(player, txn, (struct trace_event){.kind = TRACE_CAVEAT, .caveat = CAVEAT_SKIPPED_ROWS});
-    } else if (player_row(player, actor_reply_rows(actor)[last].key) != player->by_id[last]) {
+    } else if (player_row(player, table, actor_reply_rows(actor)[last].key) != rows[last]) {
         push(player, txn, (struct trace_event){.kind = TRACE_CAVEAT, .caveat = CAVEAT_LIMITED_SCAN});
     }
 }
@@ -217,10 +224,10 @@ static void add_unvisited(struct player *player, struct txn *txn) {
     if (!step->scan) {
         return;
     }
-    for (size_t i = 0; i < player->schedule->row_count; i++) {
+    size_t end = player_position(player, step->table, step->last + 1);
+    for (size_t i = player_position(player, step->table, step->first); i < end; i++) {
         uint32_t number = player->by_id[i];
-        int64_t id = player->schedule->rows[number].id;
-        if (id < step->first || id > step->last || find_seen(player, txn, number) != NULL) {
+        if (find_seen(player, txn, number) != NULL) {
             continue;
         }
         struct trace_event event = {
@@ -231,7 +238,9 @@ static void add_unvisited(struct player *player, struct txn *txn) {
 
 static void watch_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     struct player *player = player_of(cc);
-    sift(player, txn, failed);
+    if (actor_seen(txn)->step.kind != STEP_LOCK_TABLE) {
+        sift(player, txn, failed);
+    }
     if (!failed) {
         bool partial = is_partial(actor_seen(txn));
         player->play->steps[txn_of(player, txn)->current].partial = partial;
@@ -242,7 +251,8 @@ static void watch_statement_end(struct cc *cc, struct txn *txn, bool failed) {
         }
         for (size_t i = txn_of(player, txn)->writes_from; i < txn->writes.count; i++) {
             const struct row *row = &txn->rows.items[txn->writes.items[i].row];
-            push(player, txn, (struct trace_event){.kind = TRACE_WRITE, .row = player_row(player, row->key)});
+            push(player, txn,
+                 (struct trace_event){.kind = TRACE_WRITE, .row = player_row(player, row->table, row->key)});
         }
     }
     const struct cc_ops *ops = player->play->algorithm;
@@ -277,7 +287,7 @@ static void note_install(struct player *player, const struct txn *txn, const str
     while (behind->stamp == 0 || behind->writer == txn->id) { /* skips own and uncommitted versions */
         behind = behind->older;
     }
-    uint32_t number = player_row(player, row->key);
+    uint32_t number = player_row(player, row->table, row->key);
     struct trace_event event = {.kind = TRACE_INSTALL,
                                 .life = life_of(txn->id),
                                 .row = number,

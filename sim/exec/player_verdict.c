@@ -76,12 +76,16 @@ static void add_names(const struct schedule *played, struct text *out) {
     for (size_t i = 0; i < played->predicate_count; i++) {
         text_add(out, "pred %s: true\n", played->predicates[i].name);
     }
+    for (size_t i = 1; i < played->table_count; i++) {
+        text_add(out, "table %s:\n", played->tables[i]);
+    }
 }
 
-/* Copies the ids, initial values and conditions from the schedule that was played. */
+/* Copies the tables, ids, initial values and conditions from the schedule that was played. */
 static void equip(const struct schedule *played, struct schedule *schedule) {
     for (size_t i = 0; i < schedule->row_count; i++) {
         CHECK(strcmp(played->rows[i].name, schedule->rows[i].name) == 0);
+        schedule->rows[i].table = played->rows[i].table;
         schedule->rows[i].id = played->rows[i].id;
         schedule->rows[i].present = played->rows[i].present;
         schedule->rows[i].value = played->rows[i].value;
@@ -91,8 +95,9 @@ static void equip(const struct schedule *played, struct schedule *schedule) {
         while (strcmp(played->predicates[k].name, schedule->predicates[i].name) != 0) {
             k++;
         }
-        schedule->predicates[i].declared = played->predicates[k].declared;
-        schedule->predicates[i].condition = played->predicates[k].condition;
+        char *name = schedule->predicates[i].name;
+        schedule->predicates[i] = played->predicates[k];
+        schedule->predicates[i].name = name;
     }
 }
 

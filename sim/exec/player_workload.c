@@ -16,17 +16,21 @@ struct player_registers {
 
 static struct player *player_of(const void *state) { return *(struct player *const *)state; }
 
-/* ---- The table ---- */
+/* ---- The tables ---- */
 
 static void load(void *state, const void *options, struct store *store, struct stream *stream) {
     (void)stream;
     struct player *player = *(struct player *const *)options;
     *(struct player **)state = player;
-    player->table = store_add_table(store, "rows", 1, 0, 0, true);
+    _Static_assert((int)SCHEDULE_TABLES_MAX <= (int)STORE_TABLES_MAX, "the store must hold the tables of a schedule");
+    for (size_t i = 0; i < player->schedule->table_count; i++) {
+        player->tables[i] = store_add_table(store, i == 0 ? "rows" : player->schedule->tables[i], 1, 0, 0, true);
+        player->tables[i]->has_value_index = player->schedule->has_value_index;
+    }
     for (size_t i = 0; i < player->schedule->row_count; i++) {
         const struct schedule_row *row = &player->schedule->rows[i];
         if (row->present) {
-            store_set_initial(store, player->table, row->id, row->value, false);
+            store_set_initial(store, player->tables[row->table], row->id, row->value, false);
         }
     }
 }
@@ -62,39 +66,24 @@ static void set_value(struct player *player, uint32_t number, const struct sched
     case SCHEDULE_INSIDE:
         player->extras[number].reads_source = true;
         player->extras[number].source = player->schedule->rows[value->row].id;
+        player->extras[number].source_table = player->tables[player->schedule->rows[value->row].table];
         break;
     case SCHEDULE_CONSTANT:
     case SCHEDULE_ADD: break;
     }
 }
 
-static void set_range(const struct condition *condition, struct step *step) {
-    step->scan = true;
-    step->first = INT64_MIN;
-    step->last = INT64_MAX - 1;
-    if (!condition->of_id || condition->modulus > 0) {
-        return;
-    }
-    switch (condition->operator) {
-    case CONDITION_EQ: step->first = step->last = condition->constant; break;
-    case CONDITION_LT: step->last = condition->constant - 1; break;
-    case CONDITION_LE: step->last = condition->constant; break;
-    case CONDITION_GT: step->first = condition->constant + 1; break;
-    case CONDITION_GE: step->first = condition->constant; break;
-    case CONDITION_NE:
-    case CONDITION_TRUE: break;
-    }
-}
-
 static void set_rows(struct player *player, uint32_t number, const struct schedule_step *written, struct step *step) {
     struct step_extra *extra = &player->extras[number];
     struct condition expected = {.operator= CONDITION_EQ, .constant = written->expected};
-    step->table = player->table;
     step->limit = (int32_t)written->limit;
     if (written->predicate != SCHEDULE_NONE) {
-        step->condition = player->schedule->predicates[written->predicate].condition;
-        set_range(&step->condition, step);
-        extra->also = written->conditional ? expected : extra->also;
+        const struct schedule_predicate *predicate = &player->schedule->predicates[written->predicate];
+        step->scan = true;
+        step->first = predicate->first;
+        step->last = predicate->last;
+        step->condition = predicate->condition;
+        extra->also = written->conditional ? expected : predicate->also; /* if= replaces at most a bound */
         return;
     }
     if (written->conditional) {
@@ -120,6 +109,7 @@ static const struct {
     [SCHEDULE_ROLLBACK_TO] = {STEP_ROLLBACK_TO, LOCKING_NONE},
     [SCHEDULE_COMMIT] = {STEP_COMMIT, LOCKING_NONE},
     [SCHEDULE_ROLLBACK] = {STEP_ROLLBACK, LOCKING_NONE},
+    [SCHEDULE_LOCK_TABLE] = {STEP_LOCK_TABLE, LOCKING_NONE},
 };
 
 /* ---- The lock point: looking ahead in the schedule ---- */
@@ -189,11 +179,10 @@ static bool is_last_lock(const struct player *player, uint32_t number, uint32_t 
 static bool uses_again(const void *state, const void *arguments, const void *registers, const struct table *table,
                        int64_t key) {
     (void)registers;
-    (void)table;
     const struct player *player = player_of(state);
     const struct schedule *schedule = player->schedule;
     uint32_t number = ((const struct player_arguments *)arguments)->txn;
-    uint32_t row = player_row(player, key);
+    uint32_t row = player_row(player, table, key);
     bool found = false;
     for (size_t i = (size_t)player->txns[number].current + 1; i < schedule->step_count && !found; i++) {
         const struct schedule_step *step = &schedule->steps[i];
@@ -215,10 +204,14 @@ static void set_step(struct player *player, uint32_t number, uint32_t index, str
     if (step->kind == STEP_ROLLBACK_TO) { /* all savepoints share slot 0; player->marks has their values */
         player->txns[number].actor->savepoints[0] = player->marks[written->target];
     }
+    step->table = player->tables[written->table];
+    if (step->kind == STEP_LOCK_TABLE) {
+        step->operand = written->table_mode;
+    }
     if (step->kind > STEP_INSERT) {
         return;
     }
-    player->extras[number] = (struct step_extra){0};
+    player->extras[number] = (struct step_extra){.weak_lock = written->weak_lock, .holds_range = written->holds_range};
     step->extra = &player->extras[number];
     step->patience = written->nowait ? PATIENCE_NOWAIT : written->skip ? PATIENCE_SKIP_LOCKED : PATIENCE_BLOCK;
     step->last_lock = is_last_lock(player, number, index);
@@ -273,10 +266,15 @@ static enum declaration declares(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
     uint32_t number = ((const struct player_arguments *)arguments)->txn;
     uint32_t current = player->txns[number].current;
-    if (!is_begin(player, current) || !player->schedule->steps[current].read_only || writes(player->schedule, number)) {
+    if (!is_begin(player, current)) {
         return DECLARES_NOTHING;
     }
-    return player->schedule->steps[current].deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
+    const struct schedule_step *step = &player->schedule->steps[current];
+    int said = (step->immediate ? DECLARES_IMMEDIATE : 0) | (step->snapshot ? DECLARES_SNAPSHOT : 0);
+    if (step->read_only && !writes(player->schedule, number)) {
+        said |= step->deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
+    }
+    return (enum declaration)said;
 }
 
 /* A level that the algorithm does not support falls back to its default. play_cannot_run detects such requests. */
@@ -287,10 +285,13 @@ static int isolation(const void *state, const void *arguments) {
     return level >= 0 && (cc_levels(&player->ops, player->world.cc.options) & 1u << level) != 0 ? level : LEVEL_OWN;
 }
 
-const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm) {
+const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm,
+                                            unsigned levels) {
+    bool locks_tables = algorithm->engine != NULL && algorithm->engine->lock_table != NULL;
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        if (step->level != 0 && (algorithm->levels & 1u << (step->level - 1)) == 0) {
+        if ((step->level != 0 && (levels & 1u << (step->level - 1)) == 0) ||
+            (step->kind == SCHEDULE_LOCK_TABLE && !locks_tables)) {
             return step;
         }
     }
@@ -338,19 +339,21 @@ static enum planned_use use_of(const struct schedule_step *step) {
 static void plan_step(const struct player *player, const struct schedule_step *written, struct footprint *out) {
     const struct schedule *schedule = player->schedule;
     if (written->value.form == SCHEDULE_INSIDE) {
-        footprint_add_row(out, player->table, schedule->rows[written->value.row].id, PLANNED_READ);
+        const struct schedule_row *source = &schedule->rows[written->value.row];
+        footprint_add_row(out, player->tables[source->table], source->id, PLANNED_READ);
     }
     if (written->predicate != SCHEDULE_NONE) {
-        struct planned item = {.table = player->table, .scan = true, .use = use_of(written)};
-        struct step range = {0};
-        item.condition = schedule->predicates[written->predicate].condition;
-        set_range(&item.condition, &range);
-        item.key = range.first;
-        item.last = range.last;
+        const struct schedule_predicate *predicate = &schedule->predicates[written->predicate];
+        struct planned item = {.table = player->tables[written->table],
+                               .scan = true,
+                               .use = use_of(written),
+                               .condition = predicate->condition,
+                               .key = predicate->first,
+                               .last = predicate->last};
         footprint_add(out, item);
     }
     for (uint32_t i = 0; i < written->row_count; i++) {
-        footprint_add_row(out, player->table, player->keys[written->first_row + i], use_of(written));
+        footprint_add_row(out, player->tables[written->table], player->keys[written->first_row + i], use_of(written));
     }
 }
 
