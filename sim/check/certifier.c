@@ -2,6 +2,8 @@
  * abort is cheap. certifier_commit.c judges them when the attempt ends. */
 #include "sim/check/certifier.h"
 
+#include <stdlib.h>
+
 #include <inttypes.h>
 
 #include "sim/base/check.h"
@@ -183,11 +185,35 @@ static size_t scan_from(const struct node *txn, unsigned table) {
     return from;
 }
 
+static int by_key(const void *left, const void *right) {
+    const struct access *a = left, *b = right;
+    if (a->key != b->key) {
+        return a->key < b->key ? -1 : 1;
+    }
+    return a->seq != b->seq ? (a->seq < b->seq ? -1 : 1) : (int)a->kind - (int)b->kind;
+}
+
+/* Sorts the statement's reads. A read of a source row in another table stays in front. */
+static void sort_reads(struct node *txn, unsigned table) {
+    size_t from = txn->statement_from;
+    while (from < txn->accesses.count && txn->accesses.items[from].table != table) {
+        from++;
+    }
+    if (scan_from(txn, table) > from) {
+        qsort(txn->accesses.items + from, txn->accesses.count - from, sizeof *txn->accesses.items, by_key);
+    }
+}
+
 void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t statement,
                     const struct certifier_scan *scan) {
+    if (scan->unordered) {
+        sort_reads(txn, scan->table);
+    }
     struct scan entry = {.first = scan->first,
                          .last = scan->last,
                          .condition = scan->condition,
+                         .also = scan->also,
+                         .unordered = scan->unordered,
                          .start_seq = txn->statement_seq,
                          .end_seq = certifier->seq,
                          .from = scan_from(txn, scan->table),

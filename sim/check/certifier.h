@@ -66,6 +66,10 @@ struct certifier_read {
 struct certifier_scan {
     int64_t first, last;
     struct condition condition;
+    /* An engine's own scan visits the rows in any order, and may omit rows that do not match. Only such a scan has a
+     * second condition. */
+    bool unordered;
+    struct condition also;
     uint16_t table;
 };
 

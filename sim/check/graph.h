@@ -70,7 +70,8 @@ struct install {
 
 struct scan {
     int64_t first, last;
-    struct condition condition;
+    struct condition condition, also;
+    bool unordered; /* see struct certifier_scan */
     uint64_t start_seq, end_seq;
     size_t from, to; /* the scan's range in node->accesses, in ascending key order */
     uint32_t statement;

@@ -5,7 +5,7 @@
 #include "sim/check/graph.h"
 
 static bool member(const struct scan *scan, int64_t key, int64_t value, bool absent) {
-    return !absent && condition_holds(&scan->condition, key, value);
+    return !absent && condition_holds(&scan->condition, key, value) && condition_holds(&scan->also, key, value);
 }
 
 bool predicate_changes(const struct scan *scan, const struct install *install) {
@@ -49,11 +49,16 @@ static enum passing passing_of(const struct node *node, const struct scan *scan,
     if (place < scan->to && node->accesses.items[place].key == install->key) {
         return PASSING_VISITED;
     }
-    uint64_t passed = place < scan->to ? node->accesses.items[place].seq : scan->end_seq;
+    uint64_t passed = place < scan->to && !scan->unordered ? node->accesses.items[place].seq : scan->end_seq;
     for (const struct install *newer = install->newer; newer != NULL; newer = newer->newer) {
         if (newer->writer->seq <= passed) {
             return PASSING_OLDER;
         }
+    }
+    if (scan->unordered && install->writer->seq <= passed &&
+        !member(scan, install->key, install->after, install->after_absent)) {
+        /* If the version was committed during the scan, it is unknown whether the scan saw it. That gives no edge. */
+        return install->writer->seq <= scan->start_seq ? PASSING_SEEN : PASSING_OLDER;
     }
     /* The scan found no row, so it cannot have seen a version in which the row exists. */
     return install->writer->seq > passed || !install->after_absent ? PASSING_MISSED : PASSING_SEEN;

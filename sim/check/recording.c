@@ -57,12 +57,21 @@ void recording_read(struct certifier *certifier, const struct node *txn, uint32_
     fputc('\n', certifier->record);
 }
 
+static void add_condition(const struct condition *condition, struct text *out) {
+    text_add(out, "%s %s %" PRId64 " %" PRId64, condition->of_id ? "id" : "v", recording_operators[condition->operator], condition->modulus, condition->constant);
+}
+
 void recording_scan(struct certifier *certifier, const struct node *txn, uint32_t statement,
                     const struct certifier_scan *scan) {
-    const struct condition *condition = &scan->condition;
-    recording_line(certifier, "q %" PRIu64 " %" PRIu32 " %u %" PRId64 " %" PRId64 " %s %s %" PRId64 " %" PRId64, txn->id,
-                   statement, (unsigned)scan->table, scan->first, scan->last, condition->of_id ? "id" : "v",
-                   recording_operators[condition->operator], condition->modulus, condition->constant);
+    struct text conditions = {0};
+    add_condition(&scan->condition, &conditions);
+    if (scan->unordered) {
+        text_add(&conditions, " unordered ");
+        add_condition(&scan->also, &conditions);
+    }
+    recording_line(certifier, "q %" PRIu64 " %" PRIu32 " %u %" PRId64 " %" PRId64 " %s", txn->id, statement,
+                   (unsigned)scan->table, scan->first, scan->last, text_string(&conditions));
+    text_free(&conditions);
 }
 
 void recording_skip_locked(struct certifier *certifier, const struct node *txn) {

@@ -29,7 +29,7 @@ struct attempt {
     struct node *node;
     uint32_t statement;
     int64_t last_key; /* the key of the current statement's latest read */
-    bool read_any, descends;
+    bool read_any, descends, undone;
     bool passed_rows; /* the statement passed over rows, and its scan has no `q` line yet */
     bool left_out;    /* the attempt passed over rows that cannot be judged */
     UT_hash_handle hh;
@@ -198,7 +198,7 @@ static bool event_statement(struct reader_state *state) {
     }
     attempt->statement = statement;
     attempt->left_out |= attempt->passed_rows;
-    attempt->read_any = attempt->descends = attempt->passed_rows = false;
+    attempt->read_any = attempt->descends = attempt->undone = attempt->passed_rows = false;
     certifier_statement(state->certifier, attempt->node, statement);
     return take_end(state);
 }
@@ -283,7 +283,15 @@ static bool event_scan(struct reader_state *state) {
         !take_condition(state, &scan.condition)) {
         return false;
     }
-    if (attempt->descends) {
+    const char *word = next_word(state);
+    scan.unordered = strcmp(word, "unordered") == 0;
+    if (scan.unordered && !take_condition(state, &scan.also)) {
+        return false;
+    }
+    if (!scan.unordered && word[0] != '\0') {
+        return bad(state, "the line has too many fields");
+    }
+    if (attempt->undone || (attempt->descends && !scan.unordered)) {
         return bad(state, "a scan's reads must come in ascending order of their keys");
     }
     attempt->passed_rows = false;
@@ -328,7 +336,7 @@ static bool event_fail(struct reader_state *state) {
     }
     certifier_fail(state->certifier, attempt->node, statement);
     attempt->passed_rows = false;
-    attempt->descends = true; /* rejects a later `q` line for the failed statement */
+    attempt->undone = true; /* rejects a later `q` line for the failed statement */
     return take_end(state);
 }
 
@@ -344,7 +352,7 @@ static bool event_rollback(struct reader_state *state, bool back) {
         certifier_rollback(state->certifier, attempt->node, mark);
     }
     attempt->passed_rows = false;
-    attempt->descends = true;
+    attempt->undone = true;
     return take_end(state);
 }
 

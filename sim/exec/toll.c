@@ -1,4 +1,3 @@
-/* toll.c - see the header. */
 #include "sim/exec/toll.h"
 
 #include <stdio.h>

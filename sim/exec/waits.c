@@ -1,4 +1,3 @@
-/* waits.c - see the header. */
 #include "sim/exec/waits.h"
 
 #include <inttypes.h>

@@ -1,4 +1,3 @@
-/* glossary.c - */
 #include "sim/lab/glossary.h"
 
 const struct glossary_term glossary_terms[] = {

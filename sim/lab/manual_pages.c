@@ -77,7 +77,8 @@ static void add_workloads(struct text *out) {
 static void add_algorithms(struct text *out) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
-        text_add(out, "\n## [%s]\n\n%s; promises %s.", ops->name, ops->summary, level_names[ops->level]);
+        text_add(out, "\n## [%s]\n\n%s; %s %s.", ops->name, ops->summary,
+                 (ops->flags & CC_NO_CERTIFICATE) != 0 ? "checked against" : "promises", level_names[ops->level]);
         text_add(out, (ops->flags & CC_RESTART_ADAPTIVE) != 0 ? " Its `restart.delay` is `adaptive` unless given.\n\n"
                                                               : "\n\n");
         add_option_table(ops->options, out);

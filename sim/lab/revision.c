@@ -1,4 +1,3 @@
-/* revision.c - */
 #include "sim/lab/revision.h"
 
 #include <inttypes.h>
