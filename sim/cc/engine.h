@@ -48,6 +48,8 @@ struct engine {
     /* Called for SAVEPOINT. A later rollback to this savepoint calls cc_ops.rollback with `mark` set to the
      * current txn->statement + 1. */
     void (*savepoint)(struct cc *cc, struct txn *txn);
+    /* Schedules only: no transaction can run until the next step, so background work catches up. It may wake waiters. */
+    void (*idle)(struct cc *cc);
     /* Lists the transaction's locks that are not in the lock table of sim/kit/lock.h. */
     void (*each_lock)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
 };
