@@ -516,7 +516,12 @@ static __attribute__((noinline)) bool handle_other_event(struct world *world, st
         actor->wait_event = EVENT_NONE;
         actor->timer_ns = -1;
         world->ops->timer(&world->cc, txn, actor->timer_tag);
-        if (!txn->doomed && actor->wait_event == EVENT_NONE) {
+        if (txn->doomed || actor->wait_event != EVENT_NONE) {
+            return false;
+        }
+        if (world->engine.polls && !price_cpu(world, actor, price_work(world, actor))) {
+            actor->wait_event = EVENT_WAKE; /* the poll uses a CPU, and then the call is repeated */
+        } else {
             walker_wait(world, actor); /* the call may have set the next timer */
         }
         return false;
