@@ -18,7 +18,7 @@ void snapshot_open(struct cc *cc, struct txn *txn) {
     cc->snapshot_last = txn;
 }
 
-void snapshot_close(struct cc *cc, struct txn *txn) {
+void snapshot_drop(struct cc *cc, struct txn *txn) {
     if (txn->snapshot.stamp != 0) {
         if (txn->snapshot.previous != NULL) {
             txn->snapshot.previous->snapshot.next = txn->snapshot.next;
@@ -32,6 +32,10 @@ void snapshot_close(struct cc *cc, struct txn *txn) {
         }
         txn->snapshot.stamp = 0;
     }
+}
+
+void snapshot_close(struct cc *cc, struct txn *txn) {
+    snapshot_drop(cc, txn);
     versions_settle(cc);
 }
 

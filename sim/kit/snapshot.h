@@ -11,6 +11,8 @@
 void snapshot_open(struct cc *cc, struct txn *txn);
 /* Closes the transaction's snapshot, if it has one, and purges the versions that no snapshot needs. */
 void snapshot_close(struct cc *cc, struct txn *txn);
+/* Like snapshot_close, but leaves the purge to the caller. */
+void snapshot_drop(struct cc *cc, struct txn *txn);
 
 /* Returns the transaction's own version of `row`, or else the version in its snapshot. Counts the skipped versions
  * as work. */
