@@ -31,6 +31,9 @@ extern const struct cc_ops cc_mvcc_rc;
 extern const struct cc_ops cc_to;
 extern const struct cc_ops cc_to_thomas;
 extern const struct cc_ops cc_mvto;
+extern const struct cc_ops cc_postgres_rc;
+extern const struct cc_ops cc_postgres_rr;
+extern const struct cc_ops cc_postgres_ser;
 extern const struct cc_ops cc_sqlite_rollback;
 extern const struct cc_ops cc_sqlite_wal;
 extern const struct cc_ops cc_oracle_rc;
@@ -67,6 +70,9 @@ const struct cc_ops *const cc_registry[] = {
     &cc_to,
     &cc_to_thomas,
     &cc_mvto,
+    &cc_postgres_rc,
+    &cc_postgres_rr,
+    &cc_postgres_ser,
     &cc_sqlite_rollback,
     &cc_sqlite_wal,
     &cc_oracle_rc,
