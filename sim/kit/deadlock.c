@@ -80,7 +80,7 @@ static bool is_queue_seen(const struct txn *visited) {
     }
     const struct lock *request = visited->locks.queued, *later = parent->locks.queued;
     return request != NULL && later != NULL && request->head == later->head && !request->gap && !later->gap &&
-           later->upgrades == NULL;
+           later->upgrades == NULL && !later->relaxed;
 }
 
 /* Whether the search has marked every waiting blocker of `visited`, and none of them is the start of the search. */
@@ -212,8 +212,8 @@ static uint64_t cost_of(struct cc *cc, const struct deadlock_options *options, c
     return 0;
 }
 
-/* Whether `a` is a better victim than `b`. The option spare_after decides first, then the cost. In a tie, the
- * younger transaction is the victim. */
+/* Whether `a` is a better victim than `b`. The option spare_after decides first, then the priority, then the
+ * cost. */
 static bool is_better_victim(struct cc *cc, const struct deadlock_options *options, const struct txn *a,
                              const struct txn *b, const struct txn *requester) {
     bool a_spared = a->search.victim_count >= options->spare_after;
@@ -221,8 +221,14 @@ static bool is_better_victim(struct cc *cc, const struct deadlock_options *optio
     if (a_spared != b_spared) {
         return b_spared;
     }
+    if (options->priority != NULL && options->priority(cc, a) != options->priority(cc, b)) {
+        return options->priority(cc, a) < options->priority(cc, b);
+    }
     uint64_t a_cost = cost_of(cc, options, a, requester);
     uint64_t b_cost = cost_of(cc, options, b, requester);
+    if (a_cost == b_cost && options->ties_to_requester && (a == requester || b == requester)) {
+        return a == requester;
+    }
     return a_cost != b_cost ? a_cost < b_cost : a->age > b->age;
 }
 
@@ -335,15 +341,19 @@ static const struct txn *closer_of(const struct cc *cc, size_t begin, size_t len
     return NULL;
 }
 
-static void break_all_cycles(struct cc *cc, const struct deadlock_options *options) {
+bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options) {
+    bool needs_closer = options->victim == VICTIM_REQUESTER || options->ties_to_requester;
+    bool found = false;
     size_t begin;
     size_t length;
     while ((length = find_any_cycle(cc, &begin)) > 0) {
-        const struct txn *closer = options->victim == VICTIM_REQUESTER ? closer_of(cc, begin, length) : NULL;
+        const struct txn *closer = needs_closer ? closer_of(cc, begin, length) : NULL;
         struct txn *victim = choose_victim(cc, options, begin, length, closer);
         victim->back_to = mark_of(cc, options, begin, length, victim);
         roll_back_victim(cc, victim);
+        found = true;
     }
+    return found;
 }
 
 /* ---- When to search ---- */
@@ -373,6 +383,11 @@ static bool search_now(struct cc *cc, const struct deadlock_options *options, st
     bool refused = break_cycles(cc, options, txn);
     txn->state = state;
     return refused;
+}
+
+bool deadlock_search_now(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
+    cc->condemned.count = 0;
+    return search_now(cc, options, txn);
 }
 
 enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *options, struct txn *txn) {
@@ -411,7 +426,7 @@ void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, st
         return;
     }
     cc->detection_set = false;
-    break_all_cycles(cc, options);
+    deadlock_search_all(cc, options);
     for (struct txn *waiting = cc->waiting_first; waiting != NULL; waiting = waiting->wait_next) {
         if (!waiting->doomed) {
             cc->detection_set = true;

@@ -36,6 +36,9 @@ struct deadlock_options {
     int victim;
     int rollback;        /* ROLLBACK_WHOLE if the algorithm does not offer this option */
     int64_t spare_after; /* OPTION_UNLIMITED: never */
+    /* The algorithm may set these two. They are not options for the user. */
+    bool ties_to_requester; /* of equally good victims, choose the requester instead of the youngest */
+    int (*priority)(const struct cc *cc, const struct txn *txn); /* the lowest loses, whatever `victim` says */
 };
 
 extern const char *const deadlock_detect_choices[], *const deadlock_victim_choices[],
@@ -81,6 +84,12 @@ enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *op
 
 /* To be called by cc_ops.timer. */
 void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
+
+/* For an algorithm that decides itself when to search. deadlock_search_now breaks the cycles through `txn`, which is
+ * about to wait, and returns true if the caller must abort `txn`. cc->condemned is then empty if there was no cycle. deadlock_search_all breaks all cycles, and returns
+ * whether there was one. */
+bool deadlock_search_now(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
+bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options);
 
 /* Finds a shortest cycle through `txn` and stores it in cc->search from index *begin. Returns its length, or 0 if
  * there is none. */

@@ -48,7 +48,7 @@ static void list_remove(struct lock **first, struct lock **last, struct lock *lo
 static struct lock *new_lock(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     struct lock *lock = lock_new(cc, txn, row, mode);
     lock->upgrades = NULL;
-    lock->aside = false;
+    lock->aside = lock->relaxed = false;
     lock->placed = 0;
     return lock;
 }
@@ -203,6 +203,7 @@ static void dequeue(struct lock_queue *more, struct lock *request) {
         more->aside_last = request->previous != NULL && request->previous->aside ? request->previous : NULL;
     }
     list_remove(&more->first, &more->last, request);
+    more->length--;
     more->strong -= !lock_only_reads(request->mode);
 }
 
@@ -229,12 +230,46 @@ static void grant_waiters(struct cc *cc, struct lock_head *head) {
     struct lock_queue *more = lock_more(head);
     for (struct lock *request; (request = more->first) != NULL;) {
         if (!fits(head, request->upgrades, (enum lock_mode)request->mode)) {
+            if (request->relaxed) {
+                lock_grant_relaxed(cc, more);
+            }
             break;
         }
         dequeue(more, request);
         grant(cc, head, request);
     }
     drop_queue_if_empty(cc, head);
+}
+
+bool lock_grant_early(struct cc *cc, struct lock *request) {
+    if (!fits(request->head, request->upgrades, (enum lock_mode)request->mode)) {
+        return false;
+    }
+    dequeue(lock_more(request->head), request);
+    grant(cc, request->head, request);
+    return true;
+}
+
+/* `mode` covers the lock that the transaction already has on the record. */
+ALWAYS_INLINE bool take_if_fits(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
+    struct lock_head *head = lock_head_of(row->record);
+    if (!fits(head, row->lock, mode)) {
+        return false;
+    }
+    if (row->lock != NULL) {
+        strengthen(cc, row->lock, mode);
+        return true;
+    }
+    struct lock *lock = new_lock(cc, txn, row, mode);
+    lock->since[lock_direct(mode)] = txn->statement;
+    place(cc, head, lock);
+    hold(txn, lock);
+    row->lock = lock;
+    return true;
+}
+
+bool lock_overtake(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
+    return take_if_fits(cc, txn, row, lock_join(lock_held(txn, row), mode));
 }
 
 /* Tries to take or upgrade a thin lock on a record without a queue. If that fails, an existing thin lock is
@@ -276,23 +311,9 @@ static __attribute__((noinline)) bool acquire(struct cc *cc, struct txn *txn, st
         }
     }
     const struct lock *ahead = more != NULL ? more->first : NULL;
-    if (own != NULL) {
-        /* an upgrade waits only behind other upgrades */
-        if ((ahead != NULL && ahead->upgrades != NULL) || !fits(head, own, mode)) {
-            return false;
-        }
-        strengthen(cc, own, mode);
-        return true;
-    }
-    if (ahead != NULL || !fits(head, NULL, mode)) {
-        return false;
-    }
-    struct lock *lock = new_lock(cc, txn, row, mode);
-    lock->since[lock_direct(mode)] = txn->statement;
-    place(cc, head, lock);
-    hold(txn, lock);
-    row->lock = lock;
-    return true;
+    /* an upgrade waits only behind other upgrades */
+    bool is_first = ahead == NULL || (own != NULL && ahead->upgrades == NULL);
+    return is_first && take_if_fits(cc, txn, row, mode);
 }
 
 bool lock_acquire(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
@@ -312,6 +333,7 @@ void lock_enqueue(struct cc *cc, struct txn *txn, struct row *row, enum lock_mod
         more->upgrades_last = request;
     }
     list_insert(&more->first, &more->last, before, request);
+    more->length++;
     more->strong += !lock_only_reads(request->mode);
     txn->locks.queued = request;
 }
@@ -323,7 +345,7 @@ void lock_cancel(struct cc *cc, struct txn *txn) {
     }
     struct lock_head *head = request->head;
     struct lock_queue *more = lock_more(head);
-    bool may_unblock = request->gap || request->previous == NULL;
+    bool may_unblock = request->gap || request->previous == NULL || request->relaxed;
     if (request->gap) {
         list_remove(&more->inserts_first, &more->inserts_last, request);
     } else {
@@ -486,7 +508,7 @@ static inline bool hand_over(struct cc *cc, struct lock *lock) {
     CHECK(taken);
     owner->locks.queued = NULL;
     more->first = more->last = more->aside_last = more->oldest = NULL;
-    more->strong = 0;
+    more->length = more->strong = 0;
     put_queue(cc, more);
     pool_put(&cc->locks, request);
     pool_put(&cc->locks, lock);
