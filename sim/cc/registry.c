@@ -36,6 +36,12 @@ extern const struct cc_ops cc_postgres_rr;
 extern const struct cc_ops cc_postgres_ser;
 extern const struct cc_ops cc_sqlite_rollback;
 extern const struct cc_ops cc_sqlite_wal;
+extern const struct cc_ops cc_sqlserver_ru;
+extern const struct cc_ops cc_sqlserver_rc;
+extern const struct cc_ops cc_sqlserver_rcsi;
+extern const struct cc_ops cc_sqlserver_snapshot;
+extern const struct cc_ops cc_sqlserver_rr;
+extern const struct cc_ops cc_sqlserver_ser;
 extern const struct cc_ops cc_oracle_rc;
 extern const struct cc_ops cc_oracle_ser;
 
@@ -75,6 +81,12 @@ const struct cc_ops *const cc_registry[] = {
     &cc_postgres_ser,
     &cc_sqlite_rollback,
     &cc_sqlite_wal,
+    &cc_sqlserver_ru,
+    &cc_sqlserver_rc,
+    &cc_sqlserver_rcsi,
+    &cc_sqlserver_snapshot,
+    &cc_sqlserver_rr,
+    &cc_sqlserver_ser,
     &cc_oracle_rc,
     &cc_oracle_ser,
 };
