@@ -74,7 +74,10 @@ static void set_timer(struct cc *cc, struct txn *txn) {
     txn_timer(cc, txn, delay_ns, TIMER_DEADLOCK);
 }
 
+/* Only the last search of a wait is charged. The waiter pays once it holds the row, so a price that grew with the wait
+ * would lengthen the next wait, without a bound. */
 static bool finds_deadlock(struct cc *cc, struct txn *txn) {
+    txn->work.searched = 0;
     size_t begin, length = deadlock_find_cycle(cc, txn, &begin);
     if (length > 0 && cc->harness->deadlock != NULL) {
         cc->harness->deadlock(cc->harness->world, &cc->search.items[begin], length);

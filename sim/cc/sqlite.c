@@ -139,6 +139,12 @@ static void sqlite_timer(struct cc *cc, struct txn *txn, int tag) {
     }
 }
 
+/* A call that is repeated during a sleep belongs to a poll that has been counted. */
+static void count_request(struct txn *txn) {
+    const struct connection *connection = txn->tail;
+    txn->work.locks += txn->state != TXN_WAITING || !connection->sleeps;
+}
+
 /* ---- Transactions ---- */
 
 static enum cc_status sqlite_begin(struct cc *cc, struct txn *txn) {
@@ -146,7 +152,7 @@ static enum cc_status sqlite_begin(struct cc *cc, struct txn *txn) {
     if (!txn->declared.immediate && (chosen->begin == BEGIN_DEFERRED || txn->declared.read_only)) {
         return CC_OK;
     }
-    txn->work.locks++;
+    count_request(txn);
     if (is_refused(cc, REQUEST_RESERVED)) {
         return handle_busy(cc, txn, REQUEST_RESERVED) == CC_WAIT ? CC_WAIT : txn_refuse(txn, REASON_BUSY);
     }
@@ -158,7 +164,7 @@ static enum cc_status sqlite_begin(struct cc *cc, struct txn *txn) {
 static __attribute__((noinline)) enum cc_status acquire(struct cc *cc, struct txn *txn, enum request request) {
     const struct database *database = cc->state;
     const struct connection *connection = txn->tail;
-    txn->work.locks++;
+    count_request(txn);
     if (is_refused(cc, request)) {
         bool may_wait = !holds_shared(txn) && txn_statement(cc, txn).patience != NOWAIT;
         return may_wait ? handle_busy(cc, txn, request) : txn_fail(txn, REASON_BUSY);
@@ -212,7 +218,7 @@ static enum cc_status journal_prepare(struct cc *cc, struct txn *txn) {
     if (database->writer != txn) {
         return CC_OK;
     }
-    txn->work.locks++;
+    count_request(txn);
     database->pending = true;
     return is_refused(cc, REQUEST_EXCLUSIVE) ? handle_busy(cc, txn, REQUEST_EXCLUSIVE) : CC_OK;
 }
