@@ -34,6 +34,10 @@ extern const struct cc_ops cc_mvto;
 extern const struct cc_ops cc_postgres_rc;
 extern const struct cc_ops cc_postgres_rr;
 extern const struct cc_ops cc_postgres_ser;
+extern const struct cc_ops cc_innodb_ru;
+extern const struct cc_ops cc_innodb_rc;
+extern const struct cc_ops cc_innodb_rr;
+extern const struct cc_ops cc_innodb_ser;
 extern const struct cc_ops cc_sqlite_rollback;
 extern const struct cc_ops cc_sqlite_wal;
 extern const struct cc_ops cc_sqlserver_ru;
@@ -79,6 +83,10 @@ const struct cc_ops *const cc_registry[] = {
     &cc_postgres_rc,
     &cc_postgres_rr,
     &cc_postgres_ser,
+    &cc_innodb_ru,
+    &cc_innodb_rc,
+    &cc_innodb_rr,
+    &cc_innodb_ser,
     &cc_sqlite_rollback,
     &cc_sqlite_wal,
     &cc_sqlserver_ru,
