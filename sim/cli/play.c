@@ -21,6 +21,7 @@ enum {
     KEY_SET = 's',
     KEY_JSON = 256,
     KEY_LOCKS,
+    KEY_SQL,
     KEY_DOT,
     KEY_SHOW_INPUT
 };
@@ -31,7 +32,7 @@ struct request {
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
     VECTOR(const char *) settings;
-    bool json, locks, dot, show_input;
+    bool json, locks, sql, dot, show_input;
 };
 
 /* ---- The algorithms' options ---- */
@@ -199,6 +200,9 @@ static void show(const struct request *request, const struct schedule_book *book
     struct text out = {0};
     if (request->json) {
         json_t *object = play_json(play, request->locks);
+        if (request->sql) {
+            play_json_add_sql(play, object);
+        }
         json_object_set_new(object, "warnings", schedule_input_warnings(book));
         json_dumpf(object, stdout, 0);
         putchar('\n');
@@ -207,7 +211,7 @@ static void show(const struct request *request, const struct schedule_book *book
         play_dot(play, &out);
     } else {
         text_add(&out, "%s", first ? "" : "\n");
-        play_table(play, request->locks, &out);
+        play_table(play, request->locks, request->sql, &out);
     }
     fputs(text_string(&out), stdout);
     text_free(&out);
@@ -260,6 +264,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_JSON: request->json = true; return 0;
     case KEY_LOCKS: request->locks = true; return 0;
     case KEY_SHOW_INPUT: request->show_input = true; return 0;
+    case KEY_SQL: request->sql = true; return 0;
     case KEY_DOT: request->dot = true; return 0;
     case ARGP_KEY_ARG:
         if (request->source != NULL) {
@@ -283,6 +288,7 @@ static const struct argp_option play_options[] = {
      0},
     {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm", 0},
     {"locks", KEY_LOCKS, NULL, 0, "show the lock table after each step", 0},
+    {"sql", KEY_SQL, NULL, 0, "show the SQL of each step, and the error messages of a real engine", 0},
     {"dot", KEY_DOT, NULL, 0, "print the wait-for graph for graphviz instead of the table", 0},
     {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
     {0},
@@ -310,6 +316,9 @@ int cli_play(int argc, char **argv) {
     check_settings(&request);
     if (request.json && request.dot) {
         cli_bad_usage(request.command, "use --json or --dot, not both");
+    }
+    if (request.sql && (request.dot || request.show_input)) {
+        cli_bad_usage(request.command, "--dot and --show-input print no SQL. Use --sql without them");
     }
     if (request.show_input && (request.json || request.dot)) {
         cli_bad_usage(request.command, "--show-input plays nothing. Use it without --json and --dot");

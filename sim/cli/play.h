@@ -8,13 +8,16 @@
 #include "sim/exec/player.h"
 
 /* Adds a table with a column for each transaction and a line for each event. With `locks`, the lock table follows
- * each step. The table fits the width of standard output. */
-void play_table(const struct play *play, bool locks, struct text *out);
+ * each step. With `sql`, the transactions share one column, and the SQL stands beside it. The table fits the
+ * width of standard output. */
+void play_table(const struct play *play, bool locks, bool sql, struct text *out);
 /* Adds a table with one line for each algorithm. It fits the width of standard output. */
 void play_comparison(const struct play *plays, size_t count, struct text *out);
 /* Adds a graph of all waits, for graphviz. */
 void play_dot(const struct play *play, struct text *out);
 json_t *play_json(const struct play *play, bool locks);
+/* Adds the SQL and the engine's errors to the result of play_json. */
+void play_json_add_sql(const struct play *play, json_t *object);
 json_t *play_json_caveats(const struct caveats *caveats);
 
 /* The lines below the table: the ends, the final state and the verdict, wrapped to `width` columns. */

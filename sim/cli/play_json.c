@@ -2,6 +2,7 @@
 #include "sim/cli/play.h"
 
 #include "sim/cc/cc.h"
+#include "sim/lab/sql.h"
 
 static json_t *number_of(const struct play *play, uint32_t txn) { return json_integer(play->schedule->txns[txn]); }
 
@@ -195,4 +196,22 @@ json_t *play_json(const struct play *play, bool locks) {
         json_object_set_new(object, "levels_broken", json_boolean(play->levels_broken));
     }
     return object;
+}
+
+void play_json_add_sql(const struct play *play, json_t *object) {
+    struct text sql = {0};
+    sql_add_setup(play, &sql);
+    json_object_set_new(object, "sql_setup", json_string(text_string(&sql)));
+    for (uint32_t i = 0; i < play->written_count; i++) {
+        json_t *step = json_array_get(json_object_get(object, "steps"), i);
+        const struct engine_error *error = sql_error(play, play->steps[i].reason);
+        text_clear(&sql);
+        sql_add_step(play, i, &sql);
+        json_object_set_new(step, "sql", json_string(text_string(&sql)));
+        if (error != NULL) {
+            json_object_set_new(step, "error_code", json_string(error->code));
+            json_object_set_new(step, "error_text", json_string(error->text));
+        }
+    }
+    text_free(&sql);
 }

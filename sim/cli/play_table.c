@@ -1,7 +1,8 @@
 /* play_table.c - a played schedule as a table, with a column for each transaction and a line for each event. A colon
  * marks a waiting transaction. Steps are numbered from 1.
  *
- * If the columns do not fit, the table is a list that names the transaction on each line. */
+ * If the columns do not fit, the table is a list that names the transaction on each line. With SQL, the columns
+ * are the step's number, its outcome and its SQL. */
 #include <inttypes.h>
 
 #include "sim/base/memory.h"
@@ -9,6 +10,7 @@
 #include "sim/cc/cc.h"
 #include "sim/cli/play.h"
 #include "sim/cli/play_columns.h"
+#include "sim/lab/sql.h"
 
 void play_add_op(const struct play *play, uint32_t step, struct text *out) {
     if (step >= play->written_count) {
@@ -100,6 +102,22 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     }
 }
 
+/* Adds the SQL if the event is the step's first turn to run. */
+static void add_sql(const struct play *play, const struct play_event *event, struct text *out) {
+    if (event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_LATE ||
+        event->kind == PLAY_LATE_WAITS) {
+        sql_add_step(play, event->step, out);
+    }
+}
+
+static void add_error(const struct play *play, const struct play_event *event, struct text *out) {
+    bool finishes = event->kind == PLAY_DONE || event->kind == PLAY_RESUMED || event->kind == PLAY_LATE;
+    const struct engine_error *error = sql_error(play, finishes ? play->steps[event->step].reason : event->reason);
+    if (error != NULL) {
+        text_add(out, "%s-- %s: %s", out->length > 0 ? "\n" : "", error->code, error->text);
+    }
+}
+
 /* ---- Locks ---- */
 
 void play_add_granule(const struct play *play, const struct play_lock *lock, struct text *out) {
@@ -148,17 +166,57 @@ void play_add_locks(const struct play *play, const struct play_moment *moment, s
 
 /* ---- The table ---- */
 
-enum { TXN_COLUMNS_MAX = 12, NOTE_INDENT = 8 };
+enum { TXN_COLUMNS_MAX = 12, SQL_COLUMNS = 3, NOTE_INDENT = 8 };
 
 struct chart {
     const struct play *play;
     struct play_column columns[1 + TXN_COLUMNS_MAX]; /* the step's number, then the transactions */
-    bool is_list;
+    bool is_list, sql;
     int step_width, txn_width;
     size_t width;
     bool *waiting;
     struct text *out;
 };
+
+/* Fills the cells of an event's row with SQL, except the step's number. */
+static void fill_sql_row(const struct play *play, const struct play_event *event, struct text *cells) {
+    if (event->kind == PLAY_KILLED) {
+        text_add(&cells[1], "T%" PRId64 " ", play->schedule->txns[event->txn]);
+    }
+    add_cell(play, event, &cells[1]);
+    add_sql(play, event, &cells[2]);
+    add_error(play, event, &cells[2]);
+}
+
+static void measure_sql(struct chart *chart) {
+    const struct play *play = chart->play;
+    for (size_t i = 0; i < play->events.count; i++) {
+        struct text cells[SQL_COLUMNS] = {0};
+        if (play->events.items[i].txn != PLAY_NONE) {
+            fill_sql_row(play, &play->events.items[i], cells);
+        }
+        for (size_t k = 1; k < SQL_COLUMNS; k++) {
+            play_column_measure(&chart->columns[k], text_string(&cells[k]));
+            text_free(&cells[k]);
+        }
+    }
+    chart->is_list = !play_columns_fit(chart->columns, SQL_COLUMNS, chart->width);
+}
+
+static void add_sql_row(const struct chart *chart, const char *head, const struct play_event *event) {
+    struct text cells[SQL_COLUMNS] = {0};
+    text_add(&cells[0], "%*s", chart->step_width, head);
+    fill_sql_row(chart->play, event, cells);
+    if (chart->is_list) {
+        text_add(chart->out, "%s  %s%s%s\n", text_string(&cells[0]), text_string(&cells[1]),
+                 cells[2].length > 0 ? ": " : "", text_string(&cells[2]));
+    } else {
+        play_columns_add_row(chart->columns, cells, SQL_COLUMNS, chart->out);
+    }
+    for (size_t i = 0; i < SQL_COLUMNS; i++) {
+        text_free(&cells[i]);
+    }
+}
 
 static void measure(struct chart *chart) {
     const struct play *play = chart->play;
@@ -166,6 +224,10 @@ static void measure(struct chart *chart) {
     struct text cell = {0};
     chart->step_width = snprintf(NULL, 0, "%4zu", play->step_count);
     chart->columns[0].least = (size_t)chart->step_width;
+    if (chart->sql) {
+        measure_sql(chart);
+        return;
+    }
     for (size_t i = 0; i < count; i++) {
         int length = snprintf(NULL, 0, "T%" PRId64, play->schedule->txns[i]);
         chart->txn_width = length > chart->txn_width ? length : chart->txn_width;
@@ -239,6 +301,10 @@ static void add_event(struct chart *chart, const struct play_event *event) {
     } else if (event->kind == PLAY_BACK && chart->play->step_txns[event->during] == event->txn) {
         snprintf(head, sizeof head, "%" PRIu32, event->during + 1); /* the step that caused the rollback */
     }
+    if (chart->sql) {
+        add_sql_row(chart, head, event);
+        return;
+    }
     if (event->kind == PLAY_RESUMED || event->kind == PLAY_KILLED || event->kind == PLAY_BACK) {
         chart->waiting[event->txn] = false;
     }
@@ -253,6 +319,8 @@ static void add_event(struct chart *chart, const struct play_event *event) {
 static void add_titles(const struct chart *chart) {
     if (chart->is_list) {
         text_add(chart->out, "%*s  transaction and outcome\n", chart->step_width, "step");
+    } else if (chart->sql) {
+        text_add(chart->out, "%*s  %-*s  SQL\n", chart->step_width, "step", (int)chart->columns[1].width, "outcome");
     } else {
         add_row(chart, "step", PLAY_NONE, "");
     }
@@ -281,13 +349,20 @@ static void add_start(const struct play *play, struct text *out) {
     text_add(out, "%s\n\n", any ? "" : "no rows");
 }
 
-void play_table(const struct play *play, bool locks, struct text *out) {
+void play_table(const struct play *play, bool locks, bool sql, struct text *out) {
     size_t count = play->schedule->txn_count;
     struct text lines = {0};
-    struct chart chart = {
-        .play = play, .width = terminal_width(stdout), .waiting = mem_new(count, sizeof *chart.waiting), .out = &lines};
+    struct chart chart = {.play = play,
+                          .sql = sql,
+                          .width = terminal_width(stdout),
+                          .waiting = mem_new(count, sizeof *chart.waiting),
+                          .out = &lines};
     text_add(&lines, "%s: %s\n", play->algorithm->name, play->algorithm->summary);
     add_start(play, &lines);
+    if (sql) {
+        sql_add_setup(play, &lines);
+        text_add(&lines, "\n");
+    }
     measure(&chart);
     add_titles(&chart);
     const struct play_event *held = NULL; /* a deadlock is printed after the step during which it was found */

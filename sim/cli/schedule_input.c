@@ -57,12 +57,33 @@ static void show_names(const struct schedule *schedule) {
     }
 }
 
+static void show_tables(const struct schedule *schedule) {
+    for (size_t table = 1; table < schedule->table_count; table++) {
+        printf("# table %s:", schedule->tables[table]);
+        for (size_t i = 0; i < schedule->row_count; i++) {
+            if (schedule->rows[i].table == table) {
+                printf(" %s", schedule->rows[i].name);
+            }
+        }
+        for (size_t i = 0; i < schedule->predicate_count; i++) {
+            if (schedule->predicates[i].table == table) {
+                printf(" %s", schedule->predicates[i].name);
+            }
+        }
+        putchar('\n');
+    }
+    if (schedule->has_value_index) {
+        puts("# index v");
+    }
+}
+
 void schedule_input_show(const struct schedule_book *book) {
     for (size_t i = 0; i < book->count; i++) {
         const struct schedule *schedule = &book->schedules[i];
         struct text steps = {0};
         printf("%s# schedule %zu, from line %" PRIu32 "\n", i > 0 ? "\n" : "", i + 1, schedule->line);
         show_names(schedule);
+        show_tables(schedule);
         for (size_t k = 0; k < schedule->step_count; k++) {
             const struct schedule_step *step = &schedule->steps[k];
             if (step->kind == SCHEDULE_UPDATE_LOCK) {

@@ -257,6 +257,7 @@ static void run_step(struct player *player, uint32_t index, bool late) {
         return;
     }
     if (txn->state != PLAYER_LIVE) {
+        step->begins = true;
         begin(player, number);
     }
     txn->given = kind_of(player, index) == SCHEDULE_BEGIN ? PLAY_NONE : index;

@@ -67,6 +67,9 @@ struct play_step {
     uint32_t ran_after;     /* for a postponed step: the step after which it ran; otherwise PLAY_NONE */
     VECTOR(struct play_row) rows;
     int64_t count;
+    bool begins; /* the step began an attempt */
+    bool has_operand;
+    int64_t operand;   /* the constant of a write that was issued, including its $y */
     int64_t any_value; /* the value chosen for a write without a value */
 };
 

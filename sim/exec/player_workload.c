@@ -218,6 +218,8 @@ static void set_step(struct player *player, uint32_t number, uint32_t index, str
     set_rows(player, number, written, step);
     if (step->kind == STEP_UPDATE || step->kind == STEP_INSERT) {
         set_value(player, number, &written->value, step);
+        player->play->steps[index].has_operand = true;
+        player->play->steps[index].operand = step->operand;
     }
 }
 
