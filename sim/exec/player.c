@@ -357,12 +357,20 @@ static bool poll_waiters(struct player *player) {
     return player->play->events.count > events;
 }
 
+/* Lets the engine do its background work. Returns whether that work woke or doomed a transaction. */
+static bool wakes_when_idle(struct player *player) {
+    if (player->world.engine.idle != NULL) {
+        player->world.engine.idle(&player->world.cc);
+    }
+    return player->doomed.count > 0 || first_woken(player) != NULL;
+}
+
 static void settle(struct player *player) {
     size_t first_end = player->play->ends.count;
     for (bool moved = true; moved;) {
         resume_all(player);
         moved = poll_waiters(player);
-        moved = run_one_put_off(player) || moved;
+        moved = run_one_put_off(player) || moved || wakes_when_idle(player);
     }
     sort_aborts(player, first_end);
     waits_check_all(&player->world);

@@ -97,6 +97,11 @@ static void sort_rows(struct player *player) {
     qsort_r(player->by_id, count, sizeof *player->by_id, by_id, player->schedule->rows);
 }
 
+static int by_key(const void *a, const void *b) {
+    int64_t left = *(const int64_t *)a, right = *(const int64_t *)b;
+    return (left > right) - (left < right);
+}
+
 static void open_rows(struct player *player) {
     const struct schedule *schedule = player->schedule;
     sort_rows(player);
@@ -112,6 +117,10 @@ static void open_rows(struct player *player) {
     player->keys = mem_new(listed, sizeof *player->keys);
     for (size_t i = 0; i < listed; i++) {
         player->keys[i] = schedule->rows[schedule->row_list[i]].id;
+    }
+    for (size_t i = 0; i < schedule->step_count && player->ops.engine != NULL; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        qsort(&player->keys[step->first_row], step->row_count, sizeof *player->keys, by_key);
     }
 }
 

@@ -71,7 +71,7 @@ struct player {
     VECTOR(struct trace_life) lives; /* the attempts, indexed by serial number - 1 */
     /* storage for the steps that the programs return */
     struct step_extra *extras; /* indexed by transaction */
-    int64_t *keys;             /* the key of each entry in schedule->row_list */
+    int64_t *keys;             /* the keys of schedule->row_list; for an engine, sorted within each step */
 };
 
 /* Each program of this workload returns the step that the player issued to it, or STEP_HOLD if there is none. */

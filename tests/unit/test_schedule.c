@@ -318,7 +318,7 @@ static const struct {
     {"P: v", "1:5: expected a comparison: = != < <= > >="},
     {"P: v%0=1", "1:6: the divisor must be at least 1"},
     {"P: v>x", "1:6: expected the constant to compare with, a whole number"},
-    {"P: v>1 and v<3", "1:8: nothing may follow the condition of P"},
+    {"P: v>1 or v<3", "1:8: nothing may follow the condition of P"},
     {"id x", "1:5: expected `=' and the id of x"},
     {"id y=1\nr1(x,y)", "1:4: x and y have the same id"},
     {"", "1:1: there is no schedule here"},
