@@ -252,7 +252,7 @@ static bool phase_lock_table(struct world *world, struct actor *actor) {
     if (world->engine.lock_table == NULL) {
         world_stop(world, RUN_NO_SUCH_LEVEL,
                    "a transaction uses LOCK TABLE, which this algorithm does not have. "
-                   "Choose postgres-rc, postgres-rr or postgres-ser.");
+                   "Choose an algorithm of PostgreSQL or SQL Server.");
         return false;
     }
     const struct step *step = &actor->step;

@@ -8,23 +8,23 @@ const struct glossary_term glossary_terms[] = {
      "RU, RC, RR, SI, SER, certifier"},
     {"RU, read uncommitted",
      "The weakest isolation level. It forbids write cycles (G0). A transaction may read uncommitted data.",
-     "lock-ru, G0"},
+     "lock-ru, innodb-ru, sqlserver-ru, G0"},
     {"RC, read committed",
      "The isolation level at which transactions read only committed data. Lost updates, read skew, write skew and "
      "phantoms can occur.",
-     "lock-rc, mvcc-rc, G1a"},
+     "lock-rc, mvcc-rc, postgres-rc, innodb-rc, sqlserver-rc, oracle-rc, G1a"},
     {"RR, repeatable read",
      "The isolation level that forbids cycles of dependencies on single rows. Phantoms can occur. PostgreSQL uses "
-     "this name for snapshot isolation.",
-     "lock-rr, G2-item, SI"},
+     "this name for snapshot isolation. Under this name, MySQL can lose updates.",
+     "lock-rr, postgres-rr, innodb-rr, sqlserver-rr, G2-item, SI"},
     {"SI, snapshot isolation, snapshot",
      "The isolation level at which a transaction reads the data that was committed when it started. Of two "
      "concurrent transactions that write the same row, only one commits. Write skew can occur.",
      "si-fcw, ssi, write skew"},
     {"SER, serializable, serializability, serialisable, serial order",
      "The strongest isolation level. The committed transactions have the same effect as if they had run one after "
-     "another, in some order.",
-     "conflict-serializable, view-serializable, 2pl, ssi"},
+     "another, in some order. Oracle uses this name for snapshot isolation.",
+     "conflict-serializable, view-serializable, 2pl, ssi, postgres-ser, innodb-ser, sqlserver-ser, oracle-ser"},
 
     /* The table of a run */
     {"commits/s, throughput, tps", "The number of transactions that commit per simulated second.", "throughput_tps"},
@@ -204,20 +204,34 @@ const struct glossary_term glossary_terms[] = {
      "The error with which a database tells the application to retry a transaction. ccsim counts such aborts by "
      "their reason.",
      "write_conflict, ssi_pivot, deadlock"},
-    {"PostgreSQL, Postgres",
-     "The algorithms closest to PostgreSQL are mvcc-rc for READ COMMITTED, si for REPEATABLE READ and ssi for "
-     "SERIALIZABLE.",
-     "mvcc-rc, si, ssi"},
-    {"MySQL, InnoDB, MariaDB",
-     "The algorithms closest to InnoDB are mvcc-rc for READ COMMITTED and 2pl for SERIALIZABLE. Its REPEATABLE "
-     "READ reads a snapshot but updates the newest version, so it differs from both si and lock-rr.",
-     "mvcc-rc, 2pl, gap lock"},
-    {"Oracle", "The algorithms closest to Oracle Database are mvcc-rc for READ COMMITTED and si for SERIALIZABLE.",
-     "mvcc-rc, si"},
-    {"SQL Server",
-     "The algorithms closest to SQL Server's locking levels are lock-ru, lock-rc, lock-rr and 2pl. mvcc-rc is "
-     "closest to READ_COMMITTED_SNAPSHOT, and si to SNAPSHOT.",
-     "lock-rc, mvcc-rc, si, mgl"},
+    {"PostgreSQL, Postgres, pg, default_transaction_isolation",
+     "postgres-rc is READ COMMITTED, PostgreSQL's default. postgres-rr is REPEATABLE READ, and postgres-ser is "
+     "SERIALIZABLE. docs/engines/postgres.md has the rules.",
+     "postgres-rc, postgres-rr, postgres-ser, 40001"},
+    {"MySQL, InnoDB, MariaDB, transaction_isolation, tx_isolation",
+     "innodb-rr is REPEATABLE READ, the default of MySQL and MariaDB. innodb-ru, innodb-rc and innodb-ser are the "
+     "other levels. Set flavour = mysql for MySQL. docs/engines/innodb.md has the rules.",
+     "innodb-rr, innodb-rc, innodb-ser, flavour, gap lock, 1213"},
+    {"SQLite, journal_mode, BEGIN IMMEDIATE",
+     "sqlite-rollback uses the rollback journal, SQLite's default. sqlite-wal uses a write-ahead log. Both allow "
+     "one writer at a time. docs/engines/sqlite.md has the rules.",
+     "sqlite-rollback, sqlite-wal, busy_timeout, SQLITE_BUSY"},
+    {"SQL Server, sqlserver, mssql, READ_COMMITTED_SNAPSHOT, RCSI, ALLOW_SNAPSHOT_ISOLATION",
+     "sqlserver-rc is READ COMMITTED, SQL Server's default. sqlserver-rcsi is that level with "
+     "READ_COMMITTED_SNAPSHOT on. sqlserver-ru, sqlserver-rr, sqlserver-snapshot and sqlserver-ser are the other "
+     "levels. docs/engines/sqlserver.md has the rules.",
+     "sqlserver-rc, sqlserver-rcsi, sqlserver-snapshot, sqlserver-ser, 1205"},
+    {"Oracle",
+     "oracle-rc is READ COMMITTED, Oracle's default. oracle-ser is its SERIALIZABLE, which allows write skew. "
+     "docs/engines/oracle.md has the rules.",
+     "oracle-rc, oracle-ser, ORA-08177"},
+    {"deadlock_timeout",
+     "The time after which a waiting transaction of PostgreSQL searches for a deadlock. In ccsim it is the option "
+     "detect = after(1s).",
+     "postgres-rc, 40P01"},
+    {"innodb_lock_wait_timeout, innodb_deadlock_detect, innodb_snapshot_isolation",
+     "These settings of InnoDB are the options lock_timeout, deadlock_detect and snapshot_isolation.",
+     "innodb-rr, 1205"},
 
     /* Schedules and checks */
     {"schedule, history, notation, step",

@@ -184,7 +184,8 @@ static void add_algorithm(const struct cc_ops *ops, struct text *out) {
     struct text promise = {0};
     text_add(out, "%s, an algorithm of concurrency control\n", ops->name);
     manual_add_paragraph(ops->summary, out);
-    text_add(&promise, "It promises %s%s.", level_names[ops->level],
+    text_add(&promise, "It promises %s%s%s.", level_names[ops->level],
+             ops->engine != NULL && ops->engine->promise != NULL ? " with its default options" : "",
              ops->unrecoverable != NULL ? ", but if recoverability is off, only for committed transactions" : "");
     manual_add_paragraph(text_string(&promise), out);
     if (ops->paper != NULL) {
@@ -258,6 +259,29 @@ static void find_reasons(const char *word, struct text *out) {
         if (manual_same_name(word, reason_texts[i].name)) {
             text_add(out, "%s, a reason for an abort\n", reason_texts[i].name);
             manual_add_paragraph(reason_texts[i].sentence, out);
+        }
+    }
+}
+
+/* Finds an engine's error by its code or its text. The algorithms of one engine follow each other in the registry. */
+static void find_errors(const char *word, struct text *out) {
+    const struct engine_error *searched = NULL;
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        const struct engine *engine = cc_registry[i]->engine;
+        if (engine == NULL || engine->errors == searched) {
+            continue;
+        }
+        searched = engine->errors;
+        for (const struct engine_error *error = searched; error->reason != REASON_NONE; error++) {
+            if (manual_same_name(word, error->code) || manual_same_name(word, error->text)) {
+                const struct reason_text *reason = &reason_texts[error->reason];
+                struct text meaning = {0};
+                text_add(out, "%s, an error of %s\n", error->code, engine->name);
+                text_add(&meaning, "\"%s\". The transaction %s. ccsim calls this reason %s. See docs/engines.md.",
+                         error->text, reason->sentence, reason->name);
+                manual_add_paragraph(text_string(&meaning), out);
+                text_free(&meaning);
+            }
         }
     }
 }
@@ -340,7 +364,7 @@ static void find_anomalies(const char *word, struct text *out) {
 static void find_all(const char *word, struct text *out) {
     static void (*const find[])(const char *word, struct text *out) = {
         find_sections, find_own_sections, find_algorithms, find_workloads, find_options,
-        find_metrics,  find_reasons,      find_anomalies,  find_terms,
+        find_metrics,  find_reasons,      find_anomalies,  find_terms,     find_errors,
     };
     size_t before = out->length;
     for (size_t i = 0; i < sizeof find / sizeof find[0]; i++) {

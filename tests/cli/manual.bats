@@ -147,3 +147,24 @@ all_explained() {
         'decimal comma' UTF-16)
     "$ccsim" help title | grep -F '{section.key}'
 }
+
+@test "the names and error codes of databases lead to their engines" {
+    while IFS='|' read -r word expected; do
+        "$ccsim" help "$word" | grep -qF "$expected" || { echo "$word" && false; }
+    done <<'WORDS'
+postgres|postgres-rc is READ COMMITTED
+mysql|innodb-rr is REPEATABLE READ
+repeatable read|innodb-rr
+serializable|postgres-ser
+40001|reason ssi_pivot
+1213|an error of InnoDB
+SQLITE_BUSY|database is locked
+READ_COMMITTED_SNAPSHOT|sqlserver-rcsi
+innodb_lock_wait_timeout|lock_timeout
+WORDS
+}
+
+@test "a terminal shows the algorithms under their families" {
+    COLUMNS=200 "$ccsim" list algorithms | grep -A1 -x 'PostgreSQL:' | grep -q '^postgres-rc '
+    COLUMNS=200 "$ccsim" list algorithms | grep -A1 -x 'Optimistic:' | grep -q '^occ '
+}
