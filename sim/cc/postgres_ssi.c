@@ -267,7 +267,7 @@ enum cc_status postgres_ssi_next_row(struct postgres_ssi *ssi, struct txn *txn, 
 static bool defers(struct postgres_ssi *ssi, struct backend *backend, struct txn *txn) {
     if (backend->serial->state == SERIAL_UNSAFE) {
         serial_end(&ssi->graph, backend->serial, false);
-        snapshot_close(ssi->graph.cc, txn);
+        snapshot_drop(ssi->graph.cc, txn);
         snapshot_open(ssi->graph.cc, txn);
         backend->serial = serial_begin(&ssi->graph, txn);
     }
@@ -275,19 +275,21 @@ static bool defers(struct postgres_ssi *ssi, struct backend *backend, struct txn
     return backend->serial->waits;
 }
 
-enum cc_status postgres_ssi_snapshot(struct postgres_ssi *ssi, struct txn *txn) {
+void postgres_ssi_snapshot(struct postgres_ssi *ssi, struct txn *txn) {
     struct backend *backend = backend_of(ssi, txn);
     if (backend->serial == NULL) {
         backend->serial = serial_begin(&ssi->graph, txn);
     }
-    return txn->declared.deferrable && defers(ssi, backend, txn) ? CC_WAIT : CC_OK;
 }
 
 enum cc_status postgres_ssi_statement(struct postgres_ssi *ssi, struct txn *txn) {
-    enum cc_status status = postgres_ssi_snapshot(ssi, txn);
+    postgres_ssi_snapshot(ssi, txn);
     struct backend *backend = backend_of(ssi, txn);
-    if (status != CC_OK || txn->current.plain || backend->serial->state == SERIAL_SAFE) {
-        return status;
+    if (txn->declared.deferrable && defers(ssi, backend, txn)) {
+return CC_WAIT;
+}
+if (txn->current.plain || backend->serial->state == SERIAL_SAFE) {
+        return CC_OK;
     }
     struct statement statement = txn_statement(ssi->graph.cc, txn);
     backend->source = 0;

@@ -32,9 +32,9 @@ struct postgres_ssi_options {
 struct postgres_ssi *postgres_ssi_start(struct cc *cc, const struct postgres_ssi_options *options);
 void postgres_ssi_stop(struct postgres_ssi *ssi);
 
-/* Call in the instant in which the snapshot is opened. A DEFERRABLE transaction may wait, and may get a new snapshot. */
-enum cc_status postgres_ssi_snapshot(struct postgres_ssi *ssi, struct txn *txn);
-/* Call at the end of cc_ops.statement. It includes postgres_ssi_snapshot. */
+/* Call if the statement waits between opening the snapshot and postgres_ssi_statement. */
+void postgres_ssi_snapshot(struct postgres_ssi *ssi, struct txn *txn);
+/* Call at the end of cc_ops.statement. A DEFERRABLE transaction may wait, and may get a new snapshot. */
 enum cc_status postgres_ssi_statement(struct postgres_ssi *ssi, struct txn *txn);
 /* Call at the end of cc_ops.read, also for absent rows, scans and inserts. */
 enum cc_status postgres_ssi_read(struct postgres_ssi *ssi, struct txn *txn, struct row *row,
