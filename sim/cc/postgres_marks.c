@@ -18,8 +18,7 @@ static inline bool covers(const struct mark_target *mark, const struct mark_targ
 static inline struct mark_bucket *bucket_of(const struct mark_table *table, const struct mark_target *target,
                                             enum mark_size size) {
     uint64_t number = size == MARK_ROW ? (uint64_t)target->key : size == MARK_PAGE ? (uint64_t)target->first : 0;
-    number += (number >> 32) + (((uint64_t)target->relation * 4 + size) << 22);
-    return &table->buckets[(number * UINT64_C(0x9e3779b97f4a7c15) >> 32) & (table->bucket_count - 1)];
+    return marks_bucket(table, target->relation, size, number);
 }
 
 static inline void enter_bucket(struct mark_table *table, struct mark *mark) {
@@ -80,6 +79,9 @@ static int compare_marks(const void *left, const void *right) {
 void marks_find(struct mark_table *table, const struct mark_target *target, const struct mark_owner *writer,
                 uint64_t since) {
     if (!table->written[target->relation]) {
+        for (struct mark_owner *owner = table->owners.next; owner != &table->owners; owner = owner->next) {
+            marks_flush(table, owner);
+        }
         table->written[target->relation] = true;
         rehash(table, table->bucket_count);
     }
@@ -137,7 +139,7 @@ static void promote(struct mark_table *table, struct mark_owner *owner, struct m
     create(table, owner, list, &target);
 }
 
-bool marks_add(struct mark_table *table, struct mark_owner *owner, const struct mark_target *target) {
+static void add(struct mark_table *table, struct mark_owner *owner, const struct mark_target *target) {
     struct mark **list = &owner->marks[target->relation % RELATION_KINDS != RELATION_HEAP];
     int64_t in_relation = 1, in_page = 1;
     for (const struct mark *mark = *list; mark != NULL; mark = mark->own_next) {
@@ -147,7 +149,7 @@ bool marks_add(struct mark_table *table, struct mark_owner *owner, const struct 
             uint64_t first = (uint64_t)mark->target.first;
             if ((uint64_t)target->first - first <= (uint64_t)mark->target.last - first) {
                 if (covers(&mark->target, target)) {
-                    return false;
+                    return;
                 }
                 in_page++;
             }
@@ -162,7 +164,21 @@ bool marks_add(struct mark_table *table, struct mark_owner *owner, const struct 
     } else {
         create(table, owner, list, target);
     }
-    return true;
+}
+
+void marks_flush(struct mark_table *table, struct mark_owner *owner) {
+    for (int i = 0; i < owner->note_count; i++) {
+        struct mark_target page = marks_pages(owner->noted_relation, owner->notes[i], owner->notes[i]);
+        add(table, owner, &page);
+    }
+    owner->note_count = 0;
+}
+
+void marks_add(struct mark_table *table, struct mark_owner *owner, const struct mark_target *target) {
+    if (target->relation == owner->noted_relation) {
+        marks_flush(table, owner);
+    }
+    add(table, owner, target);
 }
 
 void marks_drop_row(struct mark_table *table, struct mark_owner *owner, int relation, int64_t key) {
@@ -192,7 +208,9 @@ void marks_begin(struct mark_table *table, struct mark_owner *owner) {
     if (table->hashed > table->bucket_count) {
         rehash(table, table->bucket_count * 4);
     }
-    *owner = (struct mark_owner){.committed = UINT64_MAX};
+    owner->marks[0] = owner->marks[1] = NULL;
+    owner->committed = UINT64_MAX;
+    owner->noted_relation = owner->note_count = 0;
     append_owner(table, owner);
 }
 
@@ -216,6 +234,7 @@ void marks_release(struct mark_table *table, struct mark_owner *owner) {
             drop(table, &owner->marks[list]);
         }
     }
+    owner->note_count = 0;
     remove_owner(owner);
 }
 

@@ -223,13 +223,13 @@ static void decide_snapshots(struct serial_graph *graph, const struct serial_txn
 struct serial_txn *serial_begin(struct serial_graph *graph, struct txn *txn) {
     struct serial_txn *serial = pool_get(&graph->serials);
     bool read_only = txn->declared.read_only;
-    *serial = (struct serial_txn){.txn = txn,
-                                  .begun = ++graph->clock,
-                                  .doomed = SERIAL_NEVER,
-                                  .prepared = SERIAL_NEVER,
-                                  .earliest_out = SERIAL_NEVER,
-                                  .state = read_only ? SERIAL_UNDECIDED : SERIAL_MAY_WRITE,
-                                  .read_only = read_only};
+    serial->txn = txn;
+    serial->begun = ++graph->clock;
+    serial->doomed = serial->prepared = serial->earliest_out = SERIAL_NEVER;
+    serial->visited = 0;
+    serial->state = read_only ? SERIAL_UNDECIDED : SERIAL_MAY_WRITE;
+    serial->read_only = read_only;
+    serial->wrote = serial->has_prepared_out = serial->waits = false;
     TAILQ_INIT(&serial->ins);
     TAILQ_INIT(&serial->outs);
     marks_begin(&graph->marks, &serial->owner);

@@ -11,6 +11,7 @@
 #include "sim/cc/postgres_ssi.h"
 
 #include "sim/base/attempt_id.h"
+#include "sim/cc/postgres_parts.h"
 #include "sim/cc/postgres_serial.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/statement.h"
@@ -65,7 +66,8 @@ static inline struct mark_target row_target(const struct table *table, int64_t k
 }
 
 static inline void mark(struct postgres_ssi *ssi, struct serial_txn *serial, struct mark_target target) {
-    serial->txn->work.locks += marks_add(&ssi->graph.marks, &serial->owner, &target);
+    serial->txn->work.locks++;
+    marks_add(&ssi->graph.marks, &serial->owner, &target);
 }
 
 /* A small table has one page, however far apart its keys are. So has a small index. */
@@ -82,6 +84,10 @@ static inline void mark_row(struct postgres_ssi *ssi, struct serial_txn *serial,
 static inline void mark_leaves(struct postgres_ssi *ssi, struct serial_txn *serial, const struct table *table,
                                enum relation_kind index, int64_t first, int64_t last) {
     bool is_small = table->committed_rows <= LEAF_PAGE_ROWS;
+    if (!is_small && first == last && marks_note(&ssi->graph.marks, &serial->owner, relation_of(table, index), first)) {
+        serial->txn->work.locks++;
+        return;
+    }
     mark(ssi, serial,
          marks_pages(relation_of(table, index), is_small ? INT64_MIN : first, is_small ? INT64_MAX : last));
 }
@@ -114,7 +120,9 @@ static bool visit(struct postgres_ssi *ssi, struct serial_txn *serial, struct ta
     struct store *store = ssi->graph.cc->store;
     const struct version *visible = store_newest(store, table, key, record);
     if (serial_is_doomed(serial)) { /* it survives only if the key has no version, not even a dead one */
-        return visible->absent && visible->stamp == STORE_STAMP_LOADER && store_bloat(store, record, visible) == 0;
+        const struct postgres_dead *dead = &postgres_of(ssi->graph.cc)->dead[table->index];
+        return visible->absent && visible->stamp == STORE_STAMP_LOADER &&
+               (dead->count == 0 || key < dead->low || key > dead->high);
     }
     ssi->unseen.count = 0;
     for (; !is_in_snapshot(serial->txn, visible); visible = visible->older) {
@@ -286,9 +294,9 @@ enum cc_status postgres_ssi_statement(struct postgres_ssi *ssi, struct txn *txn)
     postgres_ssi_snapshot(ssi, txn);
     struct backend *backend = backend_of(ssi, txn);
     if (txn->declared.deferrable && defers(ssi, backend, txn)) {
-return CC_WAIT;
-}
-if (txn->current.plain || backend->serial->state == SERIAL_SAFE) {
+        return CC_WAIT;
+    }
+    if (txn->current.plain || backend->serial->state == SERIAL_SAFE) {
         return CC_OK;
     }
     struct statement statement = txn_statement(ssi->graph.cc, txn);
@@ -365,6 +373,23 @@ enum cc_status postgres_ssi_claim(struct postgres_ssi *ssi, struct txn *txn, str
     return status_of(txn, serial_write(&ssi->graph, backend->serial, &target));
 }
 
+/* The read would mark the row and the write would drop that mark. Only the mark on the leaf remains. */
+bool postgres_ssi_try_update(struct postgres_ssi *ssi, struct txn *txn, const struct row *row) {
+    const struct backend *backend = &ssi->backends.items[txn->slot];
+    struct serial_txn *serial = backend->serial;
+    const struct mark_table *marks = &ssi->graph.marks;
+    bool may_promote = serial->owner.marks[0] != NULL || marks->limits.per_page == 0 || marks->limits.per_relation == 0;
+    if (may_promote || backend->in_savepoint || serial_is_doomed(serial) ||
+        row->table->committed_rows <= LEAF_PAGE_ROWS ||
+        !marks_miss_row(marks, relation_of(row->table, RELATION_HEAP), row->key) ||
+        !marks_note(marks, &serial->owner, relation_of(row->table, RELATION_KEY_INDEX), leaf_page(row->key))) {
+        return false;
+    }
+    serial->wrote = true;
+    txn->work.locks += 2;
+    return true;
+}
+
 enum cc_status postgres_ssi_update_index(struct postgres_ssi *ssi, struct txn *txn, const struct row *row) {
     if (row->own->absent || !is_indexed(row->table, row->own)) {
         return CC_OK;
@@ -405,8 +430,12 @@ bool postgres_ssi_blockers(struct postgres_ssi *ssi, const struct txn *waiting, 
 
 void postgres_ssi_each_mark(struct postgres_ssi *ssi, const struct txn *txn, engine_show *show, void *context) {
     static const char *const page_modes[] = {"SIREAD page", "SIREAD key index", "SIREAD value index"};
-    const struct serial_txn *serial = backend_of(ssi, txn)->serial;
-    for (int list = 0; serial != NULL && list < 2; list++) {
+    struct serial_txn *serial = backend_of(ssi, txn)->serial;
+    if (serial == NULL) {
+        return;
+    }
+    marks_flush(&ssi->graph.marks, &serial->owner);
+    for (int list = 0; list < 2; list++) {
         for (const struct mark *own = serial->owner.marks[list]; own != NULL; own = own->own_next) {
             const struct mark_target *target = &own->target;
             int kind = target->relation % RELATION_KINDS;

@@ -34,7 +34,7 @@ void postgres_ssi_stop(struct postgres_ssi *ssi);
 
 /* Call if the statement waits between opening the snapshot and postgres_ssi_statement. */
 void postgres_ssi_snapshot(struct postgres_ssi *ssi, struct txn *txn);
-/* Call at the end of cc_ops.statement. A DEFERRABLE transaction may wait, and may get a new snapshot. */
+/* Call at the end of cc_ops.statement. A DEFERRABLE transaction may wait, and may get a new snapshot. Plain statements need the call only until it has returned CC_OK once. */
 enum cc_status postgres_ssi_statement(struct postgres_ssi *ssi, struct txn *txn);
 /* Call at the end of cc_ops.read, also for absent rows, scans and inserts. */
 enum cc_status postgres_ssi_read(struct postgres_ssi *ssi, struct txn *txn, struct row *row,
@@ -44,6 +44,9 @@ enum cc_status postgres_ssi_claim(struct postgres_ssi *ssi, struct txn *txn, str
                                   const struct version *base);
 /* Call from engine.next_row with the chosen key, or with INT64_MAX at the end of the scan. */
 enum cc_status postgres_ssi_next_row(struct postgres_ssi *ssi, struct txn *txn, int64_t key);
+/* A fast path for a plain update of an unlocked row whose newest version exists and is in the snapshot. If it returns
+ * true, it has done the work of postgres_ssi_read and postgres_ssi_claim. Otherwise it has changed nothing. */
+bool postgres_ssi_try_update(struct postgres_ssi *ssi, struct txn *txn, const struct row *row);
 /* Call from engine.update_index. */
 enum cc_status postgres_ssi_update_index(struct postgres_ssi *ssi, struct txn *txn, const struct row *row);
 void postgres_ssi_savepoint(struct postgres_ssi *ssi, struct txn *txn);
