@@ -75,3 +75,17 @@ serializable() {
     prints '"error_code": "ORA-08177"' play --sql --json -a oracle-ser "$lost"
     prints '\"order\" WHERE v % 2 = 0 AND id > 1 AND id <= 8;' play --sql --json $'table order: P x\nP: id>1 & id<9 & v%2=0\nd1(P)'
 }
+
+@test "--sql speaks each engine's dialect" {
+    local steps='b1:snapshot s1(x):key:nowait u1(P):skip:range:2 p1(s) c1'
+    prints 'WHERE id = 1 FOR KEY SHARE NOWAIT;' play --sql -a postgres-rr "$steps"
+    prints 'ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED;' play --sql -a postgres-rr "$steps"
+    prints 'REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT;' play --sql -a innodb-rr "$steps"
+    prints 'SELECT TOP (2) * FROM t WITH (UPDLOCK, HOLDLOCK, READPAST)' play --sql -a sqlserver-rc "$steps"
+    prints 'SAVE TRANSACTION s;' play --sql -a sqlserver-rc "$steps"
+    prints 'LOCK TABLE a IN ROW SHARE MODE;' play --sql -a postgres-rc $'table a:\nl1(a,RS)'
+}
+
+@test "HOLDLOCK makes an insert wait" {
+    prints 'i2(z) -> waits for T1' play -a sqlserver-rc $'init x=1\nq1(P):range i2(z) c1 c2'
+}
