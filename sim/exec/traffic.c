@@ -261,6 +261,12 @@ bool traffic_finish(struct world *world, struct actor *actor, bool committed) {
 
 static int64_t adaptive_delay_ns(struct world *world, struct actor *actor) {
     double mean_ns = world->traffic.response_mean_ns > 0 ? world->traffic.response_mean_ns : 10e6;
+    if (world->engine.polls) {
+        /* Without a queue, one client may make all commits. The mean then omits the starving transactions. */
+        double age_ns = (double)(world->agenda.now_ns - actor->submitted_ns);
+        double least_ns = age_ns < 1e9 ? age_ns : 1e9;
+        mean_ns = mean_ns > least_ns ? mean_ns : least_ns;
+    }
     return (int64_t)(stream_exponential(&actor->restart) * mean_ns + 0.5);
 }
 
