@@ -183,35 +183,44 @@ static enum cc_status read_locked(struct cc *cc, struct txn *txn, uint32_t numbe
     return CC_OK;
 }
 
-/* The usual update, for speed: a row that exists and has no lock gets X at once, at the price of U and X. */
-static bool lock_free_row(struct cc *cc, struct txn *txn, struct row *row) {
-    const struct sqlserver_txn *own = sqlserver_txn_of(txn);
-    if (!txn->current.plain || (own->with_ix & ~own->with_x & sqlserver_bit(row->table)) == 0 ||
-        own->until_escalation <= 1 || txn->state == TXN_WAITING || newest_of(cc, row)->absent ||
-        !lock_acquire_free(cc, txn, row, MODE_X)) {
-        return false;
-    }
-    txn->work.locks += 2;
-    cc->lock_upgrades++;
-    row->claimed = CLAIMED;
-    return true;
-}
-
-static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
-                               enum patience patience, struct version **seen) {
+static __attribute__((noinline)) enum cc_status read_any(struct cc *cc, struct txn *txn, struct row *row,
+                                                         enum intent intent, enum patience patience,
+                                                         struct version **seen) {
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
     bool is_plain_read = intent == SEE && !own->holds_range;
     if (txn->level == LEVEL_SI && !own->holds_range) {
         *seen = snapshot_version(cc, txn, row);
     } else if (is_plain_read && cc->store->keeps_versions) {
         *seen = statement_version(cc, txn, row);
-    } else if ((is_plain_read && txn->level == LEVEL_RU) || (intent == SEE_WRITE && lock_free_row(cc, txn, row))) {
+    } else if (is_plain_read && txn->level == LEVEL_RU) {
         *seen = newest_of(cc, row);
     } else if (own->uses_index && index_misses(cc, txn, row)) {
         *seen = store_committed(cc->store, row->table, row->key, row->record);
     } else {
         return read_locked(cc, txn, txn_row_number(txn, row), intent, patience, seen);
     }
+    return CC_OK;
+}
+
+/* The usual update, for speed: a row that exists and has no lock gets X at once. The price is that of the long way. */
+static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
+                               enum patience patience, struct version **seen) {
+    const struct sqlserver_txn *own = sqlserver_txn_of(txn);
+    bool is_usual = intent == SEE_WRITE && txn->current.plain && txn->state != TXN_WAITING &&
+                    own->until_escalation > 1 && (own->with_ix & ~own->with_x & sqlserver_bit(row->table)) != 0;
+    if (!is_usual) {
+        return read_any(cc, txn, row, intent, patience, seen);
+    }
+    struct version *newest = newest_of(cc, row);
+    bool takes_u = txn->level != LEVEL_SI;
+    if (newest->absent || (!takes_u && newest->stamp > txn->snapshot.stamp) ||
+        !lock_acquire_free(cc, txn, row, MODE_X)) {
+        return read_any(cc, txn, row, intent, patience, seen);
+    }
+    txn->work.locks += 1u + takes_u;
+    cc->lock_upgrades += takes_u;
+    row->claimed = CLAIMED;
+    *seen = newest;
     return CC_OK;
 }
 
@@ -298,8 +307,9 @@ static const struct engine engine = {
     .txn_size = sizeof(struct sqlserver_txn), .record_size = sizeof(struct lock_head), .start = start, .stop = stop, \
     .begin = sqlserver_begin, .statement = begin_statement, .range = protect_range, .read = read_row,                \
     .claim = claim_row, .unmatched = leave_unmatched, .statement_end = sqlserver_statement_end,                      \
-    .rollback = sqlserver_rollback, .commit = commit, .release = sqlserver_release, .abort = abort_txn,              \
-    .timer = sqlserver_timer, .blockers = blockers, .bounds_gap = lock_bounds_gap
+    .silent_levels = ~(1u << LEVEL_RC), .rollback = sqlserver_rollback, .commit = commit,                            \
+    .release = sqlserver_release, .abort = abort_txn, .timer = sqlserver_timer, .blockers = blockers,                \
+    .bounds_gap = lock_bounds_gap
 
 const struct cc_ops cc_sqlserver_ru = {
     .name = "sqlserver-ru",
