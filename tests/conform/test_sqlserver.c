@@ -23,8 +23,8 @@ static void requests_overtake_only_compatible_waiters(void **state) {
     (void)state;
     EXPECT("rr", NULL, "w1(x,5) u2(x) u3(x) r4(x) c1 c4 c2 c3",
            "w1(x,5)=0 u2(x)?1 u3(x)?1,2 r4(x)?1 c1 u2(x)!=5 r4(x)!=5 c4 c2 u3(x)!=5 c3");
-    EXPECT("rr", "lock_timeout=10ms", "r1(x) w2(x,5) r3(x) +20 c3 c1",
-           "r1(x)=0 w2(x,5)?1 r3(x)?2 k2:timeout r3(x)!=0 c3 c1");
+    EXPECT("rr", "lock_timeout=10ms", "r1(x) w2(x,5) r3(x) +20 c3 c1 c2",
+           "r1(x)=0 w2(x,5)?1 r3(x)?2 w2(x,5)!#timeout r3(x)!=0 c3 c1 c2");
 }
 
 static void read_committed_locks_one_row_at_a_time(void **state) {
@@ -116,7 +116,8 @@ static void a_timeout_fails_only_the_statement(void **state) {
         {"sqlserver-rc", "w1(x,1) u2(x):nowait c2 c1", "2 fails: nowait; T2 commits"},
     };
     TRIAL_TRY(trials);
-    EXPECT("rc", "lock_timeout=10ms detect=after(4ms)", "w1(x,5) r2(x) +10 c1", "w1(x,5)=0 r2(x)?1 k2:timeout c1");
+    EXPECT("rc", "lock_timeout=10ms detect=after(4ms)", "w1(x,5) r2(x) +10 c1 c2",
+           "w1(x,5)=0 r2(x)?1 r2(x)!#timeout c1 c2");
     EXPECT("rc", "lock_timeout=10ms", "w1(x,5) r2(x) +8 c1 c2", "w1(x,5)=0 r2(x)?1 c1 r2(x)!=5 c2");
 }
 
