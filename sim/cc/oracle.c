@@ -99,6 +99,8 @@ static void oracle_timer(struct cc *cc, struct txn *txn, int tag) {
     txn_wake(cc, txn);
 }
 
+static void count_request(struct txn *txn) { txn->work.locks += session_of(txn)->restarted == txn->statement ? 2 : 1; }
+
 static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *row, enum patience patience) {
     const struct oracle_options *chosen = cc->options;
     struct session *session = session_of(txn);
@@ -110,7 +112,7 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     if (blocker_of(txn) != NULL) {
         return CC_WAIT;
     }
-    txn->work.locks += session->restarted == txn->statement ? 2 : 1;
+    count_request(txn);
     if (lock_acquire_free(cc, txn, row, MODE_X) || lock_acquire(cc, txn, row, MODE_X)) {
         return CC_OK;
     }
@@ -127,17 +129,34 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
 
 /* ---- Statements ---- */
 
+/* Under RC, a plain access reads in this same instant. It opens its snapshot then, if it needs one. */
 static enum cc_status oracle_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
-    snapshot_open(cc, txn);
+    if (txn->snapshot.stamp == 0 && (txn->level == LEVEL_SI || !txn->current.plain)) {
+        snapshot_open(cc, txn);
+    }
     return CC_OK;
+}
+
+/* The usual case, for speed: grants a plain update of a free row that has not changed since the snapshot. */
+static bool claim_at_once(struct cc *cc, struct txn *txn, struct row *row, const struct version *newest) {
+    bool changed = txn->level == LEVEL_SI && newest->stamp > txn->snapshot.stamp;
+    if (changed || newest->absent || !lock_acquire_free(cc, txn, row, MODE_X)) {
+        return false;
+    }
+    count_request(txn);
+    row->claimed = CLAIMED;
+    return true;
 }
 
 static enum cc_status oracle_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                   enum patience patience, struct version **seen) {
-    (void)intent;
     (void)patience;
-    *seen = snapshot_version(cc, txn, row);
+    *seen = store_newest(cc->store, row->table, row->key, row->record);
+    if (intent != SEE_WRITE || !txn->current.plain || !claim_at_once(cc, txn, row, *seen)) {
+        snapshot_open(cc, txn);
+        *seen = snapshot_version(cc, txn, row);
+    }
     return CC_OK;
 }
 
@@ -173,7 +192,9 @@ static enum cc_status oracle_claim(struct cc *cc, struct txn *txn, struct row *r
 
 static void close_statement_snapshot(struct cc *cc, struct txn *txn, bool failed) {
     (void)failed;
-    snapshot_close(cc, txn);
+    if (txn->snapshot.stamp != 0) {
+        snapshot_close(cc, txn);
+    }
 }
 
 /* ---- Rollback and commit ---- */

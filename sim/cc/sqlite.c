@@ -251,7 +251,7 @@ static void sqlite_blockers(struct cc *cc, const struct txn *waiting, struct txn
 static void sqlite_each_lock(struct cc *cc, const struct txn *txn, engine_show *show, void *context) {
     static const char *const journal_modes[] = {"SHARED", "RESERVED", "EXCLUSIVE"};
     static const char *const wal_modes[] = {"READ", "WRITE"};
-    const char *const *modes = cc->store->keeps_versions ? wal_modes : journal_modes;
+    const char *const *modes = cc->ops->prepare == NULL ? wal_modes : journal_modes;
     const struct database *database = cc->state;
     const struct connection *connection = txn->tail;
     if (database->writer == txn) {
@@ -272,18 +272,18 @@ static const struct engine_error errors[] = {
 };
 static const struct engine engine = {.name = "SQLite", .errors = errors, .polls = true, .each_lock = sqlite_each_lock};
 
-#define SQLITE_OPS                                                                                          \
-    .levels = 1u << LEVEL_SER, .level = LEVEL_SER, .engine = &engine, .options = &table,                    \
-    .state_size = sizeof(struct database), .txn_size = sizeof(struct connection), .begin = sqlite_begin,    \
-    .statement = sqlite_statement, .read = sqlite_read, .claim = sqlite_claim, .rollback = sqlite_rollback, \
-    .commit = sqlite_commit, .release = sqlite_release, .abort = sqlite_release, .timer = sqlite_timer,     \
-    .blockers = sqlite_blockers
+/* Both modes count as multiversion: a reader sees the committed version of a row that the writer has changed. */
+#define SQLITE_OPS                                                                                                    \
+    .flags = CC_RESTART_ADAPTIVE | CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES, .levels = 1u << LEVEL_SER,                \
+    .level = LEVEL_SER, .engine = &engine, .options = &table, .state_size = sizeof(struct database),                  \
+    .txn_size = sizeof(struct connection), .begin = sqlite_begin, .statement = sqlite_statement, .read = sqlite_read, \
+    .claim = sqlite_claim, .rollback = sqlite_rollback, .commit = sqlite_commit, .release = sqlite_release,           \
+    .abort = sqlite_release, .timer = sqlite_timer, .blockers = sqlite_blockers
 
 const struct cc_ops cc_sqlite_rollback = {
     .name = "sqlite-rollback",
     .summary = "SQLite with a rollback journal: one writer, whose commit excludes all readers",
     .paper = "SQLite 3.40, File Locking And Concurrency",
-    .flags = CC_RESTART_ADAPTIVE,
     .prepare = journal_prepare,
     SQLITE_OPS,
 };
@@ -292,6 +292,5 @@ const struct cc_ops cc_sqlite_wal = {
     .name = "sqlite-wal",
     .summary = "SQLite with a write-ahead log: one writer, and readers use snapshots",
     .paper = "SQLite 3.40, Write-Ahead Logging",
-    .flags = CC_RESTART_ADAPTIVE | CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES,
     SQLITE_OPS,
 };
