@@ -37,7 +37,8 @@ static const struct option options[] = {
      .fallback = "3s",
      .min = 1e-6,
      .flags = OPTION_ADDED,
-     .help = "a waiting transaction searches for a deadlock each time it has waited this long"},
+     .help = "a waiting transaction searches for a deadlock each time it has waited this long. Its searches are "
+             "at least 100ms apart"},
     {.name = "for_update_wait",
      .type = OPTION_DURATION,
      .offset = offsetof(struct oracle_options, for_update_wait_ns),
@@ -66,10 +67,17 @@ static void oracle_blockers(struct cc *cc, const struct txn *waiting, struct txn
     }
 }
 
+/* The wait that closes a cycle makes its own first search, so frequent later searches would only slow the simulation. */
+enum { REPEAT_MIN_NS = 100000000 };
+
 static void set_timer(struct cc *cc, struct txn *txn) {
     const struct oracle_options *chosen = cc->options;
     int64_t *left_ns = &session_of(txn)->wait_left_ns;
-    int64_t delay_ns = *left_ns < chosen->deadlock_interval_ns ? *left_ns : chosen->deadlock_interval_ns;
+    int64_t delay_ns = chosen->deadlock_interval_ns;
+    if (txn->state == TXN_WAITING && delay_ns < REPEAT_MIN_NS) {
+        delay_ns = REPEAT_MIN_NS;
+    }
+    delay_ns = *left_ns < delay_ns ? *left_ns : delay_ns;
     *left_ns -= delay_ns;
     txn_timer(cc, txn, delay_ns, TIMER_DEADLOCK);
 }

@@ -122,6 +122,9 @@ static void savepoints_keep_what_protects_reads(void **state) {
     script_expect("2pl", NULL, "p1(1) r1(8..9) f1(1) i2(8,1) c1 c2", "r1(8..9)=- i2(8,1)?1 c1 i2(8,1)!=0 c2");
 }
 
+/* SQLite resolves a conflict by failing a statement. A script then continues without it. */
+static bool was_busy(struct script *script) { return strstr(text_string(&script->said), "#busy") != NULL; }
+
 /* No serializable algorithm lets both commit. */
 static void savepoints_hide_no_read(void **state) {
     (void)state;
@@ -136,7 +139,7 @@ static void savepoints_hide_no_read(void **state) {
             script_open(&script, algorithm->name, NULL, schedules[j]);
             script_run(&script);
             bool both = script.committed_ns[1] >= 0 && script.committed_ns[2] >= 0;
-            bool may_not = algorithm->level == LEVEL_SER && algorithm != cc_find("none");
+            bool may_not = algorithm->level == LEVEL_SER && algorithm != cc_find("none") && !was_busy(&script);
             if (both && may_not) {
                 print_error("%s lets both commit: %s\n", algorithm->name, text_string(&script.said));
             }
@@ -164,7 +167,8 @@ static void restarts_keep_their_age(void **state) {
             }
             kills += script.kills[number];
         }
-        assert_true(kills > 0 || cc_registry[i] == cc_find("none") || cc_registry[i]->level <= LEVEL_RC);
+        assert_true(kills > 0 || was_busy(&script) || cc_registry[i] == cc_find("none") ||
+                    cc_registry[i]->level <= LEVEL_RC);
         script_close(&script);
     }
 }

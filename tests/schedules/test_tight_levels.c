@@ -27,6 +27,7 @@ static void lost_updates_under_read_committed(void **state) {
         {"lock-ru", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
         {"lock-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
         {"mvcc-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
+        {"oracle-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
         {"version-column", LOST_UPDATE, "5 is aborted: validation; final x=11; no P4"},
         {"lock-rr", LOST_UPDATE, "final x=11; no P4; no G-single"},
         {"si", LOST_UPDATE, "5 is aborted: write_conflict; final x=11; no P4"},
@@ -53,6 +54,7 @@ static void write_skew_under_snapshots(void **state) {
         {"version-column", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item"},
         {"si", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item; no G-single"},
         {"si-fcw", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item; no G-single"},
+        {"oracle-ser", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item; no G-single"},
         {"lock-rr", WRITE_SKEW, "4 is aborted: deadlock; T1 commits; final x=0 y=1; no A5B; no G2-item"},
         {"ssi", WRITE_SKEW, "6 is aborted: ssi_pivot; T1 commits; final x=0 y=1; no A5B"}};
     TRIAL_TRY(trials);
@@ -82,7 +84,8 @@ static void a_reader_unmasks_snapshots(void **state) {
 /* And every level that an algorithm gives is among those that were shown: a new one needs its schedule here. */
 static void no_weak_algorithm_is_left_out(void **state) {
     (void)state;
-    static const char *const shown[] = {"lock-ru", "lock-rc", "mvcc-rc", "version-column", "lock-rr", "si", "si-fcw"};
+    static const char *const shown[] = {"lock-ru", "lock-rc", "mvcc-rc",   "version-column", "lock-rr",
+                                        "si",      "si-fcw",  "oracle-rc", "oracle-ser"};
     for (size_t i = 0; i < cc_registry_count; i++) {
         bool found = cc_registry[i]->level == LEVEL_SER;
         for (size_t k = 0; k < sizeof shown / sizeof shown[0]; k++) {
