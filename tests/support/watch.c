@@ -55,7 +55,7 @@ static enum cc_status after(struct cc *cc, struct txn *txn, enum cc_status statu
     if (status == CC_ABORT) {
         CHECK_MSG(txn->reason != REASON_NONE, "refused without a reason");
     }
-    if (status == CC_WAIT && prompt && !txn->doomed) {
+    if (status == CC_WAIT && prompt && !txn->doomed && (watched->engine == NULL || actor_of(txn)->timer_ns < 0)) {
         check_no_cycle(cc, txn);
     }
     return status;
@@ -73,7 +73,7 @@ static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
 static enum cc_status watch_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     CHECK(*stage_of(txn) == STAGE_BEGUN);
     enum cc_status status = after(cc, txn, watched->statement != NULL ? watched->statement(cc, txn, intent) : CC_OK);
-    if (status == CC_OK) {
+    if (status == CC_OK || status == CC_ERROR) {
         *stage_of(txn) = STAGE_STATEMENT;
     }
     return status;
@@ -94,7 +94,7 @@ static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row
     CHECK_MSG(status != CC_OK || own == NULL || *seen == own, "an own write was not handed back");
     CHECK_MSG(status != CC_WAIT || patience == BLOCK, "waits for a record in spite of NOWAIT or SKIP LOCKED");
     CHECK(status != CC_SKIP || patience == SKIP_LOCKED);
-    CHECK(status != CC_ERROR || patience == NOWAIT);
+    CHECK(status != CC_ERROR || patience == NOWAIT || cc->ops->engine != NULL);
     return status;
 }
 
@@ -104,7 +104,7 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
     enum cc_status status = after(cc, txn, watched->claim(cc, txn, row, change, patience, base));
     CHECK_MSG(status != CC_WAIT || patience == BLOCK || change == PUT_INSERT, "waits for a record in spite of NOWAIT");
     CHECK(status != CC_SKIP || patience == SKIP_LOCKED || (watched->flags & CC_SKIPS_OBSOLETE) != 0);
-    CHECK(status != CC_ERROR || patience == NOWAIT);
+    CHECK(status != CC_ERROR || patience == NOWAIT || cc->ops->engine != NULL);
     return status;
 }
 

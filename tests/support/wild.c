@@ -61,6 +61,8 @@ static void witness_draw(void *memory, const struct draw *draw, void *arguments)
     workload_wild.draw(((struct witness_state *)memory)->inner, draw, arguments);
 }
 
+static bool share_is_plain; /* FOR SHARE locks nothing, so the oracle judges it as a plain read */
+
 static void witness_next(void *memory, const void *arguments, void *registers, const struct reply *reply,
                          struct step *step) {
     struct witness_state *state = memory;
@@ -73,7 +75,11 @@ static void witness_next(void *memory, const void *arguments, void *registers, c
     r->begun = true;
     workload_wild.next(state->inner, arguments, r->inner, reply, step);
     if (step->kind != STEP_COMMIT && step->kind != STEP_ROLLBACK) {
-        oracle_ask(state->oracle, &r->attempt, step);
+        struct step asked = *step;
+        if (share_is_plain && asked.locking == LOCKING_SHARE) {
+            asked.locking = LOCKING_NONE;
+        }
+        oracle_ask(state->oracle, &r->attempt, &asked);
     }
 }
 
@@ -197,7 +203,8 @@ static enum oracle_kind kind_of(const struct cc_ops *algorithm, const void *opti
     if (cc_is_unrecoverable(algorithm, options)) {
         return ORACLE_OFF;
     }
-    if (algorithm->level == LEVEL_SI || strcmp(algorithm->name, "ssi") == 0 || strcmp(algorithm->name, "ssn") == 0) {
+    if (algorithm->level == LEVEL_SI || strcmp(algorithm->name, "ssi") == 0 || strcmp(algorithm->name, "ssn") == 0 ||
+        strcmp(algorithm->name, "sqlite-wal") == 0) {
         return ORACLE_SNAPSHOT;
     }
     if (strcmp(algorithm->name, "mvcc-rc") == 0) {
@@ -272,6 +279,7 @@ void wild_world_run(struct wild_world *world, struct run_result *result) {
     watched = spec.algorithm;
     by_seals = is_ordered_by_seals(spec.algorithm);
     by_time = is_by_commit_time(spec.algorithm);
+    share_is_plain = strcmp(watched->name, "sqlite-wal") == 0;
     seals = lock_points = 0;
     if (by_seals || by_time) {
         ordered.prepare = prepare;
