@@ -34,6 +34,9 @@ struct engine {
     bool errors_abort;                 /* a failed statement aborts its transaction */
     bool same_is_no_change;            /* an update to the same value keeps its lock, but creates no version */
     bool polls;                        /* waiters retry on a timer; in a schedule they retry after every step */
+    /* A release does not pass the lock to a waiter. Unless cost.wake delays them, woken waiters run before the next
+     * attempt starts. A schedule reports only the waits that remain when nothing else can run. */
+    bool waiters_race;
 
     /* The promised level, if it depends on the options. It replaces cc_ops.level and cc_ops.levels. */
     enum level (*promise)(const void *options);
@@ -50,6 +53,8 @@ struct engine {
     void (*savepoint)(struct cc *cc, struct txn *txn);
     /* Schedules only: no transaction can run until the next step, so background work catches up. It may wake waiters. */
     void (*idle)(struct cc *cc);
+    /* A second row that a plain read sees under the same key, or NULL. Only schedules show it. */
+    const struct version *(*second_row)(struct cc *cc, struct txn *txn, const struct row *row);
     /* Lists the transaction's locks that are not in the lock table of sim/kit/lock.h. */
     void (*each_lock)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
 };

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #include "sim/base/check.h"
+#include "sim/exec/access.h"
 #include "sim/exec/player_parts.h"
 #include "sim/exec/report.h"
 #include "sim/exec/waits.h"
@@ -61,9 +62,33 @@ static void remember_read(struct player_txn *txn, struct play_row read) {
     vector_push(&txn->last_reads, read);
 }
 
+static bool names_key(const struct step *step, int64_t key) {
+    for (int64_t i = 0; step->extra != NULL && step->extra->keys != NULL && i < step->extra->key_count; i++) {
+        if (step->extra->keys[i] == key) {
+            return true;
+        }
+    }
+    return step->first <= key && key <= step->last;
+}
+
+static void take_second_rows(struct player *player, struct actor *actor, struct play_step *step) {
+    for (uint32_t i = 0; i < actor->txn.rows.count && actor->step.limit == 0; i++) {
+        const struct row *row = &actor->txn.rows.items[i];
+        const struct version *second = player->world.engine.second_row(&player->world.cc, &actor->txn, row);
+        if (second != NULL && row->table == actor->step.table && names_key(&actor->step, row->key) &&
+            statement_matches(&actor->step, row, second)) {
+            struct play_row read = {.row = player_row(player, row->table, row->key), .value = second->value};
+            vector_push(&step->rows, read);
+        }
+    }
+}
+
 static void take_rows(struct player *player, uint32_t number, struct play_step *step, const struct reply *reply) {
     const struct table *table = player->txns[number].actor->step.table;
     step->has_rows = true;
+    if (player->world.engine.second_row != NULL) {
+        take_second_rows(player, player->txns[number].actor, step);
+    }
     for (int64_t i = 0; i < reply->count; i++) {
         struct play_row row = {.row = player_row(player, table, reply->rows[i].key), .value = reply->rows[i].value};
         vector_push(&step->rows, row);
@@ -196,7 +221,7 @@ static void note_state(struct player *player, uint32_t number) {
         return;
     }
     if (actor->txn.state == TXN_WAITING) {
-        if (!actor->txn.doomed) {
+        if (!actor->txn.doomed && !player->world.engine.waiters_race) {
             note_wait(player, number);
         }
     } else if (actor->phase == PHASE_READMIT) {
@@ -365,12 +390,19 @@ static bool wakes_when_idle(struct player *player) {
     return player->doomed.count > 0 || first_woken(player) != NULL;
 }
 
+static bool fire_timer(struct player *player, int64_t until_ns);
+
 static void settle(struct player *player) {
+    bool races = player->world.engine.waiters_race;
     size_t first_end = player->play->ends.count;
     for (bool moved = true; moved;) {
         resume_all(player);
         moved = poll_waiters(player);
         moved = run_one_put_off(player) || moved || wakes_when_idle(player);
+        moved = moved || (races && fire_timer(player, player->world.agenda.now_ns));
+    }
+    for (struct txn *txn = player->world.cc.waiting_first; races && txn != NULL; txn = txn->wait_next) {
+        note_wait(player, player_number(actor_of(txn)));
     }
     sort_aborts(player, first_end);
     waits_check_all(&player->world);

@@ -14,6 +14,7 @@ static void harness_wake(void *context, struct txn *txn) {
     actor->wait_event = EVENT_WAKE;
     const struct distribution *wake = &world->spec->cost.wake;
     if (distribution_is_zero(wake)) {
+        world->yields = world->engine.waiters_race;
         agenda_schedule_now(&world->agenda, txn->slot);
     } else {
         agenda_schedule(&world->agenda, txn->slot, world->agenda.now_ns + distribution_draw(wake, &actor->service));

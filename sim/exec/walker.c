@@ -215,7 +215,9 @@ ALWAYS_INLINE void start_attempt(struct world *world, struct actor *actor) {
 }
 
 void walker_start_attempt(struct world *world, struct actor *actor) {
-    if (world->store.removed != world->purges_paid && !distribution_is_zero(&world->spec->cost.cpu_purge)) {
+    if (world->yields) {
+        actor->phase = PHASE_READY;
+    } else if (world->store.removed != world->purges_paid && !distribution_is_zero(&world->spec->cost.cpu_purge)) {
         actor->phase = PHASE_PURGE;
     } else {
         start_attempt(world, actor);
@@ -228,6 +230,11 @@ static bool phase_purged(struct world *world, struct actor *actor) {
 }
 
 static bool phase_ready(struct world *world, struct actor *actor) {
+    if (world->yields) {
+        world->yields = false;
+        agenda_schedule(&world->agenda, actor->txn.slot, world->agenda.now_ns);
+        return false;
+    }
     walker_start_attempt(world, actor);
     return true;
 }

@@ -35,6 +35,7 @@ struct world {
     uint64_t disk_count; /* length of `disks`: 1 if all disks share a queue */
     struct log_group log_group;
     struct prices prices;
+    bool yields;          /* the next attempt lets the woken waiters run first: engine.waiters_race */
     uint64_t purges_paid; /* the value of store.removed up to which cost.cpu_purge has been charged */
     bool stopped;
 

@@ -235,9 +235,11 @@ static bool is_known(const char *name) {
     return false;
 }
 
+/* An option that lacks the choice keeps its default: PostgreSQL has no periodic deadlock search. */
 static void set_known(const struct option *option, const char *value, void *values) {
     struct text error = {0};
-    CHECK_MSG(option_parse(option, value, values, &error), "%s", text_string(&error));
+    bool parsed = option_parse(option, value, values, &error);
+    CHECK_MSG(parsed || option->choices != NULL, "%s", text_string(&error));
     text_free(&error);
 }
 
