@@ -21,7 +21,7 @@
 
 #include "sim/base/memory.h"
 
-enum { VERSION_BITS = 20, SEATS_MAX = (1 << VERSION_BITS) - 1, TRAINS_MAX = 1000000 };
+enum { VERSION_BITS = 20, SEATS_MAX = (1 << VERSION_BITS) - 1, TRAINS_MAX = 1000000, STALE_READS_MAX = 5 };
 
 enum booking { BOOKING_READ_WRITE, BOOKING_CONDITIONAL, BOOKING_FOR_UPDATE, BOOKING_VERSION };
 
@@ -50,7 +50,8 @@ enum stage { STAGE_BEGIN, STAGE_DECIDE, STAGE_WRITE, STAGE_END };
 
 struct seats_registers {
     int64_t seen; /* the value read from the train's row */
-    int64_t stage;
+    int32_t stage;
+    int32_t stale_reads; /* consecutive reads that returned the same version again */
 };
 
 static const char *const booking_names[] = {"read_write", "conditional", "for_update", "version", NULL};
@@ -104,9 +105,10 @@ static int64_t seats_left(const struct seats_state *state, int64_t row) {
     return state->options.booking == BOOKING_VERSION ? row & SEATS_MAX : row;
 }
 
+/* Under innodb-rr, a plain read returns the outdated version forever. Only a locking read ends that loop. */
 static void read_train(const struct seats_state *state, const struct seats_arguments *a, struct seats_registers *r,
                        struct step *step) {
-    bool locked = state->options.booking == BOOKING_FOR_UPDATE;
+    bool locked = state->options.booking == BOOKING_FOR_UPDATE || r->stale_reads >= STALE_READS_MAX;
     step_select(step, state->trains, a->train + PROGRAM_FIRST_KEY, locked ? LOCKING_UPDATE : LOCKING_NONE);
     r->stage = STAGE_DECIDE;
 }
@@ -158,6 +160,7 @@ static void seats_next(void *memory, const void *values, void *registers, const 
     switch ((enum stage)r->stage) {
     case STAGE_BEGIN: read_train(state, a, r, step); break;
     case STAGE_DECIDE:
+        r->stale_reads = reply_value(reply) == r->seen ? r->stale_reads + 1 : 0;
         r->seen = reply_value(reply);
         decide(state, a, r, step);
         break;

@@ -400,7 +400,7 @@ static const struct engine_error errors[] = {
     .update_index = innodb_index_update, .idle = innodb_purge, .each_lock = innodb_each_lock
 
 static const struct engine engine = {INNODB_ENGINE};
-static const struct engine rr_engine = {INNODB_ENGINE, .promise = rr_promise};
+static const struct engine rr_engine = {INNODB_ENGINE, .late_snapshot = true, .promise = rr_promise};
 
 #define INNODB_OPS(promised)                                                                                \
     .paper = "measured on MariaDB 10.11 and MySQL 8.4", .levels = 1u << (promised), .level = (promised),    \

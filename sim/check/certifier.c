@@ -107,6 +107,14 @@ void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t
     }
 }
 
+void certifier_delay_snapshot(struct certifier *certifier, struct node *txn) {
+    txn->has_snapshot = txn->accesses.is_noted = false;
+    txn->snapshot_seq = UINT64_MAX;
+    if (certifier->record != NULL) {
+        recording_line(certifier, "delayed %" PRIu64, txn->id);
+    }
+}
+
 /* Records a dirty read in the reader and the writer, so that it can be judged when the writer ends. Returns false if
  * the writer is not another running attempt. */
 static bool note_dirty(struct certifier *certifier, struct node *txn, uint64_t writer_id) {

@@ -114,6 +114,8 @@ void certifier_level(struct certifier *certifier, struct node *txn, enum certifi
 /* Reports the start of a statement. Except for the first statement, the call can be omitted if the statement reads
  * by key through access_note. */
 void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t statement);
+/* Reports that the current statement runs without a snapshot. The next statement must be reported, and takes it. */
+void certifier_delay_snapshot(struct certifier *certifier, struct node *txn);
 void certifier_read(struct certifier *certifier, struct node *txn, uint32_t statement,
                     const struct certifier_read *read);
 /* A faster certifier_read for SIGHT_ROW with no flag set. */

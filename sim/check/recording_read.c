@@ -319,6 +319,15 @@ static bool event_unread(struct reader_state *state) {
     return take_end(state);
 }
 
+static bool event_delayed(struct reader_state *state) {
+    struct attempt *attempt = take_attempt(state);
+    if (attempt == NULL) {
+        return false;
+    }
+    certifier_delay_snapshot(state->certifier, attempt->node);
+    return take_end(state);
+}
+
 static bool event_skip_locked(struct reader_state *state) {
     struct attempt *attempt = take_attempt(state);
     if (attempt == NULL) {
@@ -438,6 +447,9 @@ static bool event_excused(struct reader_state *state) {
 static bool take_event(struct reader_state *state, const char *word) {
     if (strcmp(word, "table") == 0) {
         return event_table(state);
+    }
+    if (strcmp(word, "delayed") == 0) {
+        return event_delayed(state);
     }
     if (strcmp(word, "excused") == 0) {
         return event_excused(state);

@@ -137,6 +137,9 @@ void report_begin_now(struct world *world, struct actor *actor) {
 void report_statement_now(struct world *world, struct actor *actor) {
     actor->scan_incomplete = false;
     certifier_statement(world->certifier, actor->reported, actor->txn.statement);
+    if (world->engine.late_snapshot && world->level == LEVEL_SI && actor->txn.snapshot.stamp == 0) {
+        certifier_delay_snapshot(world->certifier, actor->reported);
+    }
 }
 
 /* Whether a commit had already superseded `seen` when the attempt began. */
