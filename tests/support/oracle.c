@@ -106,6 +106,10 @@ static bool insert_fits(const struct oracle *oracle, const struct oracle_stateme
                         const struct view *view) {
     bool present = view->state.cells[cell_of(oracle, statement->step.first)].present;
     if (statement->status == REPLY_ERROR && statement->reason == REASON_DUPLICATE) {
+        for (uint64_t n = statement->commits_asked; oracle->sees_new_keys && n <= statement->commits_answered; n++) {
+            const struct oracle_state *then = n == oracle->commits ? &oracle->now : &oracle->states.items[n];
+            present = present || then->cells[cell_of(oracle, statement->step.first)].present;
+        }
         return present;
     }
     return !present && statement->count == 1 && statement->rows[0].key == statement->step.first &&

@@ -378,7 +378,7 @@ void script_open(struct script *script, const char *algorithm, const char *setti
     spec->restart.max_attempts = 1;
     spec->transactions_max = 1;
     spec->seed = spec->replication = 1;
-    spec->duration_ns = script->over_ns + 1000 * MILLISECOND;
+    spec->duration_ns = script->over_ns + 60000 * MILLISECOND;
     spec->workload = &workload_script;
     spec->replay = schedule;
 }

@@ -3,6 +3,7 @@
 
 #include "sim/base/check.h"
 #include "sim/exec/world.h"
+#include "sim/kit/granule.h"
 
 enum stage { STAGE_NONE, STAGE_BEGUN, STAGE_STATEMENT, STAGE_SEALED, STAGE_COMMITTED };
 enum { SLOTS = 4096 };
@@ -86,13 +87,20 @@ static enum cc_status watch_range(struct cc *cc, struct txn *txn, const struct r
     return after(cc, txn, watched->range(cc, txn, range, intent, patience));
 }
 
+/* In an engine, SKIP LOCKED skips locked rows, but waits for a locked table. */
+static bool waits_for_table(const struct cc *cc, const struct txn *txn, enum patience patience) {
+    return cc->ops->engine != NULL && patience == SKIP_LOCKED && txn->locks.queued != NULL &&
+           granule_level(lock_row(txn->locks.queued)) == GRANULE_TABLE;
+}
+
 static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                  enum patience patience, struct version **seen) {
     CHECK(*stage_of(txn) == STAGE_STATEMENT);
     const struct version *own = row->own;
     enum cc_status status = after(cc, txn, watched->read(cc, txn, row, intent, patience, seen));
     CHECK_MSG(status != CC_OK || own == NULL || *seen == own, "an own write was not handed back");
-    CHECK_MSG(status != CC_WAIT || patience == BLOCK, "waits for a record in spite of NOWAIT or SKIP LOCKED");
+    CHECK_MSG(status != CC_WAIT || patience == BLOCK || waits_for_table(cc, txn, patience),
+              "waits for a record in spite of NOWAIT or SKIP LOCKED");
     CHECK(status != CC_SKIP || patience == SKIP_LOCKED);
     CHECK(status != CC_ERROR || patience == NOWAIT || cc->ops->engine != NULL);
     return status;
@@ -102,7 +110,8 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
                                   enum patience patience, struct version **base) {
     CHECK(*stage_of(txn) == STAGE_STATEMENT);
     enum cc_status status = after(cc, txn, watched->claim(cc, txn, row, change, patience, base));
-    CHECK_MSG(status != CC_WAIT || patience == BLOCK || change == PUT_INSERT, "waits for a record in spite of NOWAIT");
+    CHECK_MSG(status != CC_WAIT || patience == BLOCK || waits_for_table(cc, txn, patience) || change == PUT_INSERT,
+              "waits for a record in spite of NOWAIT");
     CHECK(status != CC_SKIP || patience == SKIP_LOCKED || (watched->flags & CC_SKIPS_OBSOLETE) != 0);
     CHECK(status != CC_ERROR || patience == NOWAIT || cc->ops->engine != NULL);
     return status;

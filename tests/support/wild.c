@@ -271,6 +271,7 @@ void wild_world_run(struct wild_world *world, struct run_result *result) {
         is_by_timestamp(world->spec.algorithm) && (flags & (CC_KEEPS_VERSIONS | CC_SKIPS_OBSOLETE)) != 0;
     world->oracle.sees_blind = (flags & CC_PRIVATE_WRITES) == 0 && !writes_beneath;
     world->oracle.leaves_out = (flags & CC_SKIPS_OBSOLETE) != 0;
+    world->oracle.sees_new_keys = world->spec.algorithm->engine != NULL && world->oracle.kind == ORACLE_SNAPSHOT;
     struct run_spec spec = world->spec;
     spec.workload = &witness;
     spec.workload_options = &options;
