@@ -11,7 +11,7 @@
  *   postgres_ssi.c    the checks of SERIALIZABLE
  *
  * Sources: PostgreSQL's README.tuplock, README.HOT and lock manager README, and schedules measured on version 15.
- * Differs from the engine: a key has one visible row, even after an insert over a delete that the snapshot does not see.
+ * Differs from the engine: a program reads one row for each key, even where a schedule shows two.
  * A row never moves to another page. Every visit prunes, however full the page is. VACUUM takes no time and no lock.
  * docs/engines/postgres.md has the details. */
 #include <string.h>
@@ -37,15 +37,17 @@ static const struct option options[] = {
      .type = OPTION_DURATION,
      .offset = offsetof(struct postgres_options, lock_timeout_ns),
      .fallback = "0",
-     .help = "a transaction aborts when one wait has lasted this long. One row lock can take several waits. 0: no limit"},
+     .help =
+         "a transaction aborts when one wait has lasted this long. One row lock can take several waits. 0: no limit"},
     {.name = "vacuum",
      .type = OPTION_CALL,
      .offset = offsetof(struct postgres_options, vacuum),
      .fallback = "every(1min)",
      .min = 1e-6,
      .choices = versions_vacuum_choices,
-     .help = "how often autovacuum checks the tables (autovacuum_naptime). It cleans a table in which more than 50 rows "
-             "plus a fifth of the rows are dead"},
+     .help =
+         "how often autovacuum checks the tables (autovacuum_naptime). It cleans a table in which more than 50 rows "
+         "plus a fifth of the rows are dead"},
     POSTGRES_SSI_OPTIONS(struct postgres_options, ssi),
 };
 static const struct option_table common_options = {options, COMMON_OPTIONS, sizeof(struct postgres_options)};
@@ -102,6 +104,9 @@ static enum cc_status postgres_statement(struct cc *cc, struct txn *txn, enum in
     static const enum table_mode modes[] = {
         [SEE] = TABLE_AS, [SEE_SHARE] = TABLE_RS, [SEE_UPDATE] = TABLE_RS, [SEE_WRITE] = TABLE_RX};
     enum cc_status status = use_table(cc, txn, txn->current.table, modes[intent]);
+    if (txn->current.plain && txn->snapshot.stamp != 0 && txn->state != TXN_WAITING) { /* nothing else is due */
+        return status;
+    }
     if (status == CC_OK && !txn->current.plain) {
         struct table *source = txn_statement(cc, txn).source_table;
         status = source != NULL ? use_table(cc, txn, source, TABLE_AS) : CC_OK;
@@ -142,6 +147,12 @@ static enum cc_status postgres_read(struct cc *cc, struct txn *txn, struct row *
     }
     *seen = snapshot_version(cc, txn, row);
     postgres_heap_visit(cc, txn, row, *seen);
+    if (intent == SEE_WRITE && txn->current.plain && postgres_row_is_free(row, *seen) &&
+        (!is_serializable(txn) || postgres_ssi_try_update(ssi_of(cc), txn, row))) {
+        postgres_row_update_free(cc, txn, row);
+        row->claimed = CLAIMED;
+        return CC_OK;
+    }
     return is_serializable(txn) ? postgres_ssi_read(ssi_of(cc), txn, row, *seen) : CC_OK;
 }
 
@@ -273,6 +284,8 @@ static const struct engine engine = {
     .name = "PostgreSQL",
     .errors = errors,
     .errors_abort = true,
+    .waiters_race = true,
+    .second_row = postgres_row_deleted_twin,
     .next_row = postgres_next_row,
     .update_index = postgres_update_index,
     .lock_table = postgres_lock_table,
@@ -280,12 +293,12 @@ static const struct engine engine = {
     .each_lock = postgres_each_lock,
 };
 
-#define POSTGRES_OPS \
-    .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES, .engine = &engine, .state_size = sizeof(struct postgres), \
-    .txn_size = sizeof(struct postgres_txn), .record_size = sizeof(struct postgres_record), \
-    .version_size = sizeof(struct postgres_version), .start = postgres_start, .stop = postgres_stop, \
-    .statement = postgres_statement, .read = postgres_read, .claim = postgres_claim, \
-    .statement_end = postgres_statement_end, .silent_levels = 1u << LEVEL_SI | 1u << LEVEL_SER, \
+#define POSTGRES_OPS                                                                                                \
+    .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES, .engine = &engine, .state_size = sizeof(struct postgres),     \
+    .txn_size = sizeof(struct postgres_txn), .record_size = sizeof(struct postgres_record),                         \
+    .version_size = sizeof(struct postgres_version), .start = postgres_start, .stop = postgres_stop,                \
+    .statement = postgres_statement, .read = postgres_read, .claim = postgres_claim,                                \
+    .statement_end = postgres_statement_end, .silent_levels = 1u << LEVEL_SI | 1u << LEVEL_SER,                     \
     .rollback = postgres_rollback, .prepare = postgres_prepare, .commit = postgres_commit, .abort = postgres_abort, \
     .timer = postgres_wait_timer, .blockers = postgres_blockers
 

@@ -44,19 +44,24 @@ void postgres_heap_stop(struct cc *cc) {
 
 /* ---- Dead entries and VACUUM ---- */
 
-/* Returns the table's dead entries. A due check of autovacuum runs first, so it needs no timer. */
-static struct postgres_dead *dead_of(struct cc *cc, const struct table *table) {
+/* Checks the tables if a new period has begun. It runs before each use of the dead entries, so it needs no timer. */
+static void autovacuum(struct cc *cc) {
     const struct option_call *vacuum = &((const struct postgres_options *)cc->options)->vacuum;
     struct postgres *state = postgres_of(cc);
     int64_t round = vacuum->choice == VACUUM_EVERY ? cc->harness->now(cc->harness->world) / vacuum->integer[0] : 0;
     for (int i = 0; round != state->vacuum_round && i < cc->store->table_count; i++) {
         if (state->dead[i].count > VACUUM_THRESHOLD + cc->store->tables[i].committed_rows / VACUUM_DIVISOR) {
+            cc->store->uncleaned -= (uint64_t)state->dead[i].count;
             state->dead[i].count = 0;
             cc->vacuums++;
         }
     }
     state->vacuum_round = round;
-    return &state->dead[table->index];
+}
+
+static struct postgres_dead *dead_of(struct cc *cc, const struct table *table) {
+    autovacuum(cc);
+    return &postgres_of(cc)->dead[table->index];
 }
 
 static void add_dead(struct cc *cc, const struct table *table, int64_t key) {
@@ -64,6 +69,7 @@ static void add_dead(struct cc *cc, const struct table *table, int64_t key) {
     dead->low = dead->count == 0 || key < dead->low ? key : dead->low;
     dead->high = dead->count == 0 || key > dead->high ? key : dead->high;
     dead->count++;
+    cc->store->uncleaned++;
 }
 
 static int64_t dead_below(const struct postgres_dead *dead, int64_t key) {
@@ -101,7 +107,8 @@ void postgres_heap_commit(struct cc *cc, struct txn *txn) {
             continue;
         }
         *version = at->written;
-        postgres_record_of(row->record)->unpruned = row->own->absent ? 0 : store_bloat(cc->store, row->record, row->own);
+        postgres_record_of(row->record)->unpruned =
+            row->own->absent ? 0 : store_bloat(cc->store, row->record, row->own);
         if (!row->own->older->absent && touches_index(row->table, row->own)) {
             add_remains(cc, row);
         }
@@ -172,6 +179,9 @@ void postgres_heap_end(struct cc *cc, struct txn *txn) {
         own->horizon = 0;
     }
     drop_page(cc, own);
+    if (cc->store->uncleaned > 0) {
+        autovacuum(cc);
+    }
     postgres_heap_end_statement(cc, txn);
 }
 
@@ -189,8 +199,8 @@ void postgres_heap_visit(struct cc *cc, struct txn *txn, const struct row *row, 
 /* ---- Scans ---- */
 
 static bool uses_index(const struct table *table, const struct condition *condition) {
-    return condition->operator!= CONDITION_TRUE && condition->operator!= CONDITION_NE && condition->modulus == 0 &&
-           (condition->of_id || table->has_value_index);
+    return condition->operator!= CONDITION_TRUE && condition->operator!= CONDITION_NE &&
+        condition->modulus == 0 &&(condition->of_id || table->has_value_index);
 }
 
 static bool is_sequential(const struct table *table, const struct statement *scan) {
@@ -231,11 +241,24 @@ static void read_page(struct cc *cc, const struct txn *txn, struct postgres_page
     }
 }
 
+/* Whether the scan runs from the table's first row to its end, like the poll of a queue. Such a scan also passes the
+ * dead entries before that row. */
+static bool is_unbounded(struct cc *cc, struct table *table, const struct statement *scan) {
+    struct postgres_dead *dead = dead_of(cc, table);
+    if (scan->last != INT64_MAX || dead->count == 0) {
+        return false;
+    }
+    int64_t head, behind_loaded = table->first_key + table->rows;
+    store_next(cc->store, table, dead->head, NULL, &head);
+    dead->head = head < behind_loaded ? head : behind_loaded;
+    return scan->first <= head;
+}
+
 /* A plain read takes no row locks, so the order of its rows does not matter. */
 static void begin_scan(struct cc *cc, struct txn *txn, const struct statement *scan, int64_t first_key) {
     struct postgres_txn *own = postgres_txn_of(txn);
     own->scan_statement = txn->statement;
-    own->scanned_to = scan->first;
+    own->scanned_to = is_unbounded(cc, txn->current.table, scan) ? INT64_MIN : scan->first;
     drop_page(cc, own);
     if (txn->intent != SEE && is_sequential(txn->current.table, scan)) {
         own->page = pool_get(&postgres_of(cc)->pages);

@@ -59,9 +59,9 @@ struct postgres_holder {
     struct postgres_holder *next_of_owner;
     struct postgres_holder *next, **link; /* holders of the record; `link` points to this holder */
     struct txn *owner;
-    uint64_t xid;    /* id of the transaction, or of its part after a savepoint */
-    uint64_t since;  /* UINT64_MAX: it covers only the owner's uncommitted versions */
-    uint64_t serial; /* order of grants */
+    uint64_t xid;                    /* id of the transaction, or of its part after a savepoint */
+    uint64_t since;                  /* UINT64_MAX: it covers only the owner's uncommitted versions */
+    uint64_t serial;                 /* order of grants */
     struct postgres_version written; /* place 0: the row is only locked */
     uint32_t row, statement;
     enum table_mode strength;
@@ -70,7 +70,8 @@ struct postgres_holder {
 struct postgres_record {
     struct postgres_holder *holders; /* newest first */
     struct postgres_queue *queues;
-    uint32_t unpruned; /* old versions that the last visitor left in the page */
+    uint32_t unpruned;     /* old versions that the last visitor left in the page */
+    bool lists_ended_lock; /* an exclusive lock has ended, but stays in the list of holders until the next grant */
 };
 
 enum postgres_stage { STAGE_NONE, STAGE_CHECK, STAGE_QUEUE, STAGE_HOLDERS, STAGE_FOLLOW };
@@ -80,6 +81,7 @@ struct postgres_claim {
     enum postgres_stage stage;
     enum table_mode strength;
     uint32_t row;
+    bool follows;     /* the request may move on to a newer version */
     uint64_t stamp;   /* of the version to be locked */
     uint64_t serial;  /* holders up to this one were known at the last check */
     uint64_t updater; /* the attempt that had changed the version at the last check, or 0 */
@@ -108,15 +110,15 @@ struct postgres_txn {
 /* The dead entries of a table that only VACUUM removes. They count as evenly spread over the keys low .. high. */
 struct postgres_dead {
     int64_t count, low, high;
+    int64_t head; /* the search for the table's first row starts at this key */
 };
 
 struct postgres {
     struct postgres_ssi *ssi; /* NULL below postgres-ser */
     uint64_t serial;          /* source of transaction ids, holders' serials and places */
-    bool has_weak_levels; /* a transaction below SERIALIZABLE has written or locked a row */
+    bool has_weak_levels;     /* a transaction below SERIALIZABLE has written or locked a row */
     struct pool holders, requests, queues, pages, remains;
-    struct txn_list woken; /* scratch list */
-    struct txn *searcher; /* the transaction that searches for a deadlock within its own call; it needs no wake-up */
+    struct txn_list woken;                  /* scratch list */
     struct txn *first_writer, *last_writer; /* transactions with a horizon, oldest first */
     struct postgres_remains *first_remains, *last_remains;
     int64_t vacuum_round; /* number of the period in which autovacuum last checked the tables */
@@ -149,7 +151,7 @@ unsigned postgres_queue_held(const struct postgres_queue *queue, const struct tx
 static inline enum cc_status postgres_wait_decline(struct txn *txn, enum patience patience) {
     return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : CC_SKIP;
 }
-/* Starts the timers of a new wait. Returns CC_OK if a deadlock search has reordered the queue and ended the wait. */
+/* Starts the timer of a new wait, and returns CC_WAIT. */
 enum cc_status postgres_wait_begin(struct cc *cc, struct txn *txn);
 /* Waits, outside of any queue, until the holder is released. Never returns CC_OK. */
 enum cc_status postgres_wait_for(struct cc *cc, struct txn *txn, const struct postgres_holder *holder,
@@ -164,10 +166,18 @@ void postgres_wait_edges(struct cc *cc, const struct txn *waiting, struct txn_li
 
 /* ---- Row locks: postgres_row.c ---- */
 
+/* The usual case, for speed: the row is unlocked, and the snapshot sees its newest version. */
+static inline bool postgres_row_is_free(const struct row *row, const struct version *seen) {
+    return seen == row->record->newest && !seen->absent && postgres_record_of(row->record)->holders == NULL;
+}
+void postgres_row_update_free(struct cc *cc, struct txn *txn, const struct row *row);
 /* The read of an insert: waits for a running writer of the key, and ignores the snapshot. */
 enum cc_status postgres_row_check_unique(struct cc *cc, struct txn *txn, struct row *row, struct version **seen);
 enum cc_status postgres_row_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base);
+/* If the transaction has inserted a key that was deleted after its snapshot: the deleted row, which it still sees.
+ * Otherwise NULL. */
+const struct version *postgres_row_deleted_twin(struct cc *cc, struct txn *txn, const struct row *row);
 /* Releases the row locks taken from statement `mark` on. */
 void postgres_row_release(struct cc *cc, struct txn *txn, uint32_t mark);
 

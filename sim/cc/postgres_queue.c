@@ -119,9 +119,7 @@ void postgres_queue_grant(struct cc *cc, struct postgres_queue *queue) {
         unlink_request(&queue->waiting, request);
         link_before(&queue->granted, request, NULL);
         postgres_txn_of(request->owner)->queued = NULL;
-        if (request->owner != postgres_of(cc)->searcher) {
-            txn_wake(cc, request->owner);
-        }
+        txn_wake(cc, request->owner);
     }
 }
 

@@ -116,6 +116,7 @@ static inline struct postgres_holder *add_holder(struct cc *cc, struct txn *txn,
     if (*first != NULL) {
         (*first)->link = &holder->next;
     }
+    postgres_record_of(row->record)->lists_ended_lock = false;
     txn->work.locks++;
     return own->holders = *first = holder;
 }
@@ -137,6 +138,15 @@ static inline void note_write(struct cc *cc, struct postgres_holder *holder, boo
     holder->written.exclusive |= exclusive;
 }
 
+static void note_end(struct record *record, const struct postgres_holder *holder) {
+    struct postgres_record *tail = postgres_record_of(record);
+    if (tail->holders == NULL || (holder->written.place != 0 && record->newest->stamp != 0)) {
+        tail->lists_ended_lock = false;
+    } else if (holder->strength >= STRENGTH_NO_KEY) {
+        tail->lists_ended_lock = true;
+    }
+}
+
 void postgres_row_release(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct postgres_txn *own = postgres_txn_of(txn);
     if (own->sleepers != NULL) {
@@ -149,6 +159,7 @@ void postgres_row_release(struct cc *cc, struct txn *txn, uint32_t mark) {
         if (holder->next != NULL) {
             holder->next->link = holder->link;
         }
+        note_end(txn->rows.items[holder->row].record, holder);
         pool_put(&postgres_of(cc)->holders, holder);
     }
 }
@@ -164,9 +175,13 @@ static enum cc_status wait_for(struct call *call, const struct postgres_holder *
     return postgres_wait_for(call->cc, call->txn, holder, call->patience);
 }
 
-static void leave_queue(struct call *call) {
+static bool is_in_queue(const struct call *call) {
     const struct postgres_request *request = postgres_txn_of(call->txn)->requests;
-    if (request != NULL && request->queue->record != NULL) {
+    return request != NULL && request->queue->record != NULL;
+}
+
+static void leave_queue(struct call *call) {
+    if (is_in_queue(call)) {
         postgres_queue_release(call->cc, call->txn);
     }
 }
@@ -186,7 +201,10 @@ static enum cc_status stage_check(struct call *call) {
     if (survey.blocker == NULL && claim->strength == STRENGTH_KEY_SHARE) {
         return share_key(call);
     }
-    if (survey.blocker == NULL && call->successor == NULL) {
+    /* FOR SHARE enters the queue before it tests whether an exclusive holder is still running. */
+    bool seems_blocked = claim->strength == STRENGTH_SHARE && postgres_record_of(call->row->record)->lists_ended_lock &&
+                         survey.is_held && survey.own == NULL && !is_in_queue(call);
+    if (survey.blocker == NULL && call->successor == NULL && !seems_blocked) {
         return go_to(call, STAGE_NONE);
     }
     if (!survey.is_held) {
@@ -237,6 +255,10 @@ static enum cc_status stage_follow(struct call *call) {
     if (call->txn->level != LEVEL_RC) {
         return txn_refuse(call->txn, REASON_WRITE_CONFLICT);
     }
+    if (!call->claim->follows && call->successor != call->end) { /* a write first asks for the old version again */
+        call->claim->follows = true;
+        return go_to(call, STAGE_CHECK);
+    }
     if (call->end != NULL) { /* a delete and an insert by one transaction leave no absent version */
         call->version = call->end;
         return call->end->absent ? go_to(call, STAGE_NONE) : CC_SKIP;
@@ -264,7 +286,8 @@ static enum table_mode strength_of(struct cc *cc, const struct txn *txn, enum ch
 static void grant(struct call *call) {
     const struct postgres_claim *claim = call->claim;
     const struct postgres_holder *before = survey_of(call, claim->stamp, UINT64_MAX).own;
-    enum table_mode strength = before != NULL && before->strength > claim->strength ? before->strength : claim->strength;
+    enum table_mode strength =
+        before != NULL && before->strength > claim->strength ? before->strength : claim->strength;
     if (call->only_locks && before != NULL && before->strength == strength) {
         return;
     }
@@ -275,23 +298,27 @@ static void grant(struct call *call) {
     }
 }
 
-/* The stamp of the version that the statement found. If the transaction has inserted a key that was deleted after its
- * snapshot, the statement finds the deleted row first. */
-static uint64_t stamp_found(struct cc *cc, struct txn *txn, const struct row *row) {
-    if (row->own != NULL && !postgres_txn_of(txn)->has_reinserted) {
-        return OWN_VERSION;
+const struct version *postgres_row_deleted_twin(struct cc *cc, struct txn *txn, const struct row *row) {
+    if (row->own == NULL || !postgres_txn_of(txn)->has_reinserted) {
+        return NULL;
     }
     struct row committed = {.record = row->record, .table = row->table, .key = row->key};
     const struct version *seen = snapshot_version(cc, txn, &committed);
-    struct statement statement = txn_statement(cc, txn);
-    bool is_found = row->own == NULL || (store_committed_above(row->record, seen) != NULL &&
-                                         statement_accepts(&statement, row->key, seen));
-    return is_found ? (uint64_t)seen->stamp : OWN_VERSION;
+    return !seen->absent && store_committed_above(row->record, seen) != NULL ? seen : NULL;
 }
 
-static __attribute__((noinline)) enum cc_status claim_in_stages(struct cc *cc, struct txn *txn, struct row *row,
-                                                                enum change change, enum patience patience,
-                                                                struct version **base) {
+/* The stamp of the version that the statement found. It finds a deleted twin before the transaction's own row. */
+static uint64_t stamp_found(struct cc *cc, struct txn *txn, struct row *row) {
+    if (row->own == NULL) {
+        return snapshot_version(cc, txn, row)->stamp;
+    }
+    const struct version *twin = postgres_row_deleted_twin(cc, txn, row);
+    struct statement statement = txn_statement(cc, txn);
+    return twin != NULL && statement_accepts(&statement, row->key, twin) ? (uint64_t)twin->stamp : OWN_VERSION;
+}
+
+static enum cc_status claim_in_stages(struct cc *cc, struct txn *txn, struct row *row, enum change change,
+                                      enum patience patience, struct version **base) {
     static enum cc_status (*const stages[])(struct call *) = {[STAGE_CHECK] = stage_check,
                                                               [STAGE_QUEUE] = stage_queue,
                                                               [STAGE_HOLDERS] = stage_holders,
@@ -301,6 +328,7 @@ static __attribute__((noinline)) enum cc_status claim_in_stages(struct cc *cc, s
         *claim = (struct postgres_claim){.stage = STAGE_CHECK,
                                          .strength = strength_of(cc, txn, change),
                                          .row = txn_row_number(txn, row),
+                                         .follows = change < PUT_UPDATE,
                                          .stamp = stamp_found(cc, txn, row)};
     }
     struct call call = {
@@ -323,7 +351,7 @@ static __attribute__((noinline)) enum cc_status claim_in_stages(struct cc *cc, s
 
 /* An insert ignores the snapshot. After a delete that the snapshot does not see, it breaks snapshot isolation, as it
  * does in the engine. */
-static __attribute__((noinline)) void claim_insert(struct cc *cc, struct txn *txn, const struct row *row) {
+static void claim_insert(struct cc *cc, struct txn *txn, const struct row *row) {
     struct postgres_holder *holder = hold(cc, txn, row, STRENGTH_UPDATE, OWN_VERSION);
     note_write(cc, holder, true);
     holder->written.inserted = true;
@@ -333,14 +361,13 @@ static __attribute__((noinline)) void claim_insert(struct cc *cc, struct txn *tx
     }
 }
 
+void postgres_row_update_free(struct cc *cc, struct txn *txn, const struct row *row) {
+    note_write(cc, add_holder(cc, txn, row, STRENGTH_NO_KEY, row->record->newest->stamp), false);
+}
+
 enum cc_status postgres_row_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base) {
     struct version *newest = *base = row->record->newest;
-    if (change == PUT_UPDATE && holders_of(row) == NULL && newest->stamp <= txn->snapshot.stamp &&
-        postgres_txn_of(txn)->claim.stage == STAGE_NONE) { /* the usual case, for speed */
-        note_write(cc, add_holder(cc, txn, row, STRENGTH_NO_KEY, newest->stamp), false);
-        return CC_OK;
-    }
     if (change == PUT_INSERT) {
         CHECK(newest->absent && (newest->stamp != 0 || newest == row->own));
         claim_insert(cc, txn, row);
@@ -353,7 +380,8 @@ enum cc_status postgres_row_check_unique(struct cc *cc, struct txn *txn, struct 
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     assign_xid(cc, txn);
     if (newest->stamp == 0 && row->own == NULL) {
-        postgres_txn_of(txn)->claim = (struct postgres_claim){.strength = STRENGTH_UPDATE, .row = txn_row_number(txn, row)};
+        postgres_txn_of(txn)->claim =
+            (struct postgres_claim){.strength = STRENGTH_UPDATE, .row = txn_row_number(txn, row)};
         return postgres_wait_for(cc, txn, updater_of(row), BLOCK);
     }
     *seen = newest;

@@ -153,34 +153,20 @@ static bool search(struct cc *cc, struct txn *txn) {
     return false;
 }
 
-static bool search_within_call(struct cc *cc, struct txn *txn) {
-    uint8_t state = txn->state;
-    txn->state = TXN_WAITING; /* searches follow only waiting transactions */
-    postgres_of(cc)->searcher = txn;
-    bool is_victim = search(cc, txn);
-    postgres_of(cc)->searcher = NULL;
-    txn->state = state;
-    return is_victim;
-}
-
 /* ---- Timers ---- */
+
+/* With detect = wait, the search runs after the other events of the instant. */
+static int64_t search_delay_ns(const struct postgres_options *options) {
+    return options->detect.choice == POSTGRES_DETECT_WAIT ? 0 : options->detect.integer[0];
+}
 
 enum cc_status postgres_wait_begin(struct cc *cc, struct txn *txn) {
     const struct postgres_options *options = cc->options;
-    const struct postgres_txn *own = postgres_txn_of(txn);
-    bool searches_now = options->detect.choice == POSTGRES_DETECT_WAIT;
-    int64_t search_ns = options->detect.integer[0], timeout_ns = options->lock_timeout_ns;
     txn->work.locks++;
-    if (searches_now && search_within_call(cc, txn)) {
-        return txn_refuse(txn, REASON_DEADLOCK);
-    }
-    if (own->queued == NULL && own->awaited == NULL) {
-        return CC_OK;
-    }
-    if (timeout_ns > 0 && (searches_now || timeout_ns < search_ns)) {
-        txn_timer(cc, txn, timeout_ns, TAG_TIMEOUT);
-    } else if (!searches_now) {
-        txn_timer(cc, txn, search_ns, TAG_SEARCH);
+    if (options->lock_timeout_ns > 0 && options->lock_timeout_ns < search_delay_ns(options)) {
+        txn_timer(cc, txn, options->lock_timeout_ns, TAG_TIMEOUT);
+    } else {
+        txn_timer(cc, txn, search_delay_ns(options), TAG_SEARCH);
     }
     return CC_WAIT;
 }
@@ -196,7 +182,7 @@ void postgres_wait_timer(struct cc *cc, struct txn *txn, int tag) {
     } else if (search(cc, txn)) {
         txn_doom(cc, txn, REASON_DEADLOCK);
     } else if (options->lock_timeout_ns > 0) {
-        txn_timer(cc, txn, options->lock_timeout_ns - options->detect.integer[0], TAG_TIMEOUT);
+        txn_timer(cc, txn, options->lock_timeout_ns - search_delay_ns(options), TAG_TIMEOUT);
     }
 }
 

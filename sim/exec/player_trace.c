@@ -100,6 +100,11 @@ static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row
     enum cc_status status = player->play->algorithm->read(cc, txn, row, intent, patience, seen);
     if (status == CC_OK) {
         push(player, txn, seen_as(player, txn, row, *seen));
+        const struct engine *engine = &player->world.engine;
+        const struct version *second = engine->second_row != NULL ? engine->second_row(cc, txn, row) : NULL;
+        if (second != NULL && intent == SEE) {
+            push(player, txn, seen_as(player, txn, row, second));
+        }
     }
     return status;
 }
