@@ -5,6 +5,8 @@
  *  - If a statement fails with busy, busy_snapshot, timeout or deadlock, the program rolls back and begins again after the
  *    restart delay. So does a program that gives up after nowait. A written schedule continues with its next step.
  *
+ * Unlike law 2 of cc.h, an engine may fail any statement, and SKIP LOCKED may wait for a lock on a table.
+ *
  * Every function is optional. sim/kit/statement.h describes the current statement. */
 #ifndef CCSIM_CC_ENGINE_H
 #define CCSIM_CC_ENGINE_H

@@ -140,6 +140,10 @@ static void savepoints_hide_no_read(void **state) {
             script_run(&script);
             bool both = script.committed_ns[1] >= 0 && script.committed_ns[2] >= 0;
             bool may_not = algorithm->level == LEVEL_SER && algorithm != cc_find("none") && !was_busy(&script);
+            if (algorithm == cc_find("innodb-ser")) {
+                assert_true(both); /* a savepoint before the first statement loses all locks: docs/engines/innodb.md */
+                may_not = false;
+            }
             if (both && may_not) {
                 print_error("%s lets both commit: %s\n", algorithm->name, text_string(&script.said));
             }

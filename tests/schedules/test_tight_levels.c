@@ -15,6 +15,8 @@
 static void dirty_reads_under_read_uncommitted_only(void **state) {
     (void)state;
     static const struct trial trials[] = {{"lock-ru", DIRTY_READ, "2 reads x=5; T2 commits; found G1a; found P1"},
+                                          {"innodb-ru", DIRTY_READ, "2 reads x=5; T2 commits; found G1a"},
+                                          {"sqlserver-ru", DIRTY_READ, "2 reads x=5; T2 commits; found G1a"},
                                           {"lock-rc", DIRTY_READ, "2 waits for T1; 2 reads x=0; no G1a"},
                                           {"mvcc-rc", DIRTY_READ, "2 reads x=0; T2 commits; no G1a"},
                                           {"lock-ru", DIRTY_WRITE, "2 waits for T1; no G0"}};
@@ -27,6 +29,11 @@ static void lost_updates_under_read_committed(void **state) {
         {"lock-ru", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
         {"lock-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
         {"mvcc-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
+        {"postgres-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4"},
+        {"innodb-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4"},
+        {"innodb-rr", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4"},
+        {"sqlserver-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4"},
+        {"sqlserver-rcsi", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4"},
         {"oracle-rc", LOST_UPDATE, "T1 commits; T2 commits; final x=11; found P4; found G-single"},
         {"version-column", LOST_UPDATE, "5 is aborted: validation; final x=11; no P4"},
         {"lock-rr", LOST_UPDATE, "final x=11; no P4; no G-single"},
@@ -54,6 +61,8 @@ static void write_skew_under_snapshots(void **state) {
         {"version-column", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item"},
         {"si", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item; no G-single"},
         {"si-fcw", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item; no G-single"},
+        {"postgres-rr", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B"},
+        {"sqlserver-snapshot", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B"},
         {"oracle-ser", WRITE_SKEW, "T1 commits; T2 commits; final x=0 y=0; found A5B; found G2-item; no G-single"},
         {"lock-rr", WRITE_SKEW, "4 is aborted: deadlock; T1 commits; final x=0 y=1; no A5B; no G2-item"},
         {"ssi", WRITE_SKEW, "6 is aborted: ssi_pivot; T1 commits; final x=0 y=1; no A5B"}};
@@ -64,6 +73,7 @@ static void phantoms_under_repeatable_read(void **state) {
     (void)state;
     static const struct trial trials[] = {
         {"lock-rr", PHANTOM_SCAN, "1 reads x=1; 4 reads x=1 z=5; found P3; found G2; no G2-item"},
+        {"sqlserver-rr", PHANTOM_SCAN, "4 reads x=1 z=5; found G2"},
         {"lock-rc", PHANTOM_SCAN, "4 reads x=1 z=5; found P3; found G2"},
         {"2pl", PHANTOM_SCAN, "2 waits for T1; 4 reads x=1; no P3; no G2"},
         {"si", PHANTOM_SCAN, "4 reads x=1; T1 commits; T2 commits; no G2"}};
@@ -84,8 +94,10 @@ static void a_reader_unmasks_snapshots(void **state) {
 /* And every level that an algorithm gives is among those that were shown: a new one needs its schedule here. */
 static void no_weak_algorithm_is_left_out(void **state) {
     (void)state;
-    static const char *const shown[] = {"lock-ru", "lock-rc", "mvcc-rc",   "version-column", "lock-rr",
-                                        "si",      "si-fcw",  "oracle-rc", "oracle-ser"};
+    static const char *const shown[] = {
+        "lock-ru",      "lock-rc",        "mvcc-rc",     "version-column",     "lock-rr",     "si",        "si-fcw",
+        "oracle-rc",    "oracle-ser",     "innodb-ru",   "sqlserver-ru",       "postgres-rc", "innodb-rc", "innodb-rr",
+        "sqlserver-rc", "sqlserver-rcsi", "postgres-rr", "sqlserver-snapshot", "sqlserver-rr"};
     for (size_t i = 0; i < cc_registry_count; i++) {
         bool found = cc_registry[i]->level == LEVEL_SER;
         for (size_t k = 0; k < sizeof shown / sizeof shown[0]; k++) {
