@@ -156,6 +156,12 @@ static bool narrow(struct innodb_scan *scan, const struct condition *condition) 
     return true;
 }
 
+/* A scan without bounds has either the widest range or the range of the loaded keys. */
+static bool has_id_range(const struct statement *statement, const struct table *table) {
+    int64_t last = table->rows > 0 ? table->first_key + table->rows - 1 : INT64_MAX - 1;
+    return statement->first > table->first_key || statement->last < last;
+}
+
 void innodb_index_open(struct cc *cc, struct txn *txn) {
     struct innodb *innodb = innodb_of(cc);
     struct table *table = txn->current.table;
@@ -163,9 +169,8 @@ void innodb_index_open(struct cc *cc, struct txn *txn) {
         innodb->indexes[table->index] = build_index(cc, table);
     }
     const struct statement *statement = &innodb_txn(txn)->statement;
-    bool has_id_range = statement->first != INT64_MIN || statement->last < INT64_MAX - 1;
     bool reads_dirty = innodb->level == INNODB_RU && txn->intent == SEE;
-    if (txn->current.plain || !statement->scan || has_id_range || reads_dirty) {
+    if (txn->current.plain || !statement->scan || has_id_range(statement, table) || reads_dirty) {
         return;
     }
     struct innodb_scan *scan = &innodb_txn(txn)->scan;
@@ -174,6 +179,10 @@ void innodb_index_open(struct cc *cc, struct txn *txn) {
     scan->uses_index = narrow(scan, &statement->condition);
     scan->uses_index |= narrow(scan, &statement->also);
     scan->from.value = scan->low;
+}
+
+static bool is_in_range(const struct statement *statement, int64_t key) {
+    return statement->first <= key && key <= statement->last;
 }
 
 static void add_match(struct cc *cc, struct innodb_scan *scan, int64_t key, bool skipped) {
@@ -185,7 +194,8 @@ static void add_match(struct cc *cc, struct innodb_scan *scan, int64_t key, bool
 
 static void add_if_matching(struct cc *cc, struct txn *txn, const struct entry *entry) {
     struct innodb_txn *own = innodb_txn(txn);
-    if (statement_accepts(&own->statement, entry->position.key, &(struct version){.value = entry->position.value})) {
+    if (is_in_range(&own->statement, entry->position.key) &&
+        statement_accepts(&own->statement, entry->position.key, &(struct version){.value = entry->position.value})) {
         add_match(cc, &own->scan, entry->position.key, false);
         own->scan.is_over = ++own->scan.match_count == own->statement.limit;
     }
@@ -207,7 +217,7 @@ static void visit_in_snapshot(struct cc *cc, struct txn *txn, struct innodb_inde
         return;
     }
     struct row *row = txn_row(txn, cc->store, index->table, entry->position.key);
-    if (row->mark == txn->statement) {
+    if (row->mark == txn->statement || !is_in_range(&own->statement, row->key)) {
         txn->work.hops++;
         return;
     }
@@ -267,9 +277,9 @@ enum cc_status innodb_index_next_row(struct cc *cc, struct txn *txn, int64_t *ke
         } else {
             visit_in_snapshot(cc, txn, index, entry);
         }
-        if (status == CC_SKIP) {
+        if (status == CC_SKIP && is_in_range(&innodb_txn(txn)->statement, entry->position.key)) {
             add_match(cc, scan, entry->position.key, true);
-        } else if (status != CC_OK) {
+        } else if (status != CC_OK && status != CC_SKIP) {
             return status;
         }
         scan->from.key += !scan->is_over;

@@ -24,6 +24,7 @@ void innodb_locks_stop(struct innodb_locks *locks) {
     pool_free(&locks->structs);
     pool_free(&locks->waiters);
     vector_free(&locks->suspects);
+    vector_free(&locks->stack);
 }
 
 /* ---- Lists ---- */
@@ -86,8 +87,27 @@ static inline uint64_t find_struct(struct cc *cc, struct innodb_owner *owner, ui
     return order;
 }
 
+/* For speed, a lock that is alone on its record gets its struct only when a queue's order or a weight depends on it. */
+static void assign_structs(struct cc *cc, struct txn *txn) {
+    struct innodb_owner *owner = innodb_owner(txn);
+    struct innodb_locks *locks = locks_of(cc);
+    for (struct innodb_lock *lock = owner->held; owner->deferred > 0; owner->deferred--, lock = lock->held_next) {
+        vector_push(&locks->stack, lock);
+    }
+    while (locks->stack.count > 0) {
+        struct innodb_lock *lock = locks->stack.items[--locks->stack.count];
+        uint64_t order = find_struct(cc, owner, struct_tag(cc, &lock->place, lock->type), lock->order);
+        owner->struct_count += order == lock->order;
+        lock->order = order;
+    }
+}
+
 /* Returns the order of a lock that is granted without a wait. A record with waiters always needs a new struct. */
 static inline uint64_t join_struct(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
+    assign_structs(cc, txn);
+    if (place->head->granted != NULL) {
+        assign_structs(cc, place->head->granted->owner);
+    }
     uint64_t fresh = ++locks_of(cc)->order;
     uint64_t found = find_struct(cc, innodb_owner(txn), struct_tag(cc, place, type), fresh);
     uint64_t order = place->head->waiters != NULL ? fresh : found;
@@ -179,13 +199,21 @@ static inline void hold(struct innodb_lock *lock) {
     owner->held = lock;
 }
 
-static void grant(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
+static inline void add_lock(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type,
+                            uint64_t order) {
     struct innodb_lock *lock = pool_get(&locks_of(cc)->locks);
     lock->owner = txn;
-    lock->place = *place;
+    lock->place.head = place->head; /* field by field: a wide load right after narrow stores stalls */
+    lock->place.table = place->table;
+    lock->place.key = place->key;
+    lock->place.secondary = place->secondary;
     lock->type = type;
-    lock->order = join_struct(cc, txn, place, type);
+    lock->order = order;
     hold(lock);
+}
+
+static void grant(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
+    add_lock(cc, txn, place, type, join_struct(cc, txn, place, type));
 }
 
 static struct innodb_lock new_request(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
@@ -216,23 +244,25 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
     if (writer != 0 && writer != txn->id) {
         make_explicit(cc, place, writer);
     }
-    bool is_blocked = false;
-    if (place->head->granted != NULL) {
-        unsigned types = held_types(txn, place->head), mode = type & INNODB_X;
-        if (type == (mode | INNODB_NEXT_KEY) && covers(types, mode | INNODB_RECORD)) {
-            type = mode | INNODB_GAP;
-        }
-        if (covers(types, type)) {
-            return INNODB_HELD;
-        }
-        if ((type & INNODB_RECORD) != 0) {
-            cc->lock_upgrades += covers(types, INNODB_S | INNODB_RECORD);
-            is_blocked = innodb_lock_is_blocked(cc, txn, place, type);
-        }
+    if (place->head->granted == NULL) {
+        txn->work.locks++;
+        innodb_owner(txn)->deferred++;
+        add_lock(cc, txn, place, type, ++locks_of(cc)->order);
+        return INNODB_GRANTED;
+    }
+    unsigned types = held_types(txn, place->head), mode = type & INNODB_X;
+    if (type == (mode | INNODB_NEXT_KEY) && covers(types, mode | INNODB_RECORD)) {
+        type = mode | INNODB_GAP;
+    }
+    if (covers(types, type)) {
+        return INNODB_HELD;
     }
     txn->work.locks++;
-    if (is_blocked) {
-        return INNODB_BLOCKED;
+    if ((type & INNODB_RECORD) != 0) {
+        cc->lock_upgrades += covers(types, INNODB_S | INNODB_RECORD);
+        if (innodb_lock_is_blocked(cc, txn, place, type)) {
+            return INNODB_BLOCKED;
+        }
     }
     grant(cc, txn, place, type);
     return INNODB_GRANTED;
@@ -240,6 +270,8 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
 
 void innodb_lock_enqueue(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
     struct innodb_locks *locks = locks_of(cc);
+    assign_structs(cc, txn);
+    assign_structs(cc, place->head->granted->owner);
     if (place->head->waiters == NULL) {
         place->head->waiters = pool_get(&locks->waiters);
         *place->head->waiters = (struct innodb_waiters){0};
@@ -330,7 +362,7 @@ void innodb_lock_cancel(struct cc *cc, struct txn *txn) {
     }
 }
 
-void innodb_lock_release(struct cc *cc, struct innodb_lock *lock) {
+static inline void release(struct cc *cc, struct innodb_lock *lock) {
     struct innodb_head *head = lock->place.head;
     list_remove(&head->granted, lock);
     *lock->held_link = lock->held_next;
@@ -343,11 +375,16 @@ void innodb_lock_release(struct cc *cc, struct innodb_lock *lock) {
     }
 }
 
+void innodb_lock_release(struct cc *cc, struct innodb_lock *lock) {
+    assign_structs(cc, lock->owner); /* a struct outlives its locks */
+    release(cc, lock);
+}
+
 void innodb_lock_release_all(struct cc *cc, struct txn *txn) {
     struct innodb_owner *owner = innodb_owner(txn);
     CHECK(owner->request == NULL);
     while (owner->held != NULL) {
-        innodb_lock_release(cc, owner->held);
+        release(cc, owner->held);
     }
     for (struct innodb_struct *next, *node = owner->structs; node != NULL; node = next) {
         next = node->next;

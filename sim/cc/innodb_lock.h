@@ -70,6 +70,7 @@ struct innodb_owner {
     struct innodb_struct *structs; /* root of a search tree */
     uint64_t tables[2];            /* IS and IX locks: a bit for each table */
     uint32_t struct_count;
+    uint32_t deferred; /* this many of its newest locks have no struct yet; 0 while it waits */
     bool timed_out;
 };
 
@@ -77,7 +78,8 @@ struct innodb_owner {
 struct innodb_locks {
     struct pool locks, structs, waiters;
     uint64_t order;
-    size_t contended;          /* records with waiters */
+    VECTOR(struct innodb_lock *) stack; /* scratch */
+    size_t contended;                   /* records with waiters */
     VECTOR(uint64_t) suspects; /* ids of waiting transactions that have become the first blocker of a request */
 };
 
