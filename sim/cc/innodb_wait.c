@@ -109,8 +109,11 @@ enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_p
 }
 
 enum cc_status innodb_wait_to_change(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned kind) {
-    txn->work.locks++;
-    bool is_blocked = innodb_lock_is_blocked(cc, txn, place, INNODB_X | kind);
+    /* A change that overtakes waiters needs an explicit lock. An implicit lock would not keep them waiting. */
+    bool is_wanted = kind == INNODB_RECORD && place->head->waiters != NULL && place->head->waiters->requests != NULL;
+    bool is_blocked = is_wanted ? innodb_lock_try(cc, txn, place, INNODB_X | kind, 0) == INNODB_BLOCKED
+                                : innodb_lock_is_blocked(cc, txn, place, INNODB_X | kind);
+    txn->work.locks += !is_wanted;
     return is_blocked ? innodb_wait(cc, txn, place, INNODB_X | kind, BLOCK) : CC_OK;
 }
 

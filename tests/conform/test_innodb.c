@@ -22,7 +22,8 @@ static void without_detection_a_deadlock_lasts_until_the_timeout(void **state) {
     struct script script;
     script_open(&script, "innodb-rr", "deadlock_detect=no lock_timeout=20ms",
                 "w1(x,1) w2(y,1) w1(y,2) w2(x,2) c1 c2 +50");
-assert_string_equal(script_run(&script), "w1(x,1)=0 w2(y,1)=0 w1(y,2)?2 w2(x,2)?1 w1(y,2)!#timeout c1 w2(x,2)!=1 c2");
+    assert_string_equal(script_run(&script),
+                        "w1(x,1)=0 w2(y,1)=0 w1(y,2)?2 w2(x,2)?1 w1(y,2)!#timeout c1 w2(x,2)!=1 c2");
     assert_int_equal(script.committed_ns[1], 22000000); /* T1 began to wait at 2 ms */
     script_close(&script);
 }
@@ -46,6 +47,10 @@ static void mysql_serves_upgrades_first(void **state) {
     (void)state;
     script_expect("innodb-rr", "flavour=mysql", "s1(x) s3(x) w2(x,2) w1(x,1) c3 c1 c2",
                   "s1(x)=0 s3(x)=0 w2(x,2)?1,3 w1(x,1)?3 c3 w1(x,1)!=0 c1 w2(x,2)!=1 c2");
+    /* T3 reuses a deleted record ahead of two waiters. T5 must still wait when T4 has left the queue. */
+    script_expect("innodb-rr", "flavour=mysql lock_timeout=10ms",
+                  "r1(x) d2(y) c2 s3(y) u4(y) +4 s5(y) i3(y,7) +5 a3 c5 c4 c1",
+                  "r1(x)=0 d2(y)=0 c2 s3(y)=- u4(y)?3 s5(y)?4 i3(y,7)=0 u4(y)!#timeout a3 s5(y)!=- c5 c4 c1");
 }
 
 static void mysql_prefers_the_waiter_that_blocks_most(void **state) {
