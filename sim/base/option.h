@@ -63,7 +63,7 @@ union option_any {
 };
 
 enum option_flag {
-    OPTION_MAY_BE_UNLIMITED = 1, /* an OPTION_COUNT accepts `unlimited` */
+    OPTION_MAY_BE_UNLIMITED = 1, /* a count or a duration accepts `unlimited` */
     OPTION_REQUIRED = 2,         /* no default: `fallback` is an example for the documentation */
     OPTION_MAY_BE_NEVER = 8,     /* an OPTION_COUNT accepts `never`, stored as OPTION_UNLIMITED */
     OPTION_MAY_BE_AUTO = 16,     /* an OPTION_DURATION accepts `auto`, stored as OPTION_AUTO */

@@ -107,6 +107,7 @@ void report_measure(struct world *world) {
 
 void report_close(struct world *world) {
     struct run_result *result = world->result;
+    result->promise_waived = world->cc.promise_waived;
     if (world->certifier == NULL) {
         return;
     }

@@ -104,6 +104,7 @@ struct run_result {
     uint64_t levels_broken;    /* commits that violated some transaction's isolation level */
     uint64_t false_positives;  /* attempts aborted by ssi or ssn that would have closed no cycle */
     uint64_t unrecoverable;    /* commits that had read from a transaction that was still running */
+    bool promise_waived;       /* the run used a rule by which the real engine breaks its promise */
     bool promise_broken;       /* at any time, warm-up included */
     struct text witness;       /* of the first broken promise; if there is none, of the first anomaly */
     bool audit_promised;       /* the algorithm promises that the audit passes */

@@ -91,7 +91,8 @@ static const struct option restart_rows[] = {
     {"delay", OPTION_CALL, AT(delay), "0", 0, 0, delay_choices, 0,
      "time that an aborted transaction waits before it restarts: a duration, adaptive or backoff. "
      "adaptive: exponential, with the mean response time so far as its mean (10ms until the first "
-     "commit). It is the default for algorithms that would abort an immediate restart again. "
+     "commit). Under SQLite the mean is at least the age of the transaction, up to 1s. "
+     "It is the default for algorithms that would abort an immediate restart again. "
      "backoff(base, factor, cap): uniform up to min(cap, base * factor^n) after n earlier restarts"},
     {"max_attempts", OPTION_COUNT, AT(max_attempts), "unlimited", 1, 1e9, NULL, OPTION_MAY_BE_UNLIMITED,
      "number of attempts after which a transaction gives up"},

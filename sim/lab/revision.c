@@ -68,15 +68,18 @@ static bool certifies_rejected_rows(const struct run_spec *spec) {
     return spec->certify && (may_find_no_row(spec) || (shows_dirty && scans_inserts(spec)));
 }
 
+/* Only a dirty read can return the same outdated version five times. */
+static bool rereads_dirty_seats(const struct run_spec *spec) {
+    bool reads_dirty = (spec->algorithm->flags & CC_SHOWS_DIRTY) != 0 || spec->algorithm->level == LEVEL_RU;
+    return reads_dirty && strcmp(spec->workload->name, "seats") == 0 && workload_has(spec, "booking", "version");
+}
+
 /* Each correction names the runs that it can change. docs/MODEL.md describes them. */
 static const struct correction corrections[] = {
-    {"scan_marks", 1, marks_whole_tables},
-    {"cpu_detect", 1, pays_for_detection},
-    {"cpu_hop", 1, pays_for_hops_of_claims},
-    {"cpu_validate", 1, pays_for_validating_absent_rows},
-    {"no_row", 1, may_find_no_row},
-    {"scan_edges", 1, certifies_rejected_rows},
-    {0},
+    {"scan_marks", 1, marks_whole_tables},   {"cpu_detect", 1, pays_for_detection},
+    {"cpu_hop", 1, pays_for_hops_of_claims}, {"cpu_validate", 1, pays_for_validating_absent_rows},
+    {"no_row", 1, may_find_no_row},          {"scan_edges", 1, certifies_rejected_rows},
+    {"rereads", 1, rereads_dirty_seats},     {0},
 };
 
 const struct revisions revisions_now = {.kernel = 0, .corrections = corrections};

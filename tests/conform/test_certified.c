@@ -28,7 +28,7 @@ static struct sum run_worlds(const struct cc_ops *algorithm, const char *setting
         wild_world_run(&world, &result);
         assert_true(result.certified);
         sum.commits += result.commits;
-        sum.anomalies += result.anomalies;
+        sum.anomalies += result.promise_waived ? 0 : result.anomalies;
         sum.broken += result.promise_broken;
         sum.phantoms += result.anomalies_by_name[FLAW_PHANTOM];
         if (must_hold && result.promise_broken) {

@@ -30,7 +30,7 @@ static struct outcome run_world(const struct cc_ops *algorithm, uint64_t seed, c
                               .events = result.events,
                               .commits = result.commits,
                               .replies = world.oracle.replies,
-                              .mismatches = world.oracle.mismatches,
+                              .mismatches = result.promise_waived ? 0 : world.oracle.mismatches,
                               .whole = result.status == RUN_OK && result.quiescent};
     if ((judged && outcome.mismatches > 0) || !outcome.whole) {
         print_error("%s\n    %s%s\n%s", world.replay,

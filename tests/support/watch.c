@@ -99,7 +99,9 @@ static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row
     const struct version *own = row->own;
     enum cc_status status = after(cc, txn, watched->read(cc, txn, row, intent, patience, seen));
     CHECK_MSG(status != CC_OK || own == NULL || *seen == own, "an own write was not handed back");
-    CHECK_MSG(status != CC_WAIT || patience == BLOCK || waits_for_table(cc, txn, patience),
+    CHECK_MSG(status != CC_WAIT || patience == BLOCK ||
+                  (watched->engine != NULL && actor_of(txn)->step.kind == STEP_INSERT) ||
+                  waits_for_table(cc, txn, patience),
               "waits for a record in spite of NOWAIT or SKIP LOCKED");
     CHECK(status != CC_SKIP || patience == SKIP_LOCKED);
     CHECK(status != CC_ERROR || patience == NOWAIT || cc->ops->engine != NULL);

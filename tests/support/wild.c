@@ -204,7 +204,7 @@ static enum oracle_kind kind_of(const struct cc_ops *algorithm, const void *opti
         return ORACLE_OFF;
     }
     if (algorithm->level == LEVEL_SI || strcmp(algorithm->name, "ssi") == 0 || strcmp(algorithm->name, "ssn") == 0 ||
-        strcmp(algorithm->name, "sqlite-wal") == 0) {
+        strcmp(algorithm->name, "sqlite-wal") == 0 || strcmp(algorithm->name, "postgres-ser") == 0) {
         return ORACLE_SNAPSHOT;
     }
     if (strcmp(algorithm->name, "mvcc-rc") == 0) {
@@ -238,6 +238,10 @@ void wild_world_draw(struct wild_world *world, const struct cc_ops *algorithm, u
         deferred
             ? ORACLE_OFF
             : kind_of(algorithm, world->drawn.algorithm_options); /* `committed` comes after the commit point then */
+    if (algorithm->engine != NULL && algorithm->engine->update_index != NULL &&
+        ((struct wild_options *)world->drawn.workload_options)->index) {
+        world->kind = ORACLE_OFF; /* the oracle scans in key order; test_certified.c judges these worlds */
+    }
     snprintf(world->replay, sizeof world->replay, "CCSIM_WORLD=%" PRIu64 " ccsim_tests -v wild (%s, %s)", seed,
              algorithm->name, settings != NULL ? settings : "random options");
     world->spec.replay = world->replay;
