@@ -100,13 +100,8 @@ static inline enum cc_status use_table(struct cc *cc, struct txn *txn, struct ta
 }
 
 /* READ COMMITTED takes its snapshot after a wait for the table. The other levels take theirs before the wait. */
-static enum cc_status postgres_statement(struct cc *cc, struct txn *txn, enum intent intent) {
-    static const enum table_mode modes[] = {
-        [SEE] = TABLE_AS, [SEE_SHARE] = TABLE_RS, [SEE_UPDATE] = TABLE_RS, [SEE_WRITE] = TABLE_RX};
-    enum cc_status status = use_table(cc, txn, txn->current.table, modes[intent]);
-    if (txn->current.plain && txn->snapshot.stamp != 0 && txn->state != TXN_WAITING) { /* nothing else is due */
-        return status;
-    }
+static __attribute__((noinline)) enum cc_status begin_statement(struct cc *cc, struct txn *txn, enum table_mode mode) {
+    enum cc_status status = use_table(cc, txn, txn->current.table, mode);
     if (status == CC_OK && !txn->current.plain) {
         struct table *source = txn_statement(cc, txn).source_table;
         status = source != NULL ? use_table(cc, txn, source, TABLE_AS) : CC_OK;
@@ -118,6 +113,20 @@ static enum cc_status postgres_statement(struct cc *cc, struct txn *txn, enum in
         postgres_ssi_snapshot(ssi_of(cc), txn);
     }
     return status == CC_OK && is_serializable(txn) ? postgres_ssi_statement(ssi_of(cc), txn) : status;
+}
+
+/* A plain statement on a table that is locked already needs at most a snapshot. */
+static enum cc_status postgres_statement(struct cc *cc, struct txn *txn, enum intent intent) {
+    static const enum table_mode modes[] = {
+        [SEE] = TABLE_AS, [SEE_SHARE] = TABLE_RS, [SEE_UPDATE] = TABLE_RS, [SEE_WRITE] = TABLE_RX};
+    bool is_locked = postgres_txn_of(txn)->tables[modes[intent]] >> txn->current.table->index & 1;
+    if (!is_locked || !txn->current.plain || txn->state == TXN_WAITING) {
+        return begin_statement(cc, txn, modes[intent]);
+    }
+    if (txn->level == LEVEL_RC) {
+        snapshot_open(cc, txn);
+    }
+    return CC_OK;
 }
 
 static enum cc_status postgres_next_row(struct cc *cc, struct txn *txn, int64_t *key) {
@@ -139,21 +148,31 @@ static enum cc_status read_for_insert(struct cc *cc, struct txn *txn, struct row
     return status;
 }
 
-static enum cc_status postgres_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
-                                    enum patience patience, struct version **seen) {
-    (void)patience;
-    if (intent == SEE_WRITE && !txn->current.plain && txn_statement(cc, txn).kind == STATEMENT_INSERT) {
+static __attribute__((noinline)) enum cc_status read_any(struct cc *cc, struct txn *txn, struct row *row,
+                                                         enum intent intent, struct version **seen) {
+    if (intent == SEE_WRITE && txn_statement(cc, txn).kind == STATEMENT_INSERT) {
         return read_for_insert(cc, txn, row, seen);
     }
     *seen = snapshot_version(cc, txn, row);
     postgres_heap_visit(cc, txn, row, *seen);
-    if (intent == SEE_WRITE && txn->current.plain && postgres_row_is_free(row, *seen) &&
-        (!is_serializable(txn) || postgres_ssi_try_update(ssi_of(cc), txn, row))) {
-        postgres_row_update_free(cc, txn, row);
-        row->claimed = CLAIMED;
-        return CC_OK;
-    }
+    txn->work.hops += postgres_txn_of(txn)->scan_hops;
+    postgres_txn_of(txn)->scan_hops = 0;
     return is_serializable(txn) ? postgres_ssi_read(ssi_of(cc), txn, row, *seen) : CC_OK;
+}
+
+static enum cc_status postgres_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
+                                    enum patience patience, struct version **seen) {
+    (void)patience;
+    struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
+    if (intent != SEE_WRITE || !txn->current.plain || !postgres_row_is_free(txn, row, newest) ||
+        (is_serializable(txn) && !postgres_ssi_try_update(ssi_of(cc), txn, row))) {
+        return read_any(cc, txn, row, intent, seen);
+    }
+    *seen = newest;
+    row->claimed = CLAIMED;
+    postgres_heap_visit(cc, txn, row, newest);
+    postgres_row_update_free(cc, txn, row);
+    return CC_OK;
 }
 
 static enum cc_status postgres_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -211,6 +230,10 @@ static void end(struct cc *cc, struct txn *txn, bool committed) {
 }
 
 static void postgres_commit(struct cc *cc, struct txn *txn) {
+    for (uint32_t i = 0; i < txn->writes.count; i++) { /* the written rows may have left the cache */
+        __builtin_prefetch(txn->rows.items[txn->writes.items[i].row].record, 1);
+        __builtin_prefetch(version_tail(txn->writes.items[i].version), 1);
+    }
     txn_publish(txn, cc->store, false);
     postgres_heap_commit(cc, txn);
     end(cc, txn, true);

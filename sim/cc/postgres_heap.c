@@ -185,17 +185,6 @@ void postgres_heap_end(struct cc *cc, struct txn *txn) {
     postgres_heap_end_statement(cc, txn);
 }
 
-void postgres_heap_visit(struct cc *cc, struct txn *txn, const struct row *row, const struct version *seen) {
-    struct postgres_record *record = postgres_record_of(row->record);
-    uint32_t kept = store_bloat(cc->store, row->record, seen);
-    if (record->unpruned > kept) {
-        txn->work.hops += record->unpruned - kept;
-        record->unpruned = kept;
-    }
-    txn->work.hops += postgres_txn_of(txn)->scan_hops;
-    postgres_txn_of(txn)->scan_hops = 0;
-}
-
 /* ---- Scans ---- */
 
 static bool uses_index(const struct table *table, const struct condition *condition) {

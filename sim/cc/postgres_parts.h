@@ -42,9 +42,10 @@ struct postgres_requests {
 struct postgres_queue {
     struct postgres_requests granted, waiting;
     struct table *table;
-    struct record *record;       /* NULL: this is the queue of the table */
+    struct record *record; /* NULL: this is the queue of the table */
+    struct postgres_queue **bucket;
     uint64_t stamp;              /* of the version that the queue belongs to */
-    struct postgres_queue *next; /* of the same record */
+    struct postgres_queue *next; /* in the same bucket */
 };
 
 /* The tail of a committed version. */
@@ -67,10 +68,10 @@ struct postgres_holder {
     enum table_mode strength;
 };
 
+/* With the store's own fields, a record fills half a cache line. */
 struct postgres_record {
     struct postgres_holder *holders; /* newest first */
-    struct postgres_queue *queues;
-    uint32_t unpruned;     /* old versions that the last visitor left in the page */
+    uint32_t unpruned;               /* old versions that the last visitor left in the page */
     bool lists_ended_lock; /* an exclusive lock has ended, but stays in the list of holders until the next grant */
 };
 
@@ -104,7 +105,8 @@ struct postgres_txn {
     struct txn *next_writer, *previous_writer;
     struct postgres_page *page; /* the rows that a scan in physical order visits next, or NULL */
     int64_t scanned_to;         /* the scan has passed the dead entries below this key */
-    uint32_t scan_statement, scan_hops;
+    uint32_t scan_statement;
+    uint32_t scan_hops; /* dead entries before the scan's next row; its read pays for them */
 };
 
 /* The dead entries of a table that only VACUUM removes. They count as evenly spread over the keys low .. high. */
@@ -112,6 +114,8 @@ struct postgres_dead {
     int64_t count, low, high;
     int64_t head; /* the search for the table's first row starts at this key */
 };
+
+enum { POSTGRES_BUCKETS = 1021 };
 
 struct postgres {
     struct postgres_ssi *ssi; /* NULL below postgres-ser */
@@ -124,6 +128,7 @@ struct postgres {
     int64_t vacuum_round; /* number of the period in which autovacuum last checked the tables */
     struct postgres_dead dead[STORE_TABLES_MAX];
     struct postgres_queue tables[STORE_TABLES_MAX];
+    struct postgres_queue *buckets[POSTGRES_BUCKETS]; /* the queues of versions, hashed by key */
 };
 
 static inline struct postgres *postgres_of(const struct cc *cc) { return cc->state; }
@@ -167,8 +172,8 @@ void postgres_wait_edges(struct cc *cc, const struct txn *waiting, struct txn_li
 /* ---- Row locks: postgres_row.c ---- */
 
 /* The usual case, for speed: the row is unlocked, and the snapshot sees its newest version. */
-static inline bool postgres_row_is_free(const struct row *row, const struct version *seen) {
-    return seen == row->record->newest && !seen->absent && postgres_record_of(row->record)->holders == NULL;
+static inline bool postgres_row_is_free(const struct txn *txn, const struct row *row, const struct version *newest) {
+    return postgres_record_of(row->record)->holders == NULL && newest->stamp <= txn->snapshot.stamp && !newest->absent;
 }
 void postgres_row_update_free(struct cc *cc, struct txn *txn, const struct row *row);
 /* The read of an insert: waits for a running writer of the key, and ignores the snapshot. */
@@ -187,8 +192,15 @@ void postgres_heap_start(struct cc *cc);
 void postgres_heap_stop(struct cc *cc);
 /* Keeps the versions that are superseded from now on until the transaction ends. */
 void postgres_heap_hold(struct cc *cc, struct txn *txn);
-/* Charges a read for the dead versions and entries that it passes. */
-void postgres_heap_visit(struct cc *cc, struct txn *txn, const struct row *row, const struct version *seen);
+/* Charges a lookup for the versions that fell behind the horizon since the row's last visit. */
+static inline void postgres_heap_visit(struct cc *cc, struct txn *txn, const struct row *row,
+                                       const struct version *seen) {
+    struct postgres_record *record = postgres_record_of(row->record);
+    uint32_t kept = store_bloat(cc->store, row->record, seen);
+    uint32_t pruned = record->unpruned > kept ? record->unpruned - kept : 0;
+    txn->work.hops += pruned;
+    record->unpruned -= pruned;
+}
 /* For engine.next_row. */
 void postgres_heap_next_row(struct cc *cc, struct txn *txn, int64_t *key);
 /* Call after txn_publish, before the row locks are released. */

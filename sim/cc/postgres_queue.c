@@ -123,19 +123,19 @@ void postgres_queue_grant(struct cc *cc, struct postgres_queue *queue) {
     }
 }
 
-static struct postgres_queue **find_queue(struct record *record, uint64_t stamp) {
-    struct postgres_queue **link = &postgres_record_of(record)->queues;
-    while (*link != NULL && (*link)->stamp != stamp) {
+static struct postgres_queue **find_queue(struct postgres_queue **link, const struct record *record, uint64_t stamp) {
+    while (*link != NULL && ((*link)->record != record || (*link)->stamp != stamp)) {
         link = &(*link)->next;
     }
     return link;
 }
 
 struct postgres_queue *postgres_queue_of(struct cc *cc, const struct row *row, uint64_t stamp) {
-    struct postgres_queue **link = find_queue(row->record, stamp);
+    struct postgres_queue **bucket = &postgres_of(cc)->buckets[(uint64_t)row->key % POSTGRES_BUCKETS];
+    struct postgres_queue **link = find_queue(bucket, row->record, stamp);
     if (*link == NULL) {
         *link = pool_get(&postgres_of(cc)->queues);
-        **link = (struct postgres_queue){.table = row->table, .record = row->record, .stamp = stamp};
+        **link = (struct postgres_queue){.table = row->table, .record = row->record, .bucket = bucket, .stamp = stamp};
     }
     return *link;
 }
@@ -151,7 +151,7 @@ void postgres_queue_release(struct cc *cc, struct txn *txn) {
     if (queue->waiting.first != NULL) {
         postgres_queue_grant(cc, queue);
     } else if (queue->record != NULL && queue->granted.first == NULL) {
-        *find_queue(queue->record, queue->stamp) = queue->next;
+        *find_queue(queue->bucket, queue->record, queue->stamp) = queue->next;
         pool_put(&postgres_of(cc)->queues, queue);
     }
 }
