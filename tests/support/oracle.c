@@ -12,6 +12,7 @@
 struct view {
     struct oracle_state state;
     bool written[ORACLE_KEYS], locked[ORACLE_KEYS];
+    bool inserted[ORACLE_KEYS]; /* the first write was an engine's insert, which ignores the snapshot */
 };
 
 void oracle_init(struct oracle *oracle, enum oracle_kind kind, int64_t first_key) {
@@ -40,10 +41,18 @@ void oracle_begin(struct oracle *oracle, struct oracle_attempt *attempt) { attem
 void oracle_ask(const struct oracle *oracle, struct oracle_attempt *attempt, const struct step *step) {
     CHECK(attempt->count < ORACLE_STATEMENTS_MAX);
     attempt->statements[attempt->count++] = (struct oracle_statement){.step = *step, .commits_asked = oracle->commits};
+    if (oracle->sees_new_keys && step->locking == LOCKING_SHARE && step->extra != NULL && step->extra->weak_lock) {
+        attempt->statements[attempt->count - 1].step.locking = LOCKING_NONE; /* FOR KEY SHARE allows updates */
+    }
     if (!attempt->asked && step->kind <= STEP_INSERT) {
         attempt->asked = true;
         attempt->commits_asked = oracle->commits;
     }
+}
+
+static int by_key(const void *a, const void *b) {
+    int64_t first = ((const struct reply_row *)a)->key, second = ((const struct reply_row *)b)->key;
+    return first < second ? -1 : first > second;
 }
 
 void oracle_answer(const struct oracle *oracle, struct oracle_attempt *attempt, const struct reply *reply) {
@@ -62,6 +71,10 @@ void oracle_answer(const struct oracle *oracle, struct oracle_attempt *attempt, 
     statement->count = reply->count;
     if (reply->count > 0) {
         memcpy(statement->rows, reply->rows, (size_t)reply->count * sizeof *statement->rows);
+        /* PostgreSQL returns the rows of a whole table in physical order. */
+        if (oracle->sees_new_keys) {
+            qsort(statement->rows, (size_t)reply->count, sizeof *statement->rows, by_key);
+        }
     }
 }
 
@@ -112,6 +125,11 @@ static bool insert_fits(const struct oracle *oracle, const struct oracle_stateme
         }
         return present;
     }
+    size_t at = cell_of(oracle, statement->step.first);
+    for (uint64_t n = statement->commits_asked; oracle->sees_new_keys && n <= statement->commits_answered; n++) {
+        const struct oracle_state *then = n == oracle->commits ? &oracle->now : &oracle->states.items[n];
+        present = present && (view->written[at] || then->cells[at].present);
+    }
     return !present && statement->count == 1 && statement->rows[0].key == statement->step.first &&
            statement->rows[0].value == 0;
 }
@@ -135,6 +153,7 @@ static void apply(const struct oracle *oracle, const struct oracle_statement *st
             view->locked[at] = view->locked[at] || step->locking != LOCKING_NONE;
             continue;
         }
+        view->inserted[at] |= oracle->sees_new_keys && step->kind == STEP_INSERT && !view->written[at];
         view->written[at] = true;
         cell->value =
             step->value == VALUE_ADD && step->kind != STEP_INSERT ? cell->value + step->operand : step->operand;
@@ -286,7 +305,8 @@ static void say_mismatch(struct oracle *oracle, const struct oracle_attempt *att
 /* Was anything it wrote or locked changed after state `number`? */
 static bool was_overtaken(const struct oracle *oracle, const struct view *view, uint64_t number) {
     for (size_t i = 0; i < ORACLE_KEYS; i++) {
-        if ((view->written[i] || view->locked[i]) && oracle->changed[i] > number) {
+        bool is_new_row = view->inserted[i] && !oracle->now.cells[i].present;
+        if ((view->written[i] || view->locked[i]) && !is_new_row && oracle->changed[i] > number) {
             return true;
         }
     }

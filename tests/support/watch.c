@@ -114,7 +114,9 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
     enum cc_status status = after(cc, txn, watched->claim(cc, txn, row, change, patience, base));
     CHECK_MSG(status != CC_WAIT || patience == BLOCK || waits_for_table(cc, txn, patience) || change == PUT_INSERT,
               "waits for a record in spite of NOWAIT");
-    CHECK(status != CC_SKIP || patience == SKIP_LOCKED || (watched->flags & CC_SKIPS_OBSOLETE) != 0);
+    /* postgres-rc skips a row that was deleted and inserted again. */
+    CHECK(status != CC_SKIP || patience == SKIP_LOCKED || (watched->flags & CC_SKIPS_OBSOLETE) != 0 ||
+          (watched->engine != NULL && txn->level == LEVEL_RC));
     CHECK(status != CC_ERROR || patience == NOWAIT || cc->ops->engine != NULL);
     return status;
 }
