@@ -14,7 +14,7 @@
 #include "sim/cli/check_history.h"
 #include "sim/cli/check_text.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
 

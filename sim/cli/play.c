@@ -1,5 +1,5 @@
 /* play.c - ccsim play SCHEDULE|FILE: feeds written schedules to algorithms, step by step. */
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 
 #include <errno.h>
 #include <inttypes.h>

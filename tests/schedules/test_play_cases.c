@@ -7,7 +7,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cc/cc.h"
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 #include "tests/support/harness.h"
 
 enum { CASES = 501, CASES_PLAYED = 501 };

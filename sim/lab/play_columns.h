@@ -1,6 +1,6 @@
 /* play_columns.h - columns of ASCII text that fit a given width. A cell that is too wide continues on the next line. */
-#ifndef CCSIM_CLI_PLAY_COLUMNS_H
-#define CCSIM_CLI_PLAY_COLUMNS_H
+#ifndef CCSIM_LAB_PLAY_COLUMNS_H
+#define CCSIM_LAB_PLAY_COLUMNS_H
 
 #include "sim/base/text.h"
 

@@ -8,8 +8,8 @@
 #include "sim/base/memory.h"
 #include "sim/base/terminal.h"
 #include "sim/cc/cc.h"
-#include "sim/cli/play.h"
-#include "sim/cli/play_columns.h"
+#include "sim/lab/play.h"
+#include "sim/lab/play_columns.h"
 #include "sim/lab/sql.h"
 
 void play_add_op(const struct play *play, uint32_t step, struct text *out) {

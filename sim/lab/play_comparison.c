@@ -4,8 +4,8 @@
 
 #include "sim/base/terminal.h"
 #include "sim/cc/cc.h"
-#include "sim/cli/play.h"
-#include "sim/cli/play_columns.h"
+#include "sim/lab/play.h"
+#include "sim/lab/play_columns.h"
 
 static void add_ending(const struct play *play, uint32_t txn, struct text *out) {
     const char *word = "unfinished";

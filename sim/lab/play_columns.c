@@ -1,5 +1,5 @@
 /* play_columns.c - columns that fit a given width (play_columns.h). */
-#include "sim/cli/play_columns.h"
+#include "sim/lab/play_columns.h"
 
 #include <string.h>
 #include <sys/param.h>

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "sim/cc/cc.h"
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 
 static void add_name(const char *bytes, struct text *out) {
     for (; *bytes != '\0'; bytes++) {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/base/terminal.h"
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 
 enum { LABEL_WIDTH = 17 };
 

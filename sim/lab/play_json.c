@@ -1,5 +1,5 @@
 /* play_json.c - a played schedule as one JSON object. Steps are numbered from 0, in the order written. */
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 
 #include "sim/cc/cc.h"
 #include "sim/lab/sql.h"

@@ -1,0 +1,146 @@
+// play.ts - the types of `ccsim play --json`. Steps and events are numbered from 0. A transaction is its written
+// number: 2 for T2.
+
+export type Outcome = "ok" | "abort" | "error" | "wait" | "skip";
+export type Ending = "commit" | "rollback" | "abort";
+
+/** A step as it was written. The commits that the player appends come last. */
+export interface ProgramStep {
+  op: string;
+  transaction: number;
+  /** "sets seat to 0" */
+  words: string;
+  /** With --sql. */
+  sql?: string;
+}
+
+export interface PlayEvent {
+  /** `late` and `late_waits` belong to a step that was put off. `back` undoes the transaction's steps from `step` on.
+   * `undone` is a run of a step that a later `back` undoes. */
+  kind: "done" | "waits" | "put_off" | "resumed" | "late" | "late_waits" | "killed" | "back" | "undone" | "deadlock" | "timer";
+  /** The most recently issued step. */
+  during: number;
+  /** Index into `program`. Missing for `killed`, `deadlock` and `timer`. */
+  step?: number;
+  transaction?: number;
+  outcome?: Outcome;
+  /** A few words for the step's cell: "seat = 0", "waits for T1", "refused". */
+  result?: string;
+  /** What happened, in whole sentences. For a refusal, they include the cause. */
+  sentence: string;
+  reason?: string;
+  /** The event ends the transaction's attempt. */
+  ends?: Ending;
+  /** For `deadlock`: each transaction waits for the next, and the last for the first. */
+  cycle?: number[];
+}
+
+/** An entry holds after the events `from` to `until - 1`. `from` is -1 for the initial rows. */
+export interface Span {
+  from: number;
+  until: number;
+}
+
+export interface Wait {
+  transaction: number;
+  for: number;
+}
+
+export interface Lock {
+  row: string | null;
+  granule?: string;
+  table?: string;
+  gap: boolean;
+  transaction: number;
+  mode: string;
+  granted: boolean;
+}
+
+export interface Version {
+  row: string;
+  /** null: the version deletes the row. */
+  value: number | null;
+  /** null: the initial row. */
+  writer: number | null;
+  /** A private version is in its writer's workspace, where no other transaction can see it. */
+  state: "committed" | "uncommitted" | "private";
+}
+
+/** Use `after` to get the entries that hold after an event. */
+export interface States {
+  /** The number of events whose states were recorded. It is below `events.length` only for huge schedules. */
+  recorded: number;
+  waits: (Wait & Span)[];
+  /** By resource, in queue order. `on` names the resource: "x", "gap before y", "table". */
+  locks: (Lock & Span & { on: string })[];
+  /** By row, oldest first. */
+  versions: (Version & Span)[];
+}
+
+/** An edge of the graph that gives the verdict. It connects committed transactions. */
+export interface Conflict {
+  from: number;
+  to: number;
+  kind: "ww" | "wr" | "rw";
+  row: string;
+  /** The step of `from` and the step of `to`. */
+  ops: [string, string];
+  sentence: string;
+}
+
+/** The last outcome of a written step. */
+export interface Step {
+  op: string;
+  outcome: Outcome;
+  waits_for?: number[];
+  resumed_after?: number;
+  ran_after?: number;
+  reason?: string;
+  rows?: [string, number][];
+  count?: number;
+  /** The written values; null for a deleted row. */
+  wrote?: [string, number | null][];
+  locks?: Lock[];
+  sql?: string;
+  error_code?: string;
+  error_text?: string;
+}
+
+export interface Verdict {
+  serializable: boolean | null;
+  conflict_serializable: boolean | null;
+  view_serializable: boolean | null;
+  recoverable: boolean | null;
+  cascadeless: boolean | null;
+  strict: boolean | null;
+  rigorous: boolean | null;
+  serial_order?: number[];
+  cycle?: number[];
+  phenomena: string[];
+  anomalies: string[];
+  witnesses: Record<string, string>;
+}
+
+export interface Play {
+  algorithm: string;
+  steps: Step[];
+  ends: [number, Ending][];
+  killed: [transaction: number, step: number, reason: string][];
+  final: Record<string, number>;
+  ran: string;
+  verdict: Verdict | null;
+  caveats: { kind: string; transaction?: number; message: string }[];
+  levels_broken?: boolean;
+  sql_setup?: string;
+  program: ProgramStep[];
+  events: PlayEvent[];
+  states: States;
+  conflicts: Conflict[];
+  /** The verdict in whole sentences. */
+  conclusion: string;
+}
+
+/** The entries that hold after an event, in display order. Event -1 is the start. */
+export function after<T extends Span>(entries: readonly T[], event: number): T[] {
+  return entries.filter(({ from, until }) => from <= event && event < until);
+}
