@@ -14,11 +14,6 @@ struct dead {
     uint64_t stamp;
 };
 
-/* In a heap, the last bytes of a record's tail: store.h, invariant 6. */
-struct heap_mark {
-    uint64_t places;
-};
-
 void store_init(struct store *store, size_t record_tail_size, const struct harness *harness) {
     *store = (struct store){.record_tail = (record_tail_size + 7) / 8 * 8,
                             .stamp = STORE_STAMP_LOADER,
@@ -57,7 +52,7 @@ void table_free(struct table *table) {
 void store_become_heap(struct store *store) {
     CHECK(store->table_count == 0 && !store->is_heap);
     store->is_heap = true;
-    store->record_tail += sizeof(struct heap_mark);
+    store->record_tail += sizeof(uint64_t);
 }
 
 void store_free(struct store *store) {
@@ -95,30 +90,17 @@ bool store_is_far(const struct store *store) {
 
 /* ---- Space in a heap ---- */
 
-static uint64_t *places_of(const struct store *store, struct record *record) {
-    char *end = (char *)record_tail(record) + store->record_tail;
-    return &((struct heap_mark *)(void *)(end - sizeof(struct heap_mark)))->places;
-}
-
 static void take_place(const struct store *store, struct record *record, const struct version *version) {
     if (store->is_heap && !version->absent) {
-        ++*places_of(store, record);
+        ++*store_places(store, record);
     }
 }
 
 static inline void free_place(const struct store *store, struct record *record, const struct version *version) {
     if (store->is_heap && !version->absent) {
-        CHECK(*places_of(store, record) > 0);
-        --*places_of(store, record);
+        CHECK(*store_places(store, record) > 0);
+        --*store_places(store, record);
     }
-}
-
-uint32_t store_bloat(const struct store *store, struct record *record, const struct version *found) {
-    if (!store->is_heap) {
-        return 0;
-    }
-    bool is_linked = found->stamp != 0 || found->older != NULL;
-    return (uint32_t)(*places_of(store, record) - (is_linked && !found->absent));
 }
 
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent) {
@@ -306,7 +288,7 @@ void store_discard(struct store *store, struct table *table, int64_t key, struct
     }
 }
 
-static void note_dead(struct store *store, struct dead entry) {
+ALWAYS_INLINE void note_dead(struct store *store, struct dead entry) {
     if (store->dead.count == store->dead.capacity) {
         size_t old = store->dead.capacity;
         size_t capacity = old == 0 ? 64 : old * 2;
@@ -323,8 +305,8 @@ static inline void account(struct table *table, const struct version *superseded
     table->committed_rows += (int64_t)superseded->absent - (int64_t)version->absent;
 }
 
-void store_install_slowly(struct store *store, struct table *table, int64_t key, struct record *record,
-                          struct version *version, uint64_t stamp) {
+static __attribute__((noinline)) void install_anywhere(struct store *store, struct table *table, int64_t key,
+                                                       struct record *record, struct version *version, uint64_t stamp) {
     CHECK(version->stamp == 0 && version->older != NULL);
     struct version *above = store_committed_above(record, version);
     version->stamp = stamp & STORE_STAMP_MOST;
@@ -347,6 +329,20 @@ void store_install_slowly(struct store *store, struct table *table, int64_t key,
     if (!store->keeps_versions) {
         collapse(store, record);
     }
+}
+
+void store_install_slowly(struct store *store, struct table *table, int64_t key, struct record *record,
+                          struct version *version, uint64_t stamp) {
+    if (!store->keeps_versions || record->newest != version || version->older->stamp == 0 ||
+        store->dead.count == store->dead.capacity) {
+        install_anywhere(store, table, key, record, version, stamp);
+        return;
+    }
+    /* The usual case with snapshots, for speed: the newest version supersedes a committed one. */
+    note_dead(store, (struct dead){table, key, version, stamp});
+    account(table, version->older, version);
+    version->word |= stamp;
+    store->extra_versions++;
 }
 
 /* Returns the record of an entry, or NULL if it was freed. Sets *node if the key is sparse. */
@@ -379,7 +375,7 @@ static void trim(struct store *store, struct record *record, struct version *ver
  * The entry points to its version, so even a long chain needs no search. The pointer is still valid: entries are in
  * commit order, and only the entry of a later commit frees that version. A version that was committed below a
  * committed one may be freed earlier, so its entry has no pointer. */
-static void remove_first(struct store *store) {
+ALWAYS_INLINE void remove_first(struct store *store) {
     struct dead entry = store->dead.items[store->dead.first];
     store->dead.first = (store->dead.first + 1) & (store->dead.capacity - 1);
     store->dead.count--;
@@ -408,16 +404,31 @@ void store_purge(struct store *store, uint64_t oldest) {
     }
 }
 
+/* Prefetches the memory that later calls of remove_first need, in two steps. */
+ALWAYS_INLINE void expect_garbage(const struct store *store) {
+    enum { NEAR = 8, FAR = 16 };
+    if (store->dead.count > FAR) {
+        const struct dead *near = &store->dead.items[(store->dead.first + NEAR) & (store->dead.capacity - 1)];
+        mem_expect(store->dead.items[(store->dead.first + FAR) & (store->dead.capacity - 1)].version, near);
+        store_expect(near->table, near->key);
+        if (near->version != NULL && near->version->older != NULL) {
+            __builtin_prefetch(near->version->older, 1);
+            __builtin_prefetch(&near->version->older->word, 1);
+        }
+    }
+}
+
 void store_vacuum(struct store *store) {
     for (; store->retired > 0; store->retired--) {
+        expect_garbage(store);
         remove_first(store);
     }
     for (size_t i = 0; i < store->debris.count; i++) {
         struct dead place = store->debris.items[i];
         struct key_node *node;
         struct record *record = find_again(&place, &node);
-        CHECK(record != NULL && *places_of(store, record) > 0); /* occupied space keeps a record alive */
-        --*places_of(store, record);
+        CHECK(record != NULL && *store_places(store, record) > 0); /* occupied space keeps a record alive */
+        --*store_places(store, record);
         store->extra_versions--;
         store->removed++;
         if (node != NULL) {

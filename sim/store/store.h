@@ -141,7 +141,10 @@ static inline struct version *store_new_version(struct store *store, uint64_t wr
     version->writer = writer;
     version->word = word;
     if (store->version_tail > 0) {
-        memset(version + 1, 0, store->version_tail);
+        memset(version + 1, 0, sizeof(uint64_t)); /* a tail of one word needs no call */
+        if (store->version_tail > sizeof(uint64_t)) {
+            memset(version + 1, 0, store->version_tail);
+        }
     }
     return version;
 }
@@ -216,8 +219,19 @@ static inline uint64_t store_dead(const struct store *store) { return store->ret
 /* Whether store_purge or store_vacuum has anything to free, now or later. */
 static inline bool store_has_old(const struct store *store) { return store->dead.count + store->debris.count > 0; }
 
+/* In a heap, the number of the record's versions that occupy space (invariant 6). */
+static inline uint64_t *store_places(const struct store *store, struct record *record) {
+    return (uint64_t *)(void *)((char *)record_tail(record) + store->record_tail) - 1;
+}
+
 /* The number of other versions of the record, dead ones included, that a reader of `found` passes in a heap. 0 if
  * the store is not a heap. */
-uint32_t store_bloat(const struct store *store, struct record *record, const struct version *found);
+static inline uint32_t store_bloat(const struct store *store, struct record *record, const struct version *found) {
+    if (!store->is_heap) {
+        return 0;
+    }
+    bool is_linked = found->stamp != 0 || found->older != NULL;
+    return (uint32_t)(*store_places(store, record) - (is_linked && !found->absent));
+}
 
 #endif
