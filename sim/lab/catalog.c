@@ -241,10 +241,13 @@ void catalog_owner(const char *key, struct text *out) {
             separator = ", ";
         }
     }
+    size_t algorithms = 0;
     for (size_t i = 0; i < cc_registry_count; i++) {
-        if (has_option(cc_registry[i]->options, key)) {
+        if (has_option(cc_registry[i]->options, key) && algorithms++ == 0) {
             text_add(out, "%sthe algorithm %s", separator, cc_registry[i]->name);
-            separator = ", ";
         }
+    }
+    if (algorithms > 1) {
+        text_add(out, " and of others (`ccsim help %s`)", key);
     }
 }

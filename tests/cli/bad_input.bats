@@ -179,7 +179,7 @@ c.ini:5: [workload] needs `name`'
 
 @test "an option of another algorithm" {
     append '[no-wait]' 'lock_timeout = 5ms'
-    refuses 'c.ini:11: unknown key `no-wait.lock_timeout`; it is an option of the algorithm 2pl-timeout'
+    refuses 'c.ini:11: unknown key `no-wait.lock_timeout`; it is an option of the algorithm 2pl-timeout and of others (`ccsim help lock_timeout`)'
 }
 
 @test "an algorithm's section takes full keys, but not all" {

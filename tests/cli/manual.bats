@@ -36,7 +36,8 @@ setup() {
 
 @test "every algorithm has a file that begins with its name in the list" {
     while read -r name; do
-        [ -e "$root/sim/cc/${name//-/_}.c" ] || { echo "no file of $name" && false; }
+        [ -e "$root/sim/cc/${name//-/_}.c" ] || grep -q "\"$name\"" "$root/sim/cc/${name%-*}.c" ||
+            { echo "no file of $name" && false; }
     done < <("$ccsim" list algorithms | sed 's/ .*//')
 }
 
@@ -150,7 +151,7 @@ all_explained() {
 
 @test "the names and error codes of databases lead to their engines" {
     while IFS='|' read -r word expected; do
-        "$ccsim" help "$word" | grep -qF "$expected" || { echo "$word" && false; }
+        "$ccsim" help "$word" | tr -s ' \n' ' ' | grep -qF "$expected" || { echo "$word" && false; }
     done <<'WORDS'
 postgres|postgres-rc is READ COMMITTED
 mysql|innodb-rr is REPEATABLE READ

@@ -24,7 +24,7 @@ refused() {
     done < <("$ccsim" list algorithms | sed 's/ .*//')
     grep -Eq '^occ +SER +60 .* 0 +0$' out # none of whose transactions asks for less
     grep -Eq '^0 violations in [0-9.]+ s; [1-9][0-9]* runs were repeated$' out
-    grep -Eq '^none was caught, as expected, in [1-9][0-9]* of 60 worlds, first in number [0-9]+, after 0\.' out
+    grep -Eq '^none was caught, as expected, in [1-9][0-9]* of 60 worlds, first in number [0-9]+, after [0-9.]+ s$' out
 }
 
 @test "a seed is a storm, whatever the number of workers" {

@@ -50,7 +50,7 @@ hot_row() {
 @test "lists and entries keep every word at every width" {
     for command in list help 'help glossary' 'help mix' 'help 2pl' 'help view-serializable'; do
         read -ra words <<<"$command"
-        COLUMNS='' "$ccsim" "${words[@]}" >whole
+        COLUMNS=1000 "$ccsim" "${words[@]}" >whole
         for width in 50 80 100; do
             COLUMNS=$width "$ccsim" "${words[@]}" >fitted
             [ "$(widest fitted)" -le $width ]

@@ -15,7 +15,7 @@
 struct world {
     const char *workload, *settings;
     enum level level;   /* protects the audit */
-    const char *broken; /* those that promise less and break it, in the order of the registry */
+    const char *broken; /* the weaker algorithms that break it, without engines, in the order of the registry */
 };
 
 static const struct world worlds[] = {
@@ -71,7 +71,8 @@ static bool check_world(const struct world *world) {
         if (!can_run(algorithm, world)) {
             continue;
         }
-        struct run_result result = run_of(algorithm->name, world->workload, SYSTEM "%s", world->settings);
+        struct run_result result =
+            run_of(algorithm->name, world->workload, SYSTEM "%s %s", world->settings, runs_prompt(algorithm->name));
         bool is_broken = result.audit == RUN_AUDIT_BROKEN, canary = strcmp(algorithm->name, "none") == 0;
         if (result.status != RUN_OK || result.commits == 0 || result.audit == RUN_AUDIT_NONE) {
             fail_msg("%s under %s, %s: %s", world->workload, algorithm->name, world->settings,
@@ -81,7 +82,7 @@ static bool check_world(const struct world *world) {
             fail_msg("%s under %s, %s: %s", world->workload, algorithm->name, world->settings,
                      text_string(&result.audit_message));
         }
-        if (is_broken) {
+        if (is_broken && algorithm->engine == NULL) {
             text_add(&broken, "%s%s", broken.length > 0 ? " " : "", algorithm->name);
         }
         held += !is_broken;

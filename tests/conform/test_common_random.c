@@ -7,6 +7,7 @@
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
 #include "tests/support/harness.h"
+#include "tests/support/runs.h"
 #include "tests/support/wild.h"
 
 /* ---- hot_row, with its draws written down ---- */
@@ -83,7 +84,8 @@ static void run_trial(const struct trial *trial, struct run_result *result) {
     struct run_spec spec = {.algorithm = cc_find(trial->algorithm), .workload = &ops, .workload_options = options};
     set_hot_row(options, trial->hot_row);
     used = watched->arguments_used(options);
-    wild_set_options(spec.algorithm, algorithm_options, sizeof algorithm_options, NULL);
+    const char *prompt = strchr(runs_prompt(trial->algorithm), '.');
+    wild_set_options(spec.algorithm, algorithm_options, sizeof algorithm_options, prompt != NULL ? prompt + 1 : NULL);
     spec.algorithm_options = algorithm_options;
     options_default(&system_options, &spec.system);
     options_default(&cost_options, &spec.cost);
@@ -96,6 +98,9 @@ static void run_trial(const struct trial *trial, struct run_result *result) {
     }
     spec.seed = spec.replication = 1;
     spec.duration_ns = INT64_C(2000000000);
+    if (spec.algorithm->engine != NULL) { /* without pauses, one terminal may make all commits */
+        spec.system.think_time = distribution_exponential(40000000);
+    }
     run_simulate(&spec, result);
     assert_int_equal(result->status, RUN_OK);
 }

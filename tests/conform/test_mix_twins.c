@@ -5,6 +5,7 @@
 #include "sim/cc/cc.h"
 #include "sim/exec/spec.h"
 #include "tests/support/harness.h"
+#include "tests/support/runs.h"
 #include "tests/support/sections.h"
 
 struct twin {
@@ -87,6 +88,7 @@ static struct run_result run_twin(const char *algorithm, const struct twin *twin
     const char *workload = as_mix ? "mix" : twin->workload;
     assert_true(spec_open(&spec, algorithm, workload));
     set(&spec, system);
+    set(&spec, runs_prompt(algorithm));
     if (as_mix) {
         sections_compile(spec.run.workload, spec.workload_options, twin->mix);
     } else {

@@ -16,7 +16,7 @@ static struct outcome outcome_of(const char *algorithm, const struct workload_op
     struct spec spec;
     struct text error = {0};
     assert_true(spec_open(&spec, algorithm, workload->name));
-    bool good = spec_set(&spec, settings, &error) &&
+    bool good = spec_set(&spec, settings, &error) && spec_set(&spec, runs_prompt(algorithm), &error) &&
                 spec_set(&spec, way == WAY_USUAL ? "cost.latch=yes" : "cost.latch=no", &error);
     if (!good) {
         fail_msg("%s", text_string(&error));

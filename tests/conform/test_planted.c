@@ -202,8 +202,9 @@ static void tap_doom(struct cc *cc) {
 enum catcher { NOBODY, CERTIFIER, ORACLE, CHECKED };
 static const char *const catchers[] = {"nobody", "the certifier", "the oracle", "a CHECK"};
 
-/* In a process of its own; the exit code says who caught it. */
-_Noreturn static void play_worlds(const struct cc_ops *broken) {
+/* In a process of its own; the exit code says which check caught the fault. If the certifier must catch it,
+ * the worlds continue after a mismatch of the oracle. */
+_Noreturn static void play_worlds(const struct cc_ops *broken, bool needs_certifier) {
     alarm(SECONDS_MOST);
     for (uint64_t seed = 1; seed <= WORLDS; seed++) {
         struct wild_world world;
@@ -216,7 +217,7 @@ _Noreturn static void play_worlds(const struct cc_ops *broken) {
             fflush(NULL);
             _exit(CERTIFIER);
         }
-        if (world.oracle.mismatches > 0) {
+        if (world.oracle.mismatches > 0 && !needs_certifier) {
             _exit(ORACLE);
         }
         wild_world_free(&world);
@@ -225,13 +226,13 @@ _Noreturn static void play_worlds(const struct cc_ops *broken) {
     _exit(NOBODY);
 }
 
-static enum catcher who_catches(const struct cc_ops *broken, const char *fault) {
+static enum catcher who_catches(const struct cc_ops *broken, const char *fault, bool needs_certifier) {
     fflush(NULL);
     pid_t process = fork();
     assert_true(process >= 0);
     if (process == 0) {
         signal(SIGABRT, SIG_DFL);
-        play_worlds(broken);
+        play_worlds(broken, needs_certifier);
     }
     int status;
     assert_int_equal(waitpid(process, &status, 0), process);
@@ -250,7 +251,7 @@ static void plant(const char *algorithm, const char *fault, void (*break_it)(str
     assert_non_null(sound);
     struct cc_ops broken = *sound;
     break_it(&broken);
-    enum catcher catcher = who_catches(&broken, fault);
+    enum catcher catcher = who_catches(&broken, fault, expected == CATCHES(CERTIFIER));
     if ((expected & 1u << catcher) == 0) {
         fail_msg("%s, %s: caught by %s", algorithm, fault, catchers[catcher]);
     }

@@ -7,8 +7,8 @@ static struct run_result small_run(const struct cc_ops *algorithm, const char *w
     return run_of(
         algorithm->name, workload,
         "system.terminals=7 system.cpus=3 cost.cpu_access=exp(100us) cost.log_force=200us restart.delay=exp(1ms) "
-        "certify=yes duration=400ms %s",
-        settings);
+        "certify=yes duration=400ms %s %s",
+        settings, runs_prompt(algorithm->name));
 }
 
 static bool promises(const struct cc_ops *algorithm, const struct run_result *result) {
@@ -23,6 +23,9 @@ static bool run_all(const char *workload, const char *settings, enum level prote
         struct run_result result = small_run(algorithm, workload, settings);
         bool canary = (algorithm->flags & CC_NO_CERTIFICATE) != 0, broken = result.audit == RUN_AUDIT_BROKEN;
         caught |= canary && broken;
+        if (algorithm->engine != NULL && algorithm->engine->polls) {
+            broken &= result.audit_promised; /* a worker can starve until its lease ends, which no level prevents */
+        }
         if (!canary && (result.promise_broken || (broken && algorithm->level >= protects) || result.status != RUN_OK ||
                         result.commits < 3)) {
             fail_msg("%s, %s %s, %d commits: %s%s%s", algorithm->name, workload, settings, (int)result.commits,

@@ -15,7 +15,7 @@ static uint64_t new_orders(const struct run_result *result) {
 }
 
 static void expect_promise(const char *algorithm, const char *settings) {
-    struct run_result result = run_of(algorithm, "tpcc", SMALL "%s", settings);
+    struct run_result result = run_of(algorithm, "tpcc", SMALL "%s %s", settings, runs_prompt(algorithm));
     if (result.promise_broken || (result.audit == RUN_AUDIT_BROKEN && result.audit_promised)) {
         fail_msg("%s, %s: %s %s", algorithm, settings, text_string(&result.audit_message),
                  text_string(&result.witness));

@@ -8,7 +8,10 @@
 
 #define NS_PER_SECOND 1e9
 
-static bool is_multiversion(const struct cc_ops *algorithm) { return (algorithm->flags & CC_KEEPS_VERSIONS) != 0; }
+static bool is_multiversion(const struct cc_ops *algorithm) {
+    return (algorithm->flags & CC_KEEPS_VERSIONS) != 0 &&
+           algorithm->engine == NULL; /* engines have no choice of storage */
+}
 
 /* ---- Schedules: one row, three updates, and readers ---- */
 

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "sim/cc/cc.h"
+
 struct run_result run_of(const char *algorithm, const char *workload, const char *settings, ...) {
     char text[2048];
     va_list arguments;
@@ -20,6 +22,19 @@ struct run_result run_of(const char *algorithm, const char *workload, const char
     spec_close(&spec);
     text_free(&error);
     return result;
+}
+
+const char *runs_prompt(const char *algorithm) {
+    static const char *const settings[][2] = {{"detect", "algorithm.detect=wait"},
+                                              {"deadlock_interval", "algorithm.deadlock_interval=2ms"},
+                                              {"busy_timeout", "algorithm.busy_timeout=1s"}};
+    const struct cc_ops *ops = cc_find(algorithm);
+    for (size_t i = 0; ops->engine != NULL && i < sizeof settings / sizeof settings[0]; i++) {
+        if (option_find(ops->options, settings[i][0]) != NULL) {
+            return settings[i][1];
+        }
+    }
+    return "";
 }
 
 double runs_tps(const struct run_result *result) { return (double)result->commits / result->sim_seconds; }

@@ -9,6 +9,10 @@
 struct run_result run_of(const char *algorithm, const char *workload, const char *settings, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* Settings with which an engine gets work done in a short run: it finds deadlocks at once, and SQLite waits for its lock.
+ * Empty for other algorithms. */
+const char *runs_prompt(const char *algorithm);
+
 double runs_tps(const struct run_result *result);
 double runs_aborts(const struct run_result *result); /* all reasons */
 
