@@ -48,8 +48,8 @@ static struct outcome run_worlds(const struct cc_ops *algorithm, const char *set
     const char *only = getenv("CCSIM_WORLD");
     uint64_t first = only != NULL ? strtoull(only, NULL, 10) : 1;
     uint64_t last = only != NULL ? first : worlds();
-    /* Worlds that are not judged serve to find a mismatch. */
-    for (uint64_t seed = first; seed <= last && (judged || test_long() || seed <= 50 || sum.mismatches == 0); seed++) {
+    bool needs_all = judged || settings == NULL || test_long(); /* a weakened algorithm needs only one mismatch */
+    for (uint64_t seed = first; seed <= last && (needs_all || seed <= 50 || sum.mismatches == 0); seed++) {
         struct outcome once = run_world(algorithm, seed, settings, judged);
         struct outcome again = run_world(algorithm, seed, settings, false);
         bool same = once.digest == again.digest && once.events == again.events;
