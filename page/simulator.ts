@@ -1,0 +1,91 @@
+// simulator.ts - the simulator as the views see it: it plays schedules and opens experiments. It uses no DOM.
+import { Instance, messageOf } from "./instance";
+import type { Play } from "./play";
+import { Experiment, type Facts, type StartWorker } from "./runner";
+
+export type { Experiment, Facts, Figure, Row, Summary, Table } from "./runner";
+
+export interface Algorithm {
+  name: string;
+  summary: string;
+  /** Whether it models a real database engine. */
+  engine: boolean;
+}
+
+/** Lines and columns count from 1. Line 0 is the whole input, and column 0 is the whole line. */
+export interface Mistake {
+  line: number;
+  column: number;
+  sentence: string;
+}
+
+export interface Played {
+  /** If there is a mistake, `schedules` is empty. A failure of the simulator is a mistake in line 0. */
+  mistakes: Mistake[];
+  warnings: Mistake[];
+  schedules: {
+    line: number;
+    /** The output of `ccsim play --json --sql` for each algorithm that can run the schedule. */
+    plays: Play[];
+    /** The other algorithms, each with the step that it does not support. */
+    unsupported: (Mistake & { algorithm: string })[];
+  }[];
+}
+
+export interface Opened {
+  mistakes: Mistake[];
+  warnings: Mistake[];
+  /** Missing if there is a mistake. */
+  experiment?: Experiment;
+}
+
+export class Simulator {
+  readonly algorithms: Algorithm[];
+  private readonly instance: Instance;
+
+  constructor(
+    private readonly module: WebAssembly.Module,
+    private readonly startWorker: StartWorker,
+    private readonly cores: number,
+  ) {
+    this.instance = new Instance(module);
+    this.algorithms = this.instance.call("algorithms") as Algorithm[];
+  }
+
+  /** `options` are written as for --set: "victim=oldest" or "2pl.victim=oldest". */
+  play(text: string, algorithms: readonly string[], options: readonly string[] = []): Played {
+    try {
+      return this.instance.call("play", text, algorithms.join("\n"), options.join("\n")) as Played;
+    } catch (error) {
+      return { mistakes: [failure(error)], warnings: [], schedules: [] };
+    }
+  }
+
+  /** Reads and checks a config. Nothing is computed before `experiment.run`. */
+  open(config: string): Opened {
+    const { instance, module, cores } = this;
+    try {
+      const { errors, notes, facts } = instance.call("open", config) as { errors: string; notes: string; facts?: Facts };
+      const opened: Opened = { mistakes: readMistakes(errors), warnings: readMistakes(notes) };
+      if (facts) opened.experiment = new Experiment(config, facts, instance, () => this.startWorker(module), cores);
+      return opened;
+    } catch (error) {
+      return { mistakes: [failure(error)], warnings: [] };
+    }
+  }
+
+  /** The label of a column on an axis: "response p99 (ms)" for response_p99_ms. */
+  label(column: string, workload: string): string {
+    return this.instance.call("label", column, workload) as string;
+  }
+}
+
+function failure(error: unknown): Mistake {
+  return { line: 0, column: 0, sentence: messageOf(error) };
+}
+
+/** Reads lines of the form `experiment.ini[:LINE[:COLUMN]]: sentence`. */
+function readMistakes(lines: string): Mistake[] {
+  const found = lines.matchAll(/^(?:experiment\.ini(?::(\d+))?(?::(\d+))?: )?([^\n]+)/gm);
+  return Array.from(found, ([, line = 0, column = 0, sentence = ""]) => ({ line: +line, column: +column, sentence }));
+}
