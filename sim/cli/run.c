@@ -1,4 +1,4 @@
-/* run.c - `ccsim run CONFIG...`: loads the experiment and runs it, or prints it with --dry-run. */
+/* run.c - `ccsim run CONFIG...`: loads the experiment and runs it, prints it, or puts it into a web page. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,10 +6,11 @@
 
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/html.h"
 #include "sim/lab/experiment.h"
 #include "sim/lab/lab.h"
 
-enum { KEY_SHARD = 256, KEY_FRESH, KEY_DRY_RUN, KEY_NO_PLOT, KEY_HISTORY, WORKERS_MOST = 1024 };
+enum { KEY_SHARD = 256, KEY_FRESH, KEY_DRY_RUN, KEY_NO_PLOT, KEY_HISTORY, KEY_HTML, WORKERS_MOST = 1024 };
 
 static const struct argp_option options[] = {
     {"output", 'o', "DIR", 0, "write the result files to DIR (default: results/NAME, named after the first config)", 0},
@@ -29,11 +30,12 @@ static const struct argp_option options[] = {
     {"quiet", 'q', NULL, 0, "print neither the progress nor the table", 0},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "draw no figures", 0},
     {"history", KEY_HISTORY, "FILE", 0, "write the run's history to FILE. Exactly one run must be selected", 0},
+    {"html", KEY_HTML, "FILE", 0, "run nothing, and write a web page that runs the experiment in a browser", 0},
     {0}};
 
 struct run_arguments {
     struct cli_config config;
-    const char *command, *history;
+    const char *command, *history, *html;
     int64_t workers, replication;
     struct shard shard;
     bool dry_run, fresh, quiet, no_plot;
@@ -76,6 +78,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_FRESH: arguments->fresh = true; break;
     case KEY_SHARD: take_shard(arguments, text); break;
     case KEY_HISTORY: arguments->history = cli_named(arguments->command, "--history: the file's", text); break;
+    case KEY_HTML: arguments->html = html_named(arguments->command, text); break;
     default: return cli_take_config(&arguments->config, key, text);
     }
     return 0;
@@ -154,15 +157,30 @@ static int run_or_show(const struct experiment *experiment, const struct run_arg
     return end;
 }
 
+static void check_html(const struct run_arguments *arguments) {
+    const char *other = arguments->dry_run                 ? "--dry-run"
+                        : arguments->history != NULL       ? "--history"
+                        : arguments->shard.count > 0       ? "--shard"
+                        : arguments->replication > 0       ? "--only replication"
+                        : arguments->config.folder != NULL ? "--output"
+                                                           : NULL;
+    if (arguments->html != NULL && other != NULL) {
+        cli_bad_usage(arguments->command, "--html writes only the page. Use it without %s", other);
+    }
+}
+
 int cli_run(int argc, char **argv) {
     struct run_arguments arguments = {.config.command = argv[0], .command = argv[0]};
     cli_parse(&argp, argc, argv, &arguments);
+    check_html(&arguments);
     struct experiment_request request = cli_request(&arguments.config);
     struct text errors = {0};
     struct experiment *experiment = experiment_load(&request, &errors);
     int end = LAB_USAGE;
     if (experiment == NULL) {
         fputs(text_string(&errors), stderr);
+    } else if (arguments.html != NULL) {
+        end = html_write_experiment(arguments.html, &arguments.config, experiment);
     } else {
         end = run_or_show(experiment, &arguments);
     }

@@ -1,0 +1,199 @@
+#include "sim/cli/html.h"
+
+#include <errno.h>
+#include <jansson.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "sim/base/check.h"
+#include "sim/base/encoding.h"
+#include "sim/cc/cc.h"
+#include "sim/check/schedule_override.h"
+#include "sim/lab/lab.h"
+#include "sim/lab/outfile.h"
+
+#define SLOT_START "<script type=\"application/json\" id=\"content\">"
+#define SLOT_EMPTY SLOT_START "null"
+
+const char *html_named(const char *command, const char *path) {
+    const char *extension = strrchr(path, '.');
+    if (extension == NULL || (strcasecmp(extension, ".html") != 0 && strcasecmp(extension, ".htm") != 0)) {
+        cli_bad_usage(command, "--html: `%s' does not end in .html. Name the page to write: --html lesson.html", path);
+    }
+    return path;
+}
+
+/* ---- The page ---- */
+
+/* Looks at CCSIM_PAGE, or else relative to the program: in the source tree, then in the installation. */
+static bool find_page(struct text *path) {
+    static const char *const places[] = {"../page/ccsim.html", "../share/ccsim/ccsim.html"};
+    const char *given = getenv("CCSIM_PAGE");
+    if (given != NULL && given[0] != '\0') {
+        text_add(path, "%s", given);
+        return true;
+    }
+    char program[PATH_MAX];
+    const char *folder = realpath("/proc/self/exe", program) != NULL ? dirname(program) : NULL;
+    for (size_t i = 0; folder != NULL && i < sizeof places / sizeof places[0]; i++) {
+        text_clear(path);
+        text_add(path, "%s/%s", folder, places[i]);
+        if (access(text_string(path), F_OK) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_same_file(const char *one, const char *other) {
+    struct stat a, b;
+    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+}
+
+/* Returns the installed page, or NULL after a message. */
+static char *load_page(const char *target) {
+    struct text path = {0};
+    char *page = NULL;
+    if (!find_page(&path)) {
+        fputs("ccsim: --html: no page is installed. Run `make page' in ccsim's source folder, or set CCSIM_PAGE to a "
+              "copy of ccsim.html\n",
+              stderr);
+    } else if (is_same_file(text_string(&path), target)) {
+        fprintf(stderr, "ccsim: --html: %s is the installed page itself. Choose another name\n", target);
+    } else {
+        page = outfile_load(text_string(&path));
+        if (page == NULL || strstr(page, SLOT_EMPTY) == NULL) {
+            fprintf(stderr, "ccsim: --html: cannot use %s: %s. Build the page with `make page'\n", text_string(&path),
+                    page == NULL ? strerror(errno) : "it is not an empty ccsim page");
+            mem_free(page);
+            page = NULL;
+        }
+    }
+    text_free(&path);
+    return page;
+}
+
+/* Escapes every `<', so that the user's text cannot end the script element. */
+static int add_escaped(const char *bytes, size_t count, void *out) {
+    for (size_t i = 0; i < count; i++) {
+        if (bytes[i] == '<') {
+            text_add(out, "\\u003c");
+        } else {
+            text_add_bytes(out, &bytes[i], 1);
+        }
+    }
+    return 0;
+}
+
+static int save(const char *path, const struct text *page) {
+    char *folder = mem_string(path), *name = mem_string(path);
+    struct outfile file;
+    bool saved = outfile_open(&file, dirname(folder), basename(name)) &&
+                 outfile_write(&file, page->bytes, page->length) && outfile_finish(&file) && outfile_commit(&file);
+    if (!saved) {
+        fprintf(stderr, "ccsim: --html: cannot write %s: %s\n", path, strerror(file.error));
+    }
+    outfile_close(&file);
+    mem_free(folder);
+    mem_free(name);
+    return saved ? LAB_DONE : LAB_INCOMPLETE;
+}
+
+static bool check_utf8(const char *source, const char *text) {
+    for (size_t number = 1; *text != '\0'; number++) {
+        size_t length = strcspn(text, "\n");
+        json_t *line = json_stringn(text, length);
+        if (line == NULL) {
+            fprintf(stderr, "%s:%zu: this line is not UTF-8, so the page cannot show it. Save the file as UTF-8\n",
+                    source, number);
+            return false;
+        }
+        json_decref(line);
+        text += length + (text[length] == '\n');
+    }
+    return true;
+}
+
+static int write_page(const char *path, json_t *content, const char *text) {
+    char *page = check_utf8("the merged input", text) ? load_page(path) : NULL;
+    if (page == NULL) {
+        return LAB_USAGE;
+    }
+    const char *slot = strstr(page, SLOT_EMPTY);
+    struct text copy = {0};
+    json_object_set_new(content, "text", json_string(text));
+    text_add_bytes(&copy, page, (size_t)(slot - page) + strlen(SLOT_START));
+    CHECK(json_dump_callback(content, add_escaped, &copy, JSON_COMPACT) == 0);
+    text_add(&copy, "%s", slot + strlen(SLOT_EMPTY));
+    int end = save(path, &copy);
+    text_free(&copy);
+    mem_free(page);
+    return end;
+}
+
+/* ---- The content ---- */
+
+int html_write_schedule(const char *path, const struct html_schedule *schedule) {
+    if (!check_utf8(schedule->source, schedule->book->texts[0])) {
+        return LAB_USAGE;
+    }
+    json_t *options = json_array(), *content = json_pack("{ss so}", "kind", "schedule", "options", options);
+    for (size_t i = 0; i < schedule->setting_count; i++) {
+        json_array_append_new(options, json_string(schedule->settings[i]));
+    }
+    if (schedule->algorithms != NULL) {
+        json_t *names = json_array();
+        for (size_t i = 0; i < schedule->algorithms->count; i++) {
+            json_array_append_new(names, json_string(schedule->algorithms->items[i]->name));
+        }
+        json_object_set_new(content, "algorithms", names);
+    }
+    struct text text = {0};
+    schedule_override_text(schedule->book, &schedule->header, &text);
+    int end = write_page(path, content, text_string(&text));
+    text_free(&text);
+    json_decref(content);
+    return end;
+}
+
+/* The length of the comments at the top of a config. They hold the question and the explanation. */
+static size_t comments_length(const char *config) {
+    const char *at = config + strspn(config, " \t\r\n");
+    while (*at == ';' || *at == '#') {
+        at += strcspn(at, "\r\n");
+        at += strspn(at, " \t\r\n");
+    }
+    return (size_t)(at - config);
+}
+
+/* Returns NULL for standard input and pipes, which cannot be read a second time. */
+static char *reread(const char *path) {
+    struct stat status;
+    return strcmp(path, "-") != 0 && stat(path, &status) == 0 && S_ISREG(status.st_mode) ? outfile_load(path) : NULL;
+}
+
+int html_write_experiment(const char *path, const struct cli_config *config, const struct experiment *experiment) {
+    char *file = reread(config->files.items[0]);
+    const char *first = file != NULL ? file + encoding_mark_length(file, strlen(file)) : "";
+    bool is_whole = file != NULL && config->files.count == 1 && config->sets.count == 0 && config->onlys.count == 0 &&
+                    !config->has_seed;
+    struct text text = {0};
+    if (is_whole) {
+        text_add(&text, "%s", first);
+    } else {
+        text_add(&text, "%.*s\n", (int)comments_length(first), first);
+        experiment_echo(experiment, &text);
+    }
+    json_t *content = json_pack("{ss}", "kind", "experiment");
+    int end = check_utf8(config->files.items[0], first) ? write_page(path, content, text_string(&text)) : LAB_USAGE;
+    json_decref(content);
+    text_free(&text);
+    mem_free(file);
+    return end;
+}
