@@ -339,10 +339,15 @@ static bool event_skip_locked(struct reader_state *state) {
 
 static bool event_fail(struct reader_state *state) {
     struct attempt *attempt = take_attempt(state);
-    uint32_t statement;
-    if (attempt == NULL || !take_statement(state, attempt, &statement)) {
+    uint32_t statement = 0;
+    if (attempt == NULL || !take_small(state, &statement)) {
         return false;
     }
+    if (statement == 0 || statement < attempt->statement) {
+        return bad(state, "that is not the transaction's current statement");
+    }
+    /* An engine can refuse a statement before its `s` line. The preceding statement then still counts. */
+    attempt->left_out |= attempt->passed_rows && statement > attempt->statement;
     certifier_fail(state->certifier, attempt->node, statement);
     attempt->passed_rows = false;
     attempt->undone = true; /* rejects a later `q` line for the failed statement */
