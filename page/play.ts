@@ -15,9 +15,8 @@ export interface ProgramStep {
 }
 
 export interface PlayEvent {
-  /** `late` and `late_waits` belong to a step that was put off. `back` undoes the transaction's steps from `step` on.
-   * `undone` is a run of a step that a later `back` undoes. */
-  kind: "done" | "waits" | "put_off" | "resumed" | "late" | "late_waits" | "killed" | "back" | "undone" | "deadlock" | "timer";
+  /** `late` and `late_waits` belong to a step that was put off. `back` undoes the transaction's steps from `step` on. */
+  kind: "done" | "waits" | "put_off" | "resumed" | "late" | "late_waits" | "killed" | "back" | "deadlock" | "timer";
   /** The most recently issued step. */
   during: number;
   /** Index into `program`. Missing for `killed`, `deadlock` and `timer`. */
@@ -29,6 +28,8 @@ export interface PlayEvent {
   /** What happened, in whole sentences. For a refusal, they include the cause. */
   sentence: string;
   reason?: string;
+  /** The written values; null for a deleted row. */
+  wrote?: [string, number | null][];
   /** The event ends the transaction's attempt. */
   ends?: Ending;
   /** For `deadlock`: each transaction waits for the next, and the last for the first. */
@@ -98,8 +99,6 @@ export interface Step {
   reason?: string;
   rows?: [string, number][];
   count?: number;
-  /** The written values; null for a deleted row. */
-  wrote?: [string, number | null][];
   locks?: Lock[];
   sql?: string;
   error_code?: string;

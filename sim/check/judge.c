@@ -90,7 +90,9 @@ enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_prope
     return answer == JUDGE_YES && needs_all_rows && caveats_leave_open(&verdict->caveats) ? JUDGE_OPEN : answer;
 }
 
-bool judge(struct verdict *verdict, const struct schedule *schedule) {
+bool judge(struct verdict *verdict, const struct schedule *schedule) { return judge_with_conflicts(verdict, schedule, NULL); }
+
+bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedule, struct judge_conflicts *conflicts) {
     struct history history;
     struct judge_graph graph;
     *verdict = (struct verdict){0};
@@ -110,6 +112,7 @@ bool judge(struct verdict *verdict, const struct schedule *schedule) {
     judge_cycles(&graph, verdict);
     judge_view(&history, verdict);
     judge_levels(&graph, verdict);
+    judge_conflicts_list(&graph, conflicts);
     judge_graph_free(&graph);
     history_free(&history);
     return true;

@@ -57,6 +57,21 @@ enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_prope
 bool judge(struct verdict *verdict, const struct schedule *schedule);
 void verdict_free(struct verdict *verdict);
 
+/* An edge of the graph that gives the verdict. A list has at most one edge of each kind for a pair of transactions. */
+struct judge_conflict {
+    int64_t from, to; /* transaction numbers */
+    const char *kind; /* "ww", "wr" or "rw" */
+    uint32_t row;
+    struct text ops[2], sentence;
+};
+struct judge_conflicts {
+    struct judge_conflict *items;
+    size_t count, capacity;
+};
+/* Like judge. It also lists the edges, unless `conflicts` is NULL. */
+bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedule, struct judge_conflicts *conflicts);
+void judge_conflicts_free(struct judge_conflicts *conflicts);
+
 /* Calls `visit` once for each edge of the conflict graph, with the two transaction numbers and the conflicting
  * steps. Above JUDGE_PAIRS_MAX operations, it reports only direct conflicts. The others follow by transitivity. */
 enum { JUDGE_PAIRS_MAX = 500 };

@@ -69,6 +69,9 @@ void judge_cycles(const struct judge_graph *graph, struct verdict *verdict); /* 
 void judge_view(const struct history *history, struct verdict *verdict);
 void judge_levels(const struct judge_graph *graph, struct verdict *verdict);
 
+/* Does nothing if `out` is NULL. */
+void judge_conflicts_list(const struct judge_graph *graph, struct judge_conflicts *out);
+
 /* --- judge_words.c --- */
 
 /* Appends "T2" or "T2 (attempt 2)". */

@@ -488,6 +488,7 @@ void judge_versions(struct verdict *verdict, const struct versions_history *inpu
         judge_skew(&versions);
     }
     judge_cycles(&versions.graph, verdict);
+    judge_conflicts_list(&versions.graph, input->conflicts);
     judge_view_of(&versions);
     judge_levels(&versions.graph, verdict);
     for (size_t i = 0; i < input->schedule->row_count; i++) {

@@ -40,6 +40,7 @@ struct versions_history {
     const struct versions_op *ops;
     size_t op_count;
     bool without_phenomena; /* do not search for P4, A5A and A5B */
+    struct judge_conflicts *conflicts; /* receives the edges; may be NULL */
 };
 
 void judge_versions(struct verdict *verdict, const struct versions_history *input);

@@ -229,7 +229,7 @@ static bool play_one(const struct request *request, const struct schedule_book *
     for (size_t i = 0; i < count; i++) {
         const struct cc_ops *algorithm = request->algorithms.items[i];
         void *options = options_of(request, algorithm);
-        play_schedule(&plays[i], schedule, algorithm, options, request->locks);
+        play_record(&plays[i], schedule, algorithm, options, (request->locks ? PLAY_RECORD_MOMENTS : 0u) | (request->json ? PLAY_RECORD_STORY : 0u));
         show(request, book, &plays[i], i == 0);
         mem_free(options);
     }

@@ -9,13 +9,9 @@
  *  2. After settle(), only waiting transactions have postponed steps. */
 #include "sim/exec/player.h"
 
-#include <inttypes.h>
-#include <stdlib.h>
-
 #include "sim/base/check.h"
 #include "sim/exec/access.h"
 #include "sim/exec/player_parts.h"
-#include "sim/exec/report.h"
 #include "sim/exec/waits.h"
 #include "sim/kit/lock.h"
 
@@ -28,7 +24,14 @@ bool play_is_multiversion(const struct cc_ops *algorithm) {
 
 static void note(struct player *player, enum play_event_kind kind, uint32_t step, uint32_t txn) {
     struct play_event event = {.kind = kind, .during = player->now, .step = step, .txn = txn};
+    if (step != PLAY_NONE) {
+        event.outcome = (enum play_outcome)player->play->steps[step].outcome;
+    }
     vector_push(&player->play->events, event);
+}
+
+static struct play_event *last_event(const struct player *player) {
+    return &player->play->events.items[player->play->events.count - 1];
 }
 
 /* ---- Outcomes of steps ---- */
@@ -50,6 +53,24 @@ static struct play_step *close_step(struct player *player, uint32_t number, enum
     note(player, event, txn->current, number);
     txn->current = PLAY_NONE;
     return step;
+}
+
+/* Records an abort or a failed statement, with its cause. */
+static void note_refusal(struct player *player, uint32_t number, enum play_outcome outcome, enum reason reason) {
+    struct text cause = {0};
+    text_add(&cause, "%s", reason_texts[reason].sentence);
+    text_add(&cause, ".");
+    if (player->txns[number].current != PLAY_NONE) {
+        close_step(player, number, outcome)->reason = (uint8_t)reason;
+    } else {
+        struct play_kill kill = {.txn = number, .step = player->now, .reason = reason};
+        vector_push(&player->play->killed, kill);
+        note(player, PLAY_KILLED, PLAY_NONE, number);
+    }
+    struct play_event *event = last_event(player);
+    event->outcome = outcome;
+    event->reason = (uint32_t)reason;
+    event->cause = cause;
 }
 
 static void remember_read(struct player_txn *txn, struct play_row read) {
@@ -96,12 +117,27 @@ static void take_rows(struct player *player, uint32_t number, struct play_step *
             remember_read(&player->txns[number], row);
         }
     }
+    for (size_t i = 0; i < step->rows.count; i++) {
+        vector_push(&last_event(player)->rows, step->rows.items[i]);
+    }
+}
+
+static void take_writes(struct player *player, uint32_t number) {
+    const struct txn *txn = &player->txns[number].actor->txn;
+    for (size_t i = player->txns[number].writes_from; i < txn->writes.count; i++) {
+        const struct write *write = &txn->writes.items[i];
+        const struct row *row = &txn->rows.items[write->row];
+        struct play_row written = {.row = player_row(player, row->table, row->key),
+                                   .absent = write_deletes(write),
+                                   .value = write_value(write)};
+        vector_push(&last_event(player)->rows, written);
+    }
 }
 
 void player_step_over(struct player *player, uint32_t number, const struct reply *reply) {
     uint32_t index = player->txns[number].current;
     if (reply->status == REPLY_ERROR) {
-        close_step(player, number, PLAY_ERROR)->reason = (uint8_t)reply->reason;
+        note_refusal(player, number, PLAY_ERROR, (enum reason)reply->reason);
         return;
     }
     struct play_step *step = close_step(player, number, PLAY_OK);
@@ -115,6 +151,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
     case SCHEDULE_DELETE:
         step->has_count = true;
         step->count = reply->count - reply->unchanged;
+        take_writes(player, number);
         break;
     case SCHEDULE_ROLLBACK_TO: player_undo_reads(player, &player->txns[number].actor->txn, index); break;
     case SCHEDULE_SAVEPOINT: player->marks[index] = player->txns[number].actor->savepoints[0]; break;
@@ -134,7 +171,7 @@ static void reset_step(struct player *player, uint32_t index) {
     for (size_t i = 0; i < player->play->events.count; i++) {
         struct play_event *event = &player->play->events.items[i];
         if (event->step == index && event->kind != PLAY_BACK && event->kind != PLAY_PUT_OFF) {
-            event->kind = PLAY_UNDONE;
+            event->undone = true;
         }
     }
 }
@@ -185,14 +222,7 @@ static void note_abort(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     enum reason reason = (enum reason)txn->actor->txn.reason;
     agenda_cancel(&player->world.agenda, txn->actor->txn.slot); /* only a `b` step restarts it */
-    if (txn->current != PLAY_NONE) {
-        close_step(player, number, PLAY_ABORT)->reason = (uint8_t)reason;
-    } else {
-        struct play_kill kill = {.txn = number, .step = player->now, .reason = reason};
-        vector_push(&player->play->killed, kill);
-        note(player, PLAY_KILLED, PLAY_NONE, number);
-        player->play->events.items[player->play->events.count - 1].reason = (uint32_t)reason;
-    }
+    note_refusal(player, number, PLAY_ABORT, reason);
     end(player, number, PLAY_ABORTED);
     txn->state = PLAYER_DEAD;
     txn->given = PLAY_NONE;
@@ -211,6 +241,9 @@ static void note_wait(struct player *player, uint32_t number) {
     step->outcome = PLAY_WAIT;
     player_list_blockers(player, &txn->actor->txn, &step->waits_for);
     note(player, step->ran_after != PLAY_NONE ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
+    for (size_t i = 0; i < step->waits_for.count; i++) {
+        vector_push(&last_event(player)->waits_for, step->waits_for.items[i]);
+    }
 }
 
 /* Records whether the transaction waits, was aborted or rolled back. Call it after the walker pauses. */
@@ -234,6 +267,15 @@ static void note_state(struct player *player, uint32_t number) {
 }
 
 /* ---- Running a step ---- */
+
+static void walk(struct player *player, struct actor *actor) {
+    size_t events = player->play->events.count;
+    walker_run(&player->world, actor);
+    note_state(player, player_number(actor));
+    if (player->play->events.count > events && last_event(player)->kind != PLAY_DEADLOCK) {
+        player_states_note(player);
+    }
+}
 
 static void begin(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
@@ -286,8 +328,7 @@ static void run_step(struct player *player, uint32_t index, bool late) {
         begin(player, number);
     }
     txn->given = kind_of(player, index) == SCHEDULE_BEGIN ? PLAY_NONE : index;
-    walker_run(&player->world, txn->actor);
-    note_state(player, number);
+    walk(player, txn->actor);
 }
 
 /* ---- Resuming unblocked transactions ---- */
@@ -331,8 +372,7 @@ static void resume_all(struct player *player) {
             sort_ends(player, first_end, player->play->ends.count);
             return;
         }
-        walker_run(&player->world, actor);
-        note_state(player, player_number(actor));
+        walk(player, actor);
     }
 }
 
@@ -450,14 +490,15 @@ static bool fire_timer(struct player *player, int64_t until_ns) {
 
 static void let_time_pass(struct player *player) {
     int64_t until_ns = player->ops.engine != NULL ? player->world.agenda.now_ns + ENGINE_WAIT_NS : INT64_MAX - 1;
-    while (!can_go_on(player) && fire_timer(player, until_ns)) {
+    for (bool fired = true; fired && !can_go_on(player);) {
+        size_t events = player->play->events.count;
+        note(player, PLAY_TIMER, PLAY_NONE, PLAY_NONE);
+        fired = fire_timer(player, until_ns);
         if (player->doomed.count > 0 || first_woken(player) != NULL) {
-            size_t events = player->play->events.count;
-            note(player, PLAY_TIMER, PLAY_NONE, PLAY_NONE);
             settle(player);
-            if (player->play->events.count == events + 1) { /* the timer changed nothing */
-                player->play->events.count = events;
-            }
+        }
+        if (player->play->events.count == events + 1) { /* the timer changed nothing */
+            player->play->events.count = events;
         }
     }
 }
@@ -476,54 +517,35 @@ static void give(struct player *player, uint32_t index) {
     }
     settle(player);
     let_time_pass(player);
+    player_states_note(player); /* waiters may have moved without an event */
     if (player->play->has_locks) {
         player_moment(player);
     }
 }
 
-/* Copies the certifier's witness, and replaces its attempt ids with the schedule's transaction numbers. */
-static void add_witness(const struct player *player, const char *at, struct text *out) {
-    for (char *rest; *at != '\0'; at = rest) {
-        rest = (char *)(uintptr_t)at + 1;
-        if (at[0] == 'T' && at[1] >= '1' && at[1] <= '9') {
-            uint64_t serial = strtoull(at + 1, &rest, 10);
-            text_add(out, "T%" PRId64, player->schedule->txns[player->lives.items[serial - 1].txn]);
-        } else {
-            text_add_bytes(out, at, 1);
-        }
-    }
-}
-
-static void take_certificate(struct player *player) {
-    report_close(&player->world);
-    for (size_t i = 0; i < player->schedule->step_count; i++) {
-        const struct schedule_step *step = &player->schedule->steps[i];
-        player->play->mixed |= step->level != 0 && step->level - 1 != (int)player->world.level;
-    }
-    player->play->promise_broken = player->result.promise_broken;
-    player->play->levels_broken = player->result.levels_broken > 0;
-    player->play->false_positives = player->result.false_positives;
-    for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
-        player->play->flaws |= player->result.anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
-    }
-    add_witness(player, text_string(&player->result.witness), &player->play->witness);
-}
-
 void play_schedule(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
-                   const void *options, bool locks) {
-    *play = (struct play){.schedule = schedule, .algorithm = algorithm};
+                   const void *options, bool detailed) {
+    play_record(play, schedule, algorithm, options, detailed ? PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY : 0);
+}
+
+void play_record(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
+                 const void *options, unsigned records) {
+    *play =
+        (struct play){.schedule = schedule, .algorithm = algorithm, .has_story = (records & PLAY_RECORD_STORY) != 0};
     struct player *player = mem_new(1, sizeof *player);
     struct spec spec;
     player->schedule = schedule;
     player->play = play;
     player_open(player, &spec, options);
-    play->has_locks = locks && (player->ops.bounds_gap == lock_bounds_gap || player->world.engine.each_lock != NULL);
+    play->has_locks = (records & PLAY_RECORD_MOMENTS) != 0 &&
+                      (player->ops.bounds_gap == lock_bounds_gap || player->world.engine.each_lock != NULL);
+    player_states_open(player);
     for (uint32_t i = 0; i < play->step_count; i++) {
         give(player, i);
     }
+    player_states_close(player);
     player_final(player);
     player_judge(player);
-    take_certificate(player);
     player_close(player, &spec);
     mem_free(player);
 }

@@ -46,6 +46,7 @@ extern const char *const play_outcome_names[PLAY_OUTCOMES];
 
 struct play_row {
     uint32_t row; /* index into schedule->rows */
+    bool absent;  /* a write deleted the row */
     int64_t value;
 };
 
@@ -96,7 +97,6 @@ enum play_event_kind {
     PLAY_LATE_WAITS,
     PLAY_KILLED,
     PLAY_BACK,     /* the transaction was rolled back to the start of `step` */
-    PLAY_UNDONE,   /* a step was undone and must run again */
     PLAY_DEADLOCK, /* a cycle of waiting transactions was found */
     PLAY_TIMER     /* a timer fired because no further step could run */
 };
@@ -105,8 +105,15 @@ struct play_event {
     uint32_t during;       /* the most recently issued step */
     uint32_t step;         /* the affected step, or PLAY_NONE */
     uint32_t txn;          /* the affected transaction, or PLAY_NONE */
-    uint32_t reason;       /* for PLAY_KILLED: an enum reason */
+    uint32_t reason;       /* an enum reason, for an abort or a failed statement */
     uint32_t first, count; /* for PLAY_DEADLOCK: the range of its transactions in play->cycles */
+    uint32_t closing;      /* for PLAY_DEADLOCK: the step that closed the cycle before it began to wait, or PLAY_NONE */
+    bool undone;           /* a later PLAY_BACK undid this run of the step */
+    /* A step can run several times, so each event keeps its own results. */
+    enum play_outcome outcome;
+    VECTOR(struct play_row) rows; /* the rows that the step returned or wrote */
+    struct play_numbers waits_for;
+    struct text cause; /* the sentences that explain `reason` */
 };
 
 /* One line of the lock table after a step. */
@@ -122,6 +129,35 @@ struct play_lock {
 struct play_moment {
     size_t first_lock, lock_count;
 };
+
+struct play_wait {
+    uint32_t waiter, blocker; /* numbers of transactions */
+};
+
+enum play_version_state { PLAY_COMMITTED, PLAY_UNCOMMITTED, PLAY_PRIVATE };
+struct play_version {
+    struct play_row content;
+    uint32_t txn; /* the writer, or PLAY_NONE for the initial row */
+    enum play_version_state state;
+};
+
+/* A wait, lock or version that exists after the events `from` to `until` - 1. Event -1 is the start. */
+enum play_topic { PLAY_TOPIC_WAITS, PLAY_TOPIC_LOCKS, PLAY_TOPIC_VERSIONS, PLAY_TOPICS };
+struct play_span {
+    int32_t from, until;
+    union {
+        struct play_wait wait;
+        struct play_lock lock;
+        struct play_version version;
+    };
+};
+struct play_spans {
+    struct play_span *items;
+    size_t count, capacity;
+};
+static inline bool play_span_holds(const struct play_span *span, int32_t event) {
+    return span->from <= event && event < span->until;
+}
 
 struct play_final {
     bool present;
@@ -140,9 +176,13 @@ struct play {
     VECTOR(uint32_t) cycles;
     struct text lost_wake; /* describes the first wake-up that the algorithm lost; empty if it lost none */
     VECTOR(struct play_lock) locks;
-    struct play_moment *moments; /* the lock table after each step, if has_locks is set */
-    bool has_locks;              /* lock tables were requested, and the algorithm uses the lock table */
-    struct play_final *final;    /* the final content of each row */
+    struct play_moment *moments;          /* the lock table after each step, if has_locks is set */
+    bool has_locks;                       /* lock tables were requested, and the algorithm uses the lock table */
+    struct play_final *final;             /* the final content of each row */
+    bool has_story;                       /* PLAY_RECORD_STORY was requested; it fills the next three fields */
+    struct play_spans spans[PLAY_TOPICS]; /* the spans that hold after an event are in display order */
+    size_t recorded_events;               /* the spans cover this many events; in a huge schedule, not all */
+    struct judge_conflicts conflicts;
     /* The executed steps as a schedule, in the order in which they took effect. Refused steps are omitted. Writes
      * that the algorithm defers appear at the commit. It does not show which versions were read. */
     struct text ran;
@@ -156,10 +196,15 @@ struct play {
     struct text witness;
 };
 
-/* Plays the schedule. `options` holds the algorithm's options, or is NULL for the defaults. `locks` records the lock
- * table after each step. Free the result with play_free. */
+enum { PLAY_RECORD_MOMENTS = 1, PLAY_RECORD_STORY = 2 };
+
+/* Plays the schedule. `options` holds the algorithm's options, or is NULL for the defaults. `records` is a set of
+ * PLAY_RECORD bits. Free the result with play_free. */
+void play_record(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
+                 const void *options, unsigned records);
+/* play_record with all records if `detailed` is set, or else with none. */
 void play_schedule(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
-                   const void *options, bool locks);
+                   const void *options, bool detailed);
 void play_free(struct play *play);
 
 /* Returns the first step that asks for a level outside the bit set `levels`, or for a LOCK TABLE that the algorithm

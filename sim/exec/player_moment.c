@@ -11,12 +11,12 @@ static int by_number(const void *a, const void *b) {
 }
 
 void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out) {
-    struct txn_list *list = &player->world.cc.search;
-    list->count = 0;
-    cc_blockers(player->world.ops, &player->world.cc, waiting, list, SIZE_MAX);
-    for (size_t i = 0; i < list->count; i++) {
-        vector_push(out, (uint32_t)player->schedule->txns[player_number(actor_of(list->items[i]))]);
+    struct txn_list list = {0}; /* a deadlock search may be using cc.search */
+    cc_blockers(player->world.ops, &player->world.cc, waiting, &list, SIZE_MAX);
+    for (size_t i = 0; i < list.count; i++) {
+        vector_push(out, (uint32_t)player->schedule->txns[player_number(actor_of(list.items[i]))]);
     }
+    vector_free(&list);
     if (out->count > 0) {
         qsort(out->items, out->count, sizeof *out->items, by_number);
     }
@@ -39,6 +39,7 @@ void play_add_numbers(const struct play_numbers *numbers, struct text *out) {
 struct lock_view {
     struct player *player;
     struct play_lock shown; /* the fields that the caller knows */
+    size_t first;           /* for an engine: where the current lock table begins in play->locks */
 };
 
 static void show_lock(void *context, const struct lock *lock) {
@@ -56,7 +57,7 @@ static void note_granules(struct player *player) {
         const struct record *last = NULL;
         for (size_t i = 0; i < player->schedule->row_count; i++) {
             const struct schedule_row *row = &player->schedule->rows[player->by_id[i]];
-            struct lock_view view = {player, {.row = player->by_id[i], .table = row->table, .level = level}};
+            struct lock_view view = {player, {.row = player->by_id[i], .table = row->table, .level = level}, 0};
             const struct record *record =
                 player->ops.granule(&player->world.cc, player->tables[row->table], row->id, level, &view.shown.page);
             if (record != NULL && record != last) {
@@ -68,7 +69,7 @@ static void note_granules(struct player *player) {
 }
 
 static void note_row_locks(struct player *player, struct table *table) {
-    struct lock_view view = {player, {.table = (uint8_t)table->index}};
+    struct lock_view view = {player, {.table = (uint8_t)table->index}, 0};
     size_t end = player_position(player, table, INT64_MAX);
     for (size_t i = player_position(player, table, INT64_MIN); i < end; i++) {
         int64_t id = player->schedule->rows[player->by_id[i]].id;
@@ -109,7 +110,7 @@ static void show_engine_lock(void *context, const struct engine_lock *lock) {
     shown.table = (uint8_t)(lock->table != NULL ? lock->table->index : 0);
     shown.row =
         shown.level > 0 || lock->key == INT64_MAX ? PLAY_NONE : player_row(view->player, lock->table, lock->key);
-    size_t at = play->locks.count, first = play->moments[view->player->now].first_lock;
+    size_t at = play->locks.count, first = view->first;
     vector_push(&play->locks, shown);
     for (; at > first && is_before(play->schedule, &shown, &play->locks.items[at - 1]); at--) {
         play->locks.items[at] = play->locks.items[at - 1];
@@ -118,21 +119,22 @@ static void show_engine_lock(void *context, const struct engine_lock *lock) {
 }
 
 /* Waiters are listed in the order in which they began to wait. */
-static void note_engine_locks(struct player *player) {
+static void note_engine_locks(struct player *player, size_t first) {
     struct world *world = &player->world;
     for (uint32_t i = 0; i < player->schedule->txn_count; i++) {
         if (player->txns[i].state == PLAYER_LIVE) {
-            struct lock_view view = {player, {.txn = i}};
+            struct lock_view view = {player, {.txn = i}, first};
             world->engine.each_lock(&world->cc, &player->txns[i].actor->txn, show_engine_lock, &view);
         }
     }
     for (struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
-        struct lock_view view = {player, {.txn = player_number(actor_of(txn)), .waits = true}};
+        struct lock_view view = {player, {.txn = player_number(actor_of(txn)), .waits = true}, first};
         world->engine.each_lock(&world->cc, txn, show_engine_lock, &view);
     }
 }
 
-static void note_locks(struct player *player) {
+void player_list_locks(struct player *player) {
+    size_t first = player->play->locks.count;
     if (player->ops.granule != NULL) {
         note_granules(player);
     }
@@ -140,7 +142,7 @@ static void note_locks(struct player *player) {
         note_row_locks(player, player->tables[i]);
     }
     if (player->world.engine.each_lock != NULL) {
-        note_engine_locks(player);
+        note_engine_locks(player, first);
     }
 }
 
@@ -148,7 +150,7 @@ void player_moment(struct player *player) {
     struct play *play = player->play;
     struct play_moment *moment = &play->moments[player->now];
     moment->first_lock = play->locks.count;
-    note_locks(player);
+    player_list_locks(player);
     moment->lock_count = play->locks.count - moment->first_lock;
 }
 

@@ -49,12 +49,18 @@ static void harness_deadlock(void *context, struct txn *const *cycle, size_t cou
                                .during = player->now,
                                .step = PLAY_NONE,
                                .txn = PLAY_NONE,
+                               .closing = PLAY_NONE,
                                .first = (uint32_t)play->cycles.count,
                                .count = (uint32_t)count};
     for (size_t i = count; i-- > 0;) { /* each waits for the next */
-        vector_push(&play->cycles, player_number(actor_of(cycle[i])));
+        uint32_t number = player_number(actor_of(cycle[i])), step = player->txns[number].current;
+        vector_push(&play->cycles, number);
+        if (step != PLAY_NONE && !play->steps[step].waited) {
+            event.closing = step;
+        }
     }
     vector_push(&play->events, event);
+    player_states_note(player);
 }
 
 /* ---- Rows ---- */
@@ -215,6 +221,15 @@ void play_free(struct play *play) {
         vector_free(&play->steps[i].waits_for);
         vector_free(&play->steps[i].rows);
     }
+    for (size_t i = 0; i < play->events.count; i++) {
+        vector_free(&play->events.items[i].rows);
+        vector_free(&play->events.items[i].waits_for);
+        text_free(&play->events.items[i].cause);
+    }
+    for (enum play_topic topic = 0; topic < PLAY_TOPICS; topic++) {
+        vector_free(&play->spans[topic]);
+    }
+    judge_conflicts_free(&play->conflicts);
     mem_free(play->steps);
     mem_free(play->step_txns);
     mem_free(play->moments);

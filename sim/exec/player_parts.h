@@ -64,6 +64,7 @@ struct player {
     bool *is_referenced;           /* for each row: whether a $ refers to it */
     uint32_t *marks; /* for each savepoint step: the first statement that a rollback to it undoes; 0: not set */
     struct table *tables[SCHEDULE_TABLES_MAX];
+    struct player_states *states; /* NULL if no states are recorded */
     /* for the verdict */
     struct cc_ops ops;                                  /* the algorithm, wrapped by player_watch */
     void (*publishing)(void *context, struct txn *txn); /* the certifier's hook, called by player_publishing */
@@ -91,6 +92,13 @@ size_t player_position(const struct player *player, const struct table *table, i
 void player_list_blockers(struct player *player, const struct txn *waiting, struct play_numbers *out);
 void player_moment(struct player *player);
 void player_final(struct player *player);
+/* Appends the current lock table to play->locks. */
+void player_list_locks(struct player *player);
+
+/* player_states.c: records play->spans. player_states_note takes the current state as that after the latest event. */
+void player_states_open(struct player *player);
+void player_states_note(struct player *player);
+void player_states_close(struct player *player);
 
 /* player_wakes.c: the handler for world.waits.on_lost_wake. Describes the first lost wake-up in play->lost_wake. */
 void player_lost_wake(struct world *world, const struct actor *actor);
@@ -104,7 +112,7 @@ bool player_drop_steps(struct player *player, const struct txn *txn, uint32_t fi
 void player_undo_reads(struct player *player, const struct txn *txn, uint32_t step);
 /* player_account.c: fills play->ran. */
 void player_account(struct player *player);
-/* player_verdict.c: fills play->ran and play->verdict. */
+/* player_verdict.c: fills play->ran, play->verdict and the certifier's results. */
 void player_judge(struct player *player);
 
 /* Records the result of the transaction's current step. */

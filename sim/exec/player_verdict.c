@@ -5,11 +5,15 @@
  * what happened, they come from judging play->ran. Without concurrency control the whole verdict comes from there,
  * so that it equals the verdict of `ccsim check`. */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/check.h"
 #include "sim/check/judge_versions.h"
 #include "sim/exec/player_parts.h"
+#include "sim/exec/report.h"
+
+static struct judge_conflicts *wanted_conflicts(struct play *play) { return play->has_story ? &play->conflicts : NULL; }
 
 /* ---- By versions ---- */
 
@@ -60,7 +64,8 @@ static void judge_trace(const struct player *player, bool without_phenomena, str
                                        .life_count = player->lives.count,
                                        .ops = ops,
                                        .op_count = count,
-                                       .without_phenomena = without_phenomena};
+                                       .without_phenomena = without_phenomena,
+                                       .conflicts = wanted_conflicts(player->play)};
     judge_versions(verdict, &history);
     mem_free(ops);
     mem_free(lives);
@@ -102,7 +107,7 @@ static void equip(const struct schedule *played, struct schedule *schedule) {
 }
 
 /* Returns false if play->ran is too large to judge. */
-static bool judge_order(const struct play *play, struct verdict *verdict) {
+static bool judge_order(const struct play *play, struct verdict *verdict, struct judge_conflicts *conflicts) {
     struct schedule_book book = {0};
     struct text text = {0};
     add_names(play->schedule, &text);
@@ -110,7 +115,7 @@ static bool judge_order(const struct play *play, struct verdict *verdict) {
     schedule_parse(&book, "what ran", text.bytes, text.length, NULL);
     CHECK(book.mistake_count == 0 && book.count == 1);
     equip(play->schedule, &book.schedules[0]);
-    bool judged = judge(verdict, &book.schedules[0]);
+    bool judged = judge_with_conflicts(verdict, &book.schedules[0], conflicts);
     caveats_free(&verdict->caveats); /* they describe play->ran, not the schedule that was played */
     schedule_book_free(&book);
     text_free(&text);
@@ -120,7 +125,7 @@ static bool judge_order(const struct play *play, struct verdict *verdict) {
 /* Replaces the phenomena and the properties from "recoverable" on with those of play->ran. */
 static bool take_from_order(struct play *play) {
     struct verdict order, *verdict = &play->verdict;
-    if (!judge_order(play, &order)) {
+    if (!judge_order(play, &order, NULL)) {
         return false;
     }
     for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
@@ -206,12 +211,42 @@ static void note_caveats(struct player *player) {
     }
 }
 
+/* ---- The certificate ---- */
+
+/* Copies the certifier's witness, and replaces its attempt ids with the schedule's transaction numbers. */
+static void add_witness(const struct player *player, const char *at, struct text *out) {
+    for (char *rest; *at != '\0'; at = rest) {
+        rest = (char *)(uintptr_t)at + 1;
+        if (at[0] == 'T' && at[1] >= '1' && at[1] <= '9') {
+            uint64_t serial = strtoull(at + 1, &rest, 10);
+            text_add(out, "T%" PRId64, player->schedule->txns[player->lives.items[serial - 1].txn]);
+        } else {
+            text_add_bytes(out, at, 1);
+        }
+    }
+}
+
+static void take_certificate(struct player *player) {
+    report_close(&player->world);
+    for (size_t i = 0; i < player->schedule->step_count; i++) {
+        const struct schedule_step *step = &player->schedule->steps[i];
+        player->play->mixed |= step->level != 0 && step->level - 1 != (int)player->world.level;
+    }
+    player->play->promise_broken = player->result.promise_broken;
+    player->play->levels_broken = player->result.levels_broken > 0;
+    player->play->false_positives = player->result.false_positives;
+    for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
+        player->play->flaws |= player->result.anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
+    }
+    add_witness(player, text_string(&player->result.witness), &player->play->witness);
+}
+
 /* ---- The whole verdict ---- */
 
 static bool judge_play(const struct player *player) {
     struct play *play = player->play;
     if ((play->algorithm->flags & CC_NO_CERTIFICATE) != 0) {
-        return judge_order(play, &play->verdict);
+        return judge_order(play, &play->verdict, wanted_conflicts(play));
     }
     bool has_order = !play_is_multiversion(play->algorithm) && !has_overtaken_step(player);
     judge_trace(player, has_order, &play->verdict);
@@ -222,4 +257,5 @@ void player_judge(struct player *player) {
     player_account(player);
     player->play->judged = player->play->ran.length > 0 && judge_play(player);
     note_caveats(player);
+    take_certificate(player);
 }

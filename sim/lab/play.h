@@ -33,5 +33,34 @@ void play_add_final(const struct play *play, struct text *out);
 void play_add_granule(const struct play *play, const struct play_lock *lock, struct text *out);
 /* Adds a lock table, such as "x: T1 X (queue: T2 X) | gap before y: T1". */
 void play_add_locks(const struct play *play, const struct play_moment *moment, struct text *out);
+/* Adds the lock table after an event, or nothing if it is empty. */
+void play_add_locks_after(const struct play *play, int32_t event, struct text *out);
+/* Adds the name of what is locked, such as "x", "gap before y" or "table". */
+void play_add_resource(const struct play *play, const struct play_lock *lock, struct text *out);
+
+/* ---- play_words.c ---- */
+
+extern const char *const play_version_state_names[];
+enum schedule_kind play_step_kind(const struct play *play, uint32_t step);
+/* Whether a write, such as w1(x,5), spells out its rows and values. */
+bool play_step_names_values(const struct schedule_step *step);
+/* Whether the event is a successful update, insert or delete. */
+bool play_event_writes(const struct play *play, const struct play_event *event);
+/* Adds the step in words, such as "sets seat to 0". */
+void play_add_words(const struct play *play, uint32_t step, struct text *out);
+/* Adds the rows that the event read or wrote. `equals` separates a name from its value. A long list is cut short. */
+void play_add_values(const struct play *play, const struct play_event *event, const char *equals, struct text *out);
+/* Adds the result of a transaction's event in a few words, such as "seat = 0" or "waits for T1". */
+void play_add_result(const struct play *play, const struct play_event *event, struct text *out);
+void play_add_sentence(const struct play *play, const struct play_event *event, struct text *out);
+/* Adds the verdict in whole sentences. */
+void play_add_conclusion(const struct play *play, struct text *out);
+
+/* ---- play_story.c: a play as text, event by event. It needs PLAY_RECORD_STORY. ---- */
+
+void play_story_start(const struct play *play, bool sql, size_t width, struct text *out);
+/* Adds the event's sentence. The waits, the locks and the versions follow if the event changed them. */
+void play_story_event(const struct play *play, int32_t index, bool sql, size_t width, struct text *out);
+void play_story_end(const struct play *play, size_t width, struct text *out);
 
 #endif

@@ -73,6 +73,14 @@ static void add_outcome(const struct play *play, uint32_t index, struct text *ou
     }
 }
 
+/* Adds the written values, unless the step itself spells them out. */
+static void add_written(const struct play *play, const struct play_event *event, struct text *out) {
+    if (play_event_writes(play, event) && event->rows.count > 0 && !play_step_names_values(&play->schedule->steps[event->step])) {
+        text_add(out, ": ");
+        play_add_values(play, event, "=", out);
+    }
+}
+
 /* Adds the text for the event's cell in the transaction's column. */
 static void add_cell(const struct play *play, const struct play_event *event, struct text *out) {
     if (event->kind == PLAY_KILLED) {
@@ -81,8 +89,8 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     }
     text_add(out, "%s", event->kind == PLAY_BACK ? "BACK to " : "");
     play_add_op(play, event->step, out);
-    if (event->kind == PLAY_BACK || event->kind == PLAY_UNDONE) {
-        text_add(out, "%s", event->kind == PLAY_UNDONE ? " (undone)" : "");
+    if (event->kind == PLAY_BACK || event->undone) {
+        text_add(out, "%s", event->undone ? " (undone)" : "");
         return;
     }
     switch (event->kind) {
@@ -99,20 +107,20 @@ static void add_cell(const struct play *play, const struct play_event *event, st
         text_add(out, "put off");
     } else {
         add_outcome(play, event->step, out);
+        add_written(play, event, out);
     }
 }
 
 /* Adds the SQL if the event is the step's first turn to run. */
 static void add_sql(const struct play *play, const struct play_event *event, struct text *out) {
-    if (event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_LATE ||
-        event->kind == PLAY_LATE_WAITS) {
+    if (!event->undone && (event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_LATE ||
+        event->kind == PLAY_LATE_WAITS)) {
         sql_add_step(play, event->step, out);
     }
 }
 
 static void add_error(const struct play *play, const struct play_event *event, struct text *out) {
-    bool finishes = event->kind == PLAY_DONE || event->kind == PLAY_RESUMED || event->kind == PLAY_LATE;
-    const struct engine_error *error = sql_error(play, finishes ? play->steps[event->step].reason : event->reason);
+    const struct engine_error *error = sql_error(play, event->reason);
     if (error != NULL) {
         text_add(out, "%s-- %s: %s", out->length > 0 ? "\n" : "", error->code, error->text);
     }
@@ -131,6 +139,15 @@ void play_add_granule(const struct play *play, const struct play_lock *lock, str
     }
 }
 
+void play_add_resource(const struct play *play, const struct play_lock *lock, struct text *out) {
+    text_add(out, "%s", lock->gap ? "gap before " : "");
+    if (lock->level > 0 || lock->row == PLAY_NONE) {
+        play_add_granule(play, lock, out);
+    } else {
+        text_add(out, "%s", play->schedule->rows[lock->row].name);
+    }
+}
+
 /* Adds one lock or request to the line of a lock table. `last` is the previous entry, or NULL. */
 static void add_lock(const struct play *play, const struct play_lock *lock, const struct play_lock *last,
                      struct text *out) {
@@ -141,12 +158,8 @@ static void add_lock(const struct play *play, const struct play_lock *lock, cons
         text_add(out, ")");
     }
     if (!same) {
-        text_add(out, "%s%s", last != NULL ? " | " : "", lock->gap ? "gap before " : "");
-        if (lock->level > 0 || lock->row == PLAY_NONE) {
-            play_add_granule(play, lock, out);
-        } else {
-            text_add(out, "%s", play->schedule->rows[lock->row].name);
-        }
+        text_add(out, "%s", last != NULL ? " | " : "");
+        play_add_resource(play, lock, out);
         text_add(out, ":");
     }
     text_add(out, "%s T%" PRId64, queue ? " (queue:" : same ? "," : "", play->schedule->txns[lock->txn]);
@@ -162,6 +175,18 @@ void play_add_locks(const struct play *play, const struct play_moment *moment, s
         last = &play->locks.items[i];
     }
     text_add(out, "%s", last == NULL ? "no locks" : last->waits ? ")" : "");
+}
+
+void play_add_locks_after(const struct play *play, int32_t event, struct text *out) {
+    const struct play_spans *spans = &play->spans[PLAY_TOPIC_LOCKS];
+    const struct play_lock *last = NULL;
+    for (size_t i = 0; i < spans->count; i++) {
+        if (play_span_holds(&spans->items[i], event)) {
+            add_lock(play, &spans->items[i].lock, last, out);
+            last = &spans->items[i].lock;
+        }
+    }
+    text_add(out, "%s", last != NULL && last->waits ? ")" : "");
 }
 
 /* ---- The table ---- */
@@ -294,7 +319,7 @@ static void add_event(struct chart *chart, const struct play_event *event) {
     }
     char head[16] = "";
     bool given = event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_PUT_OFF ||
-                 event->kind == PLAY_UNDONE;
+                 event->undone;
     struct text cell = {0};
     if (given) {
         snprintf(head, sizeof head, "%" PRIu32, event->step + 1);
@@ -369,7 +394,7 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         bool last = i + 1 == play->events.count || play->events.items[i + 1].during != event->during;
-        if (event->kind == PLAY_DEADLOCK && held == NULL && !last) {
+        if (event->kind == PLAY_DEADLOCK && held == NULL && !last && event->closing != PLAY_NONE) {
             held = event;
             continue;
         }
@@ -377,6 +402,9 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
         if (held != NULL) {
             add_event(&chart, held);
             held = NULL;
+        }
+        if (event->cause.length > 0) {
+            text_add(&lines, "%*s  why: %s\n", chart.step_width, "", text_string(&event->cause));
         }
         if (locks && last) {
             add_moment(&chart, event->during);
