@@ -144,9 +144,31 @@ static bool conflicts(const struct innodb_lock *request, const struct innodb_loc
     return (request->type & other->type & INNODB_RECORD) != 0 && ((request->type | other->type) & INNODB_X) != 0;
 }
 
+/* Skips the leading gap locks, which block only inserts. After a purge, a record can have one for each of its waiters. */
+static const struct innodb_lock *first_candidate(const struct innodb_lock *request) {
+    const struct innodb_lock *lock = request->place.head->granted;
+    struct innodb_waiters *waiters = request->place.head->waiters;
+    if (waiters == NULL || is_insert(request->type)) {
+        return lock;
+    }
+    if (waiters->first_on_record == NULL) {
+        while (lock != NULL && (lock->type & INNODB_RECORD) == 0) {
+            lock = lock->next;
+        }
+        waiters->first_on_record = lock;
+    }
+    return waiters->first_on_record;
+}
+
+static inline void forget_first_on_record(const struct innodb_lock *changed) {
+    if (changed->place.head->waiters != NULL && (changed->type & INNODB_RECORD) != 0) {
+        changed->place.head->waiters->first_on_record = NULL;
+    }
+}
+
 static const struct innodb_lock *first_granted_conflict(const struct innodb_lock *request) {
     const struct txn *reader = NULL;
-    for (const struct innodb_lock *lock = request->place.head->granted; lock != NULL; lock = lock->next) {
+    for (const struct innodb_lock *lock = first_candidate(request); lock != NULL; lock = lock->next) {
         if (conflicts(request, lock)) {
             return lock;
         }
@@ -191,6 +213,7 @@ struct txn *innodb_first_blocker(const struct txn *txn) {
 static inline void hold(struct innodb_lock *lock) {
     struct innodb_owner *owner = innodb_owner(lock->owner);
     list_add(&lock->place.head->granted, lock);
+    forget_first_on_record(lock);
     lock->held_next = owner->held;
     lock->held_link = &owner->held;
     if (owner->held != NULL) {
@@ -365,6 +388,7 @@ void innodb_lock_cancel(struct cc *cc, struct txn *txn) {
 static inline void release(struct cc *cc, struct innodb_lock *lock) {
     struct innodb_head *head = lock->place.head;
     list_remove(&head->granted, lock);
+    forget_first_on_record(lock);
     *lock->held_link = lock->held_next;
     if (lock->held_next != NULL) {
         lock->held_next->held_link = lock->held_link;

@@ -43,6 +43,7 @@ struct innodb_head {
 
 struct innodb_waiters {
     struct innodb_lock *requests, *inserts;
+    const struct innodb_lock *first_on_record; /* cache: the first granted lock that covers the record, or NULL */
 };
 
 /* A record of an index, or its end. */
