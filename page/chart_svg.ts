@@ -1,0 +1,103 @@
+// chart_svg.ts - SVG as a plain tree, which becomes either elements of the page or the text of a file.
+
+export const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
+export const FONT_SIZE = 16;
+export const LINE_HEIGHT = 22;
+
+type Attributes = Record<string, string | number>;
+
+export interface Shape {
+  tag: string;
+  attributes: Attributes;
+  children: (Shape | string)[];
+}
+
+/** A horizontal strip of a chart. Its shapes start at y = 0. */
+export interface Block {
+  shapes: Shape[];
+  height: number;
+}
+
+export interface Palette {
+  paper: string;
+  ink: string;
+  grid: string;
+  curves: string[];
+}
+
+export const FILE_PALETTE: Palette = {
+  paper: "#ffffff",
+  ink: "#1b1f24",
+  grid: "#d5dae0",
+  curves: ["#0b62b8", "#c74a00", "#007a58", "#a63c8c", "#8a6a00", "#5a6370", "#6445d6", "#c2183c"],
+};
+
+/** experiment.css defines these variables for both themes. */
+export const PAGE_PALETTE: Palette = {
+  paper: "var(--paper)",
+  ink: "var(--ink)",
+  grid: "var(--line)",
+  curves: FILE_PALETTE.curves.map((_, index) => `var(--curve-${index})`),
+};
+
+export const colourOf = (palette: Palette, index: number) =>
+  palette.curves[index % palette.curves.length] ?? palette.ink;
+export const round = (value: number) => Math.round(value * 10) / 10;
+
+export function shape(tag: string, attributes: Attributes, ...children: (Shape | string)[]): Shape {
+  return { tag, attributes, children };
+}
+
+export function label(words: string, x: number, y: number, attributes: Attributes = {}): Shape {
+  return shape("text", { x: round(x), y: round(y), ...attributes }, words);
+}
+
+const escape = (text: string) => text.replace(/[<>&"]/g, (mark) => `&#${mark.charCodeAt(0)};`);
+
+export function serialize(node: Shape | string): string {
+  if (typeof node === "string") return escape(node);
+  const attributes = Object.entries(node.attributes).map(([name, value]) => ` ${name}="${escape(String(value))}"`);
+  return `<${node.tag}${attributes.join("")}>${node.children.map(serialize).join("")}</${node.tag}>`;
+}
+
+function letterWidth(letter: string): number {
+  if (/\p{Mn}/u.test(letter)) return 0;
+  if (/[ .,:;'()/ijlftr-]/.test(letter)) return 0.38;
+  if (/[mwMW%]/.test(letter) || letter >= "\u2e80") return 1;
+  return /[a-z\d]/.test(letter) ? 0.64 : 0.76;
+}
+
+/** A generous estimate. The viewer of a saved file draws the text with its own fonts. */
+export function textWidth(text: string, size = FONT_SIZE): number {
+  return size * Array.from(text).reduce((sum, letter) => sum + letterWidth(letter), 0);
+}
+
+/** Breaks lines at blanks, and inside a word only if the word is wider than a line. */
+export function wrap(text: string, width: number, size = FONT_SIZE): string[] {
+  const fits = (part: string) => textWidth(part.trimEnd(), size) <= width;
+  const letters = (word: string) => Array.from(new Intl.Segmenter().segment(word), ({ segment }) => segment);
+  const lines: string[] = [];
+  let line = "";
+  for (const piece of text.split(/(?<= )/).flatMap((word) => (fits(word) ? [word] : letters(word)))) {
+    if (line && !fits(line + piece)) {
+      lines.push(line.trimEnd());
+      line = "";
+    }
+    line += piece;
+  }
+  return line ? [...lines, line.trimEnd()] : lines;
+}
+
+export function paragraph(text: string, width: number, size = FONT_SIZE, anchor: "start" | "middle" = "start"): Block {
+  const step = (size * LINE_HEIGHT) / FONT_SIZE;
+  const x = anchor === "middle" ? width / 2 : 0;
+  const shapes = wrap(text, width, size).map((line, index) =>
+    label(line, x, size + index * step, { "font-size": size, "text-anchor": anchor }),
+  );
+  return { shapes, height: shapes.length * step + 6 };
+}
+
+/** Four significant digits, with all digits before the decimal point. */
+export function formatNumber(value: number): string {
+  return Math.abs(value) >= 1000 ? Math.round(value).toLocaleString("en-US") : String(Number(value.toPrecision(4)));
+}

@@ -1,0 +1,265 @@
+// experiment_settings.ts - defines what the sliders and lists of the experiment view do to a config. The config's text is their only state.
+import { entriesOf, readValue, removeEntries, writeValue } from "./experiment_config";
+
+export const FIRST_CONFIG = `[experiment]
+title        = Does optimistic control survive a hot row?
+seed         = 1
+replications = 3
+warmup       = 2s
+duration     = 10s
+
+[system]
+cpus         = 8
+think_time   = 0
+
+[cost]
+cpu_access   = exp(1ms)
+log_force    = 1ms
+
+[workload]
+name         = hot_row
+hot_rows     = 1
+
+[no-wait]
+restart.delay = adaptive
+
+[wait-die]
+restart.delay = adaptive
+
+[sweep]
+algorithm        = 2pl occ
+system.terminals = 1..128 *2
+
+[figure throughput]
+x     = system.terminals
+y     = throughput_tps
+group = algorithm
+log   = x
+`;
+
+export interface Slider {
+  label: string;
+  key: string;
+  /** The simulator's default, which applies if the config does not set the key. */
+  fallback: string;
+  /** The values from left to right. */
+  stops: string[];
+  /** Shows 100% minus the value, so that a share of reads appears as a share of writes. */
+  complement?: boolean;
+}
+
+const slider = (label: string, key: string, fallback: string, stops: string): Slider => ({
+  label,
+  key,
+  fallback,
+  stops: stops.split(" "),
+});
+
+const COUNTS = "1 2 4 8 16 32 64 128 256";
+const SIZES = "20 50 100 200 500 1000 10000 100000";
+const SHARES = "0% 5% 10% 25% 50% 75% 90% 95% 100%";
+const PRICES = "0 10us 100us 200us 500us 1ms 2ms 5ms 10ms 20ms";
+
+const TERMINALS = slider("Terminals", "system.terminals", "1", `${COUNTS} 512`);
+const THINK_TIME = slider("Think time", "system.think_time", "0", "0 1ms 5ms 10ms 50ms 100ms 200ms 500ms 1s 2s");
+const ARRIVALS = slider("Arrivals", "system.arrival_rate", "10/s", "10/s 20/s 50/s 100/s 200/s 500/s 1000/s");
+const CPUS = slider("CPUs", "system.cpus", "unlimited", `${COUNTS} unlimited`);
+const POOL = slider("Connection pool", "system.mpl", "unlimited", `${COUNTS} unlimited`);
+const SKEW = slider("Skew", "workload.theta", "0", "0 0.2 0.4 0.6 0.7 0.8 0.9 1 1.1 1.2 1.5");
+
+export const PRICE_SLIDERS = [
+  slider("CPU time per row", "cost.cpu_access", "exp(1ms)", "100us 200us 500us 1ms 2ms 5ms 10ms"),
+  slider("CPU time per lock", "cost.cpu_lock", "0", PRICES),
+  slider("CPU time per abort", "cost.cpu_abort", "0", PRICES),
+  slider("Log force", "cost.log_force", "0", PRICES),
+  slider("Network round trip", "cost.round_trip", "0", PRICES),
+];
+
+interface Workload {
+  name: string;
+  title: string;
+  sliders: Slider[];
+  /** Options that replace defaults which do not suit a run of a few simulated seconds. */
+  options?: Record<string, string>;
+}
+
+export const WORKLOADS: Workload[] = [
+  {
+    name: "hot_row",
+    title: "Hot row",
+    sliders: [
+      slider("Hot rows", "workload.hot_rows", "1", `0 ${COUNTS}`),
+      SKEW,
+      slider("Write share", "workload.write_fraction", "0%", SHARES),
+    ],
+  },
+  {
+    name: "ycsb",
+    title: "Reads and updates (YCSB)",
+    sliders: [
+      slider("Rows", "workload.rows", "100000", SIZES),
+      SKEW,
+      { ...slider("Write share", "workload.read_fraction", "50%", SHARES), complement: true },
+    ],
+  },
+  { name: "bank", title: "Bank transfers", sliders: [slider("Accounts", "workload.rows", "1000", SIZES), SKEW] },
+  {
+    name: "acl87",
+    title: "Read, then write pages",
+    sliders: [
+      slider("Pages", "workload.rows", "1000", SIZES),
+      slider("Write share", "workload.write_probability", "25%", SHARES),
+    ],
+  },
+  { name: "doctors", title: "Doctors on call", sliders: [slider("Shifts", "workload.shifts", "10", COUNTS), SKEW] },
+  { name: "job_queue", title: "Job queue", sliders: [slider("Time per job", "workload.work_time", "10ms", PRICES)] },
+  {
+    name: "seats",
+    title: "Seat bookings",
+    sliders: [slider("Trains", "workload.trains", "1", COUNTS), SKEW],
+    options: { seats: "1000000" },
+  },
+  {
+    name: "edit_form",
+    title: "Edit forms",
+    sliders: [slider("Documents", "workload.rows", "100", SIZES), SKEW],
+    options: { editing: "exp(200ms)" },
+  },
+  {
+    name: "phantom",
+    title: "Sums and inserts",
+    sliders: [SKEW, { ...slider("Write share", "workload.sum_fraction", "50%", SHARES), complement: true }],
+  },
+  {
+    name: "report",
+    title: "Long report",
+    sliders: [slider("Accounts", "workload.rows", "10000", SIZES), SKEW],
+    options: { rows: "1000" },
+  },
+  {
+    name: "smallbank",
+    title: "SmallBank",
+    sliders: [slider("Hot customers", "workload.hot_customers", "1000", "2 5 10 20 50 100 1000")],
+  },
+  {
+    name: "tpcc",
+    title: "TPC-C",
+    sliders: [slider("Warehouses", "workload.warehouses", "1", "1 2 4 8")],
+    options: { scale: "5%" },
+  },
+];
+
+export const workloadOf = (config: string) => readValue(config, "workload.name")?.toLowerCase() ?? "";
+
+export function workloadSliders(config: string): Slider[] {
+  return WORKLOADS.find(({ name }) => name === workloadOf(config))?.sliders ?? [];
+}
+
+export function systemSliders(config: string): Slider[] {
+  const rate = readValue(config, ARRIVALS.key) ?? readValue(config, `sweep.${ARRIVALS.key}`);
+  return rate === undefined ? [TERMINALS, CPUS, THINK_TIME, POOL] : [ARRIVALS, CPUS, POOL];
+}
+
+/** The workload is fixed if the config defines it, or if an axis or an algorithm sets one of its options. */
+export function canChangeWorkload(config: string): boolean {
+  const isTied = entriesOf(config).some(
+    ({ section, key }) => key.startsWith("workload.") || section.startsWith("workload "),
+  );
+  return !isTied && workloadSliders(config).length > 0;
+}
+
+/** Also removes the options, titles and labels that describe the previous workload. */
+export function changeWorkload(config: string, name: string): string {
+  const workload = WORKLOADS.find((known) => known.name === name);
+  let text = removeEntries(config, ({ section, key }) =>
+    section === "workload" ? key !== "name" : section.startsWith("figure ") && /^title$|_label$/.test(key),
+  );
+  text = writeValue(text, "experiment.title", workload?.title ?? name);
+  for (const [key, value] of Object.entries({ name, ...workload?.options }))
+    text = writeValue(text, `workload.${key}`, value);
+  return text;
+}
+
+function algorithmKey(config: string): string {
+  return (
+    ["sweep.algorithm", "sweep.experiment.algorithm"].find((key) => readValue(config, key)) ?? "experiment.algorithm"
+  );
+}
+
+export function algorithmsOf(config: string): string[] {
+  return readValue(config, algorithmKey(config))?.match(/[^\s,]+/g) ?? [];
+}
+
+export function toggleAlgorithm(config: string, name: string): string {
+  const chosen = algorithmsOf(config);
+  const next = chosen.includes(name) ? chosen.filter((other) => other !== name) : [...chosen, name];
+  return next.length > 0 ? writeValue(config, algorithmKey(config), next.join(" ")) : config;
+}
+
+const FACTORS: Record<string, number> = {
+  "": 1,
+  "%": 0.01,
+  k: 1e3,
+  m: 1e6,
+  ns: 1e-9,
+  us: 1e-6,
+  µs: 1e-6,
+  ms: 1e-3,
+  s: 1,
+  min: 60,
+  h: 3600,
+  "/s": 1,
+};
+
+/** Estimates the size of a value, which only decides its position among the stops of a slider. */
+function magnitude(value: string): number {
+  const [, digits, unit = ""] = /([\d.]+(?:e\d+)?)\s*([a-zµ%/]*)/.exec(value.toLowerCase().replaceAll("_", "")) ?? [];
+  return digits === undefined ? Infinity : Number((Number(digits) * (FACTORS[unit] ?? 1)).toPrecision(12));
+}
+
+const complementOf = (share: string) => `${Number((100 - 100 * magnitude(share)).toFixed(6))}%`;
+
+export interface Stop {
+  words: string;
+  key: string;
+  value: string;
+}
+
+/** The stops of a slider for one config. The config's own value is always one of them. */
+export interface Track {
+  stops: Stop[];
+  position: number;
+}
+
+function trackThrough(values: string[], current: string, stopOf: (value: string) => Stop): Track {
+  const below = values.filter((value) => magnitude(value) < magnitude(current));
+  const above = values.filter((value) => magnitude(value) > magnitude(current));
+  return { stops: [...below, current, ...above].map(stopOf), position: below.length };
+}
+
+/** On an axis that is a range, the slider moves the end of the range. A list of values cannot be moved. */
+function axisTrack({ key, stops, complement }: Slider, axis: string): Track {
+  const [, from, to, step] = /^(\S+?)\s*\.\.\s*(\S+?)\s*([*+]\s*\S+)$/.exec(axis) ?? [];
+  if (!from || !to || !step || complement)
+    return { stops: [{ words: "varied by the config", key: `sweep.${key}`, value: axis }], position: 0 };
+  const ends = stops.filter((end) => magnitude(end) > magnitude(from) && magnitude(end) < Infinity);
+  return trackThrough(ends, to, (end) => ({
+    words: `${from} to ${end}`,
+    key: `sweep.${key}`,
+    value: `${from}..${end} ${step}`,
+  }));
+}
+
+export function trackOf(config: string, definition: Slider): Track {
+  const { key, stops, fallback, complement } = definition;
+  const axis = readValue(config, `sweep.${key}`);
+  if (axis !== undefined) return axisTrack(definition, axis);
+  const current = readValue(config, key) ?? fallback;
+  if (complement)
+    return trackThrough(stops, complementOf(current), (words) => ({ words, key, value: complementOf(words) }));
+  const mean = /^exp\((.*)\)$/i.exec(current)?.[1];
+  return trackThrough(stops, mean ?? current, (value) => {
+    const words = value.replace(/^([\d.]+)(us|ms|s)$/, "$1 $2").replace(" us", " µs");
+    return mean && value !== "0" ? { words: `mean ${words}`, key, value: `exp(${value})` } : { words, key, value };
+  });
+}
