@@ -41,7 +41,7 @@ BENCH_PROGRAMS := $(BENCHES:%.c=$(BUILD)/%)
 FUZZERS := $(wildcard tests/fuzz/fuzz_*.c)
 COMMON := $(call objects,$(filter-out $(MAIN),$(wildcard sim/*/*.c workloads/*.c)))
 TEST_OBJECTS := $(call objects,$(TESTS)) $(BUILD)/tests/groups.o $(BUILD)/tests/tutorial.o
-CLANG_FORMAT_FILES = $(wildcard sim/*/*.[ch] workloads/*.[ch] bench/*.[ch] tests/*/*.[ch])
+CLANG_FORMAT_FILES = $(wildcard sim/*/*.[ch] workloads/*.[ch] bench/*.[ch] tests/*/*.[ch] page/*.[ch] page/instead/*.[ch])
 
 .PHONY: all
 all: $(BUILD)/ccsim ## build the program (the default)
@@ -63,6 +63,20 @@ test check-long: ## install what is missing, build, run the test suite (check-lo
 	@scripts/setup.sh test
 	@+$(MAKE) --no-print-directory programs
 	@CCSIM_LONG=$(if $(filter check-long,$@),1) scripts/test.sh $(BUILD) $(JOBS)
+
+.PHONY: page check-page lint-page bench-page
+page: ## install what is missing, build the simulator as one web page: page/ccsim.html
+	@scripts/setup.sh page
+	@+$(MAKE) --no-print-directory page/ccsim.html
+check-page: page ## compare the page with the program, and test it in Chromium and Firefox
+	@scripts/setup.sh browsers
+	@+$(MAKE) --no-print-directory all
+	@scripts/test_page.sh $(BUILD)
+bench-page: page ## measure the speed of the page against its limits
+	@scripts/setup.sh browsers
+	page/node_modules/.bin/tsx page/tests/browser_bench.ts
+lint-page: page ## tsc, eslint and prettier on the page's sources and tests
+	cd page && npm run --silent lint
 
 .PHONY: programs runner
 programs: $(BUILD)/ccsim $(BUILD)/ccsim_tests
@@ -124,11 +138,12 @@ determinism: ## one SHA-256 for both compilers, -O0 and -O3, any number of worke
 docs: all ## print docs/OPTIONS.md and docs/METRICS.md from the program's own tables
 	$(BUILD)/ccsim help --options-markdown > $(BUILD)/OPTIONS.md && cp $(BUILD)/OPTIONS.md docs/OPTIONS.md
 	$(BUILD)/ccsim help --metrics-markdown > $(BUILD)/METRICS.md && cp $(BUILD)/METRICS.md docs/METRICS.md
-install: all $(BUILD)/ccsim.1 ## install program and man page under PREFIX=/usr/local
+install: all $(BUILD)/ccsim.1 ## install program, man page and web page (if it is built) under PREFIX=/usr/local
 	install -D -m 755 $(BUILD)/ccsim $(DESTDIR)$(PREFIX)/bin/ccsim
 	install -D -m 644 $(BUILD)/ccsim.1 $(DESTDIR)$(PREFIX)/share/man/man1/ccsim.1
+	[ ! -e page/ccsim.html ] || install -D -m 644 page/ccsim.html $(DESTDIR)$(PREFIX)/share/ccsim/ccsim.html
 clean: ## remove all builds; results stay
-	rm -rf build build-*/ $(BUILD)
+	rm -rf build build-*/ $(BUILD) page/ccsim.html
 help: ## this list
 	@sed -n 's/^\([a-z][a-z -]*\):[^#]*## /\1\t/p' Makefile | while IFS="$$(printf '\t')" read -r name text; do \
 	    printf '  %-16s %s\n' "$$name" "$$text"; done
@@ -171,4 +186,5 @@ $(BUILD)/libraries: scripts/need.sh $(BUILD)/flags
 $(BUILD)/libraries-test: scripts/need.sh $(BUILD)/flags
 	@scripts/need.sh test '$(CC)' cmocka.h && touch $@
 
+-include page/page.mk
 -include $(patsubst %.o,%.d,$(COMMON) $(TEST_OBJECTS) $(call objects,$(MAIN) $(BENCHES) $(FUZZERS)))

@@ -11,7 +11,11 @@ type Exports = Record<`page_${Entry}`, (...values: (number | bigint)[]) => numbe
 };
 
 const WASI_BAD_FILE = 8;
+const EXIT_USAGE = 2;
 const decoder = new TextDecoder();
+
+/** The input exceeds a limit of the page. The message is a whole sentence for the user. */
+class Refusal extends Error {}
 
 export class Instance {
   private exports: Exports | undefined;
@@ -32,6 +36,7 @@ export class Instance {
       return JSON.parse(answer);
     } catch (cause) {
       this.exports = undefined;
+      if (cause instanceof Refusal) throw cause;
       throw new Error(`The simulator stopped: ${this.messages.trim() || messageOf(cause)}`, { cause });
     }
   }
@@ -55,8 +60,8 @@ export class Instance {
         view().setUint32(written >>> 0, total, true);
         return 0;
       },
-      proc_exit(code: number) {
-        throw new Error(`exit code ${code}`);
+      proc_exit: (code: number) => {
+        throw code === EXIT_USAGE ? new Refusal(this.messages.trim()) : new Error(`exit code ${code}`);
       },
     };
     for (const { name } of WebAssembly.Module.imports(this.module)) wasi[name] ??= () => WASI_BAD_FILE;

@@ -16,7 +16,7 @@ BEGIN {
     ban("malloc calloc realloc reallocarray free strdup strndup aligned_alloc posix_memalign", "^(sim/base/memory\\.c|bench/|tests/)",
         "memory comes from sim/base/memory.h")
     ban("sin cos tan asin acos atan atan2 sinh cosh tanh exp exp2 expm1 log log2 log10 log1p pow sqrt cbrt hypot erf " \
-        "erfc lgamma tgamma expf logf powf sqrtf", "^(sim/lab/|bench/|tests/)",
+        "erfc lgamma tgamma expf logf powf sqrtf", "^(sim/lab/|page/instead/student\\.c|bench/|tests/)",
         "libm's last bit differs between machines, so it is for sim/lab alone")
     ban("rand srand random srandom rand_r drand48 lrand48", "^$", "chance comes from sim/base/random.h")
     ban("time gettimeofday clock_gettime clock ftime", "^(sim/lab/|sim/cli/|bench/|tests/)", "no wall clock where time is simulated")

@@ -10,8 +10,8 @@ jobs=$(nproc)
 language=(-std=c11 -D_GNU_SOURCE -ffp-contract=off -I.)
 warnings=(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef
     -Wwrite-strings)
-sources=(sim/*/*.c workloads/*.c bench/*.c tests/*/*.c)
-headers=(sim/*/*.h workloads/*.h bench/*.h tests/*/*.h)
+sources=(sim/*/*.c workloads/*.c bench/*.c tests/*/*.c page/*.c page/instead/*.c)
+headers=(sim/*/*.h workloads/*.h bench/*.h tests/*/*.h page/*.h page/instead/*.h)
 problems=$(mktemp)
 trap 'rm -f "$problems"' EXIT
 
@@ -57,7 +57,8 @@ registered() {
 
 # Notes to oneself, and paths and tracker numbers that mean nothing to a reader.
 words() {
-    local text=(Makefile .ci/run .gitignore *.md scripts/* sim/*/* workloads/* bench/* tests/*/* configs/* configs/*/* docs/*)
+    local text=(Makefile .ci/run .gitignore *.md scripts/* sim/*/* workloads/* bench/* tests/*/* configs/* configs/*/* docs/*
+        page/*.{c,h,ts,mjs,css,mk} page/page.html page/{instead,lessons,tests}/*)
     grep -nIE 'TO[D]O|FIX[M]E|XX[X]([^X]|$)' -- "${text[@]}" 2>/dev/null |
         grep -v 'XXXXXX' | sed -E 's/^([^:]*:[0-9]+):.*/\1: finish it or leave it out; no notes to oneself/'
     grep -nIE '(^|[^A-Za-z0-9_.])/(work|home|root|Users)/|\.\./shared|\b[Ii]ssue #?[0-9]' -- "${text[@]}" 2>/dev/null |

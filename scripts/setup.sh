@@ -2,6 +2,8 @@
 # Installs what is missing, and nothing else: quick when all is there.
 #   setup.sh build      what building, running and plotting need
 #   setup.sh test       also what the tests and the linters need
+#   setup.sh page       what building the web page needs
+#   setup.sh browsers   the browsers in which the web page is tested
 #   setup.sh cluster    what building and checking the launchers of docs/cluster.md need
 # Works as root or through sudo. Asks first when a person is at the terminal.
 set -eu
@@ -11,13 +13,22 @@ build=(gcc libc6-dev make libgsl-dev libinih-dev libjansson-dev uthash-dev gnupl
 test=(libcmocka-dev bats datamash miller shellcheck clang clang-tidy clang-format cppcheck valgrind gcovr graphviz
     libclang-rt-dev jq patch)
 cluster=(slurm-wlm munge parallel openmpi-bin mpich)
+page=(clang lld wasi-libc libclang-rt-dev-wasm32 binaryen)
+browsers=()
+# These programs often come from elsewhere, and Debian's packages may conflict with them.
+command -v node >/dev/null || page+=(nodejs)
+command -v npm >/dev/null || page+=(npm)
+command -v chromium chromium-browser >/dev/null || browsers+=(chromium)
+command -v firefox-esr firefox >/dev/null || browsers+=(firefox-esr)
 
 case "${1-}" in
 build) wanted=("${build[@]}") ;;
 test) wanted=("${build[@]}" "${test[@]}") ;;
+page) wanted=("${build[@]}" "${page[@]}") ;;
+browsers) wanted=("${build[@]}" "${browsers[@]}") ;;
 cluster) wanted=("${build[@]}" "${cluster[@]}") ;;
 *)
-    echo "usage: scripts/setup.sh build|test|cluster" >&2
+    echo "usage: scripts/setup.sh build|test|page|browsers|cluster" >&2
     exit 2
     ;;
 esac

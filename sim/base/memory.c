@@ -3,7 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#ifndef __wasm__
 #include <sys/mman.h>
+#endif
 
 #include "sim/base/check.h"
 
@@ -57,6 +59,14 @@ void *mem_vector_grow(void *items, size_t *capacity, size_t size) {
 
 static size_t whole_pages(size_t bytes) { return (bytes + HUGE_PAGE - 1) / HUGE_PAGE * HUGE_PAGE; }
 
+#ifdef __wasm__ /* WebAssembly has one flat memory and cannot map pages. */
+static void *map_pages(size_t bytes) { return mem_new(bytes, 1); }
+#define unmap_pages(block, bytes) mem_free(block)
+#define advise_huge(block, bytes) ((void)0)
+#else
+#define unmap_pages(block, bytes) munmap(block, bytes)
+#define advise_huge(block, bytes) madvise(block, bytes, MADV_HUGEPAGE)
+
 /* Aligns the block to a huge page by mapping one extra page and unmapping both ends. A system without huge pages
  * uses normal ones. */
 static void *map_pages(size_t bytes) {
@@ -67,9 +77,10 @@ static void *map_pages(size_t bytes) {
         munmap(block, before);
     }
     munmap(block + before + bytes, HUGE_PAGE - before);
-    madvise(block + before, bytes, MADV_HUGEPAGE);
+    advise_huge(block + before, bytes);
     return block + before;
 }
+#endif
 
 void *mem_map(size_t count, size_t size) {
     CHECK(size > 0 && count <= SIZE_MAX / 2 / size);
@@ -80,7 +91,7 @@ void mem_unmap(void *block, size_t count, size_t size) {
     if (count * size < HUGE_PAGE) {
         mem_free(block);
     } else {
-        munmap(block, whole_pages(count * size));
+        unmap_pages(block, whole_pages(count * size));
     }
 }
 
@@ -101,7 +112,7 @@ static char *new_slab(struct pool *pool) {
         slab = or_die(aligned_alloc(MEMORY_LINE, (bytes + MEMORY_LINE - 1) / MEMORY_LINE * MEMORY_LINE), bytes);
     } else {
         slab = or_die(aligned_alloc(HUGE_PAGE, HUGE_PAGE), HUGE_PAGE);
-        madvise(slab, HUGE_PAGE, MADV_HUGEPAGE);
+        advise_huge(slab, HUGE_PAGE);
     }
     pool->next = slab + SLAB_HEADER;
     pool->end = pool->next + pool->slab_count * pool->size;

@@ -92,6 +92,8 @@ enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t num
                           bool (*done)(void *context, size_t number, const char *answer, size_t length),
                           void (*lost)(void *context, size_t number, int wait_status));
 
+/* --- lab_outcome.c --- */
+
 /* Adds the outcome of a finished run of the point, as outcome_add writes it. */
 void lab_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out);
 
@@ -119,6 +121,11 @@ uint32_t lab_shard_of(const struct lab *lab, const uint32_t *shards, size_t job)
 /* lab_find_pilots loads the stored pilots of this shard. lab_run_pilots computes the missing ones. */
 void lab_find_pilots(struct lab *lab);
 enum workers_end lab_run_pilots(struct lab *lab);
+
+/* Returns the number of replications that a point should have after the next round. `values` holds the metric
+ * precision_of for the `has` replications so far, `stride` elements apart. */
+uint32_t lab_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
+                                 uint32_t has);
 
 /* Requests more replications for each point that has finished its runs and is not precise enough. Sets *more if it
  * requested any. Returns false on a write error. */

@@ -104,20 +104,17 @@ enum workers_end lab_run_pilots(struct lab *lab) {
 
 /* --- precision --- */
 
-/* Returns the number of replications that the point should have after the next round. */
-static uint32_t wanted_of(const struct lab *lab, size_t point) {
-    const struct experiment_facts *facts = lab->facts;
-    uint32_t has = lab->points[point].wanted;
-    double *values = mem_new(has, sizeof *values);
+uint32_t lab_replications_wanted(const struct experiment_facts *facts, const double *values, size_t stride,
+                                 uint32_t has) {
+    double *known = mem_new(has, sizeof *known);
     size_t defined = 0;
     for (size_t r = 0; r < has; r++) {
-        double value = lab->values[r * facts->points + point];
-        if (!isnan(value)) {
-            values[defined++] = value;
+        if (!isnan(values[r * stride])) {
+            known[defined++] = values[r * stride];
         }
     }
-    double mean = statistics_mean(values, defined), half_width = statistics_half_width95(values, defined);
-    mem_free(values);
+    double mean = statistics_mean(known, defined), half_width = statistics_half_width95(known, defined);
+    mem_free(known);
     if (defined == 0 || (defined > 1 && advice_is_precise(mean, half_width, facts->precision))) {
         return has;
     }
@@ -136,7 +133,7 @@ bool lab_extend(struct lab *lab, bool *more) {
         if (!it->is_mine || it->settled < it->wanted) {
             continue;
         }
-        it->wanted = wanted_of(lab, point);
+        it->wanted = lab_replications_wanted(lab->facts, &lab->values[point], lab->facts->points, before);
         *more = *more || it->wanted > before;
         for (size_t r = before; r < it->wanted && good; r++) {
             good = lab_want(lab, r * lab->facts->points + point);

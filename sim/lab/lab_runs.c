@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "sim/base/check.h"
-#include "sim/cc/cc.h"
 #include "sim/lab/lab_parts.h"
 #include "sim/lab/table.h"
 #include "sim/lab/workers.h"
@@ -53,20 +52,6 @@ void lab_add_command(const struct lab *lab, struct shard shard, struct text *out
 
 /* --- in a worker --- */
 
-/* Describes each promise that the run broke. Returns false if it broke none. */
-static bool add_broken(const struct point *point, const struct run_result *result, struct text *out) {
-    bool audit = result->audit == RUN_AUDIT_BROKEN && result->audit_promised;
-    if (audit) {
-        text_add(out, "the algorithm broke its promise: %s", text_string(&result->audit_message));
-    }
-    if (result->promise_broken) {
-        text_add(out, "%sthe algorithm promises %s, but the run violates it: %s", audit ? "\n  " : "",
-                 level_names[cc_level(point->spec.algorithm, point->spec.algorithm_options)],
-                 text_string(&result->witness));
-    }
-    return audit || result->promise_broken;
-}
-
 /* Opens the file of --history. Returns NULL if none was requested. */
 static FILE *open_history(const struct lab *lab) {
     FILE *file = lab->request->history != NULL ? fopen(lab->request->history, "w") : NULL;
@@ -85,34 +70,6 @@ static void close_history(const struct lab *lab, FILE *file) {
     if (fclose(file) != 0 || !good) {
         fprintf(stderr, "ccsim: %s: %s\n", lab->request->history, strerror(errno));
         _exit(LAB_INCOMPLETE);
-    }
-}
-
-static struct outcome_part part_of(const struct text *text) {
-    return (struct outcome_part){text_string(text), text->length};
-}
-
-void lab_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out) {
-    struct text tables[OUTCOME_TABLES] = {{0}}, broken = {0};
-    struct outcome outcome = {.refused = result->status != RUN_OK, .sentence = part_of(&result->message)};
-    if (!outcome.refused) {
-        table_runs_cells(result, &tables[OUTCOME_RUNS]);
-        table_types_cells(point->spec.workload, point->workload_options, result, &tables[OUTCOME_TYPES]);
-        table_series_cells(&result->samples, &tables[OUTCOME_SERIES]);
-        table_series_cells(&result->batches, &tables[OUTCOME_BATCHES]);
-        if (histograms) {
-            table_histograms_cells(result, &tables[OUTCOME_HISTOGRAMS]);
-        }
-        outcome.broken = add_broken(point, result, &broken);
-        outcome.sentence = part_of(&broken);
-    }
-    for (int i = 0; i < OUTCOME_TABLES; i++) {
-        outcome.tables[i] = part_of(&tables[i]);
-    }
-    outcome_add(&outcome, out);
-    text_free(&broken);
-    for (int i = 0; i < OUTCOME_TABLES; i++) {
-        text_free(&tables[i]);
     }
 }
 

@@ -1,0 +1,44 @@
+# Compiles the simulator to WebAssembly and bundles page/ccsim.html. The Makefile includes this file.
+
+WASM_CC ?= clang
+WASM_BUILD := build-page
+WASM_TARGET := --target=wasm32-wasi --sysroot=/usr -O2
+# A call of an undeclared function would compile and then trap.
+WASM_COMPILE := $(WASM_CC) $(WASM_TARGET) $(LANGUAGE) -isystem $(WASM_BUILD)/include -include page/instead/libc.h \
+                -Wall -Wextra -Werror=implicit-function-declaration $(if $(filter yes,$(WERROR)),-Werror)
+# The stack comes first in memory, so that its overflow traps. rows_limit.c explains the wrapped function.
+WASM_LINK := $(WASM_CC) $(WASM_TARGET) -mexec-model=reactor -Wl,--stack-first,-z,stack-size=8388608 \
+             -Wl,--max-memory=2147483648,--strip-all,--fatal-warnings,--wrap=store_add_table
+
+# The linker drops the functions of these files that need processes or folders.
+WASM_LAB := advice axis catalog experiment ini lab_outcome lab_rounds label metrics mistakes outcome pilot plan_* play* \
+            results sql starvation statistics table*
+WASM_SOURCES := $(filter-out sim/lab/% sim/cli/%,$(wildcard sim/*/*.c)) \
+                $(wildcard $(WASM_LAB:%=sim/lab/%.c) workloads/*.c page/*.c page/instead/*.c)
+WASM_OBJECTS := $(WASM_SOURCES:%.c=$(WASM_BUILD)/%.o)
+PAGE_FILES := $(wildcard page/*.ts page/*.css page/*.mjs page/page.html page/lessons/* configs/schedules/*) LICENSE
+
+page/ccsim.html: $(WASM_BUILD)/ccsim.wasm $(PAGE_FILES) $(WASM_BUILD)/files page/node_modules/.package-lock.json
+	$(call say,bundle)node page/bundle.mjs $< $@
+page/node_modules/.package-lock.json: page/package-lock.json
+	cd page && npm ci --ignore-scripts --no-audit --no-fund
+# This rule always runs, so it also restores deleted packages.
+$(WASM_BUILD)/files: force | page/node_modules/.package-lock.json
+	$(call remember,$(PAGE_FILES))
+
+# clang runs binaryen's wasm-opt after the linker.
+$(WASM_BUILD)/ccsim.wasm: $(WASM_OBJECTS) $(WASM_BUILD)/objects
+	$(call say,link)$(WASM_LINK) -o $@ $(WASM_OBJECTS)
+$(WASM_OBJECTS): $(WASM_BUILD)/%.o: %.c $(WASM_BUILD)/flags | $(WASM_BUILD)/include/sys/queue.h
+	@mkdir -p $(@D)
+	$(call say,compile)$(WASM_COMPILE) -MMD -MP -c -o $@ $<
+# wasi-libc lacks this header. It contains only macros, so the machine's own copy serves.
+$(WASM_BUILD)/include/sys/queue.h:
+	@mkdir -p $(@D)
+	@cp "$$($(WASM_CC) -M -include sys/queue.h -x c /dev/null | grep -o '[^ ]*/sys/queue\.h')" $@
+$(WASM_BUILD)/flags: force
+	$(call remember,'$(WASM_COMPILE)')
+$(WASM_BUILD)/objects: force
+	$(call remember,'$(WASM_LINK)' $(WASM_OBJECTS))
+
+-include $(WASM_OBJECTS:.o=.d)
