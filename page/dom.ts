@@ -5,26 +5,49 @@ type Attributes = Record<string, string | number | boolean | undefined>;
 
 /** Replaces the children. `false` and `undefined` are left out. */
 export function fill<T extends Element>(parent: T, ...children: Child[]): T {
-  parent.replaceChildren(...children.filter((child) => child !== false && child !== undefined));
+  parent.replaceChildren(
+    ...children.filter((child) => child !== false && child !== undefined),
+  );
   return parent;
 }
 
-function build<T extends Element>(element: T, attributes: Attributes, children: Child[]): T {
+function build<T extends Element>(
+  element: T,
+  attributes: Attributes,
+  children: Child[],
+): T {
   for (const [name, value] of Object.entries(attributes)) {
-    if (value !== false && value !== undefined) element.setAttribute(name, value === true ? "" : String(value));
+    if (value !== false && value !== undefined)
+      element.setAttribute(name, value === true ? "" : String(value));
   }
   return fill(element, ...children);
 }
 
-export function el<Tag extends keyof HTMLElementTagNameMap>(tag: Tag, attributes: Attributes = {}, ...children: Child[]): HTMLElementTagNameMap[Tag] {
+export function el<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  attributes: Attributes = {},
+  ...children: Child[]
+): HTMLElementTagNameMap[Tag] {
   return build(document.createElement(tag), attributes, children);
 }
 
-export function svg(tag: string, attributes: Attributes = {}, ...children: Child[]): SVGElement {
-  return build(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+export function svg(
+  tag: string,
+  attributes: Attributes = {},
+  ...children: Child[]
+): SVGElement {
+  return build(
+    document.createElementNS("http://www.w3.org/2000/svg", tag),
+    attributes,
+    children,
+  );
 }
 
-export function button(label: string, action: () => void, attributes: Attributes = {}): HTMLButtonElement {
+export function button(
+  label: string,
+  action: () => void,
+  attributes: Attributes = {},
+): HTMLButtonElement {
   const element = el("button", { type: "button", ...attributes }, label);
   element.addEventListener("click", action);
   return element;
@@ -36,12 +59,18 @@ export function paragraphs(texts: readonly string[]): HTMLElement[] {
 
 /** A frame in which a wide table scrolls sideways, also by keyboard. */
 export function scroller(label: string, ...children: Child[]): HTMLElement {
-  return el("div", { class: "scroller", role: "group", "aria-label": label, tabindex: 0 }, ...children);
+  return el(
+    "div",
+    { class: "scroller", role: "group", "aria-label": label, tabindex: 0 },
+    ...children,
+  );
 }
 
 export function download(name: string, blob: Blob): void {
   const href = URL.createObjectURL(blob);
   el("a", { href, download: name }).click();
   // The browser reads the blob after the click has returned.
-  setTimeout(() => { URL.revokeObjectURL(href); }, 60_000);
+  setTimeout(() => {
+    URL.revokeObjectURL(href);
+  }, 60_000);
 }

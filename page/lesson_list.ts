@@ -1,0 +1,109 @@
+// lesson_list.ts - the first view: the lessons in their order, and a field that opens a lecturer's own file.
+import { lessonAddress } from "./address";
+import { el } from "./dom";
+import { lessons, type NamedText } from "./embedded";
+import { LessonView } from "./lesson";
+import { decodeLesson, parseLesson } from "./lesson_file";
+import type { Simulator } from "./simulator";
+import type { View } from "./view";
+
+const MAX_BYTES = 1_000_000;
+
+function stem({ name }: NamedText): string {
+  return name.replace(/\.\w+$/, "");
+}
+
+function card(file: NamedText, index: number): HTMLElement {
+  const { title, kind } = parseLesson(file.text);
+  return el(
+    "li",
+    {},
+    el(
+      "a",
+      { class: "card", href: lessonAddress(stem(file)) },
+      el("small", {}, `Lesson ${index + 1} · ${kind}`),
+      el("span", { dir: "auto" }, title),
+    ),
+  );
+}
+
+/** Returns the file, or a message that says why it cannot be used. */
+async function read(file: File): Promise<NamedText | string> {
+  const { name, size } = file;
+  if (size > MAX_BYTES)
+    return `${name} is larger than 1 MB. Choose a lesson, a schedule or a config.`;
+  const bytes = await file.arrayBuffer().catch(() => undefined);
+  if (!bytes) return `${name} could not be read. Choose it again.`;
+  const text = decodeLesson(new Uint8Array(bytes));
+  return text === undefined
+    ? `${name} is not UTF-8 text. Save it as plain text in UTF-8.`
+    : { name, text };
+}
+
+function opener(onOpen: (file: NamedText) => void): HTMLElement {
+  const input = el("input", {
+    id: "open-lesson",
+    type: "file",
+    "aria-label": "Open a lesson file",
+  });
+  const problem = el("p", { class: "problem", role: "alert" });
+  input.addEventListener("change", () => {
+    const file = input.files?.[0];
+    if (!file) return;
+    void read(file).then((result) => {
+      input.value = "";
+      if (typeof result === "string") problem.textContent = result;
+      else onOpen(result);
+    });
+  });
+  return el(
+    "section",
+    {},
+    el("h2", {}, "Your own lesson"),
+    el(
+      "p",
+      {},
+      "A lesson is one text file. Download a lesson, change it, and open it here.",
+    ),
+    input,
+    problem,
+  );
+}
+
+export function lessonList(
+  onOpen: (file: NamedText) => void,
+  problem?: string,
+): View {
+  return {
+    element: el(
+      "div",
+      {},
+      el("h1", {}, "What happens when transactions run at the same time?"),
+      el(
+        "p",
+        {},
+        "Choose a question and predict the answer. Then watch the simulator run it.",
+      ),
+      problem && el("p", { class: "problem" }, problem),
+      el("ol", { class: "cards" }, ...lessons.map(card)),
+      opener(onOpen),
+    ),
+  };
+}
+
+export function builtInLesson(
+  simulator: Simulator,
+  name: string,
+): View | undefined {
+  const index = lessons.findIndex((file) => stem(file) === name);
+  const file = lessons[index];
+  const next = lessons[index + 1];
+  const link = next
+    ? el(
+        "a",
+        { href: lessonAddress(stem(next)) },
+        `Next lesson: ${parseLesson(next.text).title}`,
+      )
+    : el("a", { href: "#schedule" }, "Next: write your own schedule");
+  return file && new LessonView(simulator, file, link);
+}

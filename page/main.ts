@@ -1,0 +1,198 @@
+// main.ts - the shell: the tabs, the theme, and the view that the address names.
+import { lessonAddress, parseAddress, type Address } from "./address";
+import { button, el, fill } from "./dom";
+import { licences, loadSimulator, type NamedText } from "./embedded";
+import { mountExperiment } from "./experiment";
+import { messageOf } from "./instance";
+import { LessonView } from "./lesson";
+import { parseLesson } from "./lesson_file";
+import { builtInLesson, lessonList } from "./lesson_list";
+import { scheduleTab } from "./schedule_tab";
+import type { Simulator } from "./simulator";
+import type { View } from "./view";
+
+/** What `ccsim play --html` and `ccsim run --html` put into the page. */
+interface Content {
+  kind: "schedule" | "experiment";
+  text: string;
+  algorithms?: string[];
+  options?: string[];
+}
+
+const TABS = {
+  lessons: "Lessons",
+  schedule: "Schedule",
+  experiment: "Experiment",
+  licences: "Licences",
+};
+type Tab = keyof typeof TABS;
+
+function themeButton(): HTMLElement {
+  const { dataset } = document.documentElement;
+  const system = matchMedia("(prefers-color-scheme: dark)");
+  const toggle = button(
+    "",
+    () => {
+      apply(dataset.theme !== "dark");
+    },
+    { id: "theme" },
+  );
+  function apply(dark: boolean): void {
+    dataset.theme = dark ? "dark" : "light";
+    toggle.textContent = dark ? "Light theme" : "Dark theme";
+  }
+  system.addEventListener("change", () => {
+    apply(system.matches);
+  });
+  apply(system.matches);
+  return toggle;
+}
+
+function licencesTab(): View {
+  const works = licences.map(({ name, licence, text }) =>
+    el(
+      "details",
+      {},
+      el("summary", {}, `${name}: ${licence}`),
+      el("pre", {}, text),
+    ),
+  );
+  return {
+    element: el(
+      "div",
+      {},
+      el("h1", {}, "Licences"),
+      el(
+        "p",
+        {},
+        "This page contains the following works. It sends nothing over the network.",
+      ),
+      ...works,
+    ),
+  };
+}
+
+function experimentTab(simulator: Simulator, config?: string): View {
+  const root = el("div");
+  mountExperiment(root, simulator, config);
+  return { element: el("div", {}, el("h1", {}, "Experiment"), root) };
+}
+
+class Shell {
+  private current: View | undefined;
+  // These two views keep their edits while another tab is shown.
+  private schedule: View | undefined;
+  private experiment: View | undefined;
+  /** The lesson files that the user opened, by name. */
+  private readonly opened = new Map<string, NamedText>();
+
+  constructor(
+    private readonly simulator: Simulator,
+    private readonly content: Content | null,
+    private readonly main: HTMLElement,
+    private readonly links: HTMLAnchorElement[],
+  ) {
+    addEventListener("keydown", (event) => this.current?.onKey?.(event));
+    addEventListener("hashchange", () => {
+      this.show();
+      main.querySelector("h1")?.focus();
+      scrollTo(0, 0);
+    });
+  }
+
+  show(): void {
+    this.current?.stop?.();
+    const [tab, view] = this.viewAt(parseAddress(location.hash));
+    this.current = view;
+    const title = fill(this.main, view.element).querySelector("h1");
+    title?.setAttribute("tabindex", "-1");
+    document.title = `${title?.textContent ?? TABS[tab]} · ccsim`;
+    for (const link of this.links)
+      link.ariaCurrent = link.hash === `#${tab}` ? "page" : null;
+  }
+
+  private viewAt(address: Address): [Tab, View] {
+    const { simulator, content } = this;
+    const given = content?.kind === address.view ? content : undefined;
+    switch (address.view) {
+      case "start":
+        if (!content || !parseLesson(content.text).question)
+          return this.viewAt({ view: content?.kind ?? "lessons" });
+        return [
+          "lessons",
+          new LessonView(simulator, {
+            ...content,
+            name: content.kind === "schedule" ? "lesson.txt" : "lesson.ini",
+          }),
+        ];
+      case "lessons":
+        return ["lessons", this.list()];
+      case "lesson":
+        return ["lessons", this.lesson(address.name)];
+      case "schedule":
+        if (address.setup)
+          this.schedule = scheduleTab(simulator, address.setup);
+        this.schedule ??= scheduleTab(
+          simulator,
+          given && { algorithms: [], options: [], index: 0, ...given },
+        );
+        return ["schedule", this.schedule];
+      case "experiment":
+        this.experiment ??= experimentTab(simulator, given?.text);
+        return ["experiment", this.experiment];
+      case "licences":
+        return ["licences", licencesTab()];
+    }
+  }
+
+  private lesson(name: string): View {
+    const file = this.opened.get(name);
+    if (file) return new LessonView(this.simulator, file);
+    const view = builtInLesson(this.simulator, name);
+    if (view) return view;
+    history.replaceState(null, "", "#lessons");
+    return this.list(
+      `This page has no lesson "${name}". Choose another, or open its file below.`,
+    );
+  }
+
+  private list(problem?: string): View {
+    return lessonList((file) => {
+      this.opened.set(file.name, file);
+      location.hash = lessonAddress(file.name);
+    }, problem);
+  }
+}
+
+async function start(): Promise<void> {
+  const links = Object.entries(TABS).map(([tab, label]) =>
+    el("a", { href: `#${tab}` }, label),
+  );
+  const main = el("main");
+  document.body.prepend(
+    el(
+      "header",
+      {},
+      el("b", {}, "ccsim"),
+      el("nav", {}, ...links),
+      themeButton(),
+    ),
+    main,
+  );
+  try {
+    const content = JSON.parse(
+      document.getElementById("content")?.textContent ?? "null",
+    ) as Content | null;
+    new Shell(await loadSimulator(), content, main, links).show();
+    document.body.dataset.ready = "";
+  } catch (error) {
+    fill(
+      main,
+      el("h1", {}, "The simulator could not start"),
+      el("p", { class: "problem" }, messageOf(error)),
+      el("p", {}, "Open the page in a current version of Firefox or Chromium."),
+    );
+  }
+}
+
+void start();

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { decodeLesson, parseLesson } from "../lesson_file";
+
+const TEXT = `# 最後の座席?
+#
+# One seat
+# is left.
+# algorithms: si, 2pl
+# predict: How many?
+# choice: One.
+# answer: Two,
+# sadly.
+#
+# explanation: The
+# answer: both commit.
+#
+# Lock the row.
+r1(x) c1
+# choice: This is an ordinary comment.
+`;
+
+void test("a lesson reads the same however it was typed and saved", () => {
+  const variants = [TEXT, `\uFEFF\n${TEXT}`, TEXT.replaceAll("\n", " \r\n"), TEXT.replaceAll("# ", "  #"), TEXT.replace("# predict:", "\n# Predict :")];
+  for (const text of variants) {
+    assert.deepEqual(parseLesson(text), { kind: "schedule", text, title: "最後の座席?", situation: ["One seat is left."], algorithms: ["si", "2pl"],
+      question: { text: "How many?", choices: [{ text: "One.", right: false }, { text: "Two, sadly.", right: true }] },
+      explanation: ["The answer: both commit.", "Lock the row."], problems: [] });
+  }
+});
+
+void test("without keys, the text after the title is the explanation", () => {
+  const { situation, explanation } = parseLesson("# Why?\n#\n# Because.\n\n# The first schedule.\nr1(x)");
+  assert.deepEqual([situation, explanation], [[], ["Because."]]);
+});
+
+void test("an incomplete prediction is reported with its line", () => {
+  assert.match(parseLesson(TEXT.replace("answer:", "choice:")).problems.join(), /^Line 6: .*no right answer/);
+  assert.match(parseLesson(TEXT.replace("predict:", "")).problems.join(), /^Line 7: .*no question/);
+});
+
+void test("every lesson of the page has all its parts", () => {
+  for (const name of readdirSync("page/lessons")) {
+    const { kind, title, question, situation, explanation } = parseLesson(readFileSync(`page/lessons/${name}`, "utf8"));
+    assert.equal(kind, name.endsWith(".ini") ? "experiment" : "schedule");
+    assert.ok(title && question && situation.length > 0 && explanation.length > 0, name);
+  }
+});
+
+void test("UTF-8 and UTF-16 are decoded, and other files are refused", () => {
+  const wide = () => Buffer.from(`\uFEFF${TEXT}`, "utf16le");
+  for (const bytes of [Buffer.from(TEXT), wide(), wide().swap16()]) assert.equal(decodeLesson(bytes), TEXT);
+  for (const text of ["café au lait", "PK\0"]) assert.equal(decodeLesson(Buffer.from(text, "latin1")), undefined);
+});
