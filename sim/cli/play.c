@@ -11,6 +11,8 @@
 #include "sim/base/memory.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/html.h"
+#include "sim/cli/play_show.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
 
@@ -23,16 +25,18 @@ enum {
     KEY_LOCKS,
     KEY_SQL,
     KEY_DOT,
+ KEY_EVENTS, KEY_STEP, KEY_EXPECT, KEY_HTML,
     KEY_SHOW_INPUT
 };
 
 struct request {
-    const char *command, *source;
+    const char *command, *source, *html;
     struct cli_algorithms algorithms;
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
     VECTOR(const char *) settings;
-    bool json, locks, sql, dot, show_input;
+    struct play_show show;
+ bool expect, show_input;
 };
 
 /* ---- The algorithms' options ---- */
@@ -141,12 +145,13 @@ static const char *source_name(const struct request *request) {
     return is_written(request->source) ? SCHEDULE_ARGUMENT : request->source;
 }
 
+static struct schedule_header header_of(const struct request *request) {
+    return (struct schedule_header){.inits = request->inits.items, .init_count = request->inits.count, .predicates = request->predicates.items, .predicate_count = request->predicates.count};
+}
+
 static bool parse_schedules(const struct request *request, struct schedule_book *book) {
     struct text text = {0};
-    struct schedule_header header = {.inits = request->inits.items,
-                                     .init_count = request->inits.count,
-                                     .predicates = request->predicates.items,
-                                     .predicate_count = request->predicates.count};
+    struct schedule_header header = header_of(request);
     read_source(request, &text);
     schedule_parse(book, source_name(request), text_string(&text), text.length, &header);
     text_free(&text);
@@ -196,44 +201,26 @@ static bool check_levels(struct request *request, const struct schedule_book *bo
 
 /* ---- Playing ---- */
 
-static void show(const struct request *request, const struct schedule_book *book, const struct play *play, bool first) {
-    struct text out = {0};
-    if (request->json) {
-        json_t *object = play_json(play, request->locks);
-        if (request->sql) {
-            play_json_add_sql(play, object);
-        }
-        json_object_set_new(object, "warnings", schedule_input_warnings(book));
-        json_dumpf(object, stdout, 0);
-        putchar('\n');
-        json_decref(object);
-    } else if (request->dot) {
-        play_dot(play, &out);
-    } else {
-        text_add(&out, "%s", first ? "" : "\n");
-        play_table(play, request->locks, request->sql, &out);
-    }
-    fputs(text_string(&out), stdout);
-    text_free(&out);
-}
-
 /* Returns false if an algorithm lost a wake-up. */
-static bool play_one(const struct request *request, const struct schedule_book *book, size_t number) {
+static bool play_one(struct request *request, const struct lecture *lecture, size_t number) {
+    const struct schedule_book *book = lecture->book;
     const struct schedule *schedule = &book->schedules[number];
-    size_t count = request->algorithms.count;
-    bool table = !request->json && !request->dot;
-    struct play *plays = mem_new(count, sizeof *plays);
-    if (table && book->count > 1) {
+    struct play_show *show = &request->show;
+    size_t count = 0;
+    struct play *plays = mem_new(request->algorithms.count, sizeof *plays);
+    if (play_show_is_text(show) && book->count > 1) {
         printf("%s== %s:%" PRIu32 "\n", number > 0 ? "\n" : "", source_name(request), schedule->line);
     }
-    for (size_t i = 0; i < count; i++) {
-        const struct cc_ops *algorithm = request->algorithms.items[i];
+    play_show_comment(show, "", &lecture->remarks[number], "\n");
+    for (; count < request->algorithms.count && !show->quit; count++) {
+        const struct cc_ops *algorithm = request->algorithms.items[count];
         void *options = options_of(request, algorithm);
-        play_record(&plays[i], schedule, algorithm, options, (request->locks ? PLAY_RECORD_MOMENTS : 0u) | (request->json ? PLAY_RECORD_STORY : 0u));
-        show(request, book, &plays[i], i == 0);
+        play_record(&plays[count], schedule, algorithm, options, play_show_records(show));
+        fputs(count > 0 && play_show_is_text(show) ? "\n" : "", stdout);
+        play_show(show, book, &plays[count]);
         mem_free(options);
     }
-    if (count > 1 && table) {
+    if (count > 1 && play_show_is_text(show)) {
         struct text out = {0};
         play_comparison(plays, count, &out);
         printf("\n%s", text_string(&out));
@@ -252,6 +239,62 @@ static bool play_one(const struct request *request, const struct schedule_book *
     return sound;
 }
 
+static int play_all(struct request *request, const struct lecture *lecture) {
+    bool sound = true;
+    play_show_comment(&request->show, "", &lecture->question, "\n");
+    for (size_t i = 0; i < lecture->book->count && !request->show.quit; i++) {
+        sound = play_one(request, lecture, i) && sound;
+    }
+    play_show_comment(&request->show, "\n", &lecture->explanation, "");
+    /* The expectations refer to the file's own rows and predicates. */
+    if (!request->show.quit && request->inits.count + request->predicates.count == 0) {
+        (void)play_show_expectations(&request->show, lecture, source_name(request), "\n");
+    }
+    return sound ? LAB_DONE : LAB_BROKEN;
+}
+
+/* Returns the algorithms that the file names, or else 2pl. A comment cannot make the command fail. */
+static const char *default_algorithms(const struct request *request, const struct lecture *lecture) {
+    char *copy = mem_string(text_string(&lecture->algorithms)), *rest = copy, *name;
+    bool any = false;
+    while ((name = strsep(&rest, ", ")) != NULL && (name[0] == '\0' || cc_find(name) != NULL)) {
+        any = any || name[0] != '\0';
+    }
+    if (name != NULL) {
+        fprintf(stderr, "%s:%" PRIu32 ": warning: there is no algorithm `%s', so 2pl is used\n", source_name(request), lecture->algorithms_line, name);
+        any = false;
+    }
+    mem_free(copy);
+    return any ? text_string(&lecture->algorithms) : "2pl";
+}
+
+/* Does what the flags ask for, and returns the exit code. */
+static int serve(struct request *request, const struct lecture *lecture) {
+    bool chosen = request->algorithms.count > 0;
+    if (request->expect) {
+        if (lecture->expectations.count == 0) {
+            cli_bad_usage(request->command, "%s has no `# expect' line", source_name(request));
+        }
+        return play_show_expectations(&request->show, lecture, source_name(request), "");
+    }
+    if (!chosen) {
+        cli_add_algorithms(request->command, default_algorithms(request, lecture), &request->algorithms);
+    }
+    check_settings(request);
+    if (!check_levels(request, lecture->book)) {
+        return LAB_USAGE;
+    }
+    if (request->html != NULL) {
+        struct html_schedule content = {.source = source_name(request), .book = lecture->book, .header = header_of(request), .algorithms = chosen ? &request->algorithms : NULL, .settings = request->settings.items, .setting_count = request->settings.count};
+        return html_write_schedule(request->html, &content);
+    }
+    if (request->show_input) {
+        schedule_input_show(lecture->book);
+        return LAB_DONE;
+    }
+    return play_all(request, lecture);
+}
+
 /* ---- The command ---- */
 
 static error_t take(int key, char *argument, struct argp_state *state) {
@@ -261,11 +304,15 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_INIT: vector_push(&request->inits, argument); return 0;
     case KEY_PRED: vector_push(&request->predicates, argument); return 0;
     case KEY_SET: vector_push(&request->settings, argument); return 0;
-    case KEY_JSON: request->json = true; return 0;
-    case KEY_LOCKS: request->locks = true; return 0;
+    case KEY_JSON: request->show.json = true; return 0;
+    case KEY_LOCKS: request->show.locks = true; return 0;
     case KEY_SHOW_INPUT: request->show_input = true; return 0;
-    case KEY_SQL: request->sql = true; return 0;
-    case KEY_DOT: request->dot = true; return 0;
+    case KEY_SQL: request->show.sql = true; return 0;
+    case KEY_DOT: request->show.dot = true; return 0;
+    case KEY_EVENTS: request->show.events = true; return 0;
+    case KEY_STEP: request->show.events = request->show.step = true; return 0;
+    case KEY_EXPECT: request->expect = true; return 0;
+    case KEY_HTML: request->html = html_named(request->command, argument); return 0;
     case ARGP_KEY_ARG:
         if (request->source != NULL) {
             cli_bad_usage(request->command, "unexpected argument `%s'. Give one schedule at a time, in quotes",
@@ -280,7 +327,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 
 static const struct argp_option play_options[] = {
     {"algorithm", KEY_ALGORITHM, "NAME,...|all", 0,
-     "the algorithms that run the schedule, one after another (default: 2pl)", 0},
+     "the algorithms that run the schedule, one after another (default: 2pl). A lesson file names its own default", 0},
     {"init", KEY_INIT, "x=10,y=20", 0, "the rows that exist at the start and their values. All other rows are absent",
      0},
     {"pred", KEY_PRED, "'P: v%3=0'", 0, "the condition of predicate P", 0},
@@ -290,6 +337,10 @@ static const struct argp_option play_options[] = {
     {"locks", KEY_LOCKS, NULL, 0, "show the lock table after each step", 0},
     {"sql", KEY_SQL, NULL, 0, "show the SQL of each step, and the error messages of a real engine", 0},
     {"dot", KEY_DOT, NULL, 0, "print the wait-for graph for graphviz instead of the table", 0},
+    {"events", KEY_EVENTS, NULL, 0, "describe each event in a sentence, with the waits, locks and versions after it", 0},
+    {"step", KEY_STEP, NULL, 0, "like --events, but wait for a key before each event", 0},
+    {"expect", KEY_EXPECT, NULL, 0, "only check the file's `# expect' lines, and exit with 1 if one does not hold", 0},
+    {"html", KEY_HTML, "FILE", 0, "play nothing, and write a web page that steps through the schedule", 0},
     {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
     {0},
 };
@@ -306,30 +357,43 @@ static const struct argp parser = {
            "101, 102, ... in T1 and 201, 202, ... in T2. Steps take no time. Timeouts fire only when no "
            "step can run."};
 
+static void check_flags(const struct request *request) {
+const struct play_show *show = &request->show;
+    if (show->json && show->dot) {
+        cli_bad_usage(request->command, "use --json or --dot, not both");
+    }
+    if (show->sql && (show->dot || request->show_input)) {
+        cli_bad_usage(request->command, "--dot and --show-input print no SQL. Use --sql without them");
+    }
+    if (request->show_input && (show->json || show->dot)) {
+        cli_bad_usage(request->command, "--show-input plays nothing. Use it without --json and --dot");
+    }
+    bool has_form = show->json || show->dot || request->show_input;
+    if (show->events && has_form) {
+        cli_bad_usage(request->command, "--events and --step print sentences. Use them without --json, --dot and --show-input");
+    }
+    if (request->html != NULL && (has_form || show->events)) {
+        cli_bad_usage(request->command, "--html writes only the page. Use it without --json, --dot, --events, --step and --show-input");
+    }
+    if (request->expect && (has_form || show->events || request->html != NULL || request->algorithms.count + request->settings.count > 0)) {
+        cli_bad_usage(request->command, "--expect only checks the file's expectations. Use it without other options");
+    }
+    if (show->step && strcmp(request->source, "-") == 0) {
+        cli_bad_usage(request->command, "--step reads keys from standard input. Give the schedule as a file or an argument");
+    }
+}
+
 int cli_play(int argc, char **argv) {
     struct request request = {.command = argv[0]};
     struct schedule_book book = {0};
     cli_parse(&parser, argc, argv, &request);
-    if (request.algorithms.count == 0) {
-        cli_add_algorithms(request.command, "2pl", &request.algorithms);
-    }
-    check_settings(&request);
-    if (request.json && request.dot) {
-        cli_bad_usage(request.command, "use --json or --dot, not both");
-    }
-    if (request.sql && (request.dot || request.show_input)) {
-        cli_bad_usage(request.command, "--dot and --show-input print no SQL. Use --sql without them");
-    }
-    if (request.show_input && (request.json || request.dot)) {
-        cli_bad_usage(request.command, "--show-input plays nothing. Use it without --json and --dot");
-    }
-    bool good = parse_schedules(&request, &book) && check_levels(&request, &book);
-    if (good && request.show_input) {
-        schedule_input_show(&book);
-    }
-    bool sound = true;
-    for (size_t i = 0; good && !request.show_input && i < book.count; i++) {
-        sound = play_one(&request, &book, i) && sound;
+    check_flags(&request);
+    int status = LAB_USAGE;
+    if (parse_schedules(&request, &book)) {
+        struct lecture lecture;
+        lecture_read(&lecture, &book);
+        status = serve(&request, &lecture);
+        lecture_free(&lecture);
     }
     schedule_input_report(&book);
     schedule_book_free(&book);
@@ -337,5 +401,5 @@ int cli_play(int argc, char **argv) {
     vector_free(&request.inits);
     vector_free(&request.predicates);
     vector_free(&request.settings);
-    return !good ? LAB_USAGE : sound ? LAB_DONE : LAB_BROKEN;
+    return status;
 }

@@ -20,6 +20,10 @@ json_t *play_json(const struct play *play, bool locks);
 void play_json_add_sql(const struct play *play, json_t *object);
 json_t *play_json_caveats(const struct caveats *caveats);
 
+/* The lines above the table: the algorithm and the initial rows. */
+void play_add_start(const struct play *play, bool sql, size_t width, struct text *out);
+/* Adds the SQL if the event is the step's first turn to run. The engine's error, if any, follows after `gap`. */
+void play_add_sql(const struct play *play, const struct play_event *event, const char *gap, struct text *out);
 /* The lines below the table: the ends, the final state and the verdict, wrapped to `width` columns. */
 void play_add_summary(const struct play *play, size_t width, struct text *out);
 /* The answer to "serializable?": "yes, as T1 T2", "no: T1 -> T2 -> T1", "not judged", "assuming that ...". */
@@ -58,7 +62,6 @@ void play_add_conclusion(const struct play *play, struct text *out);
 
 /* ---- play_story.c: a play as text, event by event. It needs PLAY_RECORD_STORY. ---- */
 
-void play_story_start(const struct play *play, bool sql, size_t width, struct text *out);
 /* Adds the event's sentence. The waits, the locks and the versions follow if the event changed them. */
 void play_story_event(const struct play *play, int32_t index, bool sql, size_t width, struct text *out);
 void play_story_end(const struct play *play, size_t width, struct text *out);

@@ -111,18 +111,14 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     }
 }
 
-/* Adds the SQL if the event is the step's first turn to run. */
-static void add_sql(const struct play *play, const struct play_event *event, struct text *out) {
+void play_add_sql(const struct play *play, const struct play_event *event, const char *gap, struct text *out) {
     if (!event->undone && (event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_LATE ||
         event->kind == PLAY_LATE_WAITS)) {
         sql_add_step(play, event->step, out);
     }
-}
-
-static void add_error(const struct play *play, const struct play_event *event, struct text *out) {
     const struct engine_error *error = sql_error(play, event->reason);
     if (error != NULL) {
-        text_add(out, "%s-- %s: %s", out->length > 0 ? "\n" : "", error->code, error->text);
+        text_add(out, "%s-- %s: %s", out->length > 0 ? gap : "", error->code, error->text);
     }
 }
 
@@ -209,8 +205,7 @@ static void fill_sql_row(const struct play *play, const struct play_event *event
         text_add(&cells[1], "T%" PRId64 " ", play->schedule->txns[event->txn]);
     }
     add_cell(play, event, &cells[1]);
-    add_sql(play, event, &cells[2]);
-    add_error(play, event, &cells[2]);
+    play_add_sql(play, event, "\n", &cells[2]);
 }
 
 static void measure_sql(struct chart *chart) {
@@ -361,7 +356,7 @@ static void add_moment(const struct chart *chart, uint32_t step) {
     text_add(chart->out, "]\n");
 }
 
-static void add_start(const struct play *play, struct text *out) {
+static void add_initial_rows(const struct play *play, struct text *out) {
     bool any = false;
     text_add(out, "at the start: ");
     for (size_t i = 0; i < play->schedule->row_count; i++) {
@@ -374,6 +369,18 @@ static void add_start(const struct play *play, struct text *out) {
     text_add(out, "%s\n\n", any ? "" : "no rows");
 }
 
+void play_add_start(const struct play *play, bool sql, size_t width, struct text *out) {
+struct text lines = {0};
+    text_add(&lines, "%s: %s\n", play->algorithm->name, play->algorithm->summary);
+    add_initial_rows(play, &lines);
+    if (sql) {
+        sql_add_setup(play, &lines);
+        text_add(&lines, "\n");
+    }
+terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, width);
+text_free(&lines);
+}
+
 void play_table(const struct play *play, bool locks, bool sql, struct text *out) {
     size_t count = play->schedule->txn_count;
     struct text lines = {0};
@@ -382,12 +389,7 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
                           .width = terminal_width(stdout),
                           .waiting = mem_new(count, sizeof *chart.waiting),
                           .out = &lines};
-    text_add(&lines, "%s: %s\n", play->algorithm->name, play->algorithm->summary);
-    add_start(play, &lines);
-    if (sql) {
-        sql_add_setup(play, &lines);
-        text_add(&lines, "\n");
-    }
+    play_add_start(play, sql, chart.width, out);
     measure(&chart);
     add_titles(&chart);
     const struct play_event *held = NULL; /* a deadlock is printed after the step during which it was found */

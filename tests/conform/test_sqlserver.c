@@ -1,4 +1,4 @@
-/* test_sqlserver.c - the rules of SQL Server, one by one (notations: support/script.h and support/facts.h). */
+/* test_sqlserver.c - the rules of SQL Server, one by one (notations: support/script.h and lab/facts.h). */
 #include "tests/support/runs.h"
 #include "tests/support/script.h"
 #include "tests/support/trial.h"

@@ -6,7 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/option.h"
 #include "sim/cc/cc.h"
-#include "tests/support/facts.h"
+#include "sim/lab/facts.h"
 #include "tests/support/harness.h"
 
 static void *open_options(const struct cc_ops *algorithm, char *setting) {

@@ -1,4 +1,4 @@
-/* facts.h - what a played schedule says, in short sentences, of which the lecture schedules' expectations are made.
+/* facts.h - the results of a play as short sentences, which the `# expect` lines of a schedule file quote.
  *
  *   4 waits for T1, T3      4 resumes after 6     4 runs after 6 (put off till then)    4 never resumes    4 never runs
  *   4 reads x=1 y=2         4 reads nothing       4 changes 1      4 fails: nowait       4 is aborted: deadlock
@@ -8,8 +8,8 @@
  *   serial order T1 T2      not serializable: T1 T2    not serializable but view-serializable
  *   found P4                no P4                      recoverable, not cascadeless, not strict, rigorous
  * Steps are numbered from 1, as in the table of `ccsim play`. */
-#ifndef CCSIM_TESTS_SUPPORT_FACTS_H
-#define CCSIM_TESTS_SUPPORT_FACTS_H
+#ifndef CCSIM_LAB_FACTS_H
+#define CCSIM_LAB_FACTS_H
 
 #include <stdbool.h>
 

@@ -1,10 +1,10 @@
 /* facts.c - see facts.h. */
-#include "tests/support/facts.h"
+#include "sim/lab/facts.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/cli/play.h"
+#include "sim/lab/play.h"
 
 static void add_rows(const struct play *play, const struct play_step *step, struct text *out) {
     for (size_t i = 0; i < step->rows.count; i++) {

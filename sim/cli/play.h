@@ -1,2 +1,0 @@
-/* play.h - forwards to sim/lab/play.h. */
-#include "sim/lab/play.h"
