@@ -1,0 +1,33 @@
+// Checks the sliders and the workload list against the native program.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+import { removeEntries, writeValue } from "../experiment_config";
+import { FIRST_CONFIG, PRICE_SLIDERS, WORKLOADS, changeWorkload, systemSliders, trackOf } from "../experiment_settings";
+
+const program = `${process.env.CCSIM_BUILD_DIR ?? "build"}/ccsim`;
+
+/** Returns the config with all defaults. Throws if the program refuses it. */
+const dryRun = (input: string) => execFileSync(program, ["run", "-", "--dry-run"], { input, encoding: "utf8", stdio: "pipe" }).replaceAll("= 0%", "= 0");
+
+const cases = [
+  { name: "system and prices", config: FIRST_CONFIG, sliders: [...systemSliders(FIRST_CONFIG), ...PRICE_SLIDERS] },
+  ...WORKLOADS.map(({ name, sliders }) => ({ name, config: changeWorkload(FIRST_CONFIG, name), sliders })),
+];
+
+for (const { name, config, sliders } of cases) {
+  test(`${name}: each stop of each slider gives a valid and different experiment`, () => {
+    for (const slider of sliders) {
+      const { stops } = trackOf(config, slider);
+      const experiments = new Set(stops.map(({ key, value }) => dryRun(writeValue(config, key, value))));
+      assert.equal(experiments.size, stops.length, slider.key);
+    }
+  });
+
+  test(`${name}: the slider of a missing key shows the program's default`, () => {
+    for (const slider of sliders.filter(({ key }) => key !== "system.terminals")) {
+      const bare = removeEntries(config, ({ section, key }) => `${section}.${key}` === slider.key);
+      assert.equal(dryRun(writeValue(bare, slider.key, slider.fallback)), dryRun(bare), slider.key);
+    }
+  });
+}
