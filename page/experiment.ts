@@ -150,6 +150,10 @@ class ExperimentView {
     }
     const problems = experiment.problems();
     this.showProblems(problems);
+    if (experiment.summaries().length === 0) {
+      this.enter("refused", "The experiment has no results.");
+      return;
+    }
     this.enter(
       "done",
       `Finished ${experiment.done} ${experiment.done === 1 ? "run" : "runs"}${problems.length > 0 ? ", with errors" : ""}.`,

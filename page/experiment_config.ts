@@ -12,7 +12,8 @@ export interface Entry {
 }
 
 const HEADER = /^\s*\[([^\]]*)\]/;
-const ASSIGNMENT = /^([^=:]+)([=:][ \t]*?[ \t]?)(.*?)(\s+[;#].*|\s*)$/;
+// The groups are the key, the sign, the value and the comment.
+const ASSIGNMENT = /^([^=:]+)([=:](?:\s(?![;#]))*)(.*?)(\s+[;#].*|\s*)$/;
 const NO_CONTENT = /^\s*([;#]|$)/;
 
 const linesOf = (text: string) => text.split(/\r\n|\r|\n/);

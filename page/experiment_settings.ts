@@ -208,12 +208,14 @@ const FACTORS: Record<string, number> = {
   s: 1,
   min: 60,
   h: 3600,
-  "/s": 1,
+  "/ms": 1e3,
+  "/min": 1 / 60,
 };
 
 /** Estimates the size of a value, which only decides its position among the stops of a slider. */
 function magnitude(value: string): number {
-  const [, digits, unit = ""] = /([\d.]+(?:e\d+)?)\s*([a-zµ%/]*)/.exec(value.toLowerCase().replaceAll("_", "")) ?? [];
+  const [, digits, unit = ""] =
+    /([\d.]+(?:e\d+)?)\s*(\/?(?:min|[nuµm]?s)|[%kmh])?/.exec(value.toLowerCase().replaceAll("_", "")) ?? [];
   return digits === undefined ? Infinity : Number((Number(digits) * (FACTORS[unit] ?? 1)).toPrecision(12));
 }
 

@@ -8,7 +8,21 @@ import { chartOf } from "../experiment_chart";
 import { figuresOf } from "../experiment_figures";
 import type { Facts, Figure, Row } from "../simulator";
 
-const FIGURE: Figure = { kind: "curves", source: "summary", name: "main", title: "Title", x: "s.n", y: "y", group: "algorithm", value: null, lowest: false, log_x: false, log_y: false, x_label: null, y_label: null };
+const FIGURE: Figure = {
+  kind: "curves",
+  source: "summary",
+  name: "main",
+  title: "Title",
+  x: "s.n",
+  y: "y",
+  group: "algorithm",
+  value: null,
+  lowest: false,
+  log_x: false,
+  log_y: false,
+  x_label: null,
+  y_label: null,
+};
 
 /** Reads a table whose rows are separated by " | ". */
 function rowsOf(table: string): Row[] {
@@ -18,18 +32,25 @@ function rowsOf(table: string): Row[] {
 
 function chart(summary: string, figure: Partial<Figure> = {}, details = "") {
   const rows = rowsOf(summary);
-  return chartOf({ ...FIGURE, ...figure }, {
-    axes: Object.keys(rows[0] ?? {}).filter((column) => column.includes(".")),
-    summaries: rows.map((cells, point) => ({ point, cells, starvation: cells.starvation ?? "" })),
-    rows: () => rowsOf(details),
-    label: (column) => column,
-  });
+  return chartOf(
+    { ...FIGURE, ...figure },
+    {
+      axes: Object.keys(rows[0] ?? {}).filter((column) => column.includes(".")),
+      summaries: rows.map((cells, point) => ({ point, cells, starvation: cells.starvation ?? "" })),
+      rows: () => rowsOf(details),
+      label: (column) => column,
+    },
+  );
 }
 
 const table = (...input: Parameters<typeof chart>) => tabulate(chart(...input)).map((row) => row.join(";"));
 
 test("each group has a curve, and an empty cell is not zero", () => {
-  assert.deepEqual(table("algorithm,s.n,y,y_ci95 | a,10,5,0.5 | a,2,4, | b,10,,"), ["s.n;a;b", "2;4;", "10;5 ± 0.5;no value"]);
+  assert.deepEqual(table("algorithm,s.n,y,y_ci95 | a,10,5,0.5 | a,2,4, | b,10,,"), [
+    "s.n;a;b",
+    "2;4;",
+    "10;5 ± 0.5;no value",
+  ]);
 });
 
 test("a further axis adds curves, unless it is zipped with x", () => {
@@ -43,13 +64,17 @@ test("x can have names or be a metric", () => {
 });
 
 test("series are averaged, and histograms are pooled", () => {
-  assert.deepEqual(table("algorithm | a", { source: "series" }, "algorithm,time_s,y | a,1,2 | a,2,5 | a,1,4 | a,2,").slice(1), ["1;3", "2;5"]);
+  assert.deepEqual(
+    table("algorithm | a", { source: "series" }, "algorithm,time_s,y | a,1,2 | a,2,5 | a,1,4 | a,2,").slice(1),
+    ["1;3", "2;5"],
+  );
   const buckets = "algorithm,metric,below_ms,count | a,wait,9,1 | a,response,1,7 | a,wait,3,1 | a,wait,9,2";
   assert.deepEqual(table("algorithm | a", { source: "histograms", x: "wait" }, buckets).slice(1), ["3;0.25", "9;1"]);
 });
 
 test("a map shows leads and ties, and does not rank the times of starved points", () => {
-  const rows = "algorithm,s.n,s.m,wait_ms,wait_ms_ci95,starvation | a,1,0,15,1 | b,1,0,10,1 | a,2,0,10,3 | b,2,0,14,4 | c,2,0,1,0,starved";
+  const rows =
+    "algorithm,s.n,s.m,wait_ms,wait_ms_ci95,starvation | a,1,0,15,1 | b,1,0,10,1 | a,2,0,10,3 | b,2,0,14,4 | c,2,0,1,0,starved";
   assert.equal(table(rows, { kind: "map", y: "s.m", value: "wait_ms", lowest: true })[1], "0;b +50%;a = b");
 });
 
@@ -70,7 +95,10 @@ test("an interval reaches one half-width to each side", () => {
 test("zeros, single points and missing values give finite coordinates", () => {
   for (const rows of ["a,0,0,0", "a,1,,", "a,1,1,5", "a,0,3,0 | a,2,inf,"]) {
     for (const log of [false, true]) {
-      assert.doesNotMatch(drawForFile(chart(`algorithm,s.n,y,y_ci95 | ${rows}`, { log_x: log, log_y: log })), /NaN|Infinity/);
+      assert.doesNotMatch(
+        drawForFile(chart(`algorithm,s.n,y,y_ci95 | ${rows}`, { log_x: log, log_y: log })),
+        /NaN|Infinity/,
+      );
     }
   }
   assert.match(chart("algorithm,s.n,y | a,1,0", { log_y: true }).notes.join(), /not drawn on a log scale/);
@@ -83,12 +111,18 @@ test("a file has its own colours, and keeps text as text", () => {
 });
 
 test("a screen reader hears the start, the peak and the end", () => {
-  assert.equal(describe(chart("algorithm,s.n,y | a,1,5 | a,2,9 | a,3,4 | a,4,1")), "Chart of y by s.n. a: 5 at 1, 9 at 2, 1 at 4.");
+  assert.equal(
+    describe(chart("algorithm,s.n,y | a,1,5 | a,2,9 | a,3,4 | a,4,1")),
+    "Chart of y by s.n. a: 5 at 1, 9 at 2, 1 at 4.",
+  );
 });
 
 test("crowded ticks are thinned evenly", () => {
   const scale = scaleOf({ label: "", log: true, values: [1, 2, 4, 8, 16] }, []);
-  assert.deepEqual(fittingTicks(scale, 100, () => 40).map(({ value }) => value), [1, 4, 16]);
+  assert.deepEqual(
+    fittingTicks(scale, 100, () => 40).map(({ value }) => value),
+    [1, 4, 16],
+  );
 });
 
 test("text without blanks is wrapped too", () => {
@@ -99,6 +133,9 @@ test("text without blanks is wrapped too", () => {
 
 test("the standard metrics follow the config's figures and use its axis", () => {
   const figures = figuresOf({ axes: ["s.n", "s.m"], figures: [FIGURE, { ...FIGURE, y: "abort_rate" }] } as Facts);
-  assert.deepEqual(figures.map(({ name }) => name), ["Main", "Aborts", "Throughput", "Waits", "Fairness", "Response time"]);
+  assert.deepEqual(
+    figures.map(({ name }) => name),
+    ["Main", "Aborts", "Throughput", "Waits", "Fairness", "Response time"],
+  );
   assert.ok(figures.every(({ x }) => x === "s.n"));
 });

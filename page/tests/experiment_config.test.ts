@@ -2,10 +2,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lineRange, readValue, variantsOf, writeValue } from "../experiment_config";
-import { FIRST_CONFIG, PRICE_SLIDERS, algorithmsOf, canChangeWorkload, changeWorkload, systemSliders, toggleAlgorithm, trackOf, workloadSliders } from "../experiment_settings";
+import {
+  FIRST_CONFIG,
+  PRICE_SLIDERS,
+  algorithmsOf,
+  canChangeWorkload,
+  changeWorkload,
+  systemSliders,
+  toggleAlgorithm,
+  trackOf,
+  workloadSliders,
+} from "../experiment_settings";
 
 function track(config: string, label: string) {
-  const slider = [...systemSliders(config), ...workloadSliders(config), ...PRICE_SLIDERS].find((one) => one.label === label);
+  const slider = [...systemSliders(config), ...workloadSliders(config), ...PRICE_SLIDERS].find(
+    (one) => one.label === label,
+  );
   assert.ok(slider, label);
   const { stops, position } = trackOf(config, slider);
   return { left: stops[position - 1], here: stops[position], right: stops[position + 1] };
@@ -17,7 +29,14 @@ test("a changed value keeps the comments and the other sections", () => {
 });
 
 test("values are found as people type and save them", () => {
-  for (const config of ["\ufeff[system]\r\ncpus = 8 \r\n", "[ System ] ; hardware\rCPUS: 8 # all", '[system]\n  cpus="8"', "[system]\ncpus =\n  8 ; all\n", "[system]\ncpus = ; all\n  8\n", "[system]\nmpl = 2\n[cost]\n[system]\ncpus\u00a0=\t8"]) {
+  for (const config of [
+    "\ufeff[system]\r\ncpus = 8 \r\n",
+    "[ System ] ; hardware\rCPUS: 8 # all",
+    '[system]\n  cpus="8"',
+    "[system]\ncpus =\n  8 ; all\n",
+    "[system]\ncpus = ; all\n  8\n",
+    "[system]\nmpl = 2\n[cost]\n[system]\ncpus\u00a0=\t8",
+  ]) {
     assert.equal(readValue(config, "system.cpus"), "8", config);
     const changed = writeValue(config, "system.cpus", "16");
     assert.equal(readValue(changed, "system.cpus"), "16", config);
@@ -42,7 +61,11 @@ test("a slider keeps an exponential distribution", () => {
 });
 
 test("a slider moves the end of a swept range, and leaves a swept list alone", () => {
-  assert.deepEqual(track(FIRST_CONFIG, "Terminals").left, { words: "1 to 64", key: "sweep.system.terminals", value: "1..64 *2" });
+  assert.deepEqual(track(FIRST_CONFIG, "Terminals").left, {
+    words: "1 to 64",
+    key: "sweep.system.terminals",
+    value: "1..64 *2",
+  });
   const { left, right } = track("[sweep]\nsystem.cpus = 1 3 9", "CPUs");
   assert.deepEqual([left, right], [undefined, undefined]);
 });

@@ -8,7 +8,11 @@ import { FIRST_CONFIG, PRICE_SLIDERS, WORKLOADS, changeWorkload, systemSliders, 
 const program = `${process.env.CCSIM_BUILD_DIR ?? "build"}/ccsim`;
 
 /** Returns the config with all defaults. Throws if the program refuses it. */
-const dryRun = (input: string) => execFileSync(program, ["run", "-", "--dry-run"], { input, encoding: "utf8", stdio: "pipe" }).replaceAll("= 0%", "= 0");
+const dryRun = (input: string) =>
+  execFileSync(program, ["run", "-", "--dry-run"], { input, encoding: "utf8", stdio: "pipe" }).replaceAll(
+    "= 0%",
+    "= 0",
+  );
 
 const cases = [
   { name: "system and prices", config: FIRST_CONFIG, sliders: [...systemSliders(FIRST_CONFIG), ...PRICE_SLIDERS] },
