@@ -14,6 +14,7 @@ field() { sed -n "s/^[#;] $1: //p" "$lessons/$2"; }
 # plays FILE ANSWER OUTCOME. OUTCOME has the ends of the transactions, the number of waits and the final state.
 plays() {
     [[ "$(field answer "$1")" == "$2"* ]]
+    "$ccsim" play "$lessons/$1" --expect
     algorithms=$(field algorithms "$1")
     "$ccsim" play "$lessons/$1" -a "${algorithms// /}" >out
     tr -s ' ' <out | grep -F "${algorithms%%,*} $3 "

@@ -1,0 +1,255 @@
+// Uses the built page as a student does, in Chromium and in Firefox. The native program is the oracle.
+import type axe from "axe-core";
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, parse, resolve } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Browser, Page } from "puppeteer-core";
+import type { Play } from "../play";
+import { browserNames, experimentEnd, launch, pageFile, patienceMs, shown, visit, waitForText } from "./browser";
+
+const program = resolve(process.env.CCSIM_BUILD_DIR ?? "build", "ccsim");
+const lessons = resolve("page/lessons");
+const axeSource = readFileSync("page/node_modules/axe-core/axe.min.js", "utf8");
+const MARKUP = "最后的座位 מקום </script><!-- <b>$&</b>?";
+
+let browser: Browser;
+/** Holds the downloads and the program's output. */
+let folder: string;
+
+function ccsim(...words: string[]): string {
+  return execFileSync(program, words, {
+    cwd: folder,
+    encoding: "utf8",
+    stdio: "pipe",
+    env: { ...process.env, CCSIM_PAGE: pageFile },
+  });
+}
+
+const play = (...words: string[]) => JSON.parse(ccsim("play", "--json", "--sql", ...words)) as Play;
+
+/** Every visit must end without an error and without a request. */
+async function withPage(hash: string, use: (page: Page) => Promise<void>, file?: string): Promise<void> {
+  const { page, faults } = await visit(browser, hash, file);
+  try {
+    await use(page);
+  } finally {
+    await page.close();
+    assert.deepEqual(faults, []);
+  }
+}
+
+/** Operates a control with the keyboard, which also works while the page scrolls. */
+async function press(page: Page, selector: string): Promise<void> {
+  await page.focus(selector);
+  await page.keyboard.press("Enter");
+}
+
+async function replaceText(page: Page, selector: string, text: string): Promise<void> {
+  await page.$eval(
+    selector,
+    (area, text) => {
+      (area as HTMLTextAreaElement).value = text;
+      area.dispatchEvent(new Event("input", { bubbles: true }));
+    },
+    text,
+  );
+}
+
+async function download(page: Page, kind: string, name: string): Promise<Buffer> {
+  const path = join(folder, name);
+  rmSync(path, { force: true });
+  await press(page, `[data-download="${kind}"]`);
+  // Firefox creates an empty file first. Both browsers then rename the complete file.
+  for (let waitedMs = 0; !statSync(path, { throwIfNoEntry: false })?.size; waitedMs += 50) {
+    assert.ok(waitedMs < patienceMs, `${name} was not downloaded`);
+    await sleep(50);
+  }
+  return readFileSync(path);
+}
+
+async function violations(page: Page): Promise<string[]> {
+  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(`${axeSource};0`);
+  return page.evaluate(async () => {
+    const found = await (window as unknown as { axe: typeof axe }).axe.run({ resultTypes: ["violations"] });
+    return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+  });
+}
+
+/** Checks the current view on a phone in one theme, and on a laptop in the other. */
+async function assertAccessible(page: Page): Promise<void> {
+  for (const width of [360, 1280]) {
+    await page.setViewport({ width, height: 800 });
+    await press(page, "#theme");
+    assert.deepEqual(await violations(page), []);
+    assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width, `wider than ${width} px`);
+  }
+}
+
+async function assertFinishes(page: Page): Promise<void> {
+  assert.equal(await experimentEnd(page), "done", await shown(page, ".problem"));
+}
+
+async function stepsForwardAndBack(page: Page): Promise<void> {
+  const { events } = play(join(lessons, "04_deadlock.txt"), "-a", "2pl");
+  await assertAccessible(page);
+  await press(page, ".prediction button");
+  const stages = [];
+  for (const { sentence } of events) {
+    assert.equal(await shown(page, ".explanation"), "");
+    stages.push(await shown(page, ".stage"));
+    await page.keyboard.press("ArrowRight");
+    assert.equal(await shown(page, "#sentence"), sentence);
+  }
+  assert.match(await shown(page, ".explanation"), /deadlock/);
+  assert.ok(new Set(stages).size >= 6);
+  for (const stage of stages.reverse()) {
+    await page.keyboard.press("ArrowLeft");
+    assert.equal(await shown(page, ".stage"), stage);
+  }
+  for (let step = 0; step < 3; step++) await page.keyboard.press("ArrowRight");
+  assert.match(await shown(page, "#sentence"), /wait/);
+  await assertAccessible(page);
+}
+
+async function editsAndCompares(page: Page): Promise<void> {
+  await replaceText(page, "#editor", "# 座位\nr1(x) z9(x) c1");
+  await waitForText(page, "#mistakes", "Line 2");
+  assert.match(await page.$eval(".editor mark", (mark) => mark.innerHTML), /^z/);
+  assert.deepEqual(await violations(page), []);
+
+  const text = "r1(x) r2(x) w1(x,$x+70) c1 w2(x,$x+800) c2";
+  await replaceText(page, "#editor", text);
+  await page.waitForSelector("#editor[aria-invalid=false]");
+  await page.select("#algorithm", "postgres-rr");
+  await page.reload();
+  await page.waitForSelector("body[data-ready]");
+  await page.click("#last");
+  assert.equal((await shown(page, "#verdict")) + (await shown(page, "#comparison")), "");
+  await press(page, ".prediction button");
+  assert.equal(await shown(page, "#verdict"), play(text, "-a", "postgres-rr").conclusion);
+
+  await page.select("#compare-with", "innodb-rr");
+  const column = await page.$$eval("#comparison tr > :last-child", (cells) => cells.map((cell) => cell.textContent));
+  assert.match(column.join("\n"), /^innodb-rr.*x\s?=\s?800/s);
+  await assertAccessible(page);
+}
+
+async function slidesAndDownloads(page: Page): Promise<void> {
+  const curves = () => page.$$eval(".experiment svg path", (paths) => paths.map((path) => path.getAttribute("d")));
+  await assertFinishes(page);
+  const first = await curves();
+  await page.focus('input[name="system.cpus"]');
+  await page.keyboard.press("ArrowLeft");
+  await page.keyboard.press("ArrowLeft");
+  await assertFinishes(page);
+  assert.notDeepEqual(await curves(), first);
+
+  assert.match(String(await download(page, "config", "experiment.ini")), /^cpus *= 2$/m);
+  ccsim("run", "experiment.ini", "--no-plot", "-o", "slider");
+  for (const name of ["runs.csv", "summary.csv"]) {
+    assert.ok((await download(page, name, name)).equals(readFileSync(join(folder, "slider", name))), `${name} differs`);
+  }
+  assert.equal((await download(page, "png", "throughput.png")).toString("latin1", 1, 4), "PNG");
+  const svg = String(await download(page, "svg", "throughput.svg"));
+  assert.match(svg, /<svg.*occ.*<\/svg>/s);
+  assert.doesNotMatch(svg, /var\(--/);
+  await page.bringToFront();
+  await assertAccessible(page);
+}
+
+async function finishesEveryLesson(page: Page): Promise<void> {
+  const files = readdirSync(lessons).sort();
+  assert.equal((await page.$$("a.card")).length, files.length);
+  await assertAccessible(page);
+  for (const file of files) {
+    const text = readFileSync(join(lessons, file), "utf8");
+    await press(page, `a[href="#lesson=${parse(file).name}"]`);
+    await waitForText(page, "h1", text.slice(2, text.indexOf("\n")));
+    const keys = Array.from(text.matchAll(/^. (choice|answer):/gm), (match) => match[1]);
+    await press(page, `.prediction button:nth-of-type(${keys.indexOf("answer") + 1})`);
+    if (file.endsWith(".ini")) await assertFinishes(page);
+    else await press(page, "#last");
+    assert.match(await shown(page, ".feedback"), /was right/, file);
+    assert.notEqual(await shown(page, ".explanation"), "", file);
+    assert.equal(await shown(page, ".problem"), "", file);
+  }
+  await press(page, 'nav a[href="#licences"]');
+  await waitForText(page, "main", "wasi-libc");
+  await assertAccessible(page);
+}
+
+async function opensWrittenSchedule(): Promise<void> {
+  writeFileSync(join(folder, "own.txt"), `# ${MARKUP}\ninit x=1 y=1\nr1(x) r2(y) w1(y) w2(x) c1 c2\n`);
+  const words = ["own.txt", "-a", "lock-rr", "--init", "x=41,y=42", "--set", "victim=oldest"];
+  ccsim("play", ...words, "--html", "play.html");
+  const check = async (page: Page) => {
+    assert.equal(await shown(page, "h1"), MARKUP);
+    assert.equal(await page.$eval("select#algorithm", (menu) => menu.value), "lock-rr");
+    for (const { sentence } of play(...words).events) {
+      await page.keyboard.press("ArrowRight");
+      assert.equal(await shown(page, "#sentence"), sentence);
+    }
+  };
+  await withPage("", check, join(folder, "play.html"));
+}
+
+async function opensWrittenExperiment(): Promise<void> {
+  const config = resolve("configs/hot_row_minimal.ini");
+  const words = [config, "--set", `experiment.title=${MARKUP}`, "--only", "system.terminals=4", "--seed", "5"];
+  ccsim("run", ...words, "--html", "run.html");
+  ccsim("run", ...words, "--no-plot", "-o", "written");
+  const check = async (page: Page) => {
+    await assertFinishes(page);
+    assert.equal(
+      String(await download(page, "runs.csv", "runs.csv")),
+      readFileSync(join(folder, "written/runs.csv"), "utf8"),
+    );
+    await replaceText(page, "[name=config]", readFileSync(config, "utf8").replace("100000", "300000000"));
+    await experimentEnd(page);
+    assert.match(await shown(page, ".experiment"), /at most [\d,]+ rows/);
+  };
+  await withPage("", check, join(folder, "run.html"));
+}
+
+async function noticesPlantedFaults(): Promise<void> {
+  const file = join(folder, "faulty.html");
+  // Firefox reports no requests for local files, so the planted request has a data address.
+  writeFileSync(
+    file,
+    '<body data-ready><img><script>fetch("data:,planted"); console.error("planted"); absent()</script>',
+  );
+  const { page, faults } = await visit(browser, "", file);
+  assert.match((await violations(page)).join(), /image-alt/);
+  await page.close();
+  for (const fault of [/console: planted/, /exception: .*absent/, /request: data:,planted/])
+    assert.match(faults.join("\n"), fault);
+}
+
+void test("the page is smaller than 1 MB", () => {
+  assert.ok(statSync(pageFile).size < 1_000_000);
+});
+
+for (const name of browserNames) {
+  void describe(name, () => {
+    before(async () => {
+      folder = mkdtempSync(join(tmpdir(), "ccsim-page-"));
+      browser = await launch(name, folder);
+    });
+    after(async () => {
+      rmSync(folder, { recursive: true });
+      await browser.close();
+    });
+    void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);
+    void test("arrow keys step to the end and back", () => withPage("#lesson=04_deadlock", stepsForwardAndBack));
+    void test("an edited schedule is compared with an engine", () => withPage("#schedule", editsAndCompares));
+    void test("a slider changes the curve; downloads equal ccsim run", () =>
+      withPage("#experiment", slidesAndDownloads));
+    void test("every lesson runs to its explanation", () => withPage("", finishesEveryLesson));
+    void test("play --html opens with its schedule", opensWrittenSchedule);
+    void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
+  });
+}

@@ -1,0 +1,61 @@
+// Measures the page against its three time limits. Exits with 1 if a median is over its limit.
+// The times come from the page's own clock. Run it on an idle machine.
+import { statSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import type { Browser, Page } from "puppeteer-core";
+import { browserNames, experimentEnd, launch, pageFile, visit } from "./browser";
+
+const ROUNDS = 5;
+
+/** From a key press to the end of the layout, for the slowest event of the schedule. */
+function slowestStepMs(page: Page): Promise<number> {
+  return page.evaluate(async () => {
+    const times = [];
+    do {
+      await new Promise(requestAnimationFrame);
+      const start = performance.now();
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+      document.body.getBoundingClientRect();
+      times.push(performance.now() - start);
+    } while (document.querySelector("#next[aria-disabled=false]"));
+    return Math.max(...times);
+  });
+}
+
+async function measure(browser: Browser) {
+  const { page } = await visit(browser, "#schedule");
+  const now = () => page.evaluate(() => performance.now());
+  const open = await now();
+  const step = await slowestStepMs(page);
+  const start = await now();
+  await page.evaluate(() => (location.hash = "#experiment"));
+  if ((await experimentEnd(page)) !== "done") throw new Error("The experiment did not finish.");
+  const curve = (await now()) - start;
+  await page.close();
+  return { open, step, curve };
+}
+
+const LIMITS = [
+  ["open", "opening the page", 1000],
+  ["step", "slowest step", 50],
+  ["curve", "the hot row's curves", 2000],
+] as const;
+
+console.log(`${statSync(pageFile).size} bytes, ${availableParallelism()} cores, medians of ${ROUNDS} rounds`);
+for (const name of browserNames) {
+  const browser = await launch(name, tmpdir());
+  const rounds = [];
+  try {
+    console.log(await browser.version());
+    while (rounds.length < ROUNDS) rounds.push(await measure(browser));
+  } finally {
+    await browser.close();
+  }
+  for (const [key, label, limit] of LIMITS) {
+    const times = rounds.map((round) => Math.round(round[key]));
+    const median = [...times].sort((a, b) => a - b)[Math.floor(ROUNDS / 2)] ?? Infinity;
+    if (median >= limit) process.exitCode = 1;
+    const verdict = median < limit ? "under" : "OVER";
+    console.log(`  ${label.padEnd(22)}${String(median).padStart(5)} ms, ${verdict} ${limit} (${times.join(" ")})`);
+  }
+}
