@@ -17,16 +17,12 @@ export type Address =
 
 export function parseAddress(hash: string): Address {
   // In a typed schedule, "+" is an addition and not an encoded space.
-  const fields = new URLSearchParams(
-    hash.replace(/^#/, "").replaceAll("+", "%2B"),
-  );
+  const fields = new URLSearchParams(hash.replace(/^#/, "").replaceAll("+", "%2B"));
   const name = fields.get("lesson");
   if (name) return { view: "lesson", name };
   const text = fields.get("schedule");
   if (text) {
-    const algorithms = (fields.get("algorithm") ?? "")
-      .split(",")
-      .filter(Boolean);
+    const algorithms = (fields.get("algorithm") ?? "").split(",").filter(Boolean);
     const number = Number(fields.get("number"));
     const index = Number.isInteger(number) && number > 0 ? number - 1 : 0;
     return {
@@ -46,17 +42,8 @@ export function lessonAddress(name: string): string {
   return format([["lesson", name]]);
 }
 
-export function scheduleAddress({
-  text,
-  algorithms,
-  options,
-  index,
-}: ScheduleSetup): string {
-  const fields = [
-    ["schedule", text],
-    ["algorithm", algorithms.join(",")],
-    ...options.map((option) => ["set", option]),
-  ];
+export function scheduleAddress({ text, algorithms, options, index }: ScheduleSetup): string {
+  const fields = [["schedule", text], ["algorithm", algorithms.join(",")], ...options.map((option) => ["set", option])];
   if (index > 0) fields.push(["number", String(index + 1)]);
   return format(fields);
 }

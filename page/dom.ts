@@ -5,20 +5,13 @@ type Attributes = Record<string, string | number | boolean | undefined>;
 
 /** Replaces the children. `false` and `undefined` are left out. */
 export function fill<T extends Element>(parent: T, ...children: Child[]): T {
-  parent.replaceChildren(
-    ...children.filter((child) => child !== false && child !== undefined),
-  );
+  parent.replaceChildren(...children.filter((child) => child !== false && child !== undefined));
   return parent;
 }
 
-function build<T extends Element>(
-  element: T,
-  attributes: Attributes,
-  children: Child[],
-): T {
+function build<T extends Element>(element: T, attributes: Attributes, children: Child[]): T {
   for (const [name, value] of Object.entries(attributes)) {
-    if (value !== false && value !== undefined)
-      element.setAttribute(name, value === true ? "" : String(value));
+    if (value !== false && value !== undefined) element.setAttribute(name, value === true ? "" : String(value));
   }
   return fill(element, ...children);
 }
@@ -31,23 +24,11 @@ export function el<Tag extends keyof HTMLElementTagNameMap>(
   return build(document.createElement(tag), attributes, children);
 }
 
-export function svg(
-  tag: string,
-  attributes: Attributes = {},
-  ...children: Child[]
-): SVGElement {
-  return build(
-    document.createElementNS("http://www.w3.org/2000/svg", tag),
-    attributes,
-    children,
-  );
+export function svg(tag: string, attributes: Attributes = {}, ...children: Child[]): SVGElement {
+  return build(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
 }
 
-export function button(
-  label: string,
-  action: () => void,
-  attributes: Attributes = {},
-): HTMLButtonElement {
+export function button(label: string, action: () => void, attributes: Attributes = {}): HTMLButtonElement {
   const element = el("button", { type: "button", ...attributes }, label);
   element.addEventListener("click", action);
   return element;
@@ -59,11 +40,7 @@ export function paragraphs(texts: readonly string[]): HTMLElement[] {
 
 /** A frame in which a wide table scrolls sideways, also by keyboard. */
 export function scroller(label: string, ...children: Child[]): HTMLElement {
-  return el(
-    "div",
-    { class: "scroller", role: "group", "aria-label": label, tabindex: 0 },
-    ...children,
-  );
+  return el("div", { class: "scroller", role: "group", "aria-label": label, tabindex: 0 }, ...children);
 }
 
 export function download(name: string, blob: Blob): void {

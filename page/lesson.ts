@@ -1,14 +1,6 @@
 // lesson.ts - one lesson: the question, the prediction, the run and the explanation, in this order.
 import type { ScheduleSetup } from "./address";
-import {
-  button,
-  download,
-  el,
-  fill,
-  paragraphs,
-  scroller,
-  type Child,
-} from "./dom";
+import { button, download, el, fill, paragraphs, scroller, type Child } from "./dom";
 import type { NamedText } from "./embedded";
 import { mountExperiment } from "./experiment";
 import { parseLesson, type Lesson } from "./lesson_file";
@@ -19,8 +11,7 @@ import type { Simulator } from "./simulator";
 import { sceneAt } from "./story";
 import type { View } from "./view";
 
-export type LessonSource = NamedText &
-  Partial<Pick<ScheduleSetup, "algorithms" | "options">>;
+export type LessonSource = NamedText & Partial<Pick<ScheduleSetup, "algorithms" | "options">>;
 
 export class LessonView implements View {
   readonly element = el("div");
@@ -64,12 +55,7 @@ export class LessonView implements View {
       });
       fill(
         this.body,
-        el(
-          "div",
-          { class: "opening" },
-          el("div", {}, ...paragraphs(situation), prediction),
-          this.preview(),
-        ),
+        el("div", { class: "opening" }, el("div", {}, ...paragraphs(situation), prediction), this.preview()),
       );
     } else {
       this.run();
@@ -84,8 +70,7 @@ export class LessonView implements View {
   private preview(): Child {
     if (this.lesson.kind !== "schedule") return false;
     const { text, algorithms } = this.setup;
-    const play = this.simulator.play(text, [algorithms[0] ?? "2pl"])
-      .schedules[0]?.plays[0];
+    const play = this.simulator.play(text, [algorithms[0] ?? "2pl"]).schedules[0]?.plays[0];
     return play && scroller("Steps", stepTable(sceneAt(play, -1)));
   }
 
@@ -109,18 +94,10 @@ export class LessonView implements View {
   private runSchedule(feedback?: HTMLElement): void {
     const { setup, lesson } = this;
     const [algorithm = "2pl"] = lesson.algorithms;
-    const isChanged = () =>
-      setup.text !== lesson.text ||
-      setup.algorithms[0] !== algorithm ||
-      setup.options.length > 0;
-    const note = el(
-      "p",
-      { class: "note" },
-      `The question is about the original schedule under ${algorithm}.`,
-    );
+    const isChanged = () => setup.text !== lesson.text || setup.algorithms[0] !== algorithm || setup.options.length > 0;
+    const note = el("p", { class: "note" }, `The question is about the original schedule under ${algorithm}.`);
     this.schedule = new ScheduleView(this.simulator, setup, {
-      feedback:
-        feedback && (() => el("div", {}, isChanged() && note, feedback)),
+      feedback: feedback && (() => el("div", {}, isChanged() && note, feedback)),
     });
     this.body.append(this.schedule.element);
     this.schedule.stepper.focus();
@@ -128,12 +105,7 @@ export class LessonView implements View {
 
   private runExperiment(feedback?: HTMLElement): void {
     const root = el("div");
-    const ending = el(
-      "div",
-      { hidden: true },
-      feedback,
-      explanation(this.lesson.explanation),
-    );
+    const ending = el("div", { hidden: true }, feedback, explanation(this.lesson.explanation));
     this.body.append(root, ending);
     this.body.focus();
     this.stop = mountExperiment(root, this.simulator, this.lesson.text, () => {

@@ -52,32 +52,22 @@ function headLength(lines: string[]): number {
   for (const [index, line] of lines.entries()) {
     if (line.trim() === "") continue;
     if (!isComment(line)) break;
-    if (end === 0 || end === index || KEY.test(line.replace(/^[\s#;]+/, "")))
-      end = index + 1;
+    if (end === 0 || end === index || KEY.test(line.replace(/^[\s#;]+/, ""))) end = index + 1;
   }
   return end;
 }
 
 function questionOf(head: Paragraph[]): Pick<Lesson, "question" | "problems"> {
   const predict = head.find(({ key }) => key === "predict");
-  const offered = head.filter(
-    ({ key }) => key === "choice" || key === "answer",
-  );
+  const offered = head.filter(({ key }) => key === "choice" || key === "answer");
   const choices = offered.map(({ key, text }) => ({
     text,
     right: key === "answer",
   }));
-  if (predict && choices.some(({ right }) => right))
-    return { question: { text: predict.text, choices }, problems: [] };
+  if (predict && choices.some(({ right }) => right)) return { question: { text: predict.text, choices }, problems: [] };
   const problems = [];
-  if (predict)
-    problems.push(
-      `Line ${predict.line}: the prediction has no right answer. Add an "answer:" line.`,
-    );
-  else if (offered[0])
-    problems.push(
-      `Line ${offered[0].line}: the choices have no question. Add a "predict:" line.`,
-    );
+  if (predict) problems.push(`Line ${predict.line}: the prediction has no right answer. Add an "answer:" line.`);
+  else if (offered[0]) problems.push(`Line ${offered[0].line}: the choices have no question. Add a "predict:" line.`);
   return { question: undefined, problems };
 }
 
@@ -85,16 +75,11 @@ export function parseLesson(text: string): Lesson {
   const lines = text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
   const length = headLength(lines);
   const head = paragraphsOf(lines.slice(0, length));
-  const texts = (wanted: string) =>
-    head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
+  const texts = (wanted: string) => head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
   const [title = "", ...prose] = texts("");
-  const keyed = head.some(
-    ({ key }) => key === "predict" || key === "explanation",
-  );
+  const keyed = head.some(({ key }) => key === "predict" || key === "explanation");
   return {
-    kind: lines.some((line) => /^\s*\[.+\]/.test(line))
-      ? "experiment"
-      : "schedule",
+    kind: lines.some((line) => /^\s*\[.+\]/.test(line)) ? "experiment" : "schedule",
     text,
     title,
     situation: keyed ? prose : [],
@@ -109,8 +94,7 @@ export function parseLesson(text: string): Lesson {
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark. Returns undefined for any other file. */
 export function decodeLesson(bytes: Uint8Array): string | undefined {
-  const encoding =
-    bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
+  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     return text.includes("\0") ? undefined : text;

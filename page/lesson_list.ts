@@ -30,14 +30,11 @@ function card(file: NamedText, index: number): HTMLElement {
 /** Returns the file, or a message that says why it cannot be used. */
 async function read(file: File): Promise<NamedText | string> {
   const { name, size } = file;
-  if (size > MAX_BYTES)
-    return `${name} is larger than 1 MB. Choose a lesson, a schedule or a config.`;
+  if (size > MAX_BYTES) return `${name} is larger than 1 MB. Choose a lesson, a schedule or a config.`;
   const bytes = await file.arrayBuffer().catch(() => undefined);
   if (!bytes) return `${name} could not be read. Choose it again.`;
   const text = decodeLesson(new Uint8Array(bytes));
-  return text === undefined
-    ? `${name} is not UTF-8 text. Save it as plain text in UTF-8.`
-    : { name, text };
+  return text === undefined ? `${name} is not UTF-8 text. Save it as plain text in UTF-8.` : { name, text };
 }
 
 function opener(onOpen: (file: NamedText) => void): HTMLElement {
@@ -60,30 +57,19 @@ function opener(onOpen: (file: NamedText) => void): HTMLElement {
     "section",
     {},
     el("h2", {}, "Your own lesson"),
-    el(
-      "p",
-      {},
-      "A lesson is one text file. Download a lesson, change it, and open it here.",
-    ),
+    el("p", {}, "A lesson is one text file. Download a lesson, change it, and open it here."),
     input,
     problem,
   );
 }
 
-export function lessonList(
-  onOpen: (file: NamedText) => void,
-  problem?: string,
-): View {
+export function lessonList(onOpen: (file: NamedText) => void, problem?: string): View {
   return {
     element: el(
       "div",
       {},
       el("h1", {}, "What happens when transactions run at the same time?"),
-      el(
-        "p",
-        {},
-        "Choose a question and predict the answer. Then watch the simulator run it.",
-      ),
+      el("p", {}, "Choose a question and predict the answer. Then watch the simulator run it."),
       problem && el("p", { class: "problem" }, problem),
       el("ol", { class: "cards" }, ...lessons.map(card)),
       opener(onOpen),
@@ -91,19 +77,12 @@ export function lessonList(
   };
 }
 
-export function builtInLesson(
-  simulator: Simulator,
-  name: string,
-): View | undefined {
+export function builtInLesson(simulator: Simulator, name: string): View | undefined {
   const index = lessons.findIndex((file) => stem(file) === name);
   const file = lessons[index];
   const next = lessons[index + 1];
   const link = next
-    ? el(
-        "a",
-        { href: lessonAddress(stem(next)) },
-        `Next lesson: ${parseLesson(next.text).title}`,
-      )
+    ? el("a", { href: lessonAddress(stem(next)) }, `Next lesson: ${parseLesson(next.text).title}`)
     : el("a", { href: "#schedule" }, "Next: write your own schedule");
   return file && new LessonView(simulator, file, link);
 }

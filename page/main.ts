@@ -50,23 +50,14 @@ function themeButton(): HTMLElement {
 
 function licencesTab(): View {
   const works = licences.map(({ name, licence, text }) =>
-    el(
-      "details",
-      {},
-      el("summary", {}, `${name}: ${licence}`),
-      el("pre", {}, text),
-    ),
+    el("details", {}, el("summary", {}, `${name}: ${licence}`), el("pre", {}, text)),
   );
   return {
     element: el(
       "div",
       {},
       el("h1", {}, "Licences"),
-      el(
-        "p",
-        {},
-        "This page contains the following works. It sends nothing over the network.",
-      ),
+      el("p", {}, "This page contains the following works. It sends nothing over the network."),
       ...works,
     ),
   };
@@ -107,8 +98,7 @@ class Shell {
     const title = fill(this.main, view.element).querySelector("h1");
     title?.setAttribute("tabindex", "-1");
     document.title = `${title?.textContent ?? TABS[tab]} · ccsim`;
-    for (const link of this.links)
-      link.ariaCurrent = link.hash === `#${tab}` ? "page" : null;
+    for (const link of this.links) link.ariaCurrent = link.hash === `#${tab}` ? "page" : null;
   }
 
   private viewAt(address: Address): [Tab, View] {
@@ -116,8 +106,7 @@ class Shell {
     const given = content?.kind === address.view ? content : undefined;
     switch (address.view) {
       case "start":
-        if (!content || !parseLesson(content.text).question)
-          return this.viewAt({ view: content?.kind ?? "lessons" });
+        if (!content || !parseLesson(content.text).question) return this.viewAt({ view: content?.kind ?? "lessons" });
         return [
           "lessons",
           new LessonView(simulator, {
@@ -130,12 +119,8 @@ class Shell {
       case "lesson":
         return ["lessons", this.lesson(address.name)];
       case "schedule":
-        if (address.setup)
-          this.schedule = scheduleTab(simulator, address.setup);
-        this.schedule ??= scheduleTab(
-          simulator,
-          given && { algorithms: [], options: [], index: 0, ...given },
-        );
+        if (address.setup) this.schedule = scheduleTab(simulator, address.setup);
+        this.schedule ??= scheduleTab(simulator, given && { algorithms: [], options: [], index: 0, ...given });
         return ["schedule", this.schedule];
       case "experiment":
         this.experiment ??= experimentTab(simulator, given?.text);
@@ -151,9 +136,7 @@ class Shell {
     const view = builtInLesson(this.simulator, name);
     if (view) return view;
     history.replaceState(null, "", "#lessons");
-    return this.list(
-      `This page has no lesson "${name}". Choose another, or open its file below.`,
-    );
+    return this.list(`This page has no lesson "${name}". Choose another, or open its file below.`);
   }
 
   private list(problem?: string): View {
@@ -165,24 +148,11 @@ class Shell {
 }
 
 async function start(): Promise<void> {
-  const links = Object.entries(TABS).map(([tab, label]) =>
-    el("a", { href: `#${tab}` }, label),
-  );
+  const links = Object.entries(TABS).map(([tab, label]) => el("a", { href: `#${tab}` }, label));
   const main = el("main");
-  document.body.prepend(
-    el(
-      "header",
-      {},
-      el("b", {}, "ccsim"),
-      el("nav", {}, ...links),
-      themeButton(),
-    ),
-    main,
-  );
+  document.body.prepend(el("header", {}, el("b", {}, "ccsim"), el("nav", {}, ...links), themeButton()), main);
   try {
-    const content = JSON.parse(
-      document.getElementById("content")?.textContent ?? "null",
-    ) as Content | null;
+    const content = JSON.parse(document.getElementById("content")?.textContent ?? "null") as Content | null;
     new Shell(await loadSimulator(), content, main, links).show();
     document.body.dataset.ready = "";
   } catch (error) {

@@ -3,10 +3,7 @@ import { button, el } from "./dom";
 import type { Question } from "./lesson_file";
 
 /** `onChoice` gets the feedback, which the caller shows after the run. */
-export function askPrediction(
-  question: Question,
-  onChoice: (feedback: HTMLElement) => void,
-): HTMLElement {
+export function askPrediction(question: Question, onChoice: (feedback: HTMLElement) => void): HTMLElement {
   const answer = question.choices
     .filter(({ right }) => right)
     .map(({ text }) => text)
@@ -19,20 +16,10 @@ export function askPrediction(
       el(
         "p",
         {},
-        el(
-          "b",
-          { class: right && "committed" },
-          right ? "✓ Your prediction was right: " : "You predicted: ",
-        ),
+        el("b", { class: right && "committed" }, right ? "✓ Your prediction was right: " : "You predicted: "),
         el("bdi", {}, text),
       ),
-      !right &&
-        el(
-          "p",
-          {},
-          el("b", { class: "committed" }, "The answer: "),
-          el("bdi", {}, answer),
-        ),
+      !right && el("p", {}, el("b", { class: "committed" }, "The answer: "), el("bdi", {}, answer)),
     );
     return button(
       text,
@@ -45,12 +32,7 @@ export function askPrediction(
   return el(
     "fieldset",
     { class: "prediction" },
-    el(
-      "legend",
-      {},
-      el("small", {}, "Your prediction"),
-      el("span", { dir: "auto" }, question.text),
-    ),
+    el("legend", {}, el("small", {}, "Your prediction"), el("span", { dir: "auto" }, question.text)),
     ...choices,
   );
 }

@@ -23,27 +23,16 @@ interface Hooks {
   onChange?: () => void;
 }
 
-function algorithmMenu(
-  simulator: Simulator,
-  id: string,
-  onChoose: (name: string) => void,
-): HTMLSelectElement {
+function algorithmMenu(simulator: Simulator, id: string, onChoose: (name: string) => void): HTMLSelectElement {
   const group = (label: string, engine: boolean) =>
     el(
       "optgroup",
       { label },
       ...simulator.algorithms
         .filter((algorithm) => algorithm.engine === engine)
-        .map(({ name, summary }) =>
-          el("option", { value: name }, `${name}: ${summary}`),
-        ),
+        .map(({ name, summary }) => el("option", { value: name }, `${name}: ${summary}`)),
     );
-  const menu = el(
-    "select",
-    { id },
-    group("Database engines", true),
-    group("Textbook algorithms", false),
-  );
+  const menu = el("select", { id }, group("Database engines", true), group("Textbook algorithms", false));
   menu.addEventListener("change", () => {
     onChoose(menu.value);
   });
@@ -51,15 +40,7 @@ function algorithmMenu(
 }
 
 export function explanation(texts: string[]): Child {
-  return (
-    texts.length > 0 &&
-    el(
-      "section",
-      { class: "explanation" },
-      el("h2", {}, "Explanation"),
-      ...paragraphs(texts),
-    )
-  );
+  return texts.length > 0 && el("section", { class: "explanation" }, el("h2", {}, "Explanation"), ...paragraphs(texts));
 }
 
 export class ScheduleView {
@@ -68,12 +49,7 @@ export class ScheduleView {
   readonly stepper: Stepper;
   private readonly menu: HTMLSelectElement;
   private readonly number = el("select", { id: "schedule-number" });
-  private readonly numberField = el(
-    "label",
-    { class: "field note" },
-    "Schedule",
-    this.number,
-  );
+  private readonly numberField = el("label", { class: "field note" }, "Schedule", this.number);
   private readonly warnings = el("div", { class: "waiting" });
   private readonly ending = el("div", { class: "ending", tabindex: -1 });
   private readonly compared: string[];
@@ -85,13 +61,8 @@ export class ScheduleView {
     private readonly setup: ScheduleSetup,
     private readonly hooks: Hooks,
   ) {
-    const named =
-      setup.algorithms.length > 0
-        ? setup.algorithms
-        : parseLesson(setup.text).algorithms;
-    this.compared = [
-      ...new Set(named.length > 1 ? named : [...named, ...DEFAULT_ALGORITHMS]),
-    ];
+    const named = setup.algorithms.length > 0 ? setup.algorithms : parseLesson(setup.text).algorithms;
+    this.compared = [...new Set(named.length > 1 ? named : [...named, ...DEFAULT_ALGORITHMS])];
     this.chosen = this.compared[0] ?? "";
     this.editor = new Editor(setup, () => {
       this.run();
@@ -103,17 +74,8 @@ export class ScheduleView {
       setup.index = this.number.selectedIndex;
       this.run();
     });
-    this.stepper = new Stepper(
-      el("label", { class: "field" }, "Algorithm", this.menu),
-      this.ending,
-    );
-    fill(
-      this.element,
-      this.editor.element,
-      this.numberField,
-      this.warnings,
-      this.stepper.element,
-    );
+    this.stepper = new Stepper(el("label", { class: "field" }, "Algorithm", this.menu), this.ending);
+    fill(this.element, this.editor.element, this.numberField, this.warnings, this.stepper.element);
     this.run();
   }
 
@@ -122,25 +84,17 @@ export class ScheduleView {
     this.menu.value = this.chosen = algorithm;
     setup.algorithms = [...new Set([algorithm, ...this.compared])];
     const played = this.play();
-    if (played.schedules.length > 0)
-      setup.index = Math.min(setup.index, played.schedules.length - 1);
+    if (played.schedules.length > 0) setup.index = Math.min(setup.index, played.schedules.length - 1);
     const schedule = played.schedules[setup.index];
     const play = schedule?.plays.find((each) => each.algorithm === algorithm);
-    const mistakes =
-      schedule?.unsupported.filter((each) => each.algorithm === algorithm) ??
-      played.mistakes;
+    const mistakes = schedule?.unsupported.filter((each) => each.algorithm === algorithm) ?? played.mistakes;
     this.editor.mark(play || mistakes.length > 0 ? mistakes : [EMPTY]);
-    const unknown = this.compared.filter(
-      (name) => name !== algorithm && !this.isKnown(name),
-    );
+    const unknown = this.compared.filter((name) => name !== algorithm && !this.isKnown(name));
     fill(
       this.warnings,
       ...paragraphs([
         ...played.warnings.map(describeMistake),
-        ...unknown.map(
-          (name) =>
-            `There is no algorithm "${name}". The comparison leaves it out.`,
-        ),
+        ...unknown.map((name) => `There is no algorithm "${name}". The comparison leaves it out.`),
       ]),
     );
     this.listSchedules(played);
@@ -150,17 +104,11 @@ export class ScheduleView {
   }
 
   private isKnown(name: string): boolean {
-    return this.simulator.algorithms.some(
-      (algorithm) => algorithm.name === name,
-    );
+    return this.simulator.algorithms.some((algorithm) => algorithm.name === name);
   }
 
   private play(...more: string[]): Played {
-    const names = new Set([
-      ...this.compared.filter((name) => this.isKnown(name)),
-      this.chosen,
-      ...more,
-    ]);
+    const names = new Set([...this.compared.filter((name) => this.isKnown(name)), this.chosen, ...more]);
     return this.simulator.play(this.setup.text, [...names], this.setup.options);
   }
 
@@ -169,11 +117,7 @@ export class ScheduleView {
     fill(
       this.number,
       ...schedules.map(({ line }, i) =>
-        el(
-          "option",
-          {},
-          `${i + 1} of ${schedules.length}: ${lines[line - 1]?.slice(0, 80) ?? ""}`,
-        ),
+        el("option", {}, `${i + 1} of ${schedules.length}: ${lines[line - 1]?.slice(0, 80) ?? ""}`),
       ),
     );
     this.number.selectedIndex = this.setup.index;
@@ -186,12 +130,10 @@ export class ScheduleView {
         this.ending,
         el("h2", {}, `Result under ${play.algorithm}`),
         el("p", { id: "verdict" }, play.conclusion),
-        ...play.caveats.map(({ message }) =>
-          el("p", { class: "note" }, message),
-        ),
-        conflictPanel(play),
+        ...play.caveats.map(({ message }) => el("p", { class: "note" }, message)),
         feedback,
         explanation(parseLesson(this.setup.text).explanation),
+        conflictPanel(play),
         this.comparison(played),
       );
     const serializable = play.verdict?.serializable ?? null;
@@ -199,8 +141,7 @@ export class ScheduleView {
       reveal(this.hooks.feedback?.());
       return;
     }
-    const text =
-      "Is this run equivalent to running the committed transactions one after another?";
+    const text = "Is this run equivalent to running the committed transactions one after another?";
     const choices = [
       { text: "Yes, it is serializable.", right: serializable },
       { text: "No, it is not serializable.", right: !serializable },
@@ -244,12 +185,7 @@ export class ScheduleView {
       {},
       el("h2", {}, "The same schedule under other algorithms"),
       frame,
-      el(
-        "div",
-        { class: "bar note" },
-        el("label", { class: "field" }, "Compare with", menu),
-        keep,
-      ),
+      el("div", { class: "bar note" }, el("label", { class: "field" }, "Compare with", menu), keep),
     );
   }
 }

@@ -21,19 +21,9 @@ const NOTATION = [
 
 function notation(): HTMLElement {
   const rows = NOTATION.map(([code, meaning]) =>
-    el(
-      "tr",
-      {},
-      el("th", { scope: "row" }, el("code", {}, code)),
-      el("td", {}, meaning),
-    ),
+    el("tr", {}, el("th", { scope: "row" }, el("code", {}, code)), el("td", {}, meaning)),
   );
-  return el(
-    "details",
-    {},
-    el("summary", {}, "Notation"),
-    el("table", {}, ...rows),
-  );
+  return el("details", {}, el("summary", {}, "Notation"), el("table", {}, ...rows));
 }
 
 export function describeMistake({ line, sentence }: Mistake): string {
@@ -68,12 +58,7 @@ export class Editor {
       el("summary", {}, "Edit the schedule"),
       el("div", { class: "editor" }, this.marks, this.area),
       this.messages,
-      el(
-        "div",
-        { class: "bar note" },
-        el("label", { class: "field" }, "Options", this.options),
-        notation(),
-      ),
+      el("div", { class: "bar note" }, el("label", { class: "field" }, "Options", this.options), notation()),
     );
     let timer: number | undefined;
     this.element.addEventListener("input", () => {
@@ -97,13 +82,7 @@ export class Editor {
 
   private underline(mistakes: Mistake[]): void {
     const pieces = splitAtMistakes(this.area.value, mistakes);
-    fill(
-      this.marks,
-      ...pieces.map((piece, index) =>
-        index % 2 === 1 ? el("mark", {}, piece) : piece,
-      ),
-      "\n",
-    );
+    fill(this.marks, ...pieces.map((piece, index) => (index % 2 === 1 ? el("mark", {}, piece) : piece)), "\n");
   }
 
   private message(mistake: Mistake): HTMLElement {

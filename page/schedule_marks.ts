@@ -9,31 +9,18 @@ export function rangeOf(
   const lines = text.split("\n");
   const content = lines[line - 1];
   if (content === undefined) return undefined;
-  const offset = lines
-    .slice(0, line - 1)
-    .reduce((sum, earlier) => sum + earlier.length + 1, 0);
+  const offset = lines.slice(0, line - 1).reduce((sum, earlier) => sum + earlier.length + 1, 0);
   if (column === 0) return [offset, offset + content.length];
-  const { read } = new TextEncoder().encodeInto(
-    content,
-    new Uint8Array(column - 1),
-  );
+  const { read } = new TextEncoder().encodeInto(content, new Uint8Array(column - 1));
   const length = content.slice(read).search(/\s|$/);
   if (length > 0) return [offset + read, offset + read + length];
   // Something is missing here, so the preceding word is marked.
-  return [
-    offset + content.slice(0, read).trimEnd().lastIndexOf(" ") + 1,
-    offset + read,
-  ];
+  return [offset + content.slice(0, read).trimEnd().lastIndexOf(" ") + 1, offset + read];
 }
 
 /** Splits the text into pieces. The pieces at odd indexes are the mistakes. */
-export function splitAtMistakes(
-  text: string,
-  mistakes: Pick<Mistake, "line" | "column">[],
-): string[] {
-  const ranges = mistakes
-    .map((mistake) => rangeOf(text, mistake))
-    .filter((range) => range !== undefined);
+export function splitAtMistakes(text: string, mistakes: Pick<Mistake, "line" | "column">[]): string[] {
+  const ranges = mistakes.map((mistake) => rangeOf(text, mistake)).filter((range) => range !== undefined);
   const pieces = [];
   let done = 0;
   for (const [start, end] of ranges.sort(([a], [b]) => a - b)) {

@@ -53,21 +53,11 @@ function graph(edges: [number, number][], mood: string): Child {
 }
 
 function omitted(count: number): Child {
-  return (
-    count > ENTRIES_SHOWN &&
-    el("p", { class: "note" }, `${count - ENTRIES_SHOWN} more are not shown.`)
-  );
+  return count > ENTRIES_SHOWN && el("p", { class: "note" }, `${count - ENTRIES_SHOWN} more are not shown.`);
 }
 
 function list(texts: string[]): Child[] {
-  return [
-    el(
-      "ul",
-      {},
-      ...texts.slice(0, ENTRIES_SHOWN).map((text) => el("li", {}, text)),
-    ),
-    omitted(texts.length),
-  ];
+  return [el("ul", {}, ...texts.slice(0, ENTRIES_SHOWN).map((text) => el("li", {}, text))), omitted(texts.length)];
 }
 
 /** The entries that hold after an event, grouped by name. The entries that the event added are highlighted. */
@@ -81,24 +71,13 @@ function grouped<T extends Span>(
   if (entries.length === 0) return [el("p", { class: "note" }, "None")];
   const isNew = ({ from }: T) => now >= 0 && from === now;
   const groups = new Map<string, HTMLElement>();
-  for (const entry of around(
-    entries,
-    entries.findIndex(isNew),
-    ENTRIES_SHOWN,
-  )) {
+  for (const entry of around(entries, entries.findIndex(isNew), ENTRIES_SHOWN)) {
     const group = groups.get(nameOf(entry)) ?? el("dd");
     group.appendChild(draw(entry)).classList.toggle("new", isNew(entry));
     groups.set(nameOf(entry), group);
   }
   return [
-    el(
-      "dl",
-      {},
-      ...[...groups].flatMap(([name, group]) => [
-        el("dt", { dir: "auto" }, name),
-        group,
-      ]),
-    ),
+    el("dl", {}, ...[...groups].flatMap(([name, group]) => [el("dt", { dir: "auto" }, name), group])),
     omitted(entries.length),
   ];
 }
@@ -130,13 +109,7 @@ function panel(id: string, title: string, children: Child[]): HTMLElement {
 export function statePanels(play: Play, now: number): HTMLElement[] {
   const { recorded, versions, locks } = play.states;
   if (now >= recorded)
-    return [
-      el(
-        "p",
-        { class: "note" },
-        `Rows and locks were recorded for the first ${recorded} events only.`,
-      ),
-    ];
+    return [el("p", { class: "note" }, `Rows and locks were recorded for the first ${recorded} events only.`)];
   const waits = waitsAt(play, now);
   const deadlock = play.events[now]?.kind === "deadlock";
   return [
@@ -157,11 +130,7 @@ export function statePanels(play: Play, now: number): HTMLElement[] {
         ? [el("p", { class: "note" }, "None")]
         : [
             graph(waits, deadlock ? "refused" : "waiting"),
-            ...list(
-              waits.map(
-                ([waiter, holder]) => `T${waiter} waits for T${holder}`,
-              ),
-            ),
+            ...list(waits.map(([waiter, holder]) => `T${waiter} waits for T${holder}`)),
           ],
     ),
   ];
@@ -174,19 +143,16 @@ export function conflictPanel({ conflicts, verdict }: Play): Child {
     verdict?.cycle ? "refused" : "skipped",
   );
   return el(
-    "div",
+    "section",
     { id: "conflicts" },
+    el("h2", {}, "Conflicts between the committed transactions"),
     drawing,
     el(
       "div",
       {},
       ...list(conflicts.map(({ sentence }) => sentence)),
       drawing &&
-        el(
-          "p",
-          { class: "note" },
-          "An arrow starts at the transaction that must come first in a serial order.",
-        ),
+        el("p", { class: "note" }, "An arrow starts at the transaction that must come first in a serial order."),
     ),
   );
 }

@@ -51,6 +51,7 @@ export class Stepper {
   private readonly sentence = el("p", { id: "sentence", role: "status" });
   private readonly steps = scroller("Steps");
   private readonly state = el("div", { class: "state" });
+  private readonly setup = el("pre");
   private readonly controls: HTMLElement;
 
   /** `ending` is visible only after the last event. */
@@ -70,15 +71,11 @@ export class Stepper {
       chooser,
     );
     this.controls = el("div", { class: "controls" }, bar, this.sentence);
+    const setup = el("details", { class: "note" }, el("summary", {}, "SQL that creates the rows"), this.setup);
     this.element = el(
       "div",
       {},
-      el(
-        "div",
-        {},
-        this.controls,
-        el("div", { class: "stage" }, this.steps, this.state),
-      ),
+      el("div", {}, this.controls, el("div", { class: "stage" }, el("div", {}, this.steps, setup), this.state)),
       ending,
     );
   }
@@ -86,6 +83,7 @@ export class Stepper {
   /** Starts before the first event. Without a play, only the controls remain. */
   load(play: Play | undefined): void {
     this.play = play;
+    this.setup.textContent = play?.sql_setup ?? "";
     this.now = -1;
     this.draw(play);
   }
@@ -94,24 +92,12 @@ export class Stepper {
     this.next.focus();
   }
 
-  /** Form fields and tables that scroll sideways keep their own arrow keys. */
+  /** Text fields and tables that scroll sideways keep their arrow keys. A menu keeps only up and down. */
   onKey(event: KeyboardEvent): void {
     const { target, key } = event;
-    if (
-      event.altKey ||
-      event.ctrlKey ||
-      event.metaKey ||
-      event.shiftKey ||
-      this.element.offsetParent === null
-    )
-      return;
-    if (
-      !(target instanceof Element) ||
-      target.matches("input, textarea, select")
-    )
-      return;
-    if (target.matches(".scroller") && target.scrollWidth > target.clientWidth)
-      return;
+    if (event.altKey || event.ctrlKey || event.metaKey || event.shiftKey || this.element.offsetParent === null) return;
+    if (!(target instanceof Element) || target.matches("input, textarea")) return;
+    if (target.matches(".scroller") && target.scrollWidth > target.clientWidth) return;
     if (key !== "ArrowLeft" && key !== "ArrowRight") return;
     event.preventDefault();
     this.move(key === "ArrowLeft" ? -1 : 1);
@@ -132,13 +118,8 @@ export class Stepper {
     if (this.ending.contains(document.activeElement)) this.focus();
     this.now = Math.max(-1, Math.min(this.now + events, last));
     this.draw(this.play);
-    this.steps.style.setProperty(
-      "--covered",
-      `${this.controls.offsetHeight}px`,
-    );
-    this.steps
-      .querySelector("[aria-current] .step")
-      ?.scrollIntoView({ block: "nearest", inline: "nearest" });
+    this.element.style.setProperty("--covered", `${this.controls.offsetHeight}px`);
+    this.steps.querySelector("[aria-current] .step")?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }
 
   private draw(play: Play | undefined): void {
@@ -146,10 +127,8 @@ export class Stepper {
     const event = events[this.now];
     const atEnd = this.now === events.length - 1;
     // A button with the `disabled` attribute would lose the keyboard focus.
-    for (const each of [this.first, this.back])
-      each.setAttribute("aria-disabled", String(this.now < 0));
-    for (const each of [this.next, this.last])
-      each.setAttribute("aria-disabled", String(atEnd));
+    for (const each of [this.first, this.back]) each.setAttribute("aria-disabled", String(this.now < 0));
+    for (const each of [this.next, this.last]) each.setAttribute("aria-disabled", String(atEnd));
     this.ending.hidden = this.toEnding.hidden = !play || !atEnd;
     this.place.textContent = `${this.now + 1} of ${events.length}`;
     this.sentence.textContent = event?.sentence ?? (play ? START : UNPLAYABLE);

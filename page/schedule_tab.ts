@@ -17,17 +17,10 @@ function setupOf(text: string): ScheduleSetup {
 
 function examples(): HTMLElement {
   const links = schedules.map(({ name, text }) => {
-    const href = scheduleAddress(
-      setupOf(text.replace(/^#\s+(expect|ccsim) .*\n/gm, "")),
-    );
+    const href = scheduleAddress(setupOf(text.replace(/^#\s+(expect|ccsim) .*\n/gm, "")));
     return el("li", {}, el("a", { href }, parseLesson(text).title || name));
   });
-  return el(
-    "details",
-    { id: "examples" },
-    el("summary", {}, "Examples"),
-    el("ul", {}, ...links),
-  );
+  return el("details", { id: "examples" }, el("summary", {}, "Examples"), el("ul", {}, ...links));
 }
 
 function linkButton(setup: ScheduleSetup, status: HTMLElement): HTMLElement {
@@ -37,28 +30,21 @@ function linkButton(setup: ScheduleSetup, status: HTMLElement): HTMLElement {
       await navigator.clipboard.writeText(location.href);
       status.textContent = "The link is copied.";
     } catch {
-      status.textContent =
-        "The browser did not allow copying. Copy the link from the address bar.";
+      status.textContent = "The browser did not allow copying. Copy the link from the address bar.";
     }
     if (location.protocol === "file:")
-      status.append(
-        " It works only on this computer. To hand out the schedule, use ccsim play --html.",
-      );
+      status.append(" It works only on this computer. To hand out the schedule, use ccsim play --html.");
   };
   return button("Copy link", () => void copy(), { id: "copy-link" });
 }
 
-export function scheduleTab(
-  simulator: Simulator,
-  setup = setupOf(FIRST),
-): View {
+export function scheduleTab(simulator: Simulator, setup = setupOf(FIRST)): View {
   const title = el("h1", { dir: "auto" });
   const status = el("span", { role: "status" });
   const onChange = () => {
     title.textContent = parseLesson(setup.text).title || "A schedule";
     status.textContent = "";
-    if (title.isConnected)
-      history.replaceState(null, "", scheduleAddress(setup));
+    if (title.isConnected) history.replaceState(null, "", scheduleAddress(setup));
   };
   const view = new ScheduleView(simulator, setup, { onChange });
   view.editor.element.open ||= setup.text === FIRST;
@@ -75,13 +61,7 @@ export function scheduleTab(
       {},
       title,
       view.element,
-      el(
-        "div",
-        { class: "bar onward" },
-        save,
-        linkButton(setup, status),
-        status,
-      ),
+      el("div", { class: "bar onward" }, save, linkButton(setup, status), status),
       examples(),
     ),
     onKey: (event) => {

@@ -6,31 +6,19 @@ import { around, ascending, sceneAt, type Cell, type Scene } from "./story";
 const STEPS_SHOWN = 40;
 const STEPS_COMPARED = 200;
 
-function resultOf({
-  mood,
-  result,
-  step,
-  waitedUntil = step,
-}: Cell): HTMLElement {
+function resultOf({ mood, result, step, waitedUntil = step }: Cell): HTMLElement {
   return el(
     "span",
     { class: `result ${mood}` },
     result,
     mood !== "waiting" &&
       waitedUntil > step &&
-      el(
-        "small",
-        { class: "waiting" },
-        ` waited until step ${waitedUntil + 1}`,
-      ),
+      el("small", { class: "waiting" }, ` waited until step ${waitedUntil + 1}`),
   );
 }
 
 function stepRow(scene: Scene, cell: Cell, columns: number[]): HTMLElement {
-  const waits = scene.cells.filter(
-    ({ step, waitedUntil = -1 }) =>
-      step <= cell.step && cell.step <= waitedUntil,
-  );
+  const waits = scene.cells.filter(({ step, waitedUntil = -1 }) => step <= cell.step && cell.step <= waitedUntil);
   const cells = columns.map((transaction) => {
     const blocked = waits.some((wait) => wait.transaction === transaction);
     return el(
@@ -43,7 +31,8 @@ function stepRow(scene: Scene, cell: Cell, columns: number[]): HTMLElement {
           el("span", { class: "words" }, cell.words),
           " ",
           resultOf(cell),
-          cell.sql && el("code", {}, cell.sql),
+          cell.sql && el("code", {}, cell.sql.replaceAll("; ", ";\n")),
+          cell.error && el("samp", { class: "refused" }, cell.error),
         ),
     );
   });
@@ -63,32 +52,13 @@ export function stepTable(scene: Scene): HTMLElement {
   const columns = ascending(shown.map(({ transaction }) => transaction));
   const heads = columns.map((transaction) => {
     const status = scene.transactions.get(transaction);
-    return el(
-      "th",
-      { scope: "col" },
-      `T${transaction} `,
-      status && el("small", { class: status.mood }, status.result),
-    );
+    return el("th", { scope: "col" }, `T${transaction} `, status && el("small", { class: status.mood }, status.result));
   });
   const table = el(
     "table",
-    { class: columns.length > 2 ? "steps crowded" : "steps" },
-    shown.length < scene.cells.length &&
-      el(
-        "caption",
-        {},
-        `${shown.length} of ${scene.cells.length} steps are shown.`,
-      ),
-    el(
-      "thead",
-      {},
-      el(
-        "tr",
-        {},
-        el("th", { scope: "col" }, el("span", { class: "offscreen" }, "Step")),
-        ...heads,
-      ),
-    ),
+    { class: "steps" },
+    shown.length < scene.cells.length && el("caption", {}, `${shown.length} of ${scene.cells.length} steps are shown.`),
+    el("thead", {}, el("tr", {}, el("th", { scope: "col" }, el("span", { class: "offscreen" }, "Step")), ...heads)),
     el("tbody", {}, ...shown.map((cell) => stepRow(scene, cell, columns))),
   );
   table.style.setProperty("--columns", String(columns.length));
@@ -97,13 +67,7 @@ export function stepTable(scene: Scene): HTMLElement {
 
 function serializable({ verdict }: Play): Child {
   const answer = verdict?.serializable ?? null;
-  return answer === null
-    ? "not decided"
-    : el(
-        "b",
-        { class: answer ? "committed" : "refused" },
-        answer ? "yes" : "no",
-      );
+  return answer === null ? "not decided" : el("b", { class: answer ? "committed" : "refused" }, answer ? "yes" : "no");
 }
 
 function finalRows({ final }: Play): string {
@@ -123,18 +87,10 @@ function aborted({ ends }: Play): string {
   );
 }
 
-export function comparisonTable(
-  plays: Play[],
-  onChoose: (algorithm: string) => void,
-): HTMLElement {
+export function comparisonTable(plays: Play[], onChoose: (algorithm: string) => void): HTMLElement {
   const scenes = plays.map((play) => sceneAt(play, play.events.length - 1));
   const row = (head: string, cells: Child[]) =>
-    el(
-      "tr",
-      {},
-      el("th", { scope: "row" }, head),
-      ...cells.map((cell) => el("td", {}, cell)),
-    );
+    el("tr", {}, el("th", { scope: "row" }, head), ...cells.map((cell) => el("td", {}, cell)));
   const heads = plays.map(({ algorithm }) =>
     el(
       "th",
@@ -145,14 +101,12 @@ export function comparisonTable(
     ),
   );
   const program = plays[0]?.program ?? [];
-  const steps = program
-    .slice(0, STEPS_COMPARED)
-    .map(({ transaction, words }, step) =>
-      row(
-        `${step + 1}. T${transaction} ${words}`,
-        scenes.map(({ cells }) => cells[step] && resultOf(cells[step])),
-      ),
-    );
+  const steps = program.slice(0, STEPS_COMPARED).map(({ transaction, words }, step) =>
+    row(
+      `${step + 1}. T${transaction} ${words}`,
+      scenes.map(({ cells }) => cells[step] && resultOf(cells[step])),
+    ),
+  );
   return el(
     "table",
     { id: "comparison" },
@@ -160,8 +114,7 @@ export function comparisonTable(
       "caption",
       {},
       "Choose an algorithm to step through it.",
-      steps.length < program.length &&
-        ` The first ${steps.length} steps are shown.`,
+      steps.length < program.length && ` The first ${steps.length} steps are shown.`,
     ),
     el("thead", {}, el("tr", {}, el("th", { scope: "col" }, "Step"), ...heads)),
     el("tbody", {}, ...steps),

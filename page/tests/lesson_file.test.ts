@@ -22,11 +22,30 @@ r1(x) c1
 `;
 
 void test("a lesson reads the same however it was typed and saved", () => {
-  const variants = [TEXT, `\uFEFF\n${TEXT}`, TEXT.replaceAll("\n", " \r\n"), TEXT.replaceAll("# ", "  #"), TEXT.replace("# predict:", "\n# Predict :")];
+  const variants = [
+    TEXT,
+    `\uFEFF\n${TEXT}`,
+    TEXT.replaceAll("\n", " \r\n"),
+    TEXT.replaceAll("# ", "  #"),
+    TEXT.replace("# predict:", "\n# Predict :"),
+  ];
   for (const text of variants) {
-    assert.deepEqual(parseLesson(text), { kind: "schedule", text, title: "最後の座席?", situation: ["One seat is left."], algorithms: ["si", "2pl"],
-      question: { text: "How many?", choices: [{ text: "One.", right: false }, { text: "Two, sadly.", right: true }] },
-      explanation: ["The answer: both commit.", "Lock the row."], problems: [] });
+    assert.deepEqual(parseLesson(text), {
+      kind: "schedule",
+      text,
+      title: "最後の座席?",
+      situation: ["One seat is left."],
+      algorithms: ["si", "2pl"],
+      question: {
+        text: "How many?",
+        choices: [
+          { text: "One.", right: false },
+          { text: "Two, sadly.", right: true },
+        ],
+      },
+      explanation: ["The answer: both commit.", "Lock the row."],
+      problems: [],
+    });
   }
 });
 

@@ -3,7 +3,10 @@ import { test } from "node:test";
 import { splitAtMistakes } from "../schedule_marks";
 
 function marked(text: string, ...places: [number, number][]): string {
-  return splitAtMistakes(text, places.map(([line, column]) => ({ line, column }))).join("|");
+  return splitAtMistakes(
+    text,
+    places.map(([line, column]) => ({ line, column })),
+  ).join("|");
 }
 
 void test("columns count bytes", () => {
