@@ -90,7 +90,9 @@ enum judge_answer verdict_answer(const struct verdict *verdict, enum judge_prope
     return answer == JUDGE_YES && needs_all_rows && caveats_leave_open(&verdict->caveats) ? JUDGE_OPEN : answer;
 }
 
-bool judge(struct verdict *verdict, const struct schedule *schedule) { return judge_with_conflicts(verdict, schedule, NULL); }
+bool judge(struct verdict *verdict, const struct schedule *schedule) {
+    return judge_with_conflicts(verdict, schedule, NULL);
+}
 
 bool judge_with_conflicts(struct verdict *verdict, const struct schedule *schedule, struct judge_conflicts *conflicts) {
     struct history history;
@@ -189,13 +191,14 @@ static void visit_pairs(const struct judge_graph *graph, const struct pairs *pai
         const struct pair *pair = &pairs->items[i];
         struct text steps = {0};
         size_t listed = 0, end = i;
-        const struct schedule_step *previous[2] = {NULL, NULL};
+        const char *previous[2] = {"", ""};
         for (; end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to; end++) {
             const struct schedule_step *first = &history->schedule->steps[history->ops[pairs->items[end].first].step];
             const struct schedule_step *second = &history->schedule->steps[history->ops[pairs->items[end].second].step];
-            bool is_repeat = first == previous[0] && second == previous[1]; /* two steps may conflict in several ways */
-            previous[0] = first;
-            previous[1] = second;
+            /* Two steps may conflict in several ways. */
+            bool is_repeat = first->text == previous[0] && second->text == previous[1];
+            previous[0] = first->text;
+            previous[1] = second->text;
             if (!is_repeat && listed++ < SHOWN_MAX) {
                 text_add(&steps, "%s%.*s before %.*s", listed > 1 ? ", " : "", (int)first->length, first->text,
                          (int)second->length, second->text);

@@ -23,7 +23,8 @@ static void add_sentence(const struct history *history, const struct judge_edge 
     } else if (kind == CONFLICT_RW) {
         judge_say(history, out, "%T read %R and did not see %T's change of it.", a, a, b);
     } else {
-        judge_say(history, out, kind == CONFLICT_WR ? "%T wrote %R, and %T read it." : "%T wrote %R, and %T overwrote it.", a, a, b);
+        judge_say(history, out,
+                  kind == CONFLICT_WR ? "%T wrote %R, and %T read it." : "%T wrote %R, and %T overwrote it.", a, a, b);
     }
 }
 

@@ -39,7 +39,7 @@ struct versions_history {
     size_t life_count;
     const struct versions_op *ops;
     size_t op_count;
-    bool without_phenomena; /* do not search for P4, A5A and A5B */
+    bool without_phenomena;            /* do not search for P4, A5A and A5B */
     struct judge_conflicts *conflicts; /* receives the edges; may be NULL */
 };
 

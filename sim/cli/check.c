@@ -14,9 +14,9 @@
 #include "sim/cli/check_history.h"
 #include "sim/cli/check_text.h"
 #include "sim/cli/cli.h"
-#include "sim/lab/play.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/lab.h"
+#include "sim/lab/play.h"
 
 enum {
     KEY_JSON = 256,

@@ -25,7 +25,10 @@ enum {
     KEY_LOCKS,
     KEY_SQL,
     KEY_DOT,
- KEY_EVENTS, KEY_STEP, KEY_EXPECT, KEY_HTML,
+    KEY_EVENTS,
+    KEY_STEP,
+    KEY_EXPECT,
+    KEY_HTML,
     KEY_SHOW_INPUT
 };
 
@@ -36,7 +39,7 @@ struct request {
     VECTOR(const char *) predicates;
     VECTOR(const char *) settings;
     struct play_show show;
- bool expect, show_input;
+    bool expect, show_input;
 };
 
 /* ---- The algorithms' options ---- */
@@ -146,7 +149,10 @@ static const char *source_name(const struct request *request) {
 }
 
 static struct schedule_header header_of(const struct request *request) {
-    return (struct schedule_header){.inits = request->inits.items, .init_count = request->inits.count, .predicates = request->predicates.items, .predicate_count = request->predicates.count};
+    return (struct schedule_header){.inits = request->inits.items,
+                                    .init_count = request->inits.count,
+                                    .predicates = request->predicates.items,
+                                    .predicate_count = request->predicates.count};
 }
 
 static bool parse_schedules(const struct request *request, struct schedule_book *book) {
@@ -261,7 +267,8 @@ static const char *default_algorithms(const struct request *request, const struc
         any = any || name[0] != '\0';
     }
     if (name != NULL) {
-        fprintf(stderr, "%s:%" PRIu32 ": warning: there is no algorithm `%s', so 2pl is used\n", source_name(request), lecture->algorithms_line, name);
+        fprintf(stderr, "%s:%" PRIu32 ": warning: there is no algorithm `%s', so 2pl is used\n", source_name(request),
+                lecture->algorithms_line, name);
         any = false;
     }
     mem_free(copy);
@@ -285,7 +292,12 @@ static int serve(struct request *request, const struct lecture *lecture) {
         return LAB_USAGE;
     }
     if (request->html != NULL) {
-        struct html_schedule content = {.source = source_name(request), .book = lecture->book, .header = header_of(request), .algorithms = chosen ? &request->algorithms : NULL, .settings = request->settings.items, .setting_count = request->settings.count};
+        struct html_schedule content = {.source = source_name(request),
+                                        .book = lecture->book,
+                                        .header = header_of(request),
+                                        .algorithms = chosen ? &request->algorithms : NULL,
+                                        .settings = request->settings.items,
+                                        .setting_count = request->settings.count};
         return html_write_schedule(request->html, &content);
     }
     if (request->show_input) {
@@ -337,7 +349,8 @@ static const struct argp_option play_options[] = {
     {"locks", KEY_LOCKS, NULL, 0, "show the lock table after each step", 0},
     {"sql", KEY_SQL, NULL, 0, "show the SQL of each step, and the error messages of a real engine", 0},
     {"dot", KEY_DOT, NULL, 0, "print the wait-for graph for graphviz instead of the table", 0},
-    {"events", KEY_EVENTS, NULL, 0, "describe each event in a sentence, with the waits, locks and versions after it", 0},
+    {"events", KEY_EVENTS, NULL, 0, "describe each event in a sentence, with the waits, locks and versions after it",
+     0},
     {"step", KEY_STEP, NULL, 0, "like --events, but wait for a key before each event", 0},
     {"expect", KEY_EXPECT, NULL, 0, "only check the file's `# expect' lines, and exit with 1 if one does not hold", 0},
     {"html", KEY_HTML, "FILE", 0, "play nothing, and write a web page that steps through the schedule", 0},
@@ -358,7 +371,7 @@ static const struct argp parser = {
            "step can run."};
 
 static void check_flags(const struct request *request) {
-const struct play_show *show = &request->show;
+    const struct play_show *show = &request->show;
     if (show->json && show->dot) {
         cli_bad_usage(request->command, "use --json or --dot, not both");
     }
@@ -370,16 +383,20 @@ const struct play_show *show = &request->show;
     }
     bool has_form = show->json || show->dot || request->show_input;
     if (show->events && has_form) {
-        cli_bad_usage(request->command, "--events and --step print sentences. Use them without --json, --dot and --show-input");
+        cli_bad_usage(request->command,
+                      "--events and --step print sentences. Use them without --json, --dot and --show-input");
     }
     if (request->html != NULL && (has_form || show->events)) {
-        cli_bad_usage(request->command, "--html writes only the page. Use it without --json, --dot, --events, --step and --show-input");
+        cli_bad_usage(request->command,
+                      "--html writes only the page. Use it without --json, --dot, --events, --step and --show-input");
     }
-    if (request->expect && (has_form || show->events || request->html != NULL || request->algorithms.count + request->settings.count > 0)) {
+    if (request->expect && (has_form || show->events || request->html != NULL ||
+                            request->algorithms.count + request->settings.count > 0)) {
         cli_bad_usage(request->command, "--expect only checks the file's expectations. Use it without other options");
     }
     if (show->step && strcmp(request->source, "-") == 0) {
-        cli_bad_usage(request->command, "--step reads keys from standard input. Give the schedule as a file or an argument");
+        cli_bad_usage(request->command,
+                      "--step reads keys from standard input. Give the schedule as a file or an argument");
     }
 }
 

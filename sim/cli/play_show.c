@@ -1,8 +1,5 @@
 #include "sim/cli/play_show.h"
 
-#include <stdlib.h>
-
-#include "sim/base/check.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/play_keys.h"
 #include "sim/cli/schedule_input.h"
@@ -13,16 +10,20 @@ unsigned play_show_records(const struct play_show *show) {
     return (show->locks ? PLAY_RECORD_MOMENTS : 0u) | (show->json || show->events ? PLAY_RECORD_STORY : 0u);
 }
 
-static void print_json(const struct play_show *show, const struct schedule_book *book, const struct play *play) {
+static int collect(const char *bytes, size_t count, void *text) {
+    text_add_bytes(text, bytes, count);
+    return 0;
+}
+
+static void add_json(const struct play_show *show, const struct schedule_book *book, const struct play *play,
+                     struct text *out) {
     json_t *object = play_json(play, show->locks);
     if (show->sql) {
         play_json_add_sql(play, object);
     }
     json_object_set_new(object, "warnings", schedule_input_warnings(book));
-    char *line = json_dumps(object, 0);
-    CHECK(line != NULL);
-    puts(line);
-    free(line);
+    json_dump_callback(object, collect, out, 0);
+    text_add(out, "\n");
     json_decref(object);
 }
 
@@ -53,7 +54,7 @@ static void print_story(struct play_show *show, const struct play *play, struct 
 void play_show(struct play_show *show, const struct schedule_book *book, const struct play *play) {
     struct text out = {0};
     if (show->json) {
-        print_json(show, book, play);
+        add_json(show, book, play, &out);
     } else if (show->dot) {
         play_dot(play, &out);
     } else if (show->events) {
@@ -65,7 +66,8 @@ void play_show(struct play_show *show, const struct schedule_book *book, const s
     text_free(&out);
 }
 
-void play_show_comment(const struct play_show *show, const char *before, const struct text *comment, const char *after) {
+void play_show_comment(const struct play_show *show, const char *before, const struct text *comment,
+                       const char *after) {
     enum { PROSE_WIDTH = 100 };
     if (comment->length == 0 || !play_show_is_text(show)) {
         return;
@@ -77,7 +79,8 @@ void play_show_comment(const struct play_show *show, const char *before, const s
     text_free(&out);
 }
 
-int play_show_expectations(const struct play_show *show, const struct lecture *lecture, const char *source, const char *before) {
+int play_show_expectations(const struct play_show *show, const struct lecture *lecture, const char *source,
+                           const char *before) {
     struct text problems = {0};
     struct lecture_score score = lecture_check(lecture, source, &problems);
     if (play_show_is_text(show) && score.held + score.failed > 0) {

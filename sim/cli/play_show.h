@@ -18,6 +18,7 @@ void play_show(struct play_show *show, const struct schedule_book *book, const s
 /* Prints a comment between `before` and `after`, unless it is empty or the output is not text. */
 void play_show_comment(const struct play_show *show, const char *before, const struct text *comment, const char *after);
 /* Checks the `# expect` lines, and prints the problems on stderr. Returns the exit code for --expect. */
-int play_show_expectations(const struct play_show *show, const struct lecture *lecture, const char *source, const char *before);
+int play_show_expectations(const struct play_show *show, const struct lecture *lecture, const char *source,
+                           const char *before);
 
 #endif

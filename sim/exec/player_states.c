@@ -27,6 +27,7 @@ struct player_states {
     struct topic topics[PLAY_TOPICS];
     struct play_spans current, private_versions;
     struct indices spare;
+    int32_t noted; /* the latest event whose state was taken */
     uint64_t work, span_count;
 };
 
@@ -58,11 +59,18 @@ static void list_cycle(struct player *player, const struct play_event *event) {
     }
 }
 
+/* A wait lasts from its event until the waiter is woken or doomed. A poll wakes every waiter and does not count. */
+static bool is_blocked(const struct player *player, struct txn *txn) {
+    const struct actor *actor = actor_of(txn);
+    bool is_woken = actor->wait_event == EVENT_WAKE && !player->world.engine.polls;
+    return !txn->doomed && !is_woken && player->play->steps[player->txns[player_number(actor)].current].waited;
+}
+
 static void list_waits(struct player *player) {
     const struct play *play = player->play;
     struct play_numbers blockers = {0};
     for (struct txn *txn = player->world.cc.waiting_first; txn != NULL; txn = txn->wait_next) {
-        if (txn->doomed || (actor_of(txn)->wait_event == EVENT_WAKE && !player->world.engine.polls)) {
+        if (!is_blocked(player, txn)) {
             continue;
         }
         blockers.count = 0;
@@ -89,7 +97,8 @@ static void list_locks(struct player *player) {
     play->locks.count = first;
 }
 
-static struct play_span span_of(const struct player *player, uint32_t row, const struct version *version, enum play_version_state state) {
+static struct play_span span_of(const struct player *player, uint32_t row, const struct version *version,
+                                enum play_version_state state) {
     uint32_t txn = version->writer == 0 ? PLAY_NONE : player->lives.items[attempt_serial(version->writer) - 1].txn;
     struct play_row content = {.row = row, .absent = version->absent, .value = version->value};
     return (struct play_span){.version = {content, txn, state}};
@@ -114,7 +123,8 @@ static void list_chain(struct player *player, uint32_t index) {
     struct table *table = player->tables[row->table];
     struct record *record = store_record(store, table, row->id);
     size_t first = out->count;
-    for (const struct version *version = store_newest(store, table, row->id, record); version != NULL; version = version->older) {
+    for (const struct version *version = store_newest(store, table, row->id, record); version != NULL;
+         version = version->older) {
         if (version->writer != 0 || !version->absent) {
             vector_push(out, span_of(player, index, version, version->stamp != 0 ? PLAY_COMMITTED : PLAY_UNCOMMITTED));
         }
@@ -150,11 +160,13 @@ static void list_versions(struct player *player) {
 /* ---- Spans ---- */
 
 static bool is_same_lock(const struct play_lock *a, const struct play_lock *b) {
-    return a->txn == b->txn && a->row == b->row && a->waits == b->waits && a->gap == b->gap && a->level == b->level && a->table == b->table && strcmp(a->mode, b->mode) == 0;
+    return a->txn == b->txn && a->row == b->row && a->waits == b->waits && a->gap == b->gap && a->level == b->level &&
+           a->table == b->table && strcmp(a->mode, b->mode) == 0;
 }
 
 static bool is_same_version(const struct play_version *a, const struct play_version *b) {
-    return a->content.row == b->content.row && a->txn == b->txn && a->state == b->state && a->content.absent == b->content.absent && a->content.value == b->content.value;
+    return a->content.row == b->content.row && a->txn == b->txn && a->state == b->state &&
+           a->content.absent == b->content.absent && a->content.value == b->content.value;
 }
 
 static bool is_same(enum play_topic name, const struct play_span *a, const struct play_span *b) {
@@ -225,6 +237,16 @@ static void finish(struct player *player, int32_t end) {
     player->states = NULL;
 }
 
+/* A commit can uncover a deadlock while it releases its locks. The new state then begins with the commit. */
+static bool follows_unnoted_commit(const struct player *player, int32_t event) {
+    const struct play_event *events = player->play->events.items;
+    if (player->states->noted >= event - 1 || events[event].kind != PLAY_DEADLOCK) {
+        return false;
+    }
+    const struct play_event *before = &events[event - 1];
+    return before->txn != PLAY_NONE && before->outcome == PLAY_OK && player->txns[before->txn].state == PLAYER_OVER;
+}
+
 void player_states_note(struct player *player) {
     static void (*const list[PLAY_TOPICS])(struct player *) = {list_waits, list_locks, list_versions};
     struct player_states *states = player->states;
@@ -235,8 +257,9 @@ void player_states_note(struct player *player) {
     for (enum play_topic name = 0; name < PLAY_TOPICS; name++) {
         states->current.count = 0;
         list[name](player);
-        merge(states, name, event);
+        merge(states, name, follows_unnoted_commit(player, event) ? event - 1 : event);
     }
+    states->noted = event;
     if (states->work > WORK_MAX || states->span_count > SPANS_MAX) {
         finish(player, event);
     }

@@ -20,7 +20,9 @@ static const char *after_key(const char *line, const char *key) {
     return strncasecmp(line, key, length) == 0 ? line + length + strspn(line + length, " ") : NULL;
 }
 
-static void append(struct text *text, const char *gap, const char *words) { text_add(text, "%s%s", text->length > 0 ? gap : "", words); }
+static void append(struct text *text, const char *gap, const char *words) {
+    text_add(text, "%s%s", text->length > 0 ? gap : "", words);
+}
 
 /* The first key makes the file a lesson. The paragraphs before it describe the situation. */
 static void begin_part(struct reader *reader, struct text *target, const char *gap, const char *words) {
@@ -63,14 +65,16 @@ static void read_comment(struct reader *reader, char *comment) {
     const char *gap = is_indented && reader->gap[0] == ' ' ? "\n" : reader->gap;
     reader->gap = words[0] == '\0' ? "\n\n" : is_indented ? "\n" : " ";
     if (expected != NULL && (!reader->in_heading || strchr(expected, ':') != NULL)) {
-        struct lecture_expectation expectation = {reader->line, reader->next > 0 ? reader->next - 1 : 0, mem_string(expected)};
+        struct lecture_expectation expectation = {reader->line, reader->next > 0 ? reader->next - 1 : 0,
+                                                  mem_string(expected)};
         vector_push(&lecture->expectations, expectation);
     } else if (words[0] == '\0') {
         if (lecture->question.length > 0 && !reader->is_explaining) {
             reader->target = reader->is_lesson ? &lecture->question : &lecture->explanation;
         }
     } else if (!reader->in_heading) {
-        append(reader->next < lecture->book->count ? &lecture->remarks[reader->next] : &lecture->explanation, gap, words);
+        append(reader->next < lecture->book->count ? &lecture->remarks[reader->next] : &lecture->explanation, gap,
+               words);
     } else if (reader->is_explaining || !read_key(reader, words)) {
         append(reader->target, gap, words);
     }

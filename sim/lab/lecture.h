@@ -19,7 +19,7 @@ struct lecture {
     struct text explanation; /* with a lesson's answer */
     struct text algorithms;  /* a lesson's list of algorithms */
     uint32_t algorithms_line;
-    struct text *remarks;    /* for each schedule: the comment above it */
+    struct text *remarks; /* for each schedule: the comment above it */
     VECTOR(struct lecture_expectation) expectations;
 };
 

@@ -79,7 +79,8 @@ static void check_facts(struct checker *checker, const struct play *play, char *
             checker->score.held++;
         } else if (fact[0] != '\0') {
             checker->score.failed++;
-            text_add(begin_problem(checker), "the expectation `%s' does not hold under %s", fact, play->algorithm->name);
+            text_add(begin_problem(checker), "the expectation `%s' does not hold under %s", fact,
+                     play->algorithm->name);
             add_nearest(&facts, fact, checker->problems);
             text_add(checker->problems, "\n");
         }

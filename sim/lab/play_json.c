@@ -29,24 +29,24 @@ static json_t *json_rows(const struct play *play, const struct play_row *rows, s
 }
 
 static json_t *json_lock(const struct play *play, const struct play_lock *lock) {
-        json_t *object = json_object(), *row = json_null();
-        if (lock->level > 0) {
-            struct text granule = {0};
-            play_add_granule(play, lock, &granule);
-            json_object_set_new(object, "granule", json_string(text_string(&granule)));
-            text_free(&granule);
-        } else if (lock->row != PLAY_NONE) {
-            row = json_string(play->schedule->rows[lock->row].name);
-        }
-        if (lock->table > 0 && lock->level < 3) {
-            json_object_set_new(object, "table", json_string(play->schedule->tables[lock->table]));
-        }
-        json_object_set_new(object, "row", row);
-        json_object_set_new(object, "gap", json_boolean(lock->gap));
-        json_object_set_new(object, "transaction", number_of(play, lock->txn));
-        json_object_set_new(object, "mode", json_string(lock->mode));
-        json_object_set_new(object, "granted", json_boolean(!lock->waits));
-return object;
+    json_t *object = json_object(), *row = json_null();
+    if (lock->level > 0) {
+        struct text granule = {0};
+        play_add_granule(play, lock, &granule);
+        json_object_set_new(object, "granule", json_string(text_string(&granule)));
+        text_free(&granule);
+    } else if (lock->row != PLAY_NONE) {
+        row = json_string(play->schedule->rows[lock->row].name);
+    }
+    if (lock->table > 0 && lock->level < 3) {
+        json_object_set_new(object, "table", json_string(play->schedule->tables[lock->table]));
+    }
+    json_object_set_new(object, "row", row);
+    json_object_set_new(object, "gap", json_boolean(lock->gap));
+    json_object_set_new(object, "transaction", number_of(play, lock->txn));
+    json_object_set_new(object, "mode", json_string(lock->mode));
+    json_object_set_new(object, "granted", json_boolean(!lock->waits));
+    return object;
 }
 
 static json_t *json_locks(const struct play *play, const struct play_moment *moment) {
@@ -218,13 +218,18 @@ static void set_outcome(const struct play *play, const struct play_event *event,
     } else if (event->outcome == PLAY_OK) {
         enum schedule_kind kind = play_step_kind(play, event->step);
         if (kind == SCHEDULE_COMMIT || kind == SCHEDULE_ROLLBACK) {
-            json_object_set_new(object, "ends", json_string(play_end_names[kind == SCHEDULE_COMMIT ? PLAY_COMMIT : PLAY_ROLLBACK]));
+            json_object_set_new(object, "ends",
+                                json_string(play_end_names[kind == SCHEDULE_COMMIT ? PLAY_COMMIT : PLAY_ROLLBACK]));
         }
     }
 }
 
 static json_t *json_event(const struct play *play, const struct play_event *event, struct text *words) {
-    static const char *const kinds[] = {[PLAY_DONE] = "done", [PLAY_WAITS] = "waits", [PLAY_PUT_OFF] = "put_off", [PLAY_RESUMED] = "resumed", [PLAY_LATE] = "late", [PLAY_LATE_WAITS] = "late_waits", [PLAY_KILLED] = "killed", [PLAY_BACK] = "back", [PLAY_DEADLOCK] = "deadlock", [PLAY_TIMER] = "timer"};
+    static const char *const kinds[] = {
+        [PLAY_DONE] = "done",       [PLAY_WAITS] = "waits", [PLAY_PUT_OFF] = "put_off",
+        [PLAY_RESUMED] = "resumed", [PLAY_LATE] = "late",   [PLAY_LATE_WAITS] = "late_waits",
+        [PLAY_KILLED] = "killed",   [PLAY_BACK] = "back",   [PLAY_DEADLOCK] = "deadlock",
+        [PLAY_TIMER] = "timer"};
     json_t *object = json_object();
     json_object_set_new(object, "kind", json_string(kinds[event->kind]));
     json_object_set_new(object, "during", json_integer(event->during));
@@ -251,7 +256,8 @@ static json_t *json_event(const struct play *play, const struct play_event *even
     return object;
 }
 
-static json_t *json_span(const struct play *play, enum play_topic topic, const struct play_span *span, struct text *words) {
+static json_t *json_span(const struct play *play, enum play_topic topic, const struct play_span *span,
+                         struct text *words) {
     json_t *object = topic == PLAY_TOPIC_LOCKS ? json_lock(play, &span->lock) : json_object();
     if (topic == PLAY_TOPIC_LOCKS) {
         play_add_resource(play, &span->lock, words);
@@ -337,8 +343,8 @@ json_t *play_json(const struct play *play, bool locks) {
         json_object_set_new(object, "levels_broken", json_boolean(play->levels_broken));
     }
     if (play->has_story) {
- set_story(play, object);
-}
+        set_story(play, object);
+    }
     return object;
 }
 

@@ -6,7 +6,9 @@
 
 enum { SENTENCE_INDENT = 6, DETAIL_INDENT = 18, SUMMARY_INDENT = 17 };
 
-static bool changes_at(const struct play_span *span, int32_t event) { return span->from == event || span->until == event; }
+static bool changes_at(const struct play_span *span, int32_t event) {
+    return span->from == event || span->until == event;
+}
 
 /* Adds a line below a sentence, and clears `words`. */
 static void add_detail(const char *label, struct text *words, size_t width, struct text *out) {
@@ -45,7 +47,8 @@ static void add_version(const struct play *play, const struct play_version *vers
         text_add(out, "%" PRId64, version->content.value);
     }
     if (version->txn != PLAY_NONE) {
-        text_add(out, " (T%" PRId64 ", %s)", play->schedule->txns[version->txn], play_version_state_names[version->state]);
+        text_add(out, " (T%" PRId64 ", %s)", play->schedule->txns[version->txn],
+                 play_version_state_names[version->state]);
     }
 }
 
@@ -119,7 +122,8 @@ void play_story_end(const struct play *play, size_t width, struct text *out) {
     play_add_summary(play, width, out);
     for (size_t i = 0; i < play->conflicts.count; i++) {
         const struct judge_conflict *conflict = &play->conflicts.items[i];
-        text_add(&lines, "%-*sT%" PRId64 " -%s-> T%" PRId64 ": %s\n", SUMMARY_INDENT, i == 0 ? "conflicts:" : "", conflict->from, conflict->kind, conflict->to, text_string(&conflict->sentence));
+        text_add(&lines, "%-*sT%" PRId64 " -%s-> T%" PRId64 ": %s\n", SUMMARY_INDENT, i == 0 ? "conflicts:" : "",
+                 conflict->from, conflict->kind, conflict->to, text_string(&conflict->sentence));
     }
     text_add(&lines, "%-*s", SUMMARY_INDENT, "conclusion:");
     play_add_conclusion(play, &lines);

@@ -75,7 +75,8 @@ static void add_outcome(const struct play *play, uint32_t index, struct text *ou
 
 /* Adds the written values, unless the step itself spells them out. */
 static void add_written(const struct play *play, const struct play_event *event, struct text *out) {
-    if (play_event_writes(play, event) && event->rows.count > 0 && !play_step_names_values(&play->schedule->steps[event->step])) {
+    if (play_event_writes(play, event) && event->rows.count > 0 &&
+        !play_step_names_values(&play->schedule->steps[event->step])) {
         text_add(out, ": ");
         play_add_values(play, event, "=", out);
     }
@@ -113,7 +114,7 @@ static void add_cell(const struct play *play, const struct play_event *event, st
 
 void play_add_sql(const struct play *play, const struct play_event *event, const char *gap, struct text *out) {
     if (!event->undone && (event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_LATE ||
-        event->kind == PLAY_LATE_WAITS)) {
+                           event->kind == PLAY_LATE_WAITS)) {
         sql_add_step(play, event->step, out);
     }
     const struct engine_error *error = sql_error(play, event->reason);
@@ -313,8 +314,7 @@ static void add_event(struct chart *chart, const struct play_event *event) {
         return;
     }
     char head[16] = "";
-    bool given = event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_PUT_OFF ||
-                 event->undone;
+    bool given = event->kind == PLAY_DONE || event->kind == PLAY_WAITS || event->kind == PLAY_PUT_OFF || event->undone;
     struct text cell = {0};
     if (given) {
         snprintf(head, sizeof head, "%" PRIu32, event->step + 1);
@@ -370,15 +370,15 @@ static void add_initial_rows(const struct play *play, struct text *out) {
 }
 
 void play_add_start(const struct play *play, bool sql, size_t width, struct text *out) {
-struct text lines = {0};
+    struct text lines = {0};
     text_add(&lines, "%s: %s\n", play->algorithm->name, play->algorithm->summary);
     add_initial_rows(play, &lines);
     if (sql) {
         sql_add_setup(play, &lines);
         text_add(&lines, "\n");
     }
-terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, width);
-text_free(&lines);
+    terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, width);
+    text_free(&lines);
 }
 
 void play_table(const struct play *play, bool locks, bool sql, struct text *out) {

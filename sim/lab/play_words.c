@@ -12,14 +12,18 @@ enum schedule_kind play_step_kind(const struct play *play, uint32_t step) {
     return step < play->written_count ? play->schedule->steps[step].kind : SCHEDULE_COMMIT;
 }
 
-static bool is_write(enum schedule_kind kind) { return kind == SCHEDULE_WRITE || kind == SCHEDULE_INSERT || kind == SCHEDULE_DELETE; }
+static bool is_write(enum schedule_kind kind) {
+    return kind == SCHEDULE_WRITE || kind == SCHEDULE_INSERT || kind == SCHEDULE_DELETE;
+}
 
 static bool is_read(enum schedule_kind kind) {
-    return kind == SCHEDULE_READ || kind == SCHEDULE_QUERY || kind == SCHEDULE_UPDATE_LOCK || kind == SCHEDULE_SHARE_LOCK;
+    return kind == SCHEDULE_READ || kind == SCHEDULE_QUERY || kind == SCHEDULE_UPDATE_LOCK ||
+           kind == SCHEDULE_SHARE_LOCK;
 }
 
 bool play_event_writes(const struct play *play, const struct play_event *event) {
-    return event->step != PLAY_NONE && event->kind != PLAY_BACK && event->outcome == PLAY_OK && is_write(play_step_kind(play, event->step));
+    return event->step != PLAY_NONE && event->kind != PLAY_BACK && event->outcome == PLAY_OK &&
+           is_write(play_step_kind(play, event->step));
 }
 
 /* Adds the separator before item `index` of a list. Returns false at the end, or after cutting a long list short. */
@@ -62,13 +66,15 @@ static void add_value(const struct schedule *schedule, const struct schedule_val
         text_add(out, "%" PRId64, value->constant);
         return;
     }
-    text_add(out, value->form == SCHEDULE_LAST_READ ? "the value it read from %s" : "the value of %s", schedule->rows[value->row].name);
+    text_add(out, value->form == SCHEDULE_LAST_READ ? "the value it read from %s" : "the value of %s",
+             schedule->rows[value->row].name);
     if (value->constant != 0) {
         text_add(out, " %s %jd", value->constant < 0 ? "minus" : "plus", imaxabs(value->constant));
     }
 }
 
-static void add_write(const struct schedule *schedule, const struct schedule_step *step, const char *ending, struct text *out) {
+static void add_write(const struct schedule *schedule, const struct schedule_step *step, const char *ending,
+                      struct text *out) {
     const struct schedule_value *value = &step->value;
     bool inserts = step->kind == SCHEDULE_INSERT;
     if (value->form == SCHEDULE_ADD && !inserts) {
@@ -85,7 +91,8 @@ static void add_write(const struct schedule *schedule, const struct schedule_ste
 }
 
 static void add_modifiers(const struct schedule_step *step, struct text *out) {
-    static const char *const levels[LEVEL_COUNT] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SNAPSHOT", "SERIALIZABLE"};
+    static const char *const levels[LEVEL_COUNT] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SNAPSHOT",
+                                                    "SERIALIZABLE"};
     const struct {
         bool applies;
         const char *words;
@@ -124,9 +131,12 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
     case SCHEDULE_BEGIN: text_add(out, "begin%s", ending); break;
     case SCHEDULE_ROLLBACK: text_add(out, "roll%s back", ending); break;
     case SCHEDULE_SAVEPOINT: text_add(out, "set%s savepoint %s", ending, schedule->savepoints[step->savepoint]); break;
-    case SCHEDULE_ROLLBACK_TO: text_add(out, "roll%s back to savepoint %s", ending, schedule->savepoints[step->savepoint]); break;
+    case SCHEDULE_ROLLBACK_TO:
+        text_add(out, "roll%s back to savepoint %s", ending, schedule->savepoints[step->savepoint]);
+        break;
     case SCHEDULE_LOCK_TABLE:
-        text_add(out, "lock%s the table%s%s in %s mode", ending, step->table > 0 ? " " : "", step->table > 0 ? schedule->tables[step->table] : "", table_mode_sql[step->table_mode]);
+        text_add(out, "lock%s the table%s%s in %s mode", ending, step->table > 0 ? " " : "",
+                 step->table > 0 ? schedule->tables[step->table] : "", table_mode_sql[step->table_mode]);
         break;
     case SCHEDULE_WRITE:
     case SCHEDULE_INSERT: add_write(schedule, step, ending, out); break;
@@ -166,7 +176,8 @@ static void add_blockers(const struct play_event *event, struct text *out) {
 }
 
 void play_add_result(const struct play *play, const struct play_event *event, struct text *out) {
-    static const char *const words[PLAY_OUTCOMES] = {[PLAY_ABORT] = "aborted", [PLAY_ERROR] = "fails", [PLAY_WAIT] = "waits", [PLAY_SKIP] = "skipped"};
+    static const char *const words[PLAY_OUTCOMES] = {
+        [PLAY_ABORT] = "aborted", [PLAY_ERROR] = "fails", [PLAY_WAIT] = "waits", [PLAY_SKIP] = "skipped"};
     enum schedule_kind kind = play_step_kind(play, event->step);
     if (event->kind == PLAY_BACK || event->kind == PLAY_PUT_OFF) {
         text_add(out, event->kind == PLAY_BACK ? "undone" : "put off");
@@ -181,7 +192,8 @@ void play_add_result(const struct play *play, const struct play_event *event, st
 }
 
 /* Adds the transaction's name, `before`, the step in the infinitive, and `after`. */
-static void add_attempt(const struct play *play, const char *before, uint32_t step, const char *after, struct text *out) {
+static void add_attempt(const struct play *play, const char *before, uint32_t step, const char *after,
+                        struct text *out) {
     text_add(out, "T%" PRId64 " %s ", play->schedule->txns[play->step_txns[step]], before);
     add_step(play, step, "", out);
     text_add(out, "%s", after);
@@ -194,7 +206,8 @@ static void add_deadlock(const struct play *play, const struct play_event *event
     text_add(out, event->closing != PLAY_NONE ? "This causes a deadlock: " : "A deadlock is found: ");
     for (size_t i = 0; continue_list(i, event->count, ", and ", out); i++) {
         const uint32_t *cycle = &play->cycles.items[event->first];
-        text_add(out, "T%" PRId64 " waits for T%" PRId64, play->schedule->txns[cycle[i]], play->schedule->txns[cycle[(i + 1) % event->count]]);
+        text_add(out, "T%" PRId64 " waits for T%" PRId64, play->schedule->txns[cycle[i]],
+                 play->schedule->txns[cycle[(i + 1) % event->count]]);
     }
     text_add(out, ".");
 }
@@ -206,12 +219,17 @@ bool play_step_names_values(const struct schedule_step *step) {
 static void add_success(const struct play *play, const struct play_event *event, struct text *out) {
     enum schedule_kind kind = play_step_kind(play, event->step);
     if (is_write(kind) && event->rows.count == 0) {
-        add_attempt(play, event->kind == PLAY_RESUMED ? "resumes and tries to" : "tries to", event->step, ", but no row changes.", out);
+        add_attempt(play, event->kind == PLAY_RESUMED ? "resumes and tries to" : "tries to", event->step,
+                    ", but no row changes.", out);
         return;
     }
-    text_add(out, "T%" PRId64 " %s", play->schedule->txns[event->txn], event->kind == PLAY_RESUMED ? "resumes and " : event->kind == PLAY_LATE ? "now " : "");
+    text_add(out, "T%" PRId64 " %s", play->schedule->txns[event->txn],
+             event->kind == PLAY_RESUMED ? "resumes and "
+             : event->kind == PLAY_LATE  ? "now "
+                                         : "");
     play_add_words(play, event->step, out);
-    if (is_read(kind) || (is_write(kind) && (!play_step_names_values(&play->schedule->steps[event->step]) || play->schedule->steps[event->step].conditional))) {
+    if (is_read(kind) || (is_write(kind) && (!play_step_names_values(&play->schedule->steps[event->step]) ||
+                                             play->schedule->steps[event->step].conditional))) {
         text_add(out, is_read(kind) ? ". It sees " : ": ");
         play_add_values(play, event, " = ", out);
     }
@@ -241,7 +259,8 @@ void play_add_sentence(const struct play *play, const struct play_event *event, 
     case PLAY_KILLED: text_add(out, "%s", text_string(&event->cause)); break;
     case PLAY_PUT_OFF: add_attempt(play, "is still waiting, so it cannot yet", event->step, ".", out); break;
     case PLAY_BACK:
-        text_add(out, "T%" PRId64 " is partly rolled back. It must repeat its steps from step %" PRIu32 " on.", play->schedule->txns[event->txn], event->step + 1);
+        text_add(out, "T%" PRId64 " is partly rolled back. It must repeat its steps from step %" PRIu32 " on.",
+                 play->schedule->txns[event->txn], event->step + 1);
         break;
     default: add_outcome(play, event, out);
     }
@@ -273,9 +292,11 @@ static void add_aborted(const struct play *play, struct text *out) {
 
 static void add_cycle(const struct verdict *verdict, struct text *out) {
     bool by_view = verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES;
-    text_add(out, "The result is %s: ", by_view ? "view-serializable, but not conflict-serializable" : "not serializable");
+    text_add(out,
+             "The result is %s: ", by_view ? "view-serializable, but not conflict-serializable" : "not serializable");
     for (size_t i = 0; continue_list(i, verdict->order_count, ", and ", out); i++) {
-        text_add(out, "T%" PRId64 "%s before T%" PRId64, verdict->order[i], i == 0 ? " would have to run" : "", verdict->order[(i + 1) % verdict->order_count]);
+        text_add(out, "T%" PRId64 "%s before T%" PRId64, verdict->order[i], i == 0 ? " would have to run" : "",
+                 verdict->order[(i + 1) % verdict->order_count]);
     }
 }
 

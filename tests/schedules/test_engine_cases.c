@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "sim/cc/cc.h"
-#include "sim/lab/play.h"
 #include "sim/exec/spec.h"
+#include "sim/lab/play.h"
 #include "sim/lab/sql.h"
 #include "tests/support/harness.h"
 
