@@ -224,7 +224,7 @@ static void add_success(const struct play *play, const struct play_event *event,
         return;
     }
     text_add(out, "T%" PRId64 " %s", play->schedule->txns[event->txn],
-             event->kind == PLAY_RESUMED ? "resumes and "
+             event->kind == PLAY_RESUMED ? "resumes. It "
              : event->kind == PLAY_LATE  ? "now "
                                          : "");
     play_add_words(play, event->step, out);
@@ -252,6 +252,23 @@ static void add_outcome(const struct play *play, const struct play_event *event,
     }
 }
 
+/* A waiter can get a new blocker without an event of its own. */
+static void add_new_blockers(const struct play *play, const struct play_event *event, struct text *out) {
+    enum { SENTENCES_MAX = 3 };
+    const struct play_spans *waits = &play->spans[PLAY_TOPIC_WAITS];
+    int32_t index = (int32_t)(event - play->events.items);
+    if (event->txn == PLAY_NONE || (size_t)index >= play->recorded_events) {
+        return;
+    }
+    for (size_t i = 0, count = 0; i < waits->count && count < SENTENCES_MAX; i++) {
+        const struct play_span *span = &waits->items[i];
+        if (span->from == index && span->wait.waiter != play->schedule->txns[event->txn]) {
+            text_add(out, " T%" PRIu32 " now waits for T%" PRIu32 ".", span->wait.waiter, span->wait.blocker);
+            count++;
+        }
+    }
+}
+
 void play_add_sentence(const struct play *play, const struct play_event *event, struct text *out) {
     switch (event->kind) {
     case PLAY_DEADLOCK: add_deadlock(play, event, out); break;
@@ -264,6 +281,7 @@ void play_add_sentence(const struct play *play, const struct play_event *event, 
         break;
     default: add_outcome(play, event, out);
     }
+    add_new_blockers(play, event, out);
 }
 
 /* ---- The verdict ---- */

@@ -19,7 +19,7 @@ setup() {
         waits:    none
         locks:    x: T2 S
         versions: x: 5 (T1, committed)
-   2  T2 resumes and reads x. It sees x = 5.
+   2  T2 resumes. It reads x. It sees x = 5.
    4  T2 commits.
         locks:    none
 TEXT
@@ -31,6 +31,10 @@ TEXT
     grep -qF '"wrote": [["x", 5]]' out
     grep -qF '{"row": "x", "value": 5, "writer": 1, "state": "private", "from": 0, "until": 2}' out
     grep -qF '"conflicts": [{"from": 2, "to": 1, "kind": "rw", "row": "x"' out
+}
+
+@test "a waiter's new blocker is named" {
+    "$ccsim" play 'w1(x) w2(y) r3(x,y) c1 c2 c3' --events | grep -qF 'T1 commits. T3 now waits for T2.'
 }
 
 @test "a queue of twice the length gives less than five times the output" {
