@@ -18,12 +18,13 @@ WASM_SOURCES := $(filter-out sim/lab/% sim/cli/%,$(wildcard sim/*/*.c)) \
 WASM_OBJECTS := $(WASM_SOURCES:%.c=$(WASM_BUILD)/%.o)
 PAGE_FILES := $(wildcard page/*.ts page/*.css page/*.mjs page/page.html page/lessons/* configs/schedules/*) LICENSE
 
-page/ccsim.html: $(WASM_BUILD)/ccsim.wasm $(PAGE_FILES) $(WASM_BUILD)/files page/node_modules/.package-lock.json
+page/ccsim.html: $(WASM_BUILD)/ccsim.wasm $(PAGE_FILES) $(WASM_BUILD)/files page/node_modules/.installed
 	$(call say,bundle)node page/bundle.mjs $< $@
-page/node_modules/.package-lock.json: page/package-lock.json
-	cd page && npm ci --ignore-scripts --no-audit --no-fund
-# This rule always runs, so it also restores deleted packages.
-$(WASM_BUILD)/files: force | page/node_modules/.package-lock.json
+# A copy of the lock file records what is installed. A checkout that changes only its time installs nothing.
+page/node_modules/.installed: force
+	@cmp -s page/package-lock.json $@ || { rm -rf $(@D) && (cd page && npm ci --ignore-scripts --no-audit --no-fund) && \
+	    cp page/package-lock.json $@; }
+$(WASM_BUILD)/files: force
 	$(call remember,$(PAGE_FILES))
 
 # clang runs binaryen's wasm-opt after the linker.

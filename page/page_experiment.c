@@ -175,7 +175,9 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     char **rows = mem_new(planned, sizeof *rows);
     size_t count = 0;
     while (*runs != '\0' && count < planned) {
-        rows[count++] = strsep(&runs, "\n");
+        struct text line = {0};
+        text_add(&line, "%s\n", strsep(&runs, "\n"));
+        rows[count++] = line.bytes;
     }
     struct table_batches means = {0};
     if (*batches != '\0' && planned == 1) {
@@ -185,6 +187,9 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     table_summary_row((const char *const *)rows, count, means.count > 0 ? &means : NULL, &row);
     advice_look_for_starvation(&(struct advice){0}, experiment, number, text_string(&row), rows, count, &starvation);
     uint32_t wanted = facts->precision > 0 ? replications_wanted(facts, rows, planned) : planned;
+    for (size_t i = 0; i < count; i++) {
+        mem_free(rows[i]);
+    }
     mem_free(rows);
     return page_answer(json_pack("{s:o, s:o, s:i}", "row", page_string(&row), "starvation", page_string(&starvation),
                                  "wanted", (int)wanted));

@@ -125,7 +125,7 @@ char *page_play(const char *text, char *algorithms, char *options) {
     struct schedule_book book = {0};
     take_lines(&request, algorithms, choose_algorithm);
     take_lines(&request, options, set_option);
-    schedule_parse(&book, "schedule", text, strlen(text), NULL);
+    schedule_parse(&book, "editor", text, strlen(text), NULL);
     bool good = book.mistake_count == 0 && request.error.length == 0;
     json_t *mistakes = list_mistakes(book.mistakes, book.mistake_count), *schedules = json_array();
     json_t *warnings = list_mistakes(book.warnings.items, good ? book.warnings.count : 0);
