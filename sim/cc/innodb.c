@@ -13,6 +13,7 @@
  * secondary index takes all its locks before it uses the first row. */
 #include "sim/cc/innodb.h"
 
+#include "sim/kit/cause.h"
 #include "sim/kit/snapshot.h"
 
 /* ---- Options ---- */
@@ -109,6 +110,7 @@ enum cc_status innodb_lock_row(struct cc *cc, struct txn *txn, const struct inno
                                enum patience patience) {
     const struct version *newest = innodb_newest(cc, row);
     if (innodb_violates_snapshot(cc, txn, newest)) {
+        CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = row->table, .key = row->key);
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
     bool is_blocked = innodb_lock_try(cc, txn, row, mode | INNODB_RECORD, running_writer(newest)) == INNODB_BLOCKED;
@@ -188,6 +190,7 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
     struct innodb_txn *own = innodb_txn(txn);
     const struct statement *statement = &own->statement;
     if (innodb_violates_snapshot(cc, txn, *seen)) {
+        CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = row->table, .key = row->key);
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
     bool gaps = innodb_locks_gaps(cc);

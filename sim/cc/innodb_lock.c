@@ -250,6 +250,11 @@ bool innodb_lock_is_blocked(struct cc *cc, struct txn *txn, const struct innodb_
     return first_conflict(&request) != NULL && !covers(held_types(txn, place->head), type);
 }
 
+struct txn *innodb_lock_blocker(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {
+    struct innodb_lock request = new_request(cc, txn, place, type);
+    return first_conflict(&request)->owner;
+}
+
 /* Gives the writer of a record the X lock that it holds implicitly. */
 static void make_explicit(struct cc *cc, const struct innodb_place *place, uint64_t writer) {
     struct txn *txn = txn_find(cc, writer);

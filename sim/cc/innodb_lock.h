@@ -114,6 +114,8 @@ enum innodb_answer innodb_lock_try(struct cc *cc, struct txn *txn, const struct 
                                    uint64_t writer);
 /* Whether a request would have to wait. */
 bool innodb_lock_is_blocked(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type);
+/* The first transaction for which a blocked request would wait. */
+struct txn *innodb_lock_blocker(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type);
 void innodb_lock_enqueue(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type);
 /* Removes the transaction's waiting request, if it has one. */
 void innodb_lock_cancel(struct cc *cc, struct txn *txn);

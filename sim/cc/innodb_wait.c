@@ -4,6 +4,7 @@
  * blocker when the earlier blockers have left the queue. */
 #include "sim/base/check.h"
 #include "sim/cc/innodb_lock.h"
+#include "sim/kit/cause.h"
 
 /* ---- Deadlocks ---- */
 
@@ -89,8 +90,13 @@ void innodb_check_suspects(struct cc *cc) {
 
 enum cc_status innodb_wait(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type,
                            enum patience patience) {
-    if (patience != BLOCK) {
-        return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : CC_SKIP;
+    if (patience == NOWAIT) {
+        CAUSE_REPORT(cc, .kind = CAUSE_LOCKED, .txn = txn->id, .other = innodb_lock_blocker(cc, txn, place, type)->id,
+                     .table = place->table, .key = place->key, .scope = place->secondary ? SCOPE_INDEX : SCOPE_ROW);
+        return txn_fail(txn, REASON_NOWAIT);
+    }
+    if (patience == SKIP_LOCKED) {
+        return CC_SKIP;
     }
     innodb_lock_enqueue(cc, txn, place, type);
     struct txn *victim = innodb_options(cc)->deadlock_detect ? find_victim(cc, txn) : NULL;

@@ -86,7 +86,7 @@ static enum cc_status take(struct cc *cc, struct txn *txn, struct row *row, enum
         return timestamp_wait(cc, txn, base, patience);
     }
     if (version_mark_of(base)->read > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE);
+        return timestamp_refuse(cc, txn, version_mark_of(base)->read, CAUSE_READ, row);
     }
     if (change == PUT_INSERT) {
         return timestamp_enter_gap(cc, txn, row, mvto_bounds_gap);
@@ -109,8 +109,9 @@ static enum cc_status mvto_claim(struct cc *cc, struct txn *txn, struct row *row
             return status;
         }
     }
-    if (change == PUT_DELETE && *base != row->record->newest) {
-        return txn_refuse(txn, REASON_TS_LATE); /* a delete must not go below a younger write (invariant 4) */
+    if (change == PUT_DELETE &&
+        *base != row->record->newest) { /* a delete must not go below a younger write (invariant 4) */
+        return timestamp_refuse(cc, txn, row->record->newest->writer, CAUSE_WROTE, row);
     }
     return CC_OK;
 }

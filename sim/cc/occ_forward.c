@@ -19,6 +19,7 @@
  * depends only on the existence of its row. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 
 enum resolve { RESOLVE_KILL, RESOLVE_DIE };
 struct forward_options {
@@ -235,6 +236,13 @@ static uint64_t filter_of_contested(const struct txn *txn) {
     return bits;
 }
 
+static void blame(struct cc *cc, const struct txn *txn, struct txn *reader, const struct row *written) {
+    bool dies = ((const struct forward_options *)cc->options)->resolve == RESOLVE_DIE;
+    CAUSE_REPORT(cc, .kind = dies ? CAUSE_ACTIVE_READER : CAUSE_COMMITTER, .txn = dies ? txn->id : reader->id,
+                 .other = dies ? reader->id : txn->id, .row = written,
+                 .scope = scanned(reader, written) ? SCOPE_RANGE : SCOPE_ROW);
+}
+
 /* Whether `reader` relies on a row that `txn` wrote. Counts the work of comparing the rows one by one, even if the
  * filter gives the answer at once. */
 static bool conflicts_with(struct cc *cc, struct txn *txn, uint64_t contested, struct txn *reader) {
@@ -246,6 +254,9 @@ static bool conflicts_with(struct cc *cc, struct txn *txn, uint64_t contested, s
         relies = may_rely && relies_on(cc, reader, &txn->rows.items[txn->writes.items[compared].row]);
     }
     txn->work.validated += (uint32_t)compared;
+    if (relies && cause_is_wanted(cc)) {
+        blame(cc, txn, reader, &txn->rows.items[txn->writes.items[compared - 1].row]);
+    }
     return relies;
 }
 

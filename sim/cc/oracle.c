@@ -14,6 +14,7 @@
  * Differs from the engine: conflicts are found by row, not by block. Undo is never overwritten (ORA-01555). ORA-08177
  * aborts the transaction. A restarted statement locks and changes its rows in one pass, but pays for two lock requests. */
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/rowlock.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/statement.h"
@@ -124,8 +125,12 @@ static enum cc_status lock_or_wait(struct cc *cc, struct txn *txn, struct row *r
     if (lock_acquire_free(cc, txn, row, MODE_X) || lock_acquire(cc, txn, row, MODE_X)) {
         return CC_OK;
     }
-    if (patience != BLOCK) {
-        return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : CC_SKIP;
+    if (patience == NOWAIT) {
+        txn_blame_lock(cc, txn, row, MODE_X);
+        return txn_fail(txn, REASON_NOWAIT);
+    }
+    if (patience == SKIP_LOCKED) {
+        return CC_SKIP;
     }
     lock_enqueue(cc, txn, row, MODE_X);
     if (txn->state != TXN_WAITING) {

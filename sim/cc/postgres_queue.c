@@ -3,6 +3,7 @@
  * A request waits for conflicting holders and for earlier conflicting requests. If its transaction already holds
  * another mode, the request is queued before the first waiter that this mode blocks. */
 #include "sim/cc/postgres_parts.h"
+#include "sim/kit/cause.h"
 
 #define BIT(mode) (1u << TABLE_##mode)
 
@@ -71,6 +72,22 @@ static struct postgres_request *first_blocked(const struct postgres_queue *queue
     return waiter;
 }
 
+/* Reports the first holder or waiter that blocks a request. */
+static void blame(struct cc *cc, struct txn *txn, const struct postgres_queue *queue, enum table_mode mode) {
+    unsigned ahead;
+    const struct postgres_request *other = queue->granted.first;
+    while (other != NULL && (other->owner == txn || (postgres_conflicts[mode] >> other->mode & 1) == 0)) {
+        other = other->next;
+    }
+    other = other != NULL ? other : first_blocked(queue, 1u << mode, &ahead);
+    if (queue->record != NULL) {
+        txn_blame(cc, txn, other->owner->id, CAUSE_LOCKED, &txn->rows.items[postgres_txn_of(txn)->claim.row]);
+    } else {
+        CAUSE_REPORT(cc, .kind = CAUSE_LOCKED, .txn = txn->id, .other = other->owner->id, .table = queue->table,
+                     .scope = SCOPE_TABLE);
+    }
+}
+
 enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct postgres_queue *queue,
                                       enum table_mode mode, enum patience patience) {
     struct postgres_txn *own = postgres_txn_of(txn);
@@ -90,6 +107,9 @@ enum cc_status postgres_queue_acquire(struct cc *cc, struct txn *txn, struct pos
     }
     bool waits = (ahead & postgres_conflicts[mode]) != 0 || is_held_off(queue, mode, held);
     if (waits && patience != BLOCK) {
+        if (patience == NOWAIT && cause_is_wanted(cc)) {
+            blame(cc, txn, queue, mode);
+        }
         return postgres_wait_decline(txn, patience);
     }
     struct postgres_request *request = pool_get(&postgres_of(cc)->requests);

@@ -1,5 +1,8 @@
 #include "sim/cc/postgres_serial.h"
 
+#include "sim/kit/cause.h"
+#include "sim/kit/statement.h"
+
 static bool is_prepared(const struct serial_txn *serial) { return serial->prepared != SERIAL_NEVER; }
 static bool is_committed(const struct serial_txn *serial) { return serial->owner.committed != SERIAL_NEVER; }
 
@@ -67,24 +70,32 @@ static bool writer_is_pivot(const struct serial_txn *reader, const struct serial
     return writer->earliest_out != SERIAL_NEVER;
 }
 
-static bool reader_is_pivot(const struct serial_txn *reader, const struct serial_txn *writer) {
+/* Returns Tin if a new edge reader -> writer makes the reader a pivot, and otherwise NULL. */
+static const struct serial_txn *find_in(const struct serial_txn *reader, const struct serial_txn *writer) {
     if (!is_prepared(writer)) {
-        return false;
+        return NULL;
     }
     for (const struct serial_edge *edge = TAILQ_FIRST(&reader->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         if (!serial_is_doomed(edge->reader) && precedes(writer, edge->reader)) {
-            return true;
+            return edge->reader;
         }
     }
-    return false;
+    return NULL;
 }
 
-bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, struct serial_txn *writer) {
+bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, struct serial_txn *writer,
+                      const struct table *table, int64_t key) {
     bool is_harmless = reader->read_only && is_committed(writer) && reader->begun < writer->earliest_out;
     if (writer == reader || serial_is_doomed(writer) || is_harmless || has_edge(reader, writer)) {
         return true;
     }
-    if (writer_is_pivot(reader, writer) || reader_is_pivot(reader, writer)) {
+    CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id, .table = table, .key = key,
+                 .scope = txn_statement(graph->cc, reader->txn).scan ? SCOPE_RANGE : SCOPE_ROW);
+    const struct serial_txn *in = writer_is_pivot(reader, writer) ? reader : find_in(reader, writer);
+    if (in != NULL) {
+        CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = (is_prepared(writer) ? reader : writer)->id,
+                     .other = in->id, .pivot = (in == reader ? writer : reader)->id,
+                     .out = in == reader ? 0 : writer->id);
         if (is_prepared(writer)) {
             return false;
         }
@@ -92,6 +103,13 @@ bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, str
     }
     add_edge(graph, reader, writer);
     return true;
+}
+
+static enum cause_scope scope_of(const struct mark_target *mark) {
+    if (mark->relation % RELATION_KINDS != RELATION_HEAP) {
+        return mark->size == MARK_RELATION ? SCOPE_INDEX : SCOPE_INDEX_PAGE;
+    }
+    return mark->size == MARK_ROW ? SCOPE_ROW : mark->size == MARK_RELATION ? SCOPE_TABLE : SCOPE_PAGE;
 }
 
 /* Adds the edges from the readers that marks_find has found. */
@@ -103,7 +121,11 @@ static __attribute__((noinline)) bool add_readers(struct serial_graph *graph, st
     for (size_t i = 0; i < graph->marks.found.count; i++) {
         struct serial_txn *reader = (struct serial_txn *)graph->marks.found.items[i]->owner;
         if (reader->visited != visit && !serial_is_doomed(reader)) {
+            CAUSE_REPORT(graph->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id,
+                         .scope = scope_of(&graph->marks.found.items[i]->target));
             if (writer_is_pivot(reader, writer)) {
+                CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = writer->id, .other = reader->id,
+                             .pivot = writer->id);
                 return false;
             }
             reader->visited = visit;
@@ -126,17 +148,17 @@ static bool may_commit_writes(const struct serial_txn *serial) {
     return !is_committed(serial) && !serial->read_only && !serial_is_doomed(serial);
 }
 
-/* Whether the transaction becomes a pivot if one of its Touts prepares now. */
-static bool is_endangered(const struct serial_txn *pivot) {
+/* Returns Tin if the transaction becomes a pivot when one of its Touts prepares now, and otherwise NULL. */
+static const struct serial_txn *endangered_by(const struct serial_txn *pivot) {
     if (!may_commit_writes(pivot)) {
-        return false;
+        return NULL;
     }
     for (const struct serial_edge *edge = TAILQ_FIRST(&pivot->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         if (may_commit_writes(edge->reader)) {
-            return true;
+            return edge->reader;
         }
     }
-    return false;
+    return NULL;
 }
 
 bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial) {
@@ -146,7 +168,10 @@ bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial) {
     /* A doomed pivot no longer endangers the next one, so the order matters: oldest edge first. */
     for (struct serial_edge *edge = TAILQ_FIRST(&serial->ins); edge != NULL; edge = TAILQ_NEXT(edge, in)) {
         struct serial_txn *pivot = edge->reader;
-        if (is_endangered(pivot)) {
+        const struct serial_txn *in = endangered_by(pivot);
+        if (in != NULL) {
+            CAUSE_REPORT(graph->cc, .kind = CAUSE_PIVOT, .txn = (is_prepared(pivot) ? serial : pivot)->id,
+                         .other = in->id, .pivot = pivot->id, .out = serial->id);
             if (is_prepared(pivot)) {
                 return false;
             }
@@ -224,6 +249,7 @@ struct serial_txn *serial_begin(struct serial_graph *graph, struct txn *txn) {
     struct serial_txn *serial = pool_get(&graph->serials);
     bool read_only = txn->declared.read_only;
     serial->txn = txn;
+    serial->id = txn->id;
     serial->begun = ++graph->clock;
     serial->doomed = serial->prepared = serial->earliest_out = SERIAL_NEVER;
     serial->visited = 0;

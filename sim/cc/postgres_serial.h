@@ -31,6 +31,7 @@ struct serial_txn {
     TAILQ_ENTRY(serial_txn) link; /* while active: in the list of its state */
     TAILQ_HEAD(, serial_edge) ins, outs;
     struct txn *txn;                  /* NULL after the commit */
+    uint64_t id;                      /* of the attempt */
     uint64_t begun, doomed, prepared; /* times, or SERIAL_NEVER */
     uint64_t earliest_out;            /* set at the commit: the earliest prepare of a committed Tout, or SERIAL_NEVER */
     uint64_t stamp;                   /* the store's stamp after the commit */
@@ -64,8 +65,9 @@ struct serial_txn *serial_of_stamp(const struct serial_graph *graph, uint64_t st
 
 /* The next three functions return false if the calling transaction must abort. */
 
-/* The reader passes a change of `writer` that its snapshot does not see. */
-bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, struct serial_txn *writer);
+/* The reader passes a change of `writer` that its snapshot does not see. `table` is NULL for an unfinished insert. */
+bool serial_read_past(struct serial_graph *graph, struct serial_txn *reader, struct serial_txn *writer,
+                      const struct table *table, int64_t key);
 bool serial_write(struct serial_graph *graph, struct serial_txn *writer, const struct mark_target *target);
 bool serial_prepare(struct serial_graph *graph, struct serial_txn *serial);
 /* `serial` is invalid afterwards. */

@@ -98,14 +98,15 @@ static inline bool is_in_snapshot(const struct txn *txn, const struct version *v
     return version->stamp != 0 && version->stamp <= txn->snapshot.stamp;
 }
 
-static bool pass_writer(struct postgres_ssi *ssi, struct serial_txn *reader, const struct version *version) {
+static bool pass_writer(struct postgres_ssi *ssi, struct serial_txn *reader, const struct table *table, int64_t key,
+                        const struct version *version) {
     struct serial_txn *writer = NULL;
     if (version->stamp != 0) {
         writer = serial_of_stamp(&ssi->graph, version->stamp);
     } else if (attempt_slot(version->writer) < ssi->backends.count) {
         writer = ssi->backends.items[attempt_slot(version->writer)].serial;
     }
-    return writer == NULL || serial_read_past(&ssi->graph, reader, writer);
+    return writer == NULL || serial_read_past(&ssi->graph, reader, writer, table, key);
 }
 
 /* Whether the version, which is no delete, has index entries of its own. Other versions are heap-only (HOT). */
@@ -135,7 +136,7 @@ static bool visit(struct postgres_ssi *ssi, struct serial_txn *serial, struct ta
         follows = follows || (!version->absent && is_indexed(table, version));
         if (version->writer == serial->txn->id) {
             is_visible = is_visible && !supersedes;
-        } else if ((supersedes || (follows && !version->absent)) && !pass_writer(ssi, serial, version)) {
+        } else if ((supersedes || (follows && !version->absent)) && !pass_writer(ssi, serial, table, key, version)) {
             return false;
         }
     }
@@ -220,7 +221,7 @@ static bool scan_heap(struct postgres_ssi *ssi, struct serial_txn *serial, struc
     }
     for (size_t slot = 0; ssi->inserting > 0 && slot < ssi->backends.count; slot++) {
         const struct backend *other = &ssi->backends.items[slot];
-        if (other->inserting == table && !serial_read_past(&ssi->graph, serial, other->serial)) {
+        if (other->inserting == table && !serial_read_past(&ssi->graph, serial, other->serial, NULL, 0)) {
             return false;
         }
     }

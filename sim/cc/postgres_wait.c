@@ -5,6 +5,7 @@
  * queues removes the cycle. */
 #include "sim/base/random.h"
 #include "sim/cc/postgres_parts.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/deadlock.h"
 
 enum { TAG_SEARCH, TAG_TIMEOUT };
@@ -192,6 +193,9 @@ enum cc_status postgres_wait_for(struct cc *cc, struct txn *txn, const struct po
                                  enum patience patience) {
     struct postgres_txn *own = postgres_txn_of(txn), *other = postgres_txn_of(holder->owner);
     if (patience != BLOCK) {
+        if (patience == NOWAIT) {
+            txn_blame(cc, txn, holder->owner->id, CAUSE_LOCKED, &txn->rows.items[own->claim.row]);
+        }
         return postgres_wait_decline(txn, patience);
     }
     if (own->awaited != NULL) {

@@ -13,6 +13,7 @@
  * Differs from the paper: the first statement takes the snapshot. NOWAIT and SKIP LOCKED never find a locked row. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/versions.h"
 
@@ -95,6 +96,7 @@ static enum cc_status fcw_prepare(struct cc *cc, struct txn *txn) {
         if (row->own != NULL || row->mark != 0) {
             txn->work.validated++;
             if (lost(cc, txn, row)) {
+                txn_blame(cc, txn, 0, CAUSE_CHANGED, row);
                 return txn_refuse(txn, REASON_WRITE_CONFLICT);
             }
         }

@@ -14,6 +14,7 @@
  * Differs from the engine: no BEGIN EXCLUSIVE, cache spills, shared cache or checkpoints. SQLite has no locking clauses:
  * here FOR UPDATE locks like a write, FOR SHARE like a read, and NOWAIT turns polling off. */
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/statement.h"
 
@@ -26,6 +27,7 @@ struct sqlite_options {
 };
 
 struct database {
+    uint64_t committer; /* the attempt that last committed a change */
     struct txn *writer; /* holds RESERVED or more; NULL: none */
     bool pending;       /* the writer holds PENDING or EXCLUSIVE */
     bool dirty;         /* the writer has changed a row, even if it has undone that change */
@@ -86,7 +88,7 @@ static void grant(struct cc *cc, struct txn *txn, enum request request) {
 static void sqlite_release(struct cc *cc, struct txn *txn) {
     struct database *database = cc->state;
     if (database->writer == txn) {
-        *database = (struct database){.commits = database->commits};
+        *database = (struct database){.commits = database->commits, .committer = database->committer};
     }
     if (holds_shared(txn)) {
         snapshot_close(cc, txn);
@@ -117,6 +119,14 @@ static bool start_sleep(struct cc *cc, struct txn *txn) {
     return true;
 }
 
+/* A reader blocks the writer's commit. The writer blocks all other requests. */
+static enum cc_status fail_busy(struct cc *cc, struct txn *txn) {
+    const struct database *database = cc->state;
+    const struct txn *reader = cc->snapshot_first != txn ? cc->snapshot_first : cc->snapshot_last;
+    txn_blame(cc, txn, (database->writer == txn ? reader : database->writer)->id, CAUSE_LOCKED, NULL);
+    return txn_fail(txn, REASON_BUSY);
+}
+
 /* Answers a refused request with CC_WAIT, or with the error `busy`. A call that is repeated during a sleep, as in a
  * schedule, uses up none of the timeout. */
 static enum cc_status handle_busy(struct cc *cc, struct txn *txn, enum request request) {
@@ -124,7 +134,7 @@ static enum cc_status handle_busy(struct cc *cc, struct txn *txn, enum request r
     if (txn->state != TXN_WAITING) {
         *connection = (struct connection){.commits = connection->commits, .request = (uint8_t)request};
     }
-    return connection->sleeps || start_sleep(cc, txn) ? CC_WAIT : txn_fail(txn, REASON_BUSY);
+    return connection->sleeps || start_sleep(cc, txn) ? CC_WAIT : fail_busy(cc, txn);
 }
 
 /* One poll. The walker repeats the call only if the lock is free or the timeout is over. */
@@ -167,9 +177,10 @@ static __attribute__((noinline)) enum cc_status acquire(struct cc *cc, struct tx
     count_request(txn);
     if (is_refused(cc, request)) {
         bool may_wait = !holds_shared(txn) && txn_statement(cc, txn).patience != NOWAIT;
-        return may_wait ? handle_busy(cc, txn, request) : txn_fail(txn, REASON_BUSY);
+        return may_wait ? handle_busy(cc, txn, request) : fail_busy(cc, txn);
     }
     if (holds_shared(txn) && connection->commits != database->commits) {
+        txn_blame(cc, txn, database->committer, CAUSE_OUTDATED, NULL);
         return txn_fail(txn, REASON_BUSY_SNAPSHOT);
     }
     grant(cc, txn, request);
@@ -227,6 +238,7 @@ static void sqlite_commit(struct cc *cc, struct txn *txn) {
     struct database *database = cc->state;
     if (database->writer == txn && (database->dirty || txn->writes.count > 0)) {
         database->commits++;
+        database->committer = txn->id;
     }
     txn_publish(txn, cc->store, false);
 }

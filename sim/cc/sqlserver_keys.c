@@ -3,19 +3,22 @@
  * A key-range lock is a lock on the key plus a lock on the gap before it (kit/lock.h). RangeI-N is the test whether
  * another transaction has locked the gap. Together they give the engine's table of compatible modes. */
 #include "sim/cc/sqlserver.h"
+#include "sim/kit/cause.h"
 
 /* ---- Waits ---- */
 
 /* A transaction has one timer. With detect = after, it serves the search first and the timeout next. */
 enum { FOR_SEARCH, FOR_TIMEOUT };
 
-/* Returns CC_WAIT if a blocked request may wait, and then sets its timer. */
-static enum cc_status start_wait(struct cc *cc, struct txn *txn, enum patience patience) {
+/* Returns CC_WAIT if a blocked request may wait, and then sets its timer. MODE_NONE asks for the gap. */
+static enum cc_status start_wait(struct cc *cc, struct txn *txn, const struct row *row, enum lock_mode mode,
+                                 enum patience patience) {
     int64_t timeout_ns = sqlserver_options_of(cc)->lock_timeout_ns;
     if (patience == SKIP_LOCKED) {
         return CC_SKIP;
     }
     if (patience == NOWAIT || timeout_ns == 0) {
+        txn_blame_lock(cc, txn, row, mode);
         return txn_fail(txn, patience == NOWAIT ? REASON_NOWAIT : REASON_TIMEOUT);
     }
     const struct option_call *detect = &sqlserver_options_of(cc)->detect;
@@ -74,7 +77,7 @@ enum cc_status sqlserver_request(struct cc *cc, struct txn *txn, uint32_t number
     }
     bool is_new_key = row->lock == NULL && granule_level(row) == GRANULE_ROW;
     txn->work.locks++;
-    enum cc_status status = lock_acquire_relaxed(cc, txn, row, mode) ? CC_OK : start_wait(cc, txn, patience);
+    enum cc_status status = lock_acquire_relaxed(cc, txn, row, mode) ? CC_OK : start_wait(cc, txn, row, mode, patience);
     sqlserver_txn_of(txn)->until_escalation -= is_new_key && status != CC_SKIP;
     if (status != CC_WAIT) {
         return status;
@@ -126,8 +129,9 @@ enum cc_status sqlserver_lock_key_or_range(struct cc *cc, struct txn *txn, uint3
 
 /* A repeated call keeps its timer. It queues again, because another insert may have split the gap. */
 static enum cc_status wait_for_gap(struct cc *cc, struct txn *txn, struct row *bound, enum patience patience) {
-    enum cc_status status =
-        txn->locks.queued != NULL ? CC_WAIT : start_wait(cc, txn, patience == NOWAIT ? NOWAIT : BLOCK);
+    enum cc_status status = txn->locks.queued != NULL
+                                ? CC_WAIT
+                                : start_wait(cc, txn, bound, MODE_NONE, patience == NOWAIT ? NOWAIT : BLOCK);
     if (status != CC_WAIT) {
         return status;
     }

@@ -28,6 +28,7 @@
  * marks, not by index nodes. Read-mostly transactions get no special treatment. */
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/rowlock.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/validation.h"
@@ -153,6 +154,84 @@ static struct bounds bounds_of_reads(const struct cc *cc, const struct txn *txn)
     return bounds;
 }
 
+static bool has_versions(const struct record *record) { return record->newest != NULL; }
+
+/* ---- Causes: the accesses that set the bounds, for `ccsim play` ---- */
+
+struct witness {
+    struct bounds bounds;
+    struct cause low, high;
+};
+
+static void examine_read(struct witness *witness, const struct txn *txn, const struct row *row,
+                         enum cause_scope scope) {
+    struct version *seen = visible(txn, row->record);
+    struct cause cause = {.kind = CAUSE_EDGE, .txn = txn->id, .table = row->table, .key = row->key, .scope = scope};
+    if (stamps_of(seen)->replaced == witness->bounds.low && witness->low.table == NULL) {
+        witness->low = cause;
+        witness->low.other = store_committed_above(row->record, seen)->writer;
+    }
+    if (stamps_of(seen)->writer == witness->bounds.high) {
+        witness->high = cause;
+        witness->high.kind = CAUSE_AFTER_WRITER;
+    }
+}
+
+static void examine_write(const struct cc *cc, struct witness *witness, const struct txn *txn, const struct row *row) {
+    struct version *base = visible(txn, row->record);
+    struct bounds own = {0};
+    add_write(cc, &own, row, base);
+    const struct folded *folded = folded_of(cc, row->table);
+    bool is_known =
+        stamps_of(base)->reader == own.high || (own.high != folded->relied_on && own.high != folded->deleted);
+    if (own.high == witness->bounds.high && is_known && witness->high.kind == CAUSE_AFTER_UNKNOWN) {
+        witness->high = (struct cause){.kind = CAUSE_AFTER_READER, .txn = txn->id, .row = row};
+    }
+}
+
+/* `current` is the row of an unfinished access, or NULL. `writes`: that access is a write. */
+static __attribute__((cold)) void report_bounds(struct cc *cc, const struct txn *txn, struct bounds bounds,
+                                                const struct row *current, bool writes) {
+    struct witness witness = {.bounds = bounds, .high = {.kind = CAUSE_AFTER_UNKNOWN, .txn = txn->id}};
+    for (size_t i = 0; i < txn->rows.count; i++) {
+        const struct row *row = &txn->rows.items[i];
+        if (is_read(row) || row == current) {
+            examine_read(&witness, txn, row, SCOPE_ROW);
+        }
+        if (row->own != NULL || (row == current && writes)) {
+            examine_write(cc, &witness, txn, row);
+        }
+    }
+    for (size_t i = 0; i < txn->scans.count && current == NULL; i++) {
+        const struct scan *scan = &txn->scans.items[i];
+        for (struct row row = {.table = scan->table, .key = scan->first};; row.key++) {
+            row.record = store_next(cc->store, row.table, row.key, has_versions, &row.key);
+            if (row.key == INT64_MAX || row.key > scan->last) {
+                break;
+            }
+            if (has_versions(row.record)) {
+                examine_read(&witness, txn, &row, SCOPE_RANGE);
+            }
+        }
+    }
+    if (witness.low.table == NULL) {
+        return;
+    }
+    cc->harness->cause(cc->harness->world, &witness.low);
+    if (excludes(&bounds)) {
+        witness.high.commit = bounds.high;
+        cc->harness->cause(cc->harness->world, &witness.high);
+    }
+}
+
+static enum cc_status refuse(struct cc *cc, struct txn *txn, struct bounds bounds, const struct row *current,
+                             bool writes) {
+    if (cause_is_wanted(cc)) {
+        report_bounds(cc, txn, bounds, current, writes);
+    }
+    return txn_refuse(txn, REASON_EXCLUSION);
+}
+
 /* ---- Statements ---- */
 
 static enum cc_status ssn_begin(struct cc *cc, struct txn *txn) {
@@ -170,10 +249,6 @@ static enum cc_status ssn_statement(struct cc *cc, struct txn *txn, enum intent 
     return CC_OK;
 }
 
-static enum cc_status test(struct txn *txn) {
-    return excludes(&tail_of(txn)->bounds) ? txn_refuse(txn, REASON_EXCLUSION) : CC_OK;
-}
-
 static enum cc_status ssn_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {
     (void)intent;
@@ -183,7 +258,7 @@ static enum cc_status ssn_read(struct cc *cc, struct txn *txn, struct row *row, 
         return CC_OK;
     }
     add_read(cc, &tail_of(txn)->bounds, row->table, *seen);
-    return test(txn);
+    return excludes(&tail_of(txn)->bounds) ? refuse(cc, txn, tail_of(txn)->bounds, row, false) : CC_OK;
 }
 
 static enum cc_status ssn_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
@@ -197,10 +272,11 @@ static enum cc_status ssn_claim(struct cc *cc, struct txn *txn, struct row *row,
     add_read(cc, bounds, row->table, *base);
     struct bounds with_write = *bounds;
     bool locks = change == LOCK_SHARE || change == LOCK_UPDATE;
-    if (!locks && (change == PUT_INSERT) == (*base)->absent) {
+    bool writes = !locks && (change == PUT_INSERT) == (*base)->absent;
+    if (writes) {
         add_write(cc, &with_write, row, *base);
     }
-    return excludes(&with_write) ? txn_refuse(txn, REASON_EXCLUSION) : CC_OK;
+    return excludes(&with_write) ? refuse(cc, txn, with_write, row, writes) : CC_OK;
 }
 
 static void ssn_statement_end(struct cc *cc, struct txn *txn, bool failed) {
@@ -217,8 +293,6 @@ static void ssn_statement_end(struct cc *cc, struct txn *txn, bool failed) {
 static void ssn_rollback(struct cc *cc, struct txn *txn, uint32_t mark) { lock_rollback(cc, txn, mark, false); }
 
 /* ---- Prepare ---- */
-
-static bool has_versions(const struct record *record) { return record->newest != NULL; }
 
 static void add_scan(struct cc *cc, struct txn *txn, struct bounds *bounds, const struct scan *scan) {
     int64_t key;
@@ -295,7 +369,10 @@ static enum cc_status ssn_prepare(struct cc *cc, struct txn *txn) {
     uint64_t own = state->clock + 1;
     bounds.low = bounds.low < own ? bounds.low : own;
     if (excludes(&bounds)) {
-        return txn_refuse(txn, REASON_EXCLUSION);
+        return refuse(cc, txn, bounds, NULL, false);
+    }
+    if (bounds.low < own && cause_is_wanted(cc)) {
+        report_bounds(cc, txn, bounds, NULL, false);
     }
     state->clock = own;
     leave_stamps(state, txn, bounds.low);

@@ -30,6 +30,7 @@
 
 #include "sim/base/check.h"
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/snapshot.h"
 #include "sim/kit/validation.h"
 #include "sim/kit/writelock.h"
@@ -117,6 +118,7 @@ static enum cc_status tictoc_read(struct cc *cc, struct txn *txn, struct row *ro
     }
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     if (row->read_statement != 0 && !is_newest(row)) {
+        txn_blame(cc, txn, 0, CAUSE_CHANGED, row);
         return txn_refuse(txn, REASON_VALIDATION);
     }
     row->mark = mark_of(newest);
@@ -215,6 +217,8 @@ static bool scan_holds(struct cc *cc, struct txn *txn, const struct scan *scan) 
     while (record != scan->table->end && key <= scan->last) {
         validation_count(txn, record);
         if (!scan_covers(txn, scan, record, key)) {
+            CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = scan->table, .key = key,
+                         .scope = SCOPE_RANGE);
             return false;
         }
         if (key == INT64_MAX) {
@@ -229,6 +233,7 @@ static bool all_hold(struct cc *cc, struct txn *txn, uint64_t at) {
     for (size_t i = 0; i < txn->rows.count; i++) {
         txn->work.validated += txn->rows.items[i].read_statement != 0;
         if (!row_holds(txn, &txn->rows.items[i], at)) {
+            validation_blame(cc, txn, &txn->rows.items[i]);
             return false;
         }
     }

@@ -65,7 +65,7 @@ enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum int
     }
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     if (newest->writer > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE);
+        return timestamp_refuse(cc, txn, newest->writer, CAUSE_WROTE, row);
     }
     if (newest->stamp == 0) {
         return timestamp_wait(cc, txn, newest, patience);
@@ -105,8 +105,11 @@ static enum cc_status strict_claim(struct cc *cc, struct txn *txn, struct row *r
     if (to_is_checked(row, change)) {
         return CC_OK;
     }
-    if (timestamp_mark_of(row->record)->read > txn->id || (*base)->writer > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE);
+    if (timestamp_mark_of(row->record)->read > txn->id) {
+        return timestamp_refuse(cc, txn, timestamp_mark_of(row->record)->read, CAUSE_READ, row);
+    }
+    if ((*base)->writer > txn->id) {
+        return timestamp_refuse(cc, txn, (*base)->writer, CAUSE_WROTE, row);
     }
     return to_take(cc, txn, row, change, patience, *base);
 }
@@ -137,7 +140,7 @@ static enum cc_status raw_read(struct cc *cc, struct txn *txn, struct row *row, 
     *seen = store_newest(cc->store, row->table, row->key, row->record);
     if ((*seen)->writer > txn->id) {
         /* A younger transaction wrote the row. The reader aborts even if it has written an older version itself. */
-        return txn_refuse(txn, REASON_TS_LATE);
+        return timestamp_refuse(cc, txn, (*seen)->writer, CAUSE_WROTE, row);
     }
     enum cc_status status = cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience);
     if (status == CC_OK && row->own == NULL) {
@@ -152,8 +155,11 @@ static enum cc_status raw_claim(struct cc *cc, struct txn *txn, struct row *row,
     if (change == LOCK_SHARE || change == LOCK_UPDATE) {
         return CC_OK; /* raw_read has just checked the row */
     }
-    if (timestamp_mark_of(row->record)->read > txn->id || (*base)->writer > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE);
+    if (timestamp_mark_of(row->record)->read > txn->id) {
+        return timestamp_refuse(cc, txn, timestamp_mark_of(row->record)->read, CAUSE_READ, row);
+    }
+    if ((*base)->writer > txn->id) {
+        return timestamp_refuse(cc, txn, (*base)->writer, CAUSE_WROTE, row);
     }
     if (row->own != NULL) {
         return CC_OK;

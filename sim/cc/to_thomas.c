@@ -18,7 +18,7 @@ static enum cc_status thomas_claim(struct cc *cc, struct txn *txn, struct row *r
     *base = row->own != NULL ? row->own : store_newest(cc->store, row->table, row->key, row->record);
     if (!to_is_checked(row, change)) {
         if (timestamp_mark_of(row->record)->read > txn->id) {
-            return txn_refuse(txn, REASON_TS_LATE);
+            return timestamp_refuse(cc, txn, timestamp_mark_of(row->record)->read, CAUSE_READ, row);
         }
         for (; (*base)->writer > txn->id; *base = (*base)->older) {
             if ((*base)->stamp != 0) {
@@ -30,8 +30,9 @@ static enum cc_status thomas_claim(struct cc *cc, struct txn *txn, struct row *r
             return status;
         }
     }
-    if (change == PUT_DELETE && *base != row->record->newest) {
-        return txn_refuse(txn, REASON_TS_LATE); /* a delete must not go below a younger write (invariant 2) */
+    if (change == PUT_DELETE &&
+        *base != row->record->newest) { /* a delete must not go below a younger write (invariant 2) */
+        return timestamp_refuse(cc, txn, row->record->newest->writer, CAUSE_WROTE, row);
     }
     return CC_OK;
 }

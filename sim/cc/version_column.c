@@ -15,6 +15,7 @@
  * Paper: none. Object-relational mappers work this way. Unlike Kung and Robinson (1981), it validates only written
  * rows, at the time of the write. */
 #include "sim/cc/cc.h"
+#include "sim/kit/cause.h"
 #include "sim/kit/duration.h"
 
 enum token { TOKEN_VERSION, TOKEN_TIMESTAMP, TOKEN_VALUE };
@@ -84,6 +85,7 @@ static enum cc_status version_claim(struct cc *cc, struct txn *txn, struct row *
     row = &txn->rows.items[number];
     bool writes = change != LOCK_SHARE && change != LOCK_UPDATE;
     if (status == CC_OK && writes && row->own == NULL && !is_as_read(cc, row, *base)) {
+        txn_blame(cc, txn, 0, CAUSE_CHANGED, row);
         return txn_refuse(txn, REASON_VALIDATION);
     }
     return status;

@@ -11,6 +11,7 @@
 
 #include "sim/base/check.h"
 #include "sim/exec/access.h"
+#include "sim/exec/player_cause.h"
 #include "sim/exec/player_parts.h"
 #include "sim/exec/waits.h"
 #include "sim/kit/lock.h"
@@ -58,7 +59,7 @@ static struct play_step *close_step(struct player *player, uint32_t number, enum
 /* Records an abort or a failed statement, with its cause. */
 static void note_refusal(struct player *player, uint32_t number, enum play_outcome outcome, enum reason reason) {
     struct text cause = {0};
-    text_add(&cause, "%s", reason_texts[reason].sentence);
+    player_cause_add(player, number, reason, outcome == PLAY_ABORT, &cause);
     text_add(&cause, ".");
     if (player->txns[number].current != PLAY_NONE) {
         close_step(player, number, outcome)->reason = (uint8_t)reason;

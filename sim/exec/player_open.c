@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/base/check.h"
+#include "sim/exec/player_cause.h"
 #include "sim/exec/player_parts.h"
 #include "sim/exec/waits.h"
 
@@ -181,6 +182,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     }
     player->ops = *player->play->algorithm;
     player_watch(player);
+    player_cause_open(player);
     open_rows(player);
     open_steps(player);
     world_init(&player->world, &spec->run, &player->result);
@@ -195,9 +197,11 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     player->world.harness.deadlock = harness_deadlock;
     player->publishing = player->world.harness.publishing;
     player->world.harness.publishing = player_publishing;
+    player_cause_listen(player);
 }
 
 void player_close(struct player *player, struct spec *spec) {
+    player_cause_close(player);
     for (size_t i = 0; i < player->schedule->txn_count; i++) {
         vector_free(&player->txns[i].last_reads);
     }

@@ -65,6 +65,7 @@ struct player {
     uint32_t *marks; /* for each savepoint step: the first statement that a rollback to it undoes; 0: not set */
     struct table *tables[SCHEDULE_TABLES_MAX];
     struct player_states *states; /* NULL if no states are recorded */
+    struct player_causes *causes;
     /* for the verdict */
     struct cc_ops ops;                                  /* the algorithm, wrapped by player_watch */
     void (*publishing)(void *context, struct txn *txn); /* the certifier's hook, called by player_publishing */

@@ -1,6 +1,7 @@
 /* age_rule.c - the wait-die and wound-wait rules. */
 #include "sim/kit/age_rule.h"
 
+#include "sim/kit/cause.h"
 #include "sim/kit/locking.h"
 
 /* ---- Wait-die ---- */
@@ -81,6 +82,9 @@ enum cc_status age_rule_wound_wait(struct cc *cc, struct txn *txn) {
 }
 
 enum cc_status age_rule_wound_wait_gap(struct cc *cc, struct txn *txn, struct row *row) {
-    (void)cc;
-    return lock_gap_is_wanted_by_older(txn, row) ? txn_refuse(txn, REASON_WOUNDED) : CC_OK;
+    if (!lock_gap_is_wanted_by_older(txn, row)) {
+        return CC_OK;
+    }
+    txn_blame(cc, txn, 0, CAUSE_GAP_WANTED, row);
+    return txn_refuse(txn, REASON_WOUNDED);
 }

@@ -1,6 +1,7 @@
 #include "sim/kit/cascade.h"
 
 #include "sim/base/check.h"
+#include "sim/kit/cause.h"
 
 struct cascade_link {
     struct txn *dependent, *writer;
@@ -102,6 +103,12 @@ enum cc_status cascade_meet(struct cc *cc, struct cascade *cascade, struct txn *
 
 /* ---- Rollback ---- */
 
+static void doom_dependent(struct cc *cc, const struct cascade_link *link) {
+    txn_blame(cc, link->dependent, link->writer->id, link->read ? CAUSE_DIRTY_READ : CAUSE_DIRTY_WRITE,
+              &link->dependent->rows.items[link->row]);
+    txn_doom(cc, link->dependent, REASON_CASCADE);
+}
+
 void cascade_forget_statement(struct cascade *cascade, struct txn *txn) {
     struct cascade_link *previous, *link = tail_of(cascade, txn)->writers.last;
     for (; link != NULL && link->since == txn->statement; link = previous) {
@@ -128,7 +135,7 @@ void cascade_rollback(struct cc *cc, struct cascade *cascade, struct txn *txn, u
     for (struct cascade_link *link = tail_of(cascade, txn)->dependents.first; link != NULL;
          link = link->next_dependent) {
         if (link->of >= (mark & STATEMENT_BITS)) {
-            txn_doom(cc, link->dependent, REASON_CASCADE);
+            doom_dependent(cc, link);
         }
     }
 }
@@ -171,7 +178,7 @@ void cascade_abort(struct cc *cc, struct cascade *cascade, struct txn *txn) {
     for (struct cascade_link *link = tail_of(cascade, txn)->dependents.first; link != NULL;
          link = link->next_dependent) {
         if (tail_of(cascade, link->dependent)->awaited != link) {
-            txn_doom(cc, link->dependent, REASON_CASCADE); /* no effect on a dependent that has passed prepare */
+            doom_dependent(cc, link); /* no effect on a dependent that has passed prepare */
         }
     }
     drop_dependents(cc, cascade, txn);

@@ -293,6 +293,12 @@ static void roll_back_victim(struct cc *cc, struct txn *victim) {
     }
 }
 
+static void report_cycle(struct cc *cc, size_t begin, size_t length) {
+    if (cc->harness->deadlock != NULL) {
+        cc->harness->deadlock(cc->harness->world, &cc->search.items[begin], length);
+    }
+}
+
 /* Breaks every cycle through `txn`. Returns true if the caller must abort `txn` itself. Victims are only marked as
  * condemned until all cycles are known. If `txn` becomes a victim, that breaks all these cycles, and the other
  * victims are spared. */
@@ -303,9 +309,7 @@ static bool break_cycles(struct cc *cc, const struct deadlock_options *options, 
     lock_sleep(cc, txn);
     cc->condemned.count = 0;
     while (!refused && (length = deadlock_find_cycle(cc, txn, &begin)) > 0) {
-        if (cc->harness->deadlock != NULL) {
-            cc->harness->deadlock(cc->harness->world, &cc->search.items[begin], length);
-        }
+        report_cycle(cc, begin, length);
         struct txn *victim = choose_victim(cc, options, begin, length, txn);
         refused = victim == txn;
         victim->search.condemned = !refused;
@@ -347,6 +351,7 @@ bool deadlock_search_all(struct cc *cc, const struct deadlock_options *options) 
     size_t begin;
     size_t length;
     while ((length = find_any_cycle(cc, &begin)) > 0) {
+        report_cycle(cc, begin, length);
         const struct txn *closer = needs_closer ? closer_of(cc, begin, length) : NULL;
         struct txn *victim = choose_victim(cc, options, begin, length, closer);
         victim->back_to = mark_of(cc, options, begin, length, victim);

@@ -1,5 +1,7 @@
 #include "sim/kit/rowlock.h"
 
+#include "sim/kit/cause.h"
+
 static void all_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most) {
     (void)cc;
     lock_blockers(waiting, out, most, false);
@@ -29,6 +31,7 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
         return CC_OK;
     }
     if (patience == NOWAIT) {
+        txn_blame_lock(cc, txn, row, mode);
         return txn_fail(txn, REASON_NOWAIT);
     }
     if (patience == SKIP_LOCKED) {

@@ -1,6 +1,7 @@
 #include "sim/kit/siread.h"
 
 #include "sim/base/check.h"
+#include "sim/kit/cause.h"
 
 enum { PAGE_ROWS = 128 }; /* number of keys that a page mark covers */
 
@@ -266,24 +267,30 @@ static bool is_pivot(const struct serial *in, const struct serial *pivot) {
     return false;
 }
 
-static bool makes_dangerous(const struct serial *reader, const struct serial *writer) {
+/* Returns Tin if a new edge reader -> writer completes a dangerous structure, and otherwise NULL. */
+static const struct serial *dangerous_in(const struct serial *reader, const struct serial *writer) {
     if (is_pivot(reader, writer)) {
-        return true;
+        return reader;
     }
     const struct siread_edge *edge = writer->prepared != 0 ? reader->in_first : NULL;
     for (; edge != NULL; edge = edge->in_next) {
         const struct serial *in = edge->reader;
         if (!in->doomed && is_first(writer->prepared, writer->committed, in, reader)) {
-            return true;
+            return in;
         }
     }
-    return false;
+    return NULL;
 }
 
 /* SIREAD_BASIC keeps two flags instead of edges, and tests them at prepare. False: the edge would make an already
  * prepared transaction a pivot. */
-static bool add_flags(struct serial *reader, struct serial *writer) {
-    if ((writer->prepared != 0 && writer->had_out) || (reader->prepared != 0 && reader->had_in)) {
+static bool add_flags(struct cc *cc, struct serial *reader, struct serial *writer) {
+    if (writer->prepared != 0 && writer->had_out) {
+        CAUSE_REPORT(cc, .kind = CAUSE_PIVOT, .txn = reader->id, .other = reader->id, .pivot = writer->id);
+        return false;
+    }
+    if (reader->prepared != 0 && reader->had_in) {
+        CAUSE_REPORT(cc, .kind = CAUSE_PIVOT, .txn = writer->id, .pivot = reader->id, .out = writer->id);
         return false;
     }
     reader->had_out = writer->had_in = true;
@@ -320,14 +327,20 @@ static void unlink_edge(struct siread_table *table, struct siread_edge *edge) {
 /* Adds the edge reader -rw-> writer. `acting` is the one of the two whose access found it. False: `acting` must
  * abort. */
 static bool add_edge(struct siread_table *table, struct serial *reader, struct serial *writer,
-                     const struct serial *acting) {
+                     const struct serial *acting, const struct table *of, int64_t key, enum cause_scope scope) {
+    CAUSE_REPORT(table->cc, .kind = CAUSE_EDGE, .txn = reader->id, .other = writer->id, .table = of, .key = key,
+                 .scope = scope);
     if (table->rule == SIREAD_BASIC) {
-        return add_flags(reader, writer);
+        return add_flags(table->cc, reader, writer);
     }
     if (has_edge(reader, writer)) {
         return true;
     }
-    if (makes_dangerous(reader, writer)) {
+    const struct serial *in = dangerous_in(reader, writer);
+    if (in != NULL) {
+        CAUSE_REPORT(table->cc, .kind = CAUSE_PIVOT, .txn = (writer->prepared != 0 ? acting : writer)->id,
+                     .other = in->id, .pivot = (in == reader ? writer : reader)->id,
+                     .out = in == reader ? 0 : writer->id);
         if (acting == writer || writer->prepared != 0) {
             return false;
         }
@@ -369,7 +382,8 @@ bool siread_read(struct siread_table *table, struct serial *serial, struct row *
         return true;
     }
     struct serial *writer = superseder_of(row, seen);
-    if (writer != NULL && !writer->doomed && !add_edge(table, serial, writer, serial)) {
+    if (writer != NULL && !writer->doomed &&
+        !add_edge(table, serial, writer, serial, row->table, row->key, SCOPE_ROW)) {
         return false;
     }
     bool marked = row->mark != 0 && ((struct siread *)(uintptr_t)row->mark)->reads;
@@ -382,12 +396,12 @@ bool siread_read(struct siread_table *table, struct serial *serial, struct row *
     return true;
 }
 
-static bool has_written(const struct serial *serial, const struct table *of) {
+static const struct siread *find_write(const struct serial *serial, const struct table *of) {
     const struct siread *mark = serial->marks;
     while (mark != NULL && !(mark->writes && mark->table == of)) {
         mark = mark->own_next;
     }
-    return mark != NULL;
+    return mark;
 }
 
 bool siread_scan_table(struct siread_table *table, struct serial *serial, const struct table *of) {
@@ -397,15 +411,21 @@ bool siread_scan_table(struct siread_table *table, struct serial *serial, const 
     }
     for (struct serial *writer = table->first; writer != NULL; writer = writer->next) {
         bool is_unseen = writer != serial && writer->wrote && !writer->doomed && overlaps(writer, serial);
-        if (is_unseen && has_written(writer, of) && !add_edge(table, serial, writer, serial)) {
+        const struct siread *write = is_unseen ? find_write(writer, of) : NULL;
+        if (write != NULL && !add_edge(table, serial, writer, serial, of, write->key, SCOPE_TABLE)) {
             return false;
         }
     }
     return true;
 }
 
-static bool meets(struct siread_table *table, struct serial *reader, struct serial *writer) {
-    return reader == writer || reader->doomed || !overlaps(reader, writer) || add_edge(table, reader, writer, writer);
+static enum cause_scope scope_of(const struct siread_area *area) {
+    return area->page ? SCOPE_PAGE : area->last == INT64_MAX ? SCOPE_TABLE : SCOPE_RANGE;
+}
+
+static bool meets(struct siread_table *table, struct serial *reader, struct serial *writer, enum cause_scope scope) {
+    return reader == writer || reader->doomed || !overlaps(reader, writer) ||
+           add_edge(table, reader, writer, writer, NULL, 0, scope);
 }
 
 bool siread_write(struct siread_table *table, struct serial *serial, struct row *row, const struct version *base) {
@@ -418,12 +438,12 @@ bool siread_write(struct siread_table *table, struct serial *serial, struct row 
         return true; /* readers since the first write have added their edges themselves */
     }
     for (struct siread *mark = tail_of(row->record)->marks; mark != NULL; mark = mark->next) {
-        if (mark->reads && mark->stamp >= base->stamp && !meets(table, mark->owner, serial)) {
+        if (mark->reads && mark->stamp >= base->stamp && !meets(table, mark->owner, serial, SCOPE_ROW)) {
             return false;
         }
     }
     for (struct siread_area *area = table->areas[row->table->index]; area != NULL; area = area->next) {
-        if (area->first <= row->key && row->key <= area->last && !meets(table, area->owner, serial)) {
+        if (area->first <= row->key && row->key <= area->last && !meets(table, area->owner, serial, scope_of(area))) {
             return false;
         }
     }
@@ -511,7 +531,11 @@ static void update_watchers(struct siread_table *table, struct serial *serial) {
 }
 
 bool siread_prepare(struct siread_table *table, struct serial *serial) {
-    if (serial->doomed || (serial->had_in && serial->had_out)) {
+    if (serial->doomed) {
+        return false;
+    }
+    if (serial->had_in && serial->had_out) {
+        CAUSE_REPORT(table->cc, .kind = CAUSE_PIVOT, .txn = serial->id, .pivot = serial->id);
         return false;
     }
     for (const struct siread_edge *edge = serial->in_first; edge != NULL; edge = edge->in_next) {
@@ -521,6 +545,10 @@ bool siread_prepare(struct siread_table *table, struct serial *serial) {
         for (; to_pivot != NULL && !dangerous; to_pivot = to_pivot->in_next) {
             const struct serial *in = to_pivot->reader;
             dangerous = in == serial || (in->committed == 0 && !in->read_only && !in->doomed);
+            if (dangerous) {
+                CAUSE_REPORT(table->cc, .kind = CAUSE_PIVOT, .txn = (pivot->prepared != 0 ? serial : pivot)->id,
+                             .other = in->id, .pivot = pivot->id, .out = serial->id);
+            }
         }
         if (dangerous && pivot->prepared != 0) {
             return false;

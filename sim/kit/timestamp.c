@@ -41,8 +41,12 @@ static void stop_waiting(struct txn *txn) {
 }
 
 enum cc_status timestamp_wait(struct cc *cc, struct txn *txn, const struct version *version, enum patience patience) {
-    if (patience != BLOCK) {
-        return patience == NOWAIT ? txn_fail(txn, REASON_NOWAIT) : CC_SKIP;
+    if (patience == NOWAIT) {
+        txn_blame(cc, txn, version->writer, CAUSE_WROTE, NULL);
+        return txn_fail(txn, REASON_NOWAIT);
+    }
+    if (patience == SKIP_LOCKED) {
+        return CC_SKIP;
     }
     struct txn *writer = txn_find(cc, version->writer);
     CHECK(writer != NULL && writer->id < txn->id); /* invariant 1 */
@@ -160,7 +164,7 @@ enum cc_status timestamp_enter_gap(struct cc *cc, struct txn *txn, struct row *r
     }
     uint64_t scanned = timestamp_mark_of(bound)->gap;
     if (scanned > txn->id) {
-        return txn_refuse(txn, REASON_TS_LATE);
+        return timestamp_refuse(cc, txn, scanned, CAUSE_SCANNED, row);
     }
     struct timestamp_mark *mark = timestamp_mark_of(row->record);
     mark->gap = timestamp_max(mark->gap, scanned);

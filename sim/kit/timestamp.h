@@ -12,6 +12,7 @@
 #ifndef CCSIM_KIT_TIMESTAMP_H
 #define CCSIM_KIT_TIMESTAMP_H
 
+#include "sim/kit/cause.h"
 #include "sim/kit/instance.h"
 
 /* A row whose stamps can be cleared when all live transactions are younger than `id`. */
@@ -44,6 +45,13 @@ static inline struct timestamp_mark *timestamp_mark_of(struct record *record) {
     return (struct timestamp_mark *)record_tail(record);
 }
 static inline uint64_t timestamp_max(uint64_t a, uint64_t b) { return a > b ? a : b; }
+
+/* Aborts `txn`, because the attempt `younger` has already used the row. */
+static inline enum cc_status timestamp_refuse(const struct cc *cc, struct txn *txn, uint64_t younger,
+                                              enum cause_kind use, const struct row *row) {
+    txn_blame(cc, txn, younger, use, row);
+    return txn_refuse(txn, REASON_TS_LATE);
+}
 
 /* For cc_ops.begin. */
 enum cc_status timestamp_begin(struct cc *cc, struct txn *txn);

@@ -1,5 +1,7 @@
 #include "sim/kit/validation.h"
 
+#include "sim/kit/cause.h"
+
 struct version *validation_read(struct cc *cc, struct row *row) {
     struct version *newest = store_newest(cc->store, row->table, row->key, row->record);
     if (row->read_statement == 0) {
@@ -24,12 +26,20 @@ static bool row_is_current(const struct txn *txn, const struct row *row, bool by
 
 static bool has_versions(const struct record *record) { return record->newest != NULL; }
 
+static bool presence_differs(const struct row *row) {
+    return row->note != 0 && row->note != (row->record->newest->absent ? SEEN_ABSENT : SEEN_PRESENT);
+}
+
+void validation_blame(const struct cc *cc, const struct txn *txn, const struct row *row) {
+    CAUSE_REPORT(cc, .kind = presence_differs(row) ? CAUSE_PRESENCE : CAUSE_CHANGED, .txn = txn->id, .row = row);
+}
+
 static bool row_passes(const struct txn *txn, const struct row *row, bool by_version,
                        bool (*is_others)(const struct txn *, struct record *)) {
     if (row->read_statement != 0 && !row_is_current(txn, row, by_version)) {
         return false;
     }
-    if (row->note != 0 && row->note != (row->record->newest->absent ? SEEN_ABSENT : SEEN_PRESENT)) {
+    if (presence_differs(row)) {
         return false;
     }
     bool counts = row->read_statement != 0 || row->note != 0;
@@ -51,6 +61,8 @@ static bool scan_is_current(struct cc *cc, struct txn *txn, const struct scan *s
         if (newest != NULL && newest->stamp > since) {
             const struct row *row = txn_find_row(txn, scan->table, key);
             if (!by_version || row == NULL || row->read_statement != scan->statement || row->mark != newest->stamp) {
+                CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = scan->table, .key = key,
+                             .scope = SCOPE_RANGE);
                 return false;
             }
         }
@@ -68,6 +80,7 @@ bool validation_passes(struct cc *cc, struct txn *txn, bool by_version,
         const struct row *row = &txn->rows.items[i];
         txn->work.validated += row->read_statement != 0;
         if (!row_passes(txn, row, by_version, is_others)) {
+            validation_blame(cc, txn, row);
             return false;
         }
     }

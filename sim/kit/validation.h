@@ -30,4 +30,7 @@ static inline void validation_count(struct txn *txn, const struct record *record
 bool validation_passes(struct cc *cc, struct txn *txn, bool by_version,
                        bool (*is_others)(const struct txn *, struct record *));
 
+/* Reports that the row has failed its validation (cause.h). */
+void validation_blame(const struct cc *cc, const struct txn *txn, const struct row *row);
+
 #endif

@@ -13,6 +13,7 @@ struct row;
 struct version;
 struct footprint;
 struct statement;
+struct cause;
 
 /* The timers that belong to no transaction. */
 enum timer { TIMER_DEADLOCK, TIMER_VACUUM, TIMER_COUNT };
@@ -57,6 +58,8 @@ struct harness {
     /* Reports that the attempt's writes are linked and about to be committed. Versions that the attempt itself
      * overwrote may still be in the chains. The callback may be NULL. */
     void (*publishing)(void *world, struct txn *txn);
+    /* Reports the cause of a refusal (kit/cause.h). The callback is NULL in timed runs. */
+    void (*cause)(void *world, const struct cause *cause);
 };
 
 #endif
