@@ -245,6 +245,7 @@ static void note_wait(struct player *player, uint32_t number) {
     for (size_t i = 0; i < step->waits_for.count; i++) {
         vector_push(&last_event(player)->waits_for, step->waits_for.items[i]);
     }
+    player_states_note(player);
 }
 
 /* Records whether the transaction waits, was aborted or rolled back. Call it after the walker pauses. */

@@ -134,7 +134,7 @@ static void add_pivot(const struct player *player, const struct blame *blame, st
         add_pair(player, edges[i]->life, edges[i]->other, edges[i], out);
         text_add(out, "; ");
     }
-    text_add(out, "neither saw that change, so there may be no serial order; ");
+    text_add(out, "both readers miss these changes, so there may be no serial order; ");
     size_t commit = commit_of(player, edges[1]->other);
     if (commit < commit_of(player, blame->pivot) && commit <= commit_of(player, edges[0]->life)) {
         text_add(out, "%s committed first; ", NAME(edges[1]->other));

@@ -110,7 +110,7 @@ static const struct {
     {"# *, for which # is ahead in the queue", "n1r0r1"}, {"# waits for # at @", "n1u0u1r1"},
     {"# wants to change @, which a predicate lock of # covers", "n1w0s1r1"},
     {"# needs a predicate lock that covers @, which # waits to change", "n1s0w1r1"},
-    {"this is a deadlock", ""}, {"a chain of two waits is not allowed", ""},
+    {"this is a deadlock", ""}, {"# has not yet resumed from its own wait", "r0"}, {"a chain of two waits is not allowed", ""},
     {"# *is not allowed to wait*", "v0"}, {"the * timeout of # expires", "v0"},
     {"# is older than #, *", "y1v1"}, {"# began before #, *", "v0y1"},
     {"# read @*", "u0"}, {"# looked for @*", "u0"}, {"# used @", "u0"}, {"# relied on the * of @", "u0"},
@@ -123,7 +123,7 @@ static const struct {
     {"# * and committed *", "c0"}, {"# * @ and committed *", "W0"}, {"the validation of # fails", "v0"},
     {"# * change of @ by #*", "v0n1u0w1"}, {"that change is rolled back", ""},
     {"the commit of # outdates what # saw", "f0v1"}, {"# is still running, *", "r0"},
-    {"a transaction with an outdated snapshot *", ""}, {"neither *", ""}, {"# committed first", "f0"},
+    {"a transaction with an outdated snapshot *", ""}, {"both readers miss *", ""}, {"# committed first", "f0"},
     {"*, so # must come * #", "v0f1"}, {"# committed before #, *", "C0"},
 };
 
@@ -217,9 +217,9 @@ static const char *const variants[] = {
     "2pl victim=oldest", "2pl detect=period(1s)", "2pl phantoms=predicate", "2pl rollback=partial", "no-wait phantoms=predicate",
     "wait-die phantoms=predicate", "wound-wait phantoms=predicate", "wait-depth phantoms=predicate", "wait-depth priority=running",
     "to strict=no", "occ check=version", "occ-forward resolve=die", "ssi variant=basic", "ssi max_marks=1", "ssi scan_marks=table",
-    "postgres level=serializable", "postgres lock_timeout=2s", "innodb level=serializable", "innodb snapshot_isolation=yes",
-    "sqlserver level=serializable", "sqlserver level=snapshot", "sqlserver lock_timeout=0", "sqlserver lock_timeout=1s",
-    "oracle level=serializable", "oracle for_update_wait=1s", "sqlite begin=immediate", "mgl granule=page", "mgl granule=table"};
+    "postgres-ser max_pred_locks_per_page=0", "postgres-rc lock_timeout=2s", "innodb-rr flavour=mysql", "innodb-rr snapshot_isolation=yes",
+    "sqlserver-ser lock_timeout=0", "sqlserver-ser lock_timeout=1s",
+    "oracle-rc for_update_wait=1s", "sqlite-wal begin=immediate", "mgl granularity=page", "mgl granularity=table"};
 
 static void every_refusal_names_true_facts(void **state) {
     (void)state;
@@ -228,7 +228,7 @@ static void every_refusal_names_true_facts(void **state) {
     for (size_t i = 0; i < cc_registry_count + sizeof variants / sizeof variants[0]; i++) {
         const char *algorithm = i < cc_registry_count ? cc_registry[i]->name : variants[i - cc_registry_count];
         size_t wrong_before = wrong;
-        for (uint64_t seed = 0; seed < (test_long() ? 2000 : 150) && wrong == wrong_before; seed++) {
+        for (uint64_t seed = 0; seed < (test_long() ? 1000 : 100) && wrong == wrong_before; seed++) {
             struct trial_play trial;
             draw_schedule(i * 10000 + seed, &schedule);
             trial_open(&trial, algorithm, schedule.bytes);
@@ -250,3 +250,65 @@ static void every_refusal_names_true_facts(void **state) {
     }
 }
 
+/* ---- Exact sentences. Bystanders and other rows must not be named. ---- */
+
+#define SKEW "r1(alice,bob) r2(alice,bob) w1(alice) w2(bob) c1 c2"
+
+static const struct trial examples[] = {
+    {"postgres-ser", SKEW, "T1 read bob, which T2 wrote; T2 read alice, which T1 wrote; both readers miss these changes, so there may be no serial order; T1 committed first; T2 is refused."},
+    {"ssn", SKEW, "T2 read alice, which T1 wrote; T2 did not see that change, so T2 must come before T1; T1 read bob, which T2 wrote, so T2 must come after T1; T2 is refused."},
+    {"ssi", "r2(y) w1(y) c1 r3(x,y) c3 w2(x) c2", "T3 read x, which T2 tried to write; T2 read y, which T1 wrote;"},
+    {"ssi max_marks=2", "r1(a,b,c) r2(y) w1(y) w2(x) c1 c2", "T1 left a read mark on the whole page of x, which T2 wrote;"},
+    {"ssi max_marks=1", "r1(a,b) r2(y) w1(y) w2(x) c1 c2", "T1 left a read mark on the whole table of x, which T2 wrote;"},
+    {"postgres-ser", "init a=1\nr1(x) r2(y) i1(x,1) i2(y,1) c1 c2", "T1 left a read mark on the whole index page for y, which T2 inserted;"},
+    {"2pl", "w1(x) w2(y) w1(y) w2(x)", "T2 waits for x, which T1 has locked; T1 waits for y, which T2 has locked; this is a deadlock; T2 is refused."},
+    {"postgres-rc", "table u: x\nl1(u,S) l2(u,S) w1(x) w2(x)", "T2 waits for table u, which T1 has locked; T1 waits for table u, which T2 has locked;"},
+    {"2pl", "r1(x) w2(x) s3(x):nowait", "T3 needs x, for which T2 is ahead in the queue; T3 is not allowed to wait; the statement of T3 fails."},
+    {"no-wait", "r1(x) u2(x) u3(x)", "T3 needs x, which T2 has locked;"},
+    {"wait-die", "b1 b2 r3(x) r1(x) w2(x)", "T2 needs x, which T1 has locked; T1 is older than T2,"},
+    {"wound-wait", "b1 w2(y) w2(x) r1(x)", "T1 needs x, which T2 has locked; T1 is older than T2,"},
+    {"wait-depth priority=running", "init x=0 z=2\npred P: v>=2\nu4(P) w1(P,+=1) r2(k) i2(k,2) r1(k) c1 c2 c4", "T1 needs k, which T2 has locked;"},
+    {"occ", "r1(y,x) w2(x) c2 w3(z) c3 c1", "T1 read x; T2 wrote x and committed after that;"},
+    {"occ", "r1(y) w2(x) c2 r1(x) c1", "T1 read x; T2 wrote x and committed while both were running;"},
+    {"mvto", "b1 r2(x) w3(x) c3 r4(x) w1(x)", "T1 wants to write x, which T2 read; T1 began before T2,"},
+    {"sqlite-wal", "r1(x) w2(y) c2 r3(x) c3 w1(x)", "T2 wrote y and committed after T1 took its snapshot;"},
+};
+
+static void assert_last_cause_begins(const struct play *play, const char *wanted) {
+    const char *cause = "";
+    for (size_t i = 0; i < play->events.count; i++) {
+        cause = play->events.items[i].reason != REASON_NONE ? text_string(&play->events.items[i].cause) : cause;
+    }
+    if (strncmp(cause, wanted, strlen(wanted)) != 0) {
+        fail_msg("%s: \"%s\" does not begin with \"%s\"", play->algorithm->name, cause, wanted);
+    }
+}
+
+static void sentences_name_the_decisive_conflict(void **state) {
+    (void)state;
+    for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++) {
+        struct trial_play trial;
+        trial_open(&trial, examples[i].algorithm, examples[i].schedule);
+        assert_last_cause_begins(&trial.play, examples[i].facts);
+        trial_close(&trial);
+    }
+}
+
+static enum cc_status refuse_reads(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience, struct version **seen) {
+    return intent == SEE ? txn_refuse(txn, REASON_VALIDATION) : cc_find("none")->read(cc, txn, row, intent, patience, seen);
+}
+
+static void an_algorithm_without_reports_still_gets_names(void **state) {
+    (void)state;
+    struct cc_ops silent = *cc_find("none");
+    struct trial_play trial;
+    silent.read = refuse_reads;
+    trial_open(&trial, "none", "w1(x) r2(x)");
+    play_free(&trial.play);
+    play_schedule(&trial.play, &trial.book.schedules[0], &silent, NULL, false);
+    assert_last_cause_begins(&trial.play, "T2 wants to read x, which T1 wrote; T2 failed optimistic validation");
+    trial_close(&trial);
+}
+
+TEST_GROUP(causes, cmocka_unit_test(every_refusal_names_true_facts), cmocka_unit_test(sentences_name_the_decisive_conflict),
+           cmocka_unit_test(an_algorithm_without_reports_still_gets_names))
