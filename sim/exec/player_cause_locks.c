@@ -251,8 +251,11 @@ static bool add_chain(struct player *player, const struct txn *first, const stru
         const struct txn *last = is_queued(middle) ? find_blocker(player, middle, victim, age) : NULL;
         if (last != NULL || (is_queued(middle) && age != 0)) {
             add_wait(player, first, middle, "needs", out);
-            if (last != NULL) { add_wait(player, middle, last, "needs", out); } else {
-text_add(out, "%s has not yet resumed from its own wait; ", name_of(player, middle).text); }
+            if (last != NULL) {
+                add_wait(player, middle, last, "needs", out);
+            } else {
+                text_add(out, "%s has not yet resumed from its own wait; ", name_of(player, middle).text);
+            }
             text_add(out, "a chain of two waits is not allowed; ");
             found = true;
         }

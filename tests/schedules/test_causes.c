@@ -18,7 +18,8 @@ struct claim {
 enum { WRITES = 1 << SCHEDULE_WRITE | 1 << SCHEDULE_INSERT | 1 << SCHEDULE_DELETE, ANY = 0xffff };
 
 static bool covers(const struct schedule *schedule, const struct schedule_step *step, uint32_t row) {
-    bool found = step->predicate != SCHEDULE_NONE && schedule_in_range(&schedule->predicates[step->predicate], &schedule->rows[row]);
+    bool found = step->predicate != SCHEDULE_NONE &&
+                 schedule_in_range(&schedule->predicates[step->predicate], &schedule->rows[row]);
     for (size_t i = 0; i < step->row_count; i++) {
         found |= schedule->row_list[step->first_row + i] == row;
     }
@@ -47,7 +48,8 @@ static size_t completed(const struct claim *claim, uint32_t txn, unsigned kinds)
         for (size_t k = 0; k < event->rows.count; k++) {
             fits |= event->rows.items[k].row == claim->row;
         }
-        if (is_end && fits && event->txn == txn && event->outcome == PLAY_OK && (kinds >> claim->play->schedule->steps[event->step].kind & 1) != 0) {
+        if (is_end && fits && event->txn == txn && event->outcome == PLAY_OK &&
+            (kinds >> claim->play->schedule->steps[event->step].kind & 1) != 0) {
             return i;
         }
     }
@@ -105,26 +107,54 @@ static bool holds(const struct claim *claim, char fact, uint32_t txn) {
 static const struct {
     const char *pattern, *facts;
 } clauses[] = {
-    {"# is refused.", "v0"}, {"the statement of # fails.", "v0"},
-    {"# *, which # has locked", "n1r0r1"}, {"# * @, which # has locked", "l1"},
-    {"# *, for which # is ahead in the queue", "n1r0r1"}, {"# waits for # at @", "n1u0u1r1"},
+    {"# is refused.", "v0"},
+    {"the statement of # fails.", "v0"},
+    {"# *, which # has locked", "n1r0r1"},
+    {"# * @, which # has locked", "l1"},
+    {"# *, for which # is ahead in the queue", "n1r0r1"},
+    {"# waits for # at @", "n1u0u1r1"},
     {"# wants to change @, which a predicate lock of # covers", "n1w0s1r1"},
     {"# needs a predicate lock that covers @, which # waits to change", "n1s0w1r1"},
-    {"this is a deadlock", ""}, {"# has not yet resumed from its own wait", "r0"}, {"a chain of two waits is not allowed", ""},
-    {"# *is not allowed to wait*", "v0"}, {"the * timeout of # expires", "v0"},
-    {"# is older than #, *", "y1v1"}, {"# began before #, *", "v0y1"},
-    {"# read @*", "u0"}, {"# looked for @*", "u0"}, {"# used @", "u0"}, {"# relied on the * of @", "u0"},
-    {"# scanned a range that includes @*", "s0"}, {"# scans rows and reaches @*", "s0v0"},
-    {"# wants to read @*", "u0v0"}, {"# wants to lock @*", "u0v0"}, {"# wants to write @*", "w0v0"},
-    {"# wants to insert @*", "i0v0"}, {"# wants to delete @*", "d0v0"}, {"# * into a gap that # scanned", "n1s1"},
-    {"# * @, which # read", "n1u1"}, {"# * @, which # looked for", "n1u1"}, {"# * @, which # wrote*", "n1w1"},
-    {"# * @, which # tried to write*", "n1w1"}, {"# * @, which # inserted*", "n1i1W1"}, {"# * @, which # deleted*", "n1d1W1"},
-    {"# wrote @*", "w0"}, {"# inserted @*", "i0W0"}, {"# deleted @*", "d0W0"},
-    {"# * and committed *", "c0"}, {"# * @ and committed *", "W0"}, {"the validation of # fails", "v0"},
-    {"# * change of @ by #*", "v0n1u0w1"}, {"that change is rolled back", ""},
-    {"the commit of # outdates what # saw", "f0v1"}, {"# is still running, *", "r0"},
-    {"a transaction with an outdated snapshot *", ""}, {"both readers miss *", ""}, {"# committed first", "f0"},
-    {"*, so # must come * #", "v0f1"}, {"# committed before #, *", "C0"},
+    {"this is a deadlock", ""},
+    {"# has not yet resumed from its own wait", "r0"},
+    {"a chain of two waits is not allowed", ""},
+    {"# *is not allowed to wait*", "v0"},
+    {"the * timeout of # expires", "v0"},
+    {"# is older than #, *", "y1v1"},
+    {"# began before #, *", "v0y1"},
+    {"# read @*", "u0"},
+    {"# looked for @*", "u0"},
+    {"# used @", "u0"},
+    {"# relied on the * of @", "u0"},
+    {"# scanned a range that includes @*", "s0"},
+    {"# scans rows and reaches @*", "s0v0"},
+    {"# wants to read @*", "u0v0"},
+    {"# wants to lock @*", "u0v0"},
+    {"# wants to write @*", "w0v0"},
+    {"# wants to insert @*", "i0v0"},
+    {"# wants to delete @*", "d0v0"},
+    {"# * into a gap that # scanned", "n1s1"},
+    {"# * @, which # read", "n1u1"},
+    {"# * @, which # looked for", "n1u1"},
+    {"# * @, which # wrote*", "n1w1"},
+    {"# * @, which # tried to write*", "n1w1"},
+    {"# * @, which # inserted*", "n1i1W1"},
+    {"# * @, which # deleted*", "n1d1W1"},
+    {"# wrote @*", "w0"},
+    {"# inserted @*", "i0W0"},
+    {"# deleted @*", "d0W0"},
+    {"# * and committed *", "c0"},
+    {"# * @ and committed *", "W0"},
+    {"the validation of # fails", "v0"},
+    {"# * change of @ by #*", "v0n1u0w1"},
+    {"that change is rolled back", ""},
+    {"the commit of # outdates what # saw", "f0v1"},
+    {"# is still running, *", "r0"},
+    {"a transaction with an outdated snapshot *", ""},
+    {"both readers miss *", ""},
+    {"# committed first", "f0"},
+    {"*, so # must come * #", "v0f1"},
+    {"# committed before #, *", "C0"},
 };
 
 static uint32_t txn_named(const struct schedule *schedule, char digit) {
@@ -135,7 +165,8 @@ static uint32_t txn_named(const struct schedule *schedule, char digit) {
     return txn;
 }
 
-static bool match(const char *pattern, const char *text, struct claim *claim, size_t named) { // NOLINT(misc-no-recursion)
+static bool match(const char *pattern, const char *text, struct claim *claim,
+                  size_t named) { // NOLINT(misc-no-recursion)
     const struct schedule *schedule = claim->play->schedule;
     if (*text == ';' || *text == '\0') {
         return *pattern == '\0' || strcmp(pattern, "*") == 0;
@@ -183,13 +214,17 @@ static bool is_explained(const struct play *play, size_t at) {
 /* ---- Random schedules ---- */
 
 static void add_step(struct stream *stream, uint64_t txn, size_t form_count, struct text *out) {
-    static const char *const forms[] = {"r#(?)", "w#(?)", "r#(?,k)", "w#(?,+=1)", "q#(*)", "i#(!,2)", "d#(!)", "r#(!)", "w#(!,3)",
-        "u#(?)", "s#(?)", "u#(!):nowait", "s#(*):nowait", "w#(*,+=1)", "d#(*)", "q#(*):1", "u#(*):skip",
-        "w#(?,@?+1)", "p#(s) w#(?)", "p#(s) w#(?) f#(s)"};
+    static const char *const forms[] = {"r#(?)",   "w#(?)",        "r#(?,k)",      "w#(?,+=1)",   "q#(*)",
+                                        "i#(!,2)", "d#(!)",        "r#(!)",        "w#(!,3)",     "u#(?)",
+                                        "s#(?)",   "u#(!):nowait", "s#(*):nowait", "w#(*,+=1)",   "d#(*)",
+                                        "q#(*):1", "u#(*):skip",   "w#(?,@?+1)",   "p#(s) w#(?)", "p#(s) w#(?) f#(s)"};
     size_t most = sizeof forms / sizeof forms[0];
     for (const char *form = forms[stream_below(stream, form_count < most ? form_count : most)]; *form != '\0'; form++) {
         const char *choices = *form == '?' ? "xyz" : *form == '!' ? "xzjk" : *form == '*' ? "PQ" : NULL;
-        text_add(out, "%c", choices != NULL ? choices[stream_below(stream, strlen(choices))] : *form == '#' ? '1' + (int)txn : *form);
+        text_add(out, "%c",
+                 choices != NULL ? choices[stream_below(stream, strlen(choices))]
+                 : *form == '#'  ? '1' + (int)txn
+                                 : *form);
     }
 }
 
@@ -213,13 +248,31 @@ static void draw_schedule(uint64_t seed, struct text *out) {
     }
 }
 
-static const char *const variants[] = {
-    "2pl victim=oldest", "2pl detect=period(1s)", "2pl phantoms=predicate", "2pl rollback=partial", "no-wait phantoms=predicate",
-    "wait-die phantoms=predicate", "wound-wait phantoms=predicate", "wait-depth phantoms=predicate", "wait-depth priority=running",
-    "to strict=no", "occ check=version", "occ-forward resolve=die", "ssi variant=basic", "ssi max_marks=1", "ssi scan_marks=table",
-    "postgres-ser max_pred_locks_per_page=0", "postgres-rc lock_timeout=2s", "innodb-rr flavour=mysql", "innodb-rr snapshot_isolation=yes",
-    "sqlserver-ser lock_timeout=0", "sqlserver-ser lock_timeout=1s",
-    "oracle-rc for_update_wait=1s", "sqlite-wal begin=immediate", "mgl granularity=page", "mgl granularity=table"};
+static const char *const variants[] = {"2pl victim=oldest",
+                                       "2pl detect=period(1s)",
+                                       "2pl phantoms=predicate",
+                                       "2pl rollback=partial",
+                                       "no-wait phantoms=predicate",
+                                       "wait-die phantoms=predicate",
+                                       "wound-wait phantoms=predicate",
+                                       "wait-depth phantoms=predicate",
+                                       "wait-depth priority=running",
+                                       "to strict=no",
+                                       "occ check=version",
+                                       "occ-forward resolve=die",
+                                       "ssi variant=basic",
+                                       "ssi max_marks=1",
+                                       "ssi scan_marks=table",
+                                       "postgres-ser max_pred_locks_per_page=0",
+                                       "postgres-rc lock_timeout=2s",
+                                       "innodb-rr flavour=mysql",
+                                       "innodb-rr snapshot_isolation=yes",
+                                       "sqlserver-ser lock_timeout=0",
+                                       "sqlserver-ser lock_timeout=1s",
+                                       "oracle-rc for_update_wait=1s",
+                                       "sqlite-wal begin=immediate",
+                                       "mgl granularity=page",
+                                       "mgl granularity=table"};
 
 static void every_refusal_names_true_facts(void **state) {
     (void)state;
@@ -236,7 +289,8 @@ static void every_refusal_names_true_facts(void **state) {
                 const struct play_event *event = &trial.play.events.items[at];
                 reasons[event->reason]++;
                 if (event->reason != REASON_NONE && !is_explained(&trial.play, at)) {
-                    print_error("%s: %s\n  %s\n", algorithm, strrchr(schedule.bytes, '\n') + 1, text_string(&event->cause));
+                    print_error("%s: %s\n  %s\n", algorithm, strrchr(schedule.bytes, '\n') + 1,
+                                text_string(&event->cause));
                     wrong++;
                 }
             }
@@ -255,19 +309,28 @@ static void every_refusal_names_true_facts(void **state) {
 #define SKEW "r1(alice,bob) r2(alice,bob) w1(alice) w2(bob) c1 c2"
 
 static const struct trial examples[] = {
-    {"postgres-ser", SKEW, "T1 read bob, which T2 wrote; T2 read alice, which T1 wrote; both readers miss these changes, so there may be no serial order; T1 committed first; T2 is refused."},
-    {"ssn", SKEW, "T2 read alice, which T1 wrote; T2 did not see that change, so T2 must come before T1; T1 read bob, which T2 wrote, so T2 must come after T1; T2 is refused."},
+    {"postgres-ser", SKEW,
+     "T1 read bob, which T2 wrote; T2 read alice, which T1 wrote; both readers miss these changes, so there may be no serial order; T1 committed first; T2 is refused."},
+    {"ssn", SKEW,
+     "T2 read alice, which T1 wrote; T2 did not see that change, so T2 must come before T1; T1 read bob, which T2 wrote, so T2 must come after T1; T2 is refused."},
     {"ssi", "r2(y) w1(y) c1 r3(x,y) c3 w2(x) c2", "T3 read x, which T2 tried to write; T2 read y, which T1 wrote;"},
-    {"ssi max_marks=2", "r1(a,b,c) r2(y) w1(y) w2(x) c1 c2", "T1 left a read mark on the whole page of x, which T2 wrote;"},
-    {"ssi max_marks=1", "r1(a,b) r2(y) w1(y) w2(x) c1 c2", "T1 left a read mark on the whole table of x, which T2 wrote;"},
-    {"postgres-ser", "init a=1\nr1(x) r2(y) i1(x,1) i2(y,1) c1 c2", "T1 left a read mark on the whole index page for y, which T2 inserted;"},
-    {"2pl", "w1(x) w2(y) w1(y) w2(x)", "T2 waits for x, which T1 has locked; T1 waits for y, which T2 has locked; this is a deadlock; T2 is refused."},
-    {"postgres-rc", "table u: x\nl1(u,S) l2(u,S) w1(x) w2(x)", "T2 waits for table u, which T1 has locked; T1 waits for table u, which T2 has locked;"},
-    {"2pl", "r1(x) w2(x) s3(x):nowait", "T3 needs x, for which T2 is ahead in the queue; T3 is not allowed to wait; the statement of T3 fails."},
+    {"ssi max_marks=2", "r1(a,b,c) r2(y) w1(y) w2(x) c1 c2",
+     "T1 left a read mark on the whole page of x, which T2 wrote;"},
+    {"ssi max_marks=1", "r1(a,b) r2(y) w1(y) w2(x) c1 c2",
+     "T1 left a read mark on the whole table of x, which T2 wrote;"},
+    {"postgres-ser", "init a=1\nr1(x) r2(y) i1(x,1) i2(y,1) c1 c2",
+     "T1 left a read mark on the whole index page for y, which T2 inserted;"},
+    {"2pl", "w1(x) w2(y) w1(y) w2(x)",
+     "T2 waits for x, which T1 has locked; T1 waits for y, which T2 has locked; this is a deadlock; T2 is refused."},
+    {"postgres-rc", "table u: x\nl1(u,S) l2(u,S) w1(x) w2(x)",
+     "T2 waits for table u, which T1 has locked; T1 waits for table u, which T2 has locked;"},
+    {"2pl", "r1(x) w2(x) s3(x):nowait",
+     "T3 needs x, for which T2 is ahead in the queue; T3 is not allowed to wait; the statement of T3 fails."},
     {"no-wait", "r1(x) u2(x) u3(x)", "T3 needs x, which T2 has locked;"},
     {"wait-die", "b1 b2 r3(x) r1(x) w2(x)", "T2 needs x, which T1 has locked; T1 is older than T2,"},
     {"wound-wait", "b1 w2(y) w2(x) r1(x)", "T1 needs x, which T2 has locked; T1 is older than T2,"},
-    {"wait-depth priority=running", "init x=0 z=2\npred P: v>=2\nu4(P) w1(P,+=1) r2(k) i2(k,2) r1(k) c1 c2 c4", "T1 needs k, which T2 has locked;"},
+    {"wait-depth priority=running", "init x=0 z=2\npred P: v>=2\nu4(P) w1(P,+=1) r2(k) i2(k,2) r1(k) c1 c2 c4",
+     "T1 needs k, which T2 has locked;"},
     {"occ", "r1(y,x) w2(x) c2 w3(z) c3 c1", "T1 read x; T2 wrote x and committed after that;"},
     {"occ", "r1(y) w2(x) c2 r1(x) c1", "T1 read x; T2 wrote x and committed while both were running;"},
     {"mvto", "b1 r2(x) w3(x) c3 r4(x) w1(x)", "T1 wants to write x, which T2 read; T1 began before T2,"},
@@ -294,8 +357,10 @@ static void sentences_name_the_decisive_conflict(void **state) {
     }
 }
 
-static enum cc_status refuse_reads(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience, struct version **seen) {
-    return intent == SEE ? txn_refuse(txn, REASON_VALIDATION) : cc_find("none")->read(cc, txn, row, intent, patience, seen);
+static enum cc_status refuse_reads(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
+                                   enum patience patience, struct version **seen) {
+    return intent == SEE ? txn_refuse(txn, REASON_VALIDATION)
+                         : cc_find("none")->read(cc, txn, row, intent, patience, seen);
 }
 
 static void an_algorithm_without_reports_still_gets_names(void **state) {
@@ -310,5 +375,6 @@ static void an_algorithm_without_reports_still_gets_names(void **state) {
     trial_close(&trial);
 }
 
-TEST_GROUP(causes, cmocka_unit_test(every_refusal_names_true_facts), cmocka_unit_test(sentences_name_the_decisive_conflict),
+TEST_GROUP(causes, cmocka_unit_test(every_refusal_names_true_facts),
+           cmocka_unit_test(sentences_name_the_decisive_conflict),
            cmocka_unit_test(an_algorithm_without_reports_still_gets_names))
