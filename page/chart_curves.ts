@@ -76,12 +76,12 @@ function marker(x: number, y: number, index: number, palette: Palette, ...childr
   );
 }
 
-function cross(x: number, y: number, palette: Palette): Shape {
+function cross(x: number, y: number, colour: string): Shape {
   return shape("path", {
     class: "starved",
-    d: `M${round(x - 9)} ${round(y - 9)}l18 18m0-18l-18 18`,
-    stroke: palette.ink,
-    "stroke-width": 2,
+    d: `M${round(x - 10)} ${round(y - 10)}l20 20m0-20l-20 20`,
+    stroke: colour,
+    "stroke-width": 2.5,
     "pointer-events": "none",
   });
 }
@@ -91,7 +91,7 @@ export const positionWords = (axis: Axis, value: number) => axis.names?.[value] 
 export function sampleWords({ y, halfWidth, starvation }: Sample): string {
   const mean = Number.isFinite(y) ? formatNumber(y) : "no value";
   const interval = Number.isFinite(halfWidth) ? ` ± ${formatNumber(Number(halfWidth.toPrecision(2)))}` : "";
-  return mean + interval + (starvation ? ` (${starvation})` : "");
+  return mean + interval + (starvation ? " (starved)" : "");
 }
 
 function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, palette: Palette): Shape {
@@ -109,7 +109,7 @@ function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, pale
       shapes.push(
         shape("path", {
           class: "interval",
-          d: `M${x} ${low}V${high}m-5 0h10M${x} ${low}m-5 0h10`,
+          d: `M${x} ${low}V${high}m-8 0h16M${x} ${low}m-8 0h16`,
           stroke: colourOf(palette, index),
           "stroke-width": 1.5,
         }),
@@ -117,7 +117,7 @@ function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, pale
     }
     const tip = shape("title", {}, `${curve.name} at ${positionWords(plot.x, sample.x)}: ${sampleWords(sample)}`);
     shapes.push(marker(x, y, index, palette, tip));
-    if (sample.starvation) shapes.push(cross(x, y, palette));
+    if (sample.starvation) shapes.push(cross(x, y, colourOf(palette, index)));
   }
   return shape("g", { class: "curve" }, line(path, index, palette), ...shapes);
 }

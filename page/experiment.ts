@@ -151,6 +151,7 @@ class ExperimentView {
     const problems = experiment.problems();
     this.showProblems(problems);
     if (experiment.summaries().length === 0) {
+      this.mistakes.append(el("p", { class: "problem" }, problems[0]));
       this.enter("refused", "The experiment has no results.");
       return;
     }
@@ -166,6 +167,9 @@ class ExperimentView {
     this.state = this.element.dataset.state = state;
     if (this.status.textContent !== sentence) this.status.textContent = sentence;
     this.toggle.textContent = state === "running" ? "Stop" : "Run again";
+    // The legend and the caption start empty. A shrinking figure would move the slider under the user's finger.
+    const { figure } = this.chart;
+    figure.style.minHeight = state === "running" ? `${figure.offsetHeight}px` : "";
     this.progress.hidden = state !== "running";
     this.draw();
   }
@@ -210,7 +214,7 @@ class ExperimentView {
     }, pause);
   }
 
-  /** The previous chart stays, faded, until the first result arrives. This keeps the sliders in place. */
+  /** The previous chart stays, faded, until the first result arrives. */
   private draw(): void {
     clearTimeout(this.drawTimer);
     this.drawTimer = 0;

@@ -68,11 +68,11 @@ const POOL = slider("Connection pool", "system.mpl", "unlimited", `${COUNTS} unl
 const SKEW = slider("Skew", "workload.theta", "0", "0 0.2 0.4 0.6 0.7 0.8 0.9 1 1.1 1.2 1.5");
 
 export const PRICE_SLIDERS = [
-  slider("CPU time per row", "cost.cpu_access", "exp(1ms)", "100us 200us 500us 1ms 2ms 5ms 10ms"),
-  slider("CPU time per lock", "cost.cpu_lock", "0", PRICES),
-  slider("CPU time per abort", "cost.cpu_abort", "0", PRICES),
+  slider("CPU per row", "cost.cpu_access", "exp(1ms)", "100us 200us 500us 1ms 2ms 5ms 10ms"),
+  slider("CPU per lock", "cost.cpu_lock", "0", PRICES),
+  slider("CPU per abort", "cost.cpu_abort", "0", PRICES),
   slider("Log force", "cost.log_force", "0", PRICES),
-  slider("Network round trip", "cost.round_trip", "0", PRICES),
+  slider("Round trip", "cost.round_trip", "0", PRICES),
 ];
 
 interface Workload {

@@ -57,7 +57,7 @@ test("a typed value becomes a stop between its neighbours", () => {
 });
 
 test("a slider keeps an exponential distribution", () => {
-  assert.equal(track(FIRST_CONFIG, "CPU time per row").right?.value, "exp(2ms)");
+  assert.equal(track(FIRST_CONFIG, "CPU per row").right?.value, "exp(2ms)");
 });
 
 test("a slider moves the end of a swept range, and leaves a swept list alone", () => {
