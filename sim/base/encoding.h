@@ -13,4 +13,14 @@ size_t encoding_mark_length(const char *bytes, size_t length);
  * NULL. The first line is enough. The caller puts "FILE:1: " before the message. */
 const char *encoding_problem(const char *bytes, size_t length);
 
+/* Returns the length of the non-ASCII letter at the start of `bytes`, or 0. Every character of a script counts as a
+ * letter, including its marks and digits. General punctuation, arrows and mathematical signs do not. */
+size_t encoding_letter_length(const char *bytes, size_t length);
+
+/* Returns the length of the longest prefix that has at most `limit` bytes and splits no character. */
+size_t encoding_prefix_length(const char *bytes, size_t length, size_t limit);
+
+/* Returns the number of terminal columns. East Asian characters take two, and combining accents take none. */
+size_t encoding_width(const char *bytes, size_t length);
+
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/base/encoding.h"
 #include "sim/base/text.h"
 
 enum { DECLARED_MAX = 1000 };
@@ -15,11 +16,9 @@ void schedule_skip_blanks(struct schedule_parser *parser) {
 
 size_t schedule_name_length(const struct schedule_parser *parser) {
     const char *at = parser->at;
-    if (at == parser->end || !schedule_letter(*at)) {
-        return 0;
-    }
-    while (at < parser->end && (schedule_letter(*at) || schedule_digit(*at) || *at == '_')) {
-        at++;
+    for (size_t length = 1; at < parser->end && length > 0; at += length) {
+        bool ascii = schedule_letter(*at) || (at > parser->at && (schedule_digit(*at) || *at == '_'));
+        length = ascii ? 1 : encoding_letter_length(at, (size_t)(parser->end - at));
     }
     return (size_t)(at - parser->at);
 }
@@ -57,7 +56,7 @@ static bool read_setting(struct schedule_parser *parser, const char *what, struc
         return schedule_fail(parser, start, "expected a row and its %s, such as x=10", what);
     }
     if (length > SCHEDULE_NAME_MAX) {
-        return schedule_fail(parser, start, "names have at most %d letters", SCHEDULE_NAME_MAX);
+        return schedule_fail(parser, start, "names have at most %d bytes", SCHEDULE_NAME_MAX);
     }
     uint32_t number = names_add(&parser->setting_names, start, length);
     *setting = (struct schedule_setting){
@@ -263,7 +262,7 @@ void schedule_predicate_line(struct schedule_parser *parser) {
         return;
     }
     if (length > SCHEDULE_NAME_MAX) {
-        schedule_note(parser, start, "names have at most %d letters", SCHEDULE_NAME_MAX);
+        schedule_note(parser, start, "names have at most %d bytes", SCHEDULE_NAME_MAX);
         return;
     }
     uint32_t number = names_add(&parser->setting_names, start, length);

@@ -30,7 +30,7 @@ static bool take_table(struct schedule_parser *parser, uint8_t *table) {
         return schedule_fail(parser, colon, "expected the table's name and `:', as in `table u: k P'");
     }
     if (length > SCHEDULE_NAME_MAX) {
-        return schedule_fail(parser, name, "names have at most %d letters", SCHEDULE_NAME_MAX);
+        return schedule_fail(parser, name, "names have at most %d bytes", SCHEDULE_NAME_MAX);
     }
     *table = find_table(parser, name, length);
     if (*table == 0) {

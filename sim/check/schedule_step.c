@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
 #include "sim/base/text.h"
 
 /* The parts that a kind of step accepts in its brackets. */
@@ -66,7 +67,7 @@ static bool take_name(struct schedule_parser *parser, const char *what, struct n
         return schedule_fail(parser, parser->at, "expected %s", what);
     }
     if (length > SCHEDULE_NAME_MAX) {
-        return schedule_fail(parser, parser->at, "names have at most %d letters", SCHEDULE_NAME_MAX);
+        return schedule_fail(parser, parser->at, "names have at most %d bytes", SCHEDULE_NAME_MAX);
     }
     *number = names_add(names, parser->at, length);
     parser->at += length;
@@ -124,7 +125,7 @@ static bool take_value(struct reading *reading, struct schedule_value *value) {
     }
     size_t length = schedule_name_length(parser);
     if (length > 0) {
-        int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
+        int shown = (int)encoding_prefix_length(parser->at, length, SCHEDULE_NAME_MAX);
         return schedule_fail(
             parser, parser->at,
             "expected a value, but %.*s is a name. Write $%.*s for the value last read, or @%.*s for the current value",
@@ -224,7 +225,7 @@ static bool take_object(struct reading *reading) {
     if (length == 0) {
         return schedule_fail(parser, parser->at, "expected a predicate, in upper case");
     }
-    int shown = length < SCHEDULE_NAME_MAX ? (int)length : SCHEDULE_NAME_MAX;
+    int shown = (int)encoding_prefix_length(parser->at, length, SCHEDULE_NAME_MAX);
     return schedule_fail(parser, parser->at, "%.*s is a row, and q needs a predicate; did you mean r%s(%.*s)?", shown,
                          parser->at, parser->txns.items[reading->step->txn], shown, parser->at);
 }

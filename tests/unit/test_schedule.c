@@ -370,7 +370,7 @@ static void what_is_too_much_is_said(void **state) {
     parse(&book, text_string(&text));
     assert_int_equal(book.mistake_count, 2);
     assert_string_equal(book.mistakes[0].sentence, "a step has at most 100 rows");
-    assert_string_equal(book.mistakes[1].sentence, "names have at most 64 letters");
+    assert_string_equal(book.mistakes[1].sentence, "names have at most 64 bytes");
     schedule_book_free(&book);
     text_clear(&text);
     for (int i = 0; i < SCHEDULE_STEPS_MAX + 2; i++) {
