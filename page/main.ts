@@ -153,6 +153,7 @@ async function start(): Promise<void> {
   document.body.prepend(el("header", {}, el("b", {}, "ccsim"), el("nav", {}, ...links), themeButton()), main);
   try {
     const content = JSON.parse(document.getElementById("content")?.textContent ?? "null") as Content | null;
+    if (content && parseLesson(content.text).question) links[0]?.before(el("a", { href: "#start" }, "Your lesson"));
     new Shell(await loadSimulator(), content, main, links).show();
     document.body.dataset.ready = "";
   } catch (error) {

@@ -8,10 +8,9 @@ import { describeMistake, Editor } from "./schedule_editor";
 import { conflictPanel } from "./schedule_state";
 import { Stepper } from "./schedule_stepper";
 import { comparisonTable } from "./schedule_table";
-import type { Mistake, Played, Simulator } from "./simulator";
+import type { Played, Simulator } from "./simulator";
 
 const DEFAULT_ALGORITHMS = ["2pl", "postgres-rc", "si", "ssi", "occ"];
-const EMPTY: Mistake = {
   line: 0,
   column: 0,
   sentence: "There is no schedule. Write one, such as r1(x) w2(x) c1 c2.",
@@ -88,7 +87,7 @@ export class ScheduleView {
     const schedule = played.schedules[setup.index];
     const play = schedule?.plays.find((each) => each.algorithm === algorithm);
     const mistakes = schedule?.unsupported.filter((each) => each.algorithm === algorithm) ?? played.mistakes;
-    this.editor.mark(play || mistakes.length > 0 ? mistakes : [EMPTY]);
+    this.editor.mark(mistakes);
     const unknown = this.compared.filter((name) => name !== algorithm && !this.isKnown(name));
     fill(
       this.warnings,

@@ -3,7 +3,7 @@ import { button, el, type Child } from "./dom";
 import type { Play } from "./play";
 import { around, ascending, sceneAt, type Cell, type Scene } from "./story";
 
-const STEPS_SHOWN = 40;
+const STEPS_SHOWN = 24;
 const STEPS_COMPARED = 200;
 
 function resultOf({ mood, result, step, waitedUntil = step }: Cell): HTMLElement {
@@ -13,7 +13,7 @@ function resultOf({ mood, result, step, waitedUntil = step }: Cell): HTMLElement
     result,
     mood !== "waiting" &&
       waitedUntil > step &&
-      el("small", { class: "waiting" }, ` waited until step ${waitedUntil + 1}`),
+      el("small", { class: "waiting" }, ` waited until step\u00a0${waitedUntil + 1}`),
   );
 }
 
@@ -67,7 +67,7 @@ export function stepTable(scene: Scene): HTMLElement {
 
 function serializable({ verdict }: Play): Child {
   const answer = verdict?.serializable ?? null;
-  return answer === null ? "not decided" : el("b", { class: answer ? "committed" : "refused" }, answer ? "yes" : "no");
+  return answer === null ? "not judged" : el("b", { class: answer ? "committed" : "refused" }, answer ? "yes" : "no");
 }
 
 function finalRows({ final }: Play): string {
