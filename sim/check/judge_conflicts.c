@@ -1,5 +1,6 @@
 /* judge_conflicts.c - lists the edges of the graph that gives a verdict. The sentences say what a transaction saw, not
  * when: a read from a snapshot can miss an earlier write. */
+#include "sim/base/encoding.h"
 #include "sim/check/judge_parts.h"
 
 enum conflict_kind { CONFLICT_WW, CONFLICT_WR, CONFLICT_RW, CONFLICT_KINDS };
@@ -39,7 +40,7 @@ static struct judge_conflict conflict_of(const struct history *history, const st
     for (size_t i = 0; i < 2; i++) {
         enum { SHOWN_MAX = 200 };
         const struct schedule_step *step = &schedule->steps[ops[i]->step];
-        text_add_bytes(&conflict.ops[i], step->text, step->length < SHOWN_MAX ? step->length : SHOWN_MAX);
+        text_add_bytes(&conflict.ops[i], step->text, encoding_prefix_length(step->text, step->length, SHOWN_MAX));
     }
     add_sentence(history, edge, &conflict.sentence);
     return conflict;

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
 #include "sim/check/judge_parts.h"
 
 void judge_add_life(const struct history *history, uint32_t life, struct text *out) {
@@ -17,7 +18,7 @@ void judge_add_step(const struct history *history, uint32_t op, struct text *out
     enum { SHOWN_MAX = 200 };
     uint32_t index = history->ops[op].step;
     const struct schedule_step *step = &history->schedule->steps[index];
-    text_add(out, "%.*s, step %" PRIu32, step->length < SHOWN_MAX ? (int)step->length : SHOWN_MAX, step->text,
+    text_add(out, "%.*s, step %" PRIu32, (int)encoding_prefix_length(step->text, step->length, SHOWN_MAX), step->text,
              index + 1);
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/terminal.h"
 
@@ -54,6 +55,7 @@ static bool add_line(const struct play_column *columns, const char **rests, size
         size_t length = strcspn(rests[i], "\n");
         if (length > 0) {
             text_add(out, "%*s%.*s", (int)(start - out->length), "", (int)length, rests[i]);
+            start = start + length - encoding_width(rests[i], length);
         }
         rests[i] += length + (rests[i][length] == '\n');
         more = more || *rests[i] != '\0';

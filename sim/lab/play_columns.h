@@ -1,4 +1,4 @@
-/* play_columns.h - columns of ASCII text that fit a given width. A cell that is too wide continues on the next line. */
+/* play_columns.h - columns of text that fit a given width. A cell that is too wide continues on the next line. */
 #ifndef CCSIM_LAB_PLAY_COLUMNS_H
 #define CCSIM_LAB_PLAY_COLUMNS_H
 
