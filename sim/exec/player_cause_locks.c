@@ -232,7 +232,7 @@ static const struct txn *find_blocker(struct player *player, const struct txn *t
 static bool is_queued(const struct txn *txn) { return !txn->doomed && locking_is_queued(txn); }
 
 static bool add_wound(struct player *player, const struct txn *waiter, const struct txn *victim, struct text *out) {
-    if (waiter->age >= victim->age || find_blocker(player, waiter, victim, 0) == NULL) {
+    if (waiter->doomed || waiter->age >= victim->age || find_blocker(player, waiter, victim, 0) == NULL) {
         return false;
     }
     add_wait(player, waiter, victim, "needs", out);
@@ -240,14 +240,15 @@ static bool add_wound(struct player *player, const struct txn *waiter, const str
     return true;
 }
 
-/* Adds a chain of two waits that starts at `first` and includes the victim, if there is one. */
+/* Adds a chain of two waits that starts at `first` and includes the victim, if there is one. If the victim is
+ * last, the same request may just have doomed `first`. */
 static bool add_chain(struct player *player, const struct txn *first, const struct txn *victim, struct text *out) {
     struct txn_list holders = {0};
     bool found = false;
     locking_holders(first, &holders);
     for (size_t i = 0; i < holders.count && !found; i++) {
         const struct txn *middle = holders.items[i];
-        uint64_t age = first == victim || middle == victim ? UINT64_MAX : 0;
+        uint64_t age = !first->doomed && (first == victim || middle == victim) ? UINT64_MAX : 0;
         const struct txn *last = is_queued(middle) ? find_blocker(player, middle, victim, age) : NULL;
         if (last != NULL || (is_queued(middle) && age != 0)) {
             add_wait(player, first, middle, "needs", out);
@@ -267,7 +268,7 @@ static bool add_chain(struct player *player, const struct txn *first, const stru
 void cause_add_waits(struct player *player, const struct txn *victim, enum reason reason, struct text *out) {
     for (size_t i = 0; i < player->schedule->txn_count && (reason == REASON_WOUNDED || reason == REASON_DEPTH); i++) {
         const struct player_txn *other = &player->txns[i];
-        if (other->state == PLAYER_LIVE && is_queued(&other->actor->txn) &&
+        if (other->state == PLAYER_LIVE && locking_is_queued(&other->actor->txn) &&
             (reason == REASON_WOUNDED ? add_wound : add_chain)(player, &other->actor->txn, victim, out)) {
             return;
         }

@@ -331,6 +331,8 @@ static const struct trial examples[] = {
     {"wound-wait", "b1 w2(y) w2(x) r1(x)", "T1 needs x, which T2 has locked; T1 is older than T2,"},
     {"wait-depth priority=running", "init x=0 z=2\npred P: v>=2\nu4(P) w1(P,+=1) r2(k) i2(k,2) r1(k) c1 c2 c4",
      "T1 needs k, which T2 has locked;"},
+    {"wait-depth", "w1(y) r3(x) r2(x) r2(y) w1(x)",
+     "T2 needs y, which T1 has locked; T1 needs x, which T3 has locked;"},
     {"occ", "r1(y,x) w2(x) c2 w3(z) c3 c1", "T1 read x; T2 wrote x and committed after that;"},
     {"occ", "r1(y) w2(x) c2 r1(x) c1", "T1 read x; T2 wrote x and committed while both were running;"},
     {"mvto", "b1 r2(x) w3(x) c3 r4(x) w1(x)", "T1 wants to write x, which T2 read; T1 began before T2,"},
