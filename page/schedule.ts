@@ -11,10 +11,6 @@ import { comparisonTable } from "./schedule_table";
 import type { Played, Simulator } from "./simulator";
 
 const DEFAULT_ALGORITHMS = ["2pl", "postgres-rc", "si", "ssi", "occ"];
-  line: 0,
-  column: 0,
-  sentence: "There is no schedule. Write one, such as r1(x) w2(x) c1 c2.",
-};
 
 interface Hooks {
   /** The feedback on a lesson's prediction. Without it, the view asks for a prediction of its own. */
