@@ -72,8 +72,9 @@ export async function visit(browser: Browser, hash: string, file = pageFile): Pr
   });
   page.on("request", (request) => {
     const url = request.url();
-    // The workers, the downloads, the icon and the source of the PNG are inside the page.
-    if (url.split("#")[0] !== address && !/^(blob:|data:,$|data:image\/svg)/.test(url)) faults.push(`request: ${url}`);
+    // The workers, the downloads, the icon, the source of the PNG and Firefox's font for bullets come from memory.
+    if (url.split("#")[0] !== address && !/^(blob:|data:,$|data:image\/svg|data:font\/)/.test(url))
+      faults.push(`request: ${url}`);
   });
   await page.goto(address + hash);
   await page.waitForSelector("body[data-ready]");
