@@ -37,7 +37,7 @@ static bool has_id(const struct schedule_parser *parser, const char *name) {
 static void assign_roles(struct schedule_parser *parser, struct meaning *meanings) {
     bool lower_case = false;
     for (size_t i = 0; i < parser->rows.count; i++) {
-        lower_case = lower_case || !schedule_upper(parser->rows.items[i][0]);
+        lower_case = lower_case || (parser->rows.items[i][0] >= 'a' && parser->rows.items[i][0] <= 'z');
     }
     for (size_t i = 0; i < parser->rows.count; i++) {
         const char *name = parser->rows.items[i];

@@ -104,3 +104,11 @@ gives() {
     "$ccsim" play -a none --json 'w1(x) r2(x) a1 c2' | grep -E '"serializable": ?false'
     "$ccsim" play -a none --json 'w1(x) r2(x) c1 c2' | grep -E '"serializable": ?true'
 }
+
+@test "rows can be named in any writing system" {
+    for name in 座位 আসন सीट مقعد siège; do
+        gives 1 "w2($name)" check --require ser "r1($name) → w2($name) → w1($name) c1 c2"
+        gives 0 "$name=6" play --init "$name=5" "r1($name) w1($name,\$$name+1) c1"
+    done
+    gives 2 "schedule:1:" check $'r1(\xe5\xba) c1'
+}
