@@ -52,55 +52,8 @@ struct mix_registers {
 
 static const struct option_table option_table = {NULL, 0, sizeof(struct mix_options)};
 
-/* ---- The example ---- */
-
-static const struct workload_entry example[] = {
-    {"table account", NULL, NULL},
-    {"table account", "rows", "6"},
-    {"table account", "value", "100"},
-    {"table job", NULL, NULL},
-    {"table job", "rows", "3"},
-    {"transaction transfer", NULL, NULL},
-    {"transaction transfer", "weight", "4"},
-    {"transaction transfer", "let a", "zipf(account, 0.9)"},
-    {"transaction transfer", "let b", "uniform(account) not a"},
-    {"transaction transfer", "let n", "uniform(1, 50)"},
-    {"transaction transfer", "steps", "w(account a, -=n, if>=n) else rollback think(exp(1ms)) w(account b, +=n)"},
-    {"transaction move", NULL, NULL},
-    {"transaction move", "weight", "3"},
-    {"transaction move", "rollback", "10%"},
-    {"transaction move", "let a[2]", "uniform(account)"},
-    {"transaction move", "steps",
-     "u(account a[1]) r(account a[2]) if($a[1]>=5) (w(account a[1], $a[1]-5) w(account a[2], $a[2]+5)) else rollback"},
-    {"transaction post", NULL, NULL},
-    {"transaction post", "let n", "sequence(job)"},
-    {"transaction post", "steps", "p(s) i(job n, 0) w(job n, +=1) f(s) i(job n, 0)"},
-    {"transaction work", NULL, NULL},
-    {"transaction work", "let a[3]", "uniform(account) sorted"},
-    {"transaction work", "steps",
-     "u(job v=0):skip:1 as j else commit each a (s(account a):nowait else (r(account a))) d(job j)"},
-    {"transaction audit", NULL, NULL},
-    {"transaction audit", "steps", "q(account *) expect(sum=600) w(job v%2=1 & id<=9, @5+1)"},
-    {"invariant", NULL, NULL},
-    {"invariant", "total", "sum(account) constant"},
-    {"invariant", "jobs", "count(job) - commits(post) <= 3"},
-};
-
-static void example_fault(void *context, size_t entry, size_t at, const char *sentence) {
-    (void)context;
-    CHECK_MSG(false, "the example, entry %zu, byte %zu: %s", entry, at, sentence);
-}
-
-/* Returns the user's mix, or else the example. The example is parsed once and never freed. */
 static const struct mix *mix_of(const struct mix_options *options) {
-    static const struct mix *read;
-    if (options->mix != NULL) {
-        return options->mix;
-    }
-    if (read == NULL) {
-        read = mix_read(example, sizeof example / sizeof example[0], &(struct workload_faults){.add = example_fault});
-    }
-    return read;
+    return options->mix != NULL ? options->mix : mix_example();
 }
 
 static bool mix_compile(void *values, const struct workload_entry *entries, size_t count,

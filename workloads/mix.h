@@ -288,4 +288,7 @@ bool mix_may_find_no_row(const void *options);
 /* Checks the invariants. `commits` holds the number of commits of each type. */
 void mix_audit(const struct mix *mix, const struct store *store, const uint64_t *commits, struct workload_audit *audit);
 
+/* mix_example.c: parsed at the first call, and never freed. */
+const struct mix *mix_example(void);
+
 #endif

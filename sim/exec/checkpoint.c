@@ -1,3 +1,5 @@
+#include "sim/exec/checkpoint.h"
+
 #include <string.h>
 
 #include "sim/base/check.h"

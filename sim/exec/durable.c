@@ -1,3 +1,5 @@
+#include "sim/exec/durable.h"
+
 #include "sim/base/check.h"
 #include "sim/exec/world.h"
 

@@ -1,3 +1,5 @@
+#include "sim/exec/price.h"
+
 #include "sim/base/check.h"
 #include "sim/exec/price_cpu.h"
 #include "sim/exec/world.h"

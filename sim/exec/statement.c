@@ -1,10 +1,12 @@
 /* statement.c - the phases of a statement, and its rarer cases: scans, lists of keys, skipped rows and failures. The
  * common steps are in access.h. */
-#include "sim/kit/statement.h"
+#include "sim/exec/statement.h"
+
 #include "sim/base/check.h"
 #include "sim/base/wrap.h"
 #include "sim/exec/access.h"
 #include "sim/exec/vacancy.h"
+#include "sim/kit/statement.h"
 
 /* ---- The start of a statement ---- */
 

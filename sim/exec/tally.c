@@ -3,6 +3,8 @@
  * Areas (number x time) are exact integers, so every run can check two laws exactly. Little's law: the area under
  * the number of transactions equals the sum of their times in the system. The utilization law: the busy time of the
  * CPUs equals the service that they gave. */
+#include "sim/exec/tally.h"
+
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"

@@ -21,6 +21,8 @@
  *     retry            ABORT, with the reason of the failed statement
  *   partial rollback of a deadlock victim: BACK -> STATEMENT (an earlier one)
  *   refused or doomed, anywhere from BEGIN to PREPARE: ABORT -> RESTART -> READMIT -> BEGIN, or SUBMIT if it gives up */
+#include "sim/exec/walker.h"
+
 #include <string.h>
 
 #include "sim/base/check.h"
@@ -31,7 +33,6 @@
 #include "sim/exec/report.h"
 #include "sim/exec/statement.h"
 #include "sim/exec/waits.h"
-#include "sim/exec/walker.h"
 #include "sim/exec/world.h"
 #include "sim/kit/lock.h"
 

@@ -2,8 +2,7 @@
 
 #include "sim/base/check.h"
 #include "sim/kit/cause.h"
-
-enum { PAGE_ROWS = 128 }; /* number of keys that a page mark covers */
+#include "sim/kit/siread_marks.h"
 
 void siread_start(struct siread_table *table, struct cc *cc, int64_t max_marks, enum siread_rule rule) {
     *table = (struct siread_table){.cc = cc, .clock = 1, .max_marks = max_marks, .rule = rule};
@@ -40,209 +39,6 @@ static void list_drop(struct serial_list *list, const struct serial *serial) {
         }
     }
     list->count = kept;
-}
-
-/* ---- Marks ---- */
-
-static struct siread_record *tail_of(struct record *record) { return record_tail(record); }
-
-static struct siread *mark_of(struct siread_table *table, struct serial *serial, struct row *row) {
-    if (row->mark != 0) {
-        return (struct siread *)(uintptr_t)row->mark;
-    }
-    struct siread_record *tail = tail_of(row->record);
-    struct siread *mark = pool_get(&table->marks);
-    *mark = (struct siread){.next = tail->marks,
-                            .own_next = serial->marks,
-                            .owner = serial,
-                            .table = row->table,
-                            .record = store_record(table->cc->store, row->table, row->key),
-                            .key = row->key};
-    if (tail->marks != NULL) {
-        tail->marks->previous = mark;
-    }
-    tail->marks = mark;
-    serial->marks = mark;
-    row->mark = (uint64_t)(uintptr_t)mark;
-    return mark;
-}
-
-/* Adds the mark to the record's list of writers. This list is separate because a record can have many readers and
- * few writers. */
-static void note_write(struct siread *mark) {
-    if (mark->writes) {
-        return;
-    }
-    struct siread_record *tail = tail_of(mark->record);
-    mark->writes = true;
-    mark->write_next = tail->write_marks;
-    if (tail->write_marks != NULL) {
-        tail->write_marks->write_previous = mark;
-    }
-    tail->write_marks = mark;
-}
-
-static void unlink_write(struct siread *mark) {
-    if (mark->write_previous != NULL) {
-        mark->write_previous->write_next = mark->write_next;
-    } else {
-        tail_of(mark->record)->write_marks = mark->write_next;
-    }
-    if (mark->write_next != NULL) {
-        mark->write_next->write_previous = mark->write_previous;
-    }
-}
-
-/* Removes the mark from its record and frees it. The caller removes it from the transaction's list. */
-static void drop_mark(struct siread_table *table, struct siread *mark) {
-    if (mark->writes) {
-        unlink_write(mark);
-    }
-    if (mark->previous != NULL) {
-        mark->previous->next = mark->next;
-    } else {
-        tail_of(mark->record)->marks = mark->next;
-    }
-    if (mark->next != NULL) {
-        mark->next->previous = mark->previous;
-    }
-    store_release(table->cc->store, mark->table, mark->key, mark->record);
-    pool_put(&table->marks, mark);
-}
-
-static void add_area(struct siread_table *table, struct serial *serial, int of, int64_t first, int64_t last,
-                     bool page) {
-    struct siread_area *area = pool_get(&table->area_pool);
-    *area = (struct siread_area){.next = table->areas[of],
-                                 .own_next = serial->areas,
-                                 .owner = serial,
-                                 .first = first,
-                                 .last = last,
-                                 .table = of,
-                                 .page = page};
-    if (area->next != NULL) {
-        area->next->previous = area;
-    }
-    table->areas[of] = area;
-    if (area->own_next != NULL) {
-        area->own_next->own_previous = area;
-    }
-    serial->areas = area;
-}
-
-static void drop_area(struct siread_table *table, struct siread_area *area) {
-    if (area->previous != NULL) {
-        area->previous->next = area->next;
-    } else {
-        table->areas[area->table] = area->next;
-    }
-    if (area->next != NULL) {
-        area->next->previous = area->previous;
-    }
-    if (area->own_previous != NULL) {
-        area->own_previous->own_next = area->own_next;
-    } else {
-        area->owner->areas = area->own_next;
-    }
-    if (area->own_next != NULL) {
-        area->own_next->own_previous = area->own_previous;
-    }
-    pool_put(&table->area_pool, area);
-}
-
-static void drop_all_marks(struct siread_table *table, struct serial *serial) {
-    if (serial->txn != NULL) {
-        for (size_t i = 0; i < serial->txn->rows.count; i++) {
-            serial->txn->rows.items[i].mark = 0;
-        }
-    }
-    for (struct siread *next, *mark = serial->marks; mark != NULL; mark = next) {
-        next = mark->own_next;
-        drop_mark(table, mark);
-    }
-    serial->marks = NULL;
-    while (serial->areas != NULL) {
-        drop_area(table, serial->areas);
-    }
-}
-
-static bool is_covered(const struct serial *serial, int of, int64_t first, int64_t last) {
-    for (const struct siread_area *area = serial->areas; area != NULL; area = area->own_next) {
-        if (area->table == of && area->first <= first && last <= area->last) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Removes the transaction's read marks on the keys first .. last, after an area has replaced them. */
-static void absorb(struct siread_table *table, struct serial *serial, const struct table *of, int64_t first,
-                   int64_t last) {
-    struct siread **link = &serial->marks;
-    while (*link != NULL) {
-        struct siread *mark = *link;
-        bool inside = mark->table == of && mark->key >= first && mark->key <= last;
-        mark->reads = mark->reads && !inside;
-        if (mark->reads || mark->writes) {
-            link = &mark->own_next;
-            continue;
-        }
-        struct row *row = txn_find_row(serial->txn, of, mark->key);
-        CHECK(row != NULL);
-        row->mark = 0;
-        *link = mark->own_next;
-        drop_mark(table, mark);
-    }
-}
-
-static void promote_to_table(struct siread_table *table, struct serial *serial, const struct table *of) {
-    for (struct siread_area *next, *area = serial->areas; area != NULL; area = next) {
-        next = area->own_next;
-        if (area->table == of->index) {
-            drop_area(table, area);
-        }
-    }
-    add_area(table, serial, of->index, INT64_MIN, INT64_MAX, false);
-    absorb(table, serial, of, INT64_MIN, INT64_MAX);
-}
-
-static void promote_to_page(struct siread_table *table, struct serial *serial, const struct table *of, int64_t page) {
-    int64_t pages = 0;
-    add_area(table, serial, of->index, page * PAGE_ROWS, page * PAGE_ROWS + PAGE_ROWS - 1, true);
-    absorb(table, serial, of, page * PAGE_ROWS, page * PAGE_ROWS + PAGE_ROWS - 1);
-    for (const struct siread_area *area = serial->areas; area != NULL; area = area->own_next) {
-        pages += area->table == of->index && area->page;
-    }
-    if (pages > table->max_marks / 2) {
-        promote_to_table(table, serial, of);
-    }
-}
-
-/* Counts a new read mark on the key's page. More than max_marks are promoted to one page mark. */
-static void count_mark(struct siread_table *table, struct serial *serial, const struct table *of, int64_t key) {
-    int64_t page = key / PAGE_ROWS - (key % PAGE_ROWS < 0);
-    size_t at = serial->pages.count;
-    while (at > 0 && (serial->pages.items[at - 1].table != of->index || serial->pages.items[at - 1].number != page)) {
-        at--;
-    }
-    if (at == 0) {
-        struct siread_page first = {.table = of->index, .number = page, .rows = 1};
-        vector_push(&serial->pages, first);
-        at = serial->pages.count;
-    } else {
-        serial->pages.items[at - 1].rows++;
-    }
-    if (serial->pages.items[at - 1].rows > table->max_marks) {
-        serial->pages.items[at - 1].rows = 0;
-        promote_to_page(table, serial, of, page);
-    }
-}
-
-void siread_scan(struct siread_table *table, struct serial *serial, const struct table *of, int64_t first,
-                 int64_t last) {
-    if (!serial->safe && !is_covered(serial, of->index, first, last)) {
-        add_area(table, serial, of->index, first, last, false);
-    }
 }
 
 /* ---- Edges ---- */
@@ -355,7 +151,7 @@ static bool overlaps(const struct serial *other, const struct serial *serial) {
 }
 
 static struct serial *writer_of(const struct row *row, const struct version *version) {
-    const struct siread *mark = tail_of(row->record)->write_marks;
+    const struct siread *mark = siread_tail_of(row->record)->write_marks;
     while (mark != NULL && mark->owner->id != version->writer) {
         mark = mark->write_next;
     }
@@ -387,11 +183,11 @@ bool siread_read(struct siread_table *table, struct serial *serial, struct row *
         return false;
     }
     bool marked = row->mark != 0 && ((struct siread *)(uintptr_t)row->mark)->reads;
-    if (!marked && !is_covered(serial, row->table->index, row->key, row->key)) {
-        struct siread *mark = mark_of(table, serial, row);
+    if (!marked && !siread_is_covered(serial, row->table->index, row->key, row->key)) {
+        struct siread *mark = siread_mark_of(table, serial, row);
         mark->reads = true;
         mark->stamp = seen->stamp;
-        count_mark(table, serial, row->table, row->key);
+        siread_count_mark(table, serial, row->table, row->key);
     }
     return true;
 }
@@ -433,11 +229,11 @@ bool siread_write(struct siread_table *table, struct serial *serial, struct row 
         return false;
     }
     serial->wrote = true;
-    note_write(mark_of(table, serial, row));
+    siread_note_write(siread_mark_of(table, serial, row));
     if (row->own != NULL) {
         return true; /* readers since the first write have added their edges themselves */
     }
-    for (struct siread *mark = tail_of(row->record)->marks; mark != NULL; mark = mark->next) {
+    for (struct siread *mark = siread_tail_of(row->record)->marks; mark != NULL; mark = mark->next) {
         if (mark->reads && mark->stamp >= base->stamp && !meets(table, mark->owner, serial, SCOPE_ROW)) {
             return false;
         }
@@ -485,7 +281,7 @@ static void cut(struct siread_table *table, struct serial *serial) {
     while (serial->out_first != NULL) {
         unlink_edge(table, serial->out_first);
     }
-    drop_all_marks(table, serial);
+    siread_drop_all_marks(table, serial);
 }
 
 static void stop_watching(struct serial *serial) {
