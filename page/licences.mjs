@@ -16,7 +16,10 @@ function copyright(name) {
 function headerNotice(header) {
   const files = execFileSync("clang", ["-M", "-include", header, "-x", "c", "/dev/null"], { encoding: "utf8" });
   const text = read(files.split(/\s+/).find((file) => file.endsWith(`/${header}`)));
-  return text.slice(2, text.indexOf("*/")).replace(/^ \* ?/gm, "").trim();
+  return text
+    .slice(2, text.indexOf("*/"))
+    .replace(/^ \* ?/gm, "")
+    .trim();
 }
 
 function npmLicence(folder) {

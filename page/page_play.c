@@ -6,6 +6,9 @@
 #include "sim/cc/cc.h"
 #include "sim/lab/play.h"
 
+/* The page plays after each edit and cannot react meanwhile. The time grows faster than the size of a schedule. */
+enum { STEPS_MAX = 500, TXNS_MAX = 50, ALL_STEPS_MAX = 2000 };
+
 struct choice {
     const struct cc_ops *algorithm;
     void *options;
@@ -13,7 +16,7 @@ struct choice {
 
 struct request {
     VECTOR(struct choice) choices;
-    struct text error; /* the first mistake in the algorithms or their options */
+    struct text error; /* the first mistake that has no place in the text */
 };
 
 char *page_algorithms(void) {
@@ -29,7 +32,14 @@ char *page_algorithms(void) {
 static void choose_algorithm(struct request *request, char *name) {
     struct choice choice = {.algorithm = cc_find(name)};
     if (choice.algorithm == NULL) {
-        text_add(&request->error, "there is no algorithm `%s`", name);
+        const char **names = mem_new(cc_registry_count, sizeof *names);
+        char hint[64];
+        for (size_t i = 0; i < cc_registry_count; i++) {
+            names[i] = cc_registry[i]->name;
+        }
+        text_add(&request->error, "there is no algorithm `%s`%s", name,
+                 text_suggestion(hint, sizeof hint, name, names, cc_registry_count));
+        mem_free(names);
         return;
     }
     if (choice.algorithm->options != NULL) {
@@ -70,6 +80,20 @@ static void take_lines(struct request *request, char *lines, void (*take)(struct
         char *line = text_trim(strsep(&lines, "\n"));
         if (*line != '\0') {
             take(request, line);
+        }
+    }
+}
+
+static void check_size(struct request *request, const struct schedule_book *book) {
+    size_t steps = 0;
+    for (size_t i = 0; i < book->count && request->error.length == 0; i++) {
+        const struct schedule *schedule = &book->schedules[i];
+        steps += schedule->step_count;
+        if (schedule->step_count > STEPS_MAX || schedule->txn_count > TXNS_MAX || steps > ALL_STEPS_MAX) {
+            text_add(&request->error,
+                     "the text is too long for the page. The limits are %d steps and %d transactions in a schedule, "
+                     "and %d steps in all schedules. Shorten it, or use `ccsim play`",
+                     STEPS_MAX, TXNS_MAX, ALL_STEPS_MAX);
         }
     }
 }
@@ -126,6 +150,7 @@ char *page_play(const char *text, char *algorithms, char *options) {
     take_lines(&request, algorithms, choose_algorithm);
     take_lines(&request, options, set_option);
     schedule_parse(&book, "editor", text, strlen(text), NULL);
+    check_size(&request, &book);
     bool good = book.mistake_count == 0 && request.error.length == 0;
     json_t *mistakes = list_mistakes(book.mistakes, book.mistake_count), *schedules = json_array();
     json_t *warnings = list_mistakes(book.warnings.items, good ? book.warnings.count : 0);

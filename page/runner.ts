@@ -188,7 +188,9 @@ export class Experiment {
   }
 
   private summarize(point: number, state: Point, batches: string): void {
-    const runs = this.jobsOf(point, state).map((job) => this.outcomes[job]?.rows["runs.csv"]).join("");
+    const runs = this.jobsOf(point, state)
+      .map((job) => this.outcomes[job]?.rows["runs.csv"])
+      .join("");
     if (runs === "") return;
     const answer = this.instance.call("summary", this.config, point, state.wanted, runs, batches);
     const { row, starvation, wanted } = answer as { row: string; starvation: string; wanted: number };
@@ -205,7 +207,10 @@ export class Experiment {
 /** Reads a table that the simulator wrote. Its cells contain no line breaks. */
 function readCsv(text: string): Row[] {
   const split = (line: string) =>
-    Array.from(`${line},`.matchAll(/(?:"((?:[^"]|"")*)"|([^,]*)),/g), ([, quoted, plain = ""]) => quoted?.replaceAll('""', '"') ?? plain);
+    Array.from(
+      `${line},`.matchAll(/(?:"((?:[^"]|"")*)"|([^,]*)),/g),
+      ([, quoted, plain = ""]) => quoted?.replaceAll('""', '"') ?? plain,
+    );
   const [header = [], ...records] = text.split("\n").slice(0, -1).map(split);
   return records.map((cells) => Object.fromEntries(header.map((column, index) => [column, cells[index] ?? ""])));
 }

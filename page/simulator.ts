@@ -65,7 +65,11 @@ export class Simulator {
   open(config: string): Opened {
     const { instance, module, cores } = this;
     try {
-      const { errors, notes, facts } = instance.call("open", config) as { errors: string; notes: string; facts?: Facts };
+      const { errors, notes, facts } = instance.call("open", config) as {
+        errors: string;
+        notes: string;
+        facts?: Facts;
+      };
       const opened: Opened = { mistakes: readMistakes(errors), warnings: readMistakes(notes) };
       if (facts) opened.experiment = new Experiment(config, facts, instance, () => this.startWorker(module), cores);
       return opened;

@@ -1,0 +1,51 @@
+// module.ts - runs the module of the built page in node, and the native program for comparison.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { gunzipSync } from "node:zlib";
+import { Instance } from "../instance";
+import { type JobWorker, runJob } from "../runner";
+import { type Experiment, Simulator } from "../simulator";
+
+export const root = fileURLToPath(new URL("../..", import.meta.url));
+export const read = (...path: string[]) => readFileSync(join(root, ...path), "utf8");
+export const page = read("page/ccsim.html");
+
+/** The value of a constant that bundle.mjs has put into the page. */
+export function embedded(name: string): unknown {
+  const json = new RegExp(`const EMBEDDED_${name} = ([^\n]*);\n`).exec(page)?.[1];
+  assert.ok(json, `the page has no ${name}`);
+  return JSON.parse(json);
+}
+
+export const module = new WebAssembly.Module(gunzipSync(Buffer.from(embedded("MODULE") as string, "base64")));
+
+/** The worker delays some jobs, so that the runs finish out of order. */
+function startWorker(): JobWorker {
+  const instance = new Instance(module);
+  return {
+    async run(job) {
+      for (let turn = job.point % 3; turn < 3; turn++) await setImmediate();
+      return runJob(instance, job);
+    },
+    stop() {},
+  };
+}
+
+export const simulator = new Simulator(module, startWorker, 3);
+
+export function open(config: string): Experiment {
+  const { experiment, mistakes } = simulator.open(config);
+  assert.ok(experiment, JSON.stringify(mistakes));
+  return experiment;
+}
+
+export function ccsim(words: string[], input = "") {
+  const program = join(process.env.CCSIM_BUILD_DIR ?? join(root, "build"), "ccsim");
+  const result = spawnSync(program, words, { input, encoding: "utf8", maxBuffer: 2 ** 28, timeout: 120_000 });
+  assert.ifError(result.error);
+  return result;
+}
