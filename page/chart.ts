@@ -1,5 +1,5 @@
 // chart.ts - presents a chart in three forms: a picture for the page, a picture for a file, and a table of its numbers.
-import { type Curves, drawCurves, drawLegend, positionWords, sampleWords } from "./chart_curves";
+import { type Curves, curvesWidth, drawCurves, drawLegend, positionWords, sampleWords } from "./chart_curves";
 import { type WinnerMap, drawMap, mapWidth } from "./chart_map";
 import {
   type Block,
@@ -28,7 +28,8 @@ export interface Chart {
 const FILE_WIDTH = 800;
 const FILE_MARGIN = 20;
 
-const widthOf = (plot: Plot, wanted: number) => (plot.kind === "map" ? Math.max(wanted, mapWidth(plot)) : wanted);
+const widthOf = (plot: Plot, wanted: number) =>
+  Math.max(wanted, plot.kind === "map" ? mapWidth(plot) : curvesWidth(plot));
 
 function blocksOf(plot: Plot, width: number, palette: Palette): Block[] {
   const heading = (axis: { label: string; log?: boolean }) => axis.label + (axis.log ? ", log scale" : "");
@@ -64,7 +65,7 @@ function stack(chart: Chart, blocks: Block[], innerWidth: number, margin: number
   );
 }
 
-/** The page shows the title and the caption as HTML. A map can be wider than requested. */
+/** The page shows the title and the caption as HTML. A chart with many names can be wider than requested. */
 export function drawForPage(chart: Chart, wantedWidth: number): Shape {
   const width = widthOf(chart.plot, wantedWidth);
   return stack(chart, blocksOf(chart.plot, width, PAGE_PALETTE), width, 0, PAGE_PALETTE);

@@ -60,7 +60,7 @@ function line(d: string, index: number, palette: Palette): Shape {
     stroke: colourOf(palette, index),
     "stroke-width": 3,
     "stroke-linejoin": "round",
-    "stroke-dasharray": DASHES[index % DASHES.length] ?? "none",
+    "stroke-dasharray": DASHES[(index + Math.floor(index / palette.curves.length)) % DASHES.length] ?? "none",
   });
 }
 
@@ -147,14 +147,16 @@ function drawXTicks(axis: Axis, scale: Scale, length: number, frame: Frame, bott
       height: 30,
     };
   }
-  const upright = fittingTicks(scale, length, () => 16);
   return {
-    shapes: upright.map(({ value, words }) =>
+    shapes: scale.ticks.map(({ value, words }) =>
       label(words, -bottom - 10, frame.x(value) + 5, { "text-anchor": "end", transform: "rotate(-90)" }),
     ),
-    height: 16 + Math.max(...upright.map(({ words }) => textWidth(words))),
+    height: 16 + Math.max(...scale.ticks.map(({ words }) => textWidth(words))),
   };
 }
+
+/** The smallest width at which all names on the x axis fit upright. */
+export const curvesWidth = ({ x }: Curves) => 80 + 20 * (x.names?.length ?? 0);
 
 export function drawCurves(plot: Curves, width: number, palette: Palette): Block {
   const samples = plot.curves.flatMap((curve) => curve.samples);

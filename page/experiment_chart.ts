@@ -222,7 +222,7 @@ function mapChart(figure: Figure, results: Results): Chart {
     x.names.map((column) => rank(points.get(`${column}\n${row}`) ?? [], figure, groups)),
   );
   const notes = [
-    `Each cell names the choice with the ${figure.lowest ? "lowest" : "highest"} ${results.label(figure.value ?? "")} and its lead. = marks a tie.`,
+    `Each cell names the choice with the ${figure.lowest ? "lowest" : "highest"} ${results.label(figure.value ?? "")} and its lead. An equals sign marks a tie.`,
   ];
   if (others.length > 0) notes.push(`The map shows only ${curveName(first, others, results)}.`);
   if (cells.flat().some((best) => best?.winner.endsWith(" *")))

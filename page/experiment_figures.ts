@@ -6,8 +6,9 @@ const STANDARD_METRICS = [
   { y: "abort_rate", name: "Aborts", y_label: "share of attempts that were aborted" },
   { y: "wait_mean_ms", name: "Waits", y_label: "mean time blocked per commit (ms)" },
   { y: "fairness_jain", name: "Fairness", y_label: "fairness (1: all terminals commit equally often)" },
-  { y: "response_p95_ms", name: "Response time", y_label: "response time, 95th percentile (ms)" },
 ];
+const RESPONSE = { y: "response_p95_ms", name: "Response time", y_label: "response time, 95th percentile (ms)" };
+const ANOMALIES = { y: "anomalies", name: "Anomalies", y_label: "commits with an anomaly" };
 
 const showsMeans = ({ kind, source }: Figure) => kind === "curves" && source === "summary";
 
@@ -33,6 +34,8 @@ function standardFigure({ figures, axes, title }: Facts): Figure {
 /** Each figure's `name` is unique, and is the text of its button. */
 export function figuresOf(facts: Facts): Figure[] {
   const missing = new Set(STANDARD_METRICS);
+  if (!facts.figures.some(({ x, y }) => x === "response" || y?.startsWith("response_"))) missing.add(RESPONSE);
+  if (facts.figures.length === 0) missing.add(ANOMALIES);
   const own = facts.figures.map((figure) => {
     const metric = [...missing].find(({ y }) => y === figure.y && showsMeans(figure));
     if (!metric)
