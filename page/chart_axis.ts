@@ -42,7 +42,9 @@ export function scaleOf(axis: Axis, data: number[]): Scale {
   const values = (axis.values ?? data).filter((value) => canShow(axis, value)).sort((a, b) => a - b);
   const [low, high] = [values[0] ?? 1, values.at(-1) ?? 1];
   if (axis.log) return logScale(low, high, axis.values && values);
-  const scale = scaleLinear([Math.min(low, 0), low === 0 && high === 0 ? 1 : Math.max(high, 0)], [0, 1]).clamp(true);
+  // An interval that barely passes a round number, such as a fairness of 1, adds no further tick.
+  const top = axis.values ? high : high * 0.997;
+  const scale = scaleLinear([Math.min(low, 0), low === 0 && high === 0 ? 1 : Math.max(top, 0)], [0, 1]).clamp(true);
   if (!axis.values) scale.nice(6);
   return { place: scale, ticks: ticksAt(scale.ticks(6)) };
 }

@@ -175,8 +175,9 @@ class ExperimentView {
   }
 
   private showProblems(sentences: string[]): void {
+    const more = sentences.length > 1 ? [`This is the first of ${sentences.length} errors.`] : [];
     this.problems.replaceChildren(
-      ...sentences.slice(0, MESSAGES_MAX).map((sentence) => el("p", { class: "problem" }, sentence)),
+      ...[...sentences.slice(0, 1), ...more].map((sentence) => el("p", { class: "problem" }, sentence)),
     );
   }
 
