@@ -118,7 +118,7 @@ async function stepsForwardAndBack(page: Page): Promise<void> {
 async function editsAndCompares(page: Page): Promise<void> {
   await replaceText(page, "#editor", "# 座位\nr1(x) z9(x) c1");
   await waitForText(page, "#mistakes", "Line 2");
-  assert.match(await page.$eval(".editor mark", (mark) => mark.innerHTML), /^z/);
+  assert.match(await page.$eval(".editor mark", (mark) => mark.textContent), /^z/);
   assert.deepEqual(await violations(page), []);
 
   const text = "r1(x) r2(x) w1(x,$x+70) c1 w2(x,$x+800) c2";
