@@ -20,5 +20,6 @@ export default [
       ],
     },
   },
+  { files: ["tests/*"], rules: { "no-restricted-properties": "off" } },
   { files: ["*.js", "*.mjs"], ...typescript.configs.disableTypeChecked },
 ];

@@ -8,8 +8,8 @@ static void *current_context;
 
 static int compare_in_context(const void *a, const void *b) { return current_compare(a, b, current_context); }
 
-void qsort_r(void *base, size_t count, size_t size, int (*compare)(const void *, const void *, void *), void *context) {
-    current_compare = compare;
-    current_context = context;
-    qsort(base, count, size, compare_in_context);
+void qsort_r(void *base, size_t nmemb, size_t size, int (*compar)(const void *, const void *, void *), void *arg) {
+    current_compare = compar;
+    current_context = arg;
+    qsort(base, nmemb, size, compare_in_context);
 }

@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-void qsort_r(void *base, size_t count, size_t size, int (*compare)(const void *, const void *, void *), void *context);
+void qsort_r(void *base, size_t nmemb, size_t size, int (*compar)(const void *, const void *, void *), void *arg);
 
 /* wasi-libc's ioctl rejects this request, as it should without a terminal. */
 #define TIOCGWINSZ 0x5413

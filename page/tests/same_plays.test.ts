@@ -67,7 +67,7 @@ test("isolation levels that some algorithms lack", () => {
 });
 
 test("other writing systems, a byte order mark and Windows line ends", () => {
-  compare("\ufeff# Кто?\r\ninit x=1 # 座席\r\nr₁(x) w₂(x) w₁(x)\r\n");
+  compare("\ufeff# Кто?\r\ninit 座席=1 größe=2\r\nr₁(座席) w2(座席) w1(größe)\r\n");
 });
 
 test("mistakes have the program's places and sentences", () => {
