@@ -1,7 +1,9 @@
 // module.ts - runs the module of the built page in node, and the native program for comparison.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -43,9 +45,19 @@ export function open(config: string): Experiment {
   return experiment;
 }
 
-export function ccsim(words: string[], input = "") {
+/** Starts the program at once. It uses files instead of pipes, so it keeps running while the module computes. */
+export async function ccsim(words: string[], input: string) {
   const program = join(process.env.CCSIM_BUILD_DIR ?? join(root, "build"), "ccsim");
-  const result = spawnSync(program, words, { input, encoding: "utf8", maxBuffer: 2 ** 28, timeout: 120_000 });
-  assert.ifError(result.error);
-  return result;
+  const folder = mkdtempSync(join(tmpdir(), "ccsim-"));
+  try {
+    writeFileSync(join(folder, "in"), input);
+    const stdio = ["in", "out", "error"].map((name) => openSync(join(folder, name), name === "in" ? "r" : "w"));
+    const child = spawn(program, words, { stdio, timeout: 120_000 });
+    for (const file of stdio) closeSync(file);
+    await once(child, "exit");
+    const output = (name: string) => readFileSync(join(folder, name), "utf8");
+    return { status: child.exitCode, stdout: output("out"), stderr: output("error") };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }

@@ -10,10 +10,11 @@ import { HEADER, randomSchedule } from "./random_schedule";
 const all = simulator.algorithms.map(({ name }) => name);
 
 /** Compares every field under every algorithm, and returns the page's plays. */
-function compare(text: string, options: string[] = []): Play[] {
-  const native = ccsim(["play", "-", "--json", "--sql", "-a", "all", ...options.map((set) => `--set=${set}`)], text);
-  assert.equal(native.status, 0, native.stderr);
+async function compare(text: string, options: string[] = []): Promise<Play[]> {
+  const running = ccsim(["play", "-", "--json", "--sql", "-a", "all", ...options.map((set) => `--set=${set}`)], text);
   const played = simulator.play(text, all, options);
+  const native = await running;
+  assert.equal(native.status, 0, native.stderr);
   assert.deepEqual(played.mistakes, []);
   // The program leaves out an algorithm that cannot run one of the file's schedules.
   const omitted = played.schedules.flatMap(({ unsupported }) => unsupported.map(({ algorithm }) => algorithm));
@@ -31,28 +32,28 @@ function compare(text: string, options: string[] = []): Play[] {
 }
 
 for (const folder of ["configs/schedules", "page/lessons"]) {
-  test(`the schedules of ${folder}`, () => {
+  test(`the schedules of ${folder}`, async () => {
     const names = readdirSync(join(root, folder)).filter((name) => name.endsWith(".txt"));
     assert.ok(names.length > 0);
-    for (const name of names) compare(read(folder, name));
+    for (const name of names) await compare(read(folder, name));
   });
 }
 
-test("1,000 random schedules", () => {
+test("1,000 random schedules", async () => {
   const kinds = new Set<string>();
   for (let first = 0; first < 1000; first += 20) {
     const schedules = Array.from({ length: 20 }, (_, index) => randomSchedule(first + index));
-    const plays = compare(HEADER + schedules.join("\n\n"));
+    const plays = await compare(HEADER + schedules.join("\n\n"));
     assert.equal(plays.length, schedules.length * all.length);
     for (const { events } of plays) for (const { kind } of events) kinds.add(kind);
   }
   for (const kind of ["waits", "deadlock", "killed", "timer"]) assert.ok(kinds.has(kind), kind);
 });
 
-test("options for all algorithms and for one", () => {
+test("options for all algorithms and for one", async () => {
   const deadlock = "w1(x) w2(y) w1(y) w2(x)";
-  assert.notDeepEqual(compare(deadlock, ["2pl.victim = oldest"]), compare(deadlock));
-  compare(deadlock, ["victim=oldest"]);
+  assert.notDeepEqual(await compare(deadlock, ["2pl.victim = oldest"]), await compare(deadlock));
+  await compare(deadlock, ["victim=oldest"]);
   for (const option of ["victim", "victim=nobody", "colour=red", "occ.victim=oldest"]) {
     assert.equal(simulator.play(deadlock, ["2pl"], [option]).mistakes.length, 1, option);
   }
@@ -62,19 +63,19 @@ test("options for all algorithms and for one", () => {
   );
 });
 
-test("isolation levels that some algorithms lack", () => {
-  assert.ok(compare("b1:rc r1(x) w2(x) c2 r1(x)").length < all.length);
+test("isolation levels that some algorithms lack", async () => {
+  assert.ok((await compare("b1:rc r1(x) w2(x) c2 r1(x)")).length < all.length);
 });
 
-test("other writing systems, a byte order mark and Windows line ends", () => {
-  compare("\ufeff# Кто?\r\ninit 座席=1 größe=2\r\nr₁(座席) w2(座席) w1(größe)\r\n");
+test("other writing systems, a byte order mark and Windows line ends", async () => {
+  await compare("\ufeff# Кто?\r\ninit 座席=1 größe=2\r\nr₁(座席) w2(座席) w1(größe)\r\n");
 });
 
-test("mistakes have the program's places and sentences", () => {
+test("mistakes have the program's places and sentences", async () => {
   const text = 'r1(x) k2(y)\nw1(x,"\\) c1\n';
   const lines = simulator
     .play(text, ["2pl"])
     .mistakes.map((at) => `standard input:${at.line}:${at.column}: ${at.sentence}\n`);
   assert.ok(lines.length > 0);
-  assert.equal(lines.join(""), ccsim(["play", "-"], text).stderr);
+  assert.equal(lines.join(""), (await ccsim(["play", "-"], text)).stderr);
 });

@@ -13,7 +13,7 @@ async function compare(config: string): Promise<Experiment> {
   assert.equal(experiment.done, experiment.total);
   const folder = mkdtempSync(join(tmpdir(), "ccsim-"));
   try {
-    const native = ccsim(["run", "-", "-o", folder, "--no-plot", "--quiet"], config);
+    const native = await ccsim(["run", "-", "-o", folder, "--no-plot", "--quiet"], config);
     // The algorithm `none` breaks its promise, which gives the exit code 1.
     assert.equal(native.status, experiment.problems().length > 0 ? 1 : 0, native.stderr);
     for (const problem of experiment.problems())
@@ -84,10 +84,10 @@ test("quoted cells, and a point at which nothing commits", async () => {
   assert.match(slow?.cells["cost.log_force"] ?? "", /^uniform\(.*,.*\)$/);
 });
 
-test("mistakes have the program's lines and sentences", () => {
+test("mistakes have the program's lines and sentences", async () => {
   for (const text of ["", config("sede = 1\nno value\n= 3\nwarmup: soon\n  seed = 2\n[oops")]) {
     const { mistakes } = simulator.open(text);
-    const native = ccsim(["run", "-", "--dry-run"], text).stderr.trimEnd().split("\n");
+    const native = (await ccsim(["run", "-", "--dry-run"], text)).stderr.trimEnd().split("\n");
     assert.deepEqual(
       mistakes.map(
         ({ line, column, sentence }) => `${["standard input", line, column].filter(Boolean).join(":")}: ${sentence}`,
