@@ -398,6 +398,11 @@ static bool perform(const struct running *running, const struct mix_instruction 
         *step = (struct step){.kind = i->code == MIX_SAVEPOINT ? STEP_SAVEPOINT : STEP_ROLLBACK_TO,
                               .savepoint = (uint8_t)i->savepoint};
         return true;
+    case MIX_THEN:
+        r->at++;
+        *step = (struct step){.kind = STEP_COMMIT, .flags = STEP_CONTINUES};
+        return true;
+    case MIX_RETRY: *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START}; return true;
     case MIX_COMMIT: end(r, running->a->rollback, step); return true;
     case MIX_ROLLBACK: end(r, true, step); return true;
     default: follow(running, i); return false;
@@ -410,14 +415,22 @@ static void mix_next(void *memory, const void *arguments, void *registers, const
     const struct mix_arguments *a = arguments;
     struct mix_registers *r = registers;
     struct running running = {state, &state->mix->types.items[a->type], a, r};
+    const struct distribution *price = r->awaits ? &running.type->program.items[r->at - 1].think : NULL;
     if (!r->begun) {
         begin(state, &running);
     } else if (r->ended || (r->awaits && !resume(&running, reply))) {
         end(r, true, step);
         return;
     }
+    if (price != NULL && reply->status == REPLY_OK && !distribution_is_zero(price)) {
+        step_think(step, price);
+        return;
+    }
     while (!perform(&running, &running.type->program.items[r->at], step)) {
         CHECK(r->at < running.type->program.count);
+    }
+    if (running.type->autocommit && step->kind >= STEP_COMMIT) {
+        step->flags |= STEP_NO_TRIP;
     }
 }
 
@@ -462,6 +475,10 @@ static const struct retry *mix_retry(const void *memory, const void *arguments) 
     return &type_at(memory, arguments)->retry;
 }
 
+static int64_t mix_connections(const void *memory, const void *arguments) {
+    return type_at(memory, arguments)->connections;
+}
+
 static unsigned mix_levels(const void *values) {
     const struct mix *mix = mix_of(values);
     unsigned levels = 0;
@@ -498,6 +515,9 @@ static size_t mix_type_of(const void *memory, const void *arguments) {
 static void mix_committed(void *memory, const void *arguments, const void *registers) {
     struct mix_state *state = memory;
     const struct mix_registers *r = registers;
+    if (!r->ended) {
+        return; /* the sequence continues */
+    }
     state->commits[((const struct mix_arguments *)arguments)->type]++;
     state->expecting += r->expects;
     if (r->surprised && state->unexpected++ == 0) {
@@ -542,6 +562,7 @@ const struct workload_ops workload_mix = {
     .isolation = mix_isolation,
     .levels = mix_levels,
     .retry = mix_retry,
+    .connections = mix_connections,
     .type_count = mix_type_count,
     .type_name = mix_type_name,
     .type_of = mix_type_of,

@@ -113,6 +113,8 @@ enum mix_code {
     MIX_EACH,   /* start a loop that ends at `target` */
     MIX_AGAIN,  /* go back to `target` if the loop has another round */
     MIX_EXPECT, /* record a failed test for the audit */
+    MIX_THEN,   /* commits, and begins the next transaction of the sequence */
+    MIX_RETRY,
     MIX_COMMIT,
     MIX_ROLLBACK
 };
@@ -121,9 +123,9 @@ enum mix_last { MIX_NOT_LAST, MIX_IS_LAST, MIX_LAST_IN_LAST_ROUND };
 struct mix_instruction {
     enum mix_code code;
     uint32_t target;
-    uint32_t loop_count;    /* number of rounds of the enclosing loop; 0: not in a loop */
-    struct mix_tests tests; /* the tests of MIX_IF or MIX_EXPECT, or a statement's tests on its rows */
-    struct distribution think;
+    uint32_t loop_count;       /* number of rounds of the enclosing loop; 0: not in a loop */
+    struct mix_tests tests;    /* the tests of MIX_IF or MIX_EXPECT, or a statement's tests on its rows */
+    struct distribution think; /* the pause of MIX_THINK, or the price of a statement */
     int savepoint;
     /* The fields from `form` to `last` are for MIX_STATEMENT only. */
     struct step form; /* template with the constant fields of the step */
@@ -148,6 +150,8 @@ struct mix_type {
     bool draws_rollback;
     int isolation; /* enum level, or LEVEL_OWN */
     enum declaration declares;
+    bool autocommit;
+    int64_t connections; /* 0: system.connections */
     struct retry retry;
     struct option_call delay;
     bool has_delay;

@@ -17,6 +17,8 @@ static bool reaches(const struct mix_instruction *program, const bool *reach, si
     case MIX_IF:
     case MIX_ELSE:
     case MIX_EACH: return reach[at + 1] || reach[i->target];
+    case MIX_THEN:
+    case MIX_RETRY:
     case MIX_COMMIT:
     case MIX_ROLLBACK: return false;
     case MIX_LOCK_TABLE:

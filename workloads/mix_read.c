@@ -18,7 +18,7 @@ struct table_settings {
 struct type_settings {
     double weight, rollback;
     int isolation, declares, begin;
-    int64_t max_attempts;
+    int64_t max_attempts, connections;
     struct option_call delay;
 };
 struct invariant_settings {
@@ -38,7 +38,7 @@ static const struct option table_rows[] = {
 
 static const char *const isolation_names[] = {"own", "ru", "rc", "rr", "si", "ser", NULL};
 static const char *const declares_names[] = {"nothing", "read_only", "deferrable", NULL};
-static const char *const begin_names[] = {"plain", "immediate", "snapshot", NULL};
+static const char *const begin_names[] = {"plain", "immediate", "snapshot", "message", "autocommit", NULL};
 static const char *const delay_choices[] = {"distribution", "adaptive", "backoff(duration, number, duration)", NULL};
 static const char *const level_choices[] = {"ru", "rc", "rr", "si", "ser", NULL};
 
@@ -54,7 +54,11 @@ static const struct option type_rows[] = {
      "read-only and waits for a safe snapshot instead of risking an abort"},
     {"begin", OPTION_CHOICE, offsetof(struct type_settings, begin), "plain", 0, 0, begin_names, OPTION_ADDED,
      "how this transaction type begins. immediate: SQLite's BEGIN IMMEDIATE. snapshot: InnoDB's START "
-     "TRANSACTION WITH CONSISTENT SNAPSHOT. Other algorithms ignore it"},
+     "TRANSACTION WITH CONSISTENT SNAPSHOT. message: BEGIN costs a round trip. autocommit: neither BEGIN nor "
+     "COMMIT costs one"},
+    {"connections", OPTION_COUNT, offsetof(struct type_settings, connections), "2", 1, 16, NULL,
+     OPTION_OPTIONAL | OPTION_ADDED,
+     "number of connections that a transaction of this type takes from the pool. Overrides system.connections"},
     {"max_attempts", OPTION_COUNT, offsetof(struct type_settings, max_attempts), "3", 1, 1e9, NULL,
      OPTION_OPTIONAL | OPTION_MAY_BE_UNLIMITED,
      "number of attempts after which a transaction of this type gives up. Overrides restart.max_attempts"},
@@ -215,7 +219,10 @@ static void set_type(struct reading *reading, size_t header, const struct type_s
     type->rollback = settings->rollback;
     type->draws_rollback = find_key(reading, header, "rollback") > 0;
     type->isolation = settings->isolation == 0 ? LEVEL_OWN : settings->isolation - 1;
-    static const int begins[] = {DECLARES_NOTHING, DECLARES_IMMEDIATE, DECLARES_SNAPSHOT};
+    static const int begins[] = {DECLARES_NOTHING, DECLARES_IMMEDIATE, DECLARES_SNAPSHOT, DECLARES_BEGIN_TRIP,
+                                 DECLARES_NO_BEGIN_TRIP};
+    type->autocommit = begins[settings->begin] == DECLARES_NO_BEGIN_TRIP;
+    type->connections = settings->connections;
     type->declares = (enum declaration)(settings->declares | begins[settings->begin]);
     type->delay = settings->delay;
     type->has_delay = find_key(reading, header, "delay") > 0;

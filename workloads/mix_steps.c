@@ -134,6 +134,18 @@ static bool read_target(struct mix_scope *scope, struct mix_instruction *stateme
     return scans ? mix_read_predicate(scope, statement) : read_rows(scope, statement, (takes & ROWS) != 0);
 }
 
+/* Parses a distribution of times in brackets. */
+static bool read_duration(struct mix_reader *reader, struct distribution *duration) {
+    char buffer[128];
+    if (!mix_expect(reader, "(")) {
+        return false;
+    }
+    mix_blanks(reader);
+    const char *at = reader->at;
+    return mix_until_bracket(reader, buffer, sizeof buffer) && mix_expect(reader, ")") &&
+           mix_value(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, duration);
+}
+
 /* Parses a lock hint: `key` for an s step, `nokey` for a u step, or `range` for any read. */
 static bool take_lock_hint(struct mix_reader *reader, struct mix_instruction *statement) {
     enum step_locking locking = statement->form.locking;
@@ -152,6 +164,17 @@ static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *stat
         if (take_lock_hint(reader, statement)) {
             continue;
         }
+        if (mix_take_word(reader, "joined")) {
+            statement->form.flags |= STEP_NO_TRIP;
+            continue;
+        }
+        if (mix_take_word(reader, "cost")) {
+            statement->form.flags |= STEP_NO_PRICE;
+            if (!read_duration(reader, &statement->think)) {
+                return false;
+            }
+            continue;
+        }
         bool nowait = mix_take_word(reader, "nowait"), skip = !nowait && mix_take_word(reader, "skip");
         if (nowait || skip) {
             statement->form.patience = nowait ? PATIENCE_NOWAIT : PATIENCE_SKIP_LOCKED;
@@ -162,8 +185,9 @@ static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *stat
         }
         int64_t limit;
         if (!isdigit((unsigned char)*at)) {
-            return mix_fail(reader, at,
-                            "expected nowait, skip, range, key (after s), nokey (after u), or a limit of rows");
+            return mix_fail(
+                reader, at,
+                "expected nowait, skip, cost(..), joined, range, key (after s), nokey (after u), or a limit of rows");
         }
         if (!mix_integer(reader, "a limit of rows", &limit)) {
             return false;
@@ -258,20 +282,21 @@ static bool read_lock_table(struct mix_scope *scope) {
 }
 
 static bool read_think(struct mix_scope *scope) {
-    struct mix_reader *reader = scope->reader;
     struct mix_instruction think = {.code = MIX_THINK, .found = -1};
-    char buffer[128];
-    if (!mix_expect(reader, "(")) {
+    if (!read_duration(scope->reader, &think.think)) {
         return false;
     }
-    mix_blanks(reader);
-    const char *at = reader->at;
-    bool good = mix_until_bracket(reader, buffer, sizeof buffer) && mix_expect(reader, ")") &&
-                mix_value(reader, at, &(struct option){.type = OPTION_DISTRIBUTION}, buffer, &think.think);
-    if (good) {
-        emit(scope, &think);
+    emit(scope, &think);
+    return true;
+}
+
+static bool read_then(struct mix_scope *scope, const char *at, int depth) {
+    if (depth > 0 || scope->type->program.count == 0 || mix_is_at_end(scope->reader)) {
+        return mix_fail(scope->reader, at, "`then` must stand between two steps, outside of brackets");
     }
-    return good;
+    scope->savepoint_count = 0;
+    emit_code(scope, MIX_THEN);
+    return true;
 }
 
 static bool read_savepoint(struct mix_scope *scope, enum mix_code code) {
@@ -319,12 +344,16 @@ static bool read_action(struct mix_scope *scope, int depth) {
         emit_code(scope, MIX_ROLLBACK);
         return true;
     }
+    if (mix_take_word(reader, "retry")) {
+        emit_code(scope, MIX_RETRY);
+        return true;
+    }
     if (mix_take_word(reader, "commit")) {
         emit_code(scope, MIX_COMMIT);
         return true;
     }
     if (!mix_sees(reader, "(")) {
-        return mix_fail(reader, reader->at, "expected `rollback`, `commit`, or steps in brackets");
+        return mix_fail(reader, reader->at, "expected `rollback`, `commit`, `retry`, or steps in brackets");
     }
     if (depth == DEPTH_MAX) {
         return mix_fail(reader, reader->at, "brackets are nested at most %d deep", DEPTH_MAX);
@@ -391,11 +420,12 @@ static bool read_each(struct mix_scope *scope, int depth) {
 /* ---- Lists of steps ---- */
 
 static bool unknown_step(struct mix_scope *scope, const char *at, const char *word) {
-    static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect"};
+    static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect", "then", "retry"};
     char suggestion[SUGGESTION_BYTES];
     const char *meant = text_suggestion(suggestion, sizeof suggestion, word, words, sizeof words / sizeof words[0]);
-    return mix_fail(scope->reader, at, "unknown step `%s`%s", word,
-                    meant[0] != '\0' ? meant : "; steps are r w u s q i d l p f think if each expect rollback commit");
+    return mix_fail(
+        scope->reader, at, "unknown step `%s`%s", word,
+        meant[0] != '\0' ? meant : "; steps are r w u s q i d l p f think if each expect then retry rollback commit");
 }
 
 /* Parses one step. Sets *ends if the step ends the transaction. */
@@ -410,9 +440,9 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
     for (char *letter = word; *letter != '\0'; letter++) {
         *letter = (char)tolower((unsigned char)*letter);
     }
-    *ends = strcmp(word, "rollback") == 0 || strcmp(word, "commit") == 0;
+    *ends = strcmp(word, "rollback") == 0 || strcmp(word, "commit") == 0 || strcmp(word, "retry") == 0;
     if (*ends) {
-        emit_code(scope, word[0] == 'r' ? MIX_ROLLBACK : MIX_COMMIT);
+        emit_code(scope, word[0] == 'c' ? MIX_COMMIT : word[1] == 'o' ? MIX_ROLLBACK : MIX_RETRY);
         return true;
     }
     if (scope->type->program.count >= MIX_STEPS_MAX) {
@@ -422,6 +452,9 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
         if (word[0] == statements[i].letter) {
             return read_statement(scope, i) && read_else(scope, depth);
         }
+    }
+    if (strcmp(word, "then") == 0) {
+        return read_then(scope, at, depth);
     }
     if (strcmp(word, "l") == 0) {
         return read_lock_table(scope);
@@ -446,7 +479,7 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
 
 /* Guesses whether a step starts at `at`. Used to recover from an error. */
 static bool looks_like_step(const char *at) {
-    static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect"};
+    static const char *const words[] = {"rollback", "commit", "think", "if", "each", "expect", "then", "retry"};
     size_t length = mix_name_length(at);
     bool is_step = length == 1 && strchr("rwusqidlpf", *at) != NULL && at[1] == '(';
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {

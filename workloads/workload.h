@@ -45,6 +45,14 @@ enum step_locking {
 enum step_patience { PATIENCE_BLOCK, PATIENCE_NOWAIT, PATIENCE_SKIP_LOCKED } __attribute__((packed));
 /* Whether a write stores its operand or adds it to the row's value. */
 enum step_value { VALUE_SET, VALUE_ADD } __attribute__((packed));
+enum step_flag {
+    STEP_NO_TRIP = 1,  /* the step needs no message of its own, so cost.round_trip is not charged */
+    STEP_NO_PRICE = 2, /* cost.statement is not charged */
+    /* For a COMMIT: another transaction of the same program follows, and starts with the present registers. The metrics
+     * count the sequence as one transaction. */
+    STEP_CONTINUES = 4,
+    STEP_FROM_START = 8 /* for a RETRY: the program's own validation failed, and the whole sequence starts again */
+};
 enum { STEP_SAVEPOINTS_MAX = 8 };
 
 /* Rarely used parts of a statement, for written schedules, mixes and statements with several keys. */
@@ -72,6 +80,7 @@ struct step {
     /* Set if the transaction needs no new lock or upgrade after this statement. Later statements may only access
      * rows that are already locked in a sufficient mode. They must not insert or scan. */
     bool last_lock;
+    uint8_t flags; /* enum step_flag */
     struct table *table;
     int64_t first, last;        /* the key range; for a single key, first == last and `scan` is false */
     struct condition condition; /* the WHERE clause; a zeroed condition matches every existing row */
@@ -119,7 +128,10 @@ enum declaration {
     DECLARES_DEFERRABLE,
     /* These two bits may be added to the others: BEGIN IMMEDIATE, and WITH CONSISTENT SNAPSHOT. */
     DECLARES_IMMEDIATE = 4,
-    DECLARES_SNAPSHOT = 8
+    DECLARES_SNAPSHOT = 8,
+    /* These two bits override cost.begin_trip. */
+    DECLARES_BEGIN_TRIP = 16,
+    DECLARES_NO_BEGIN_TRIP = 32
 };
 
 /* Overrides the config's [restart] settings for one transaction type. */
@@ -203,6 +215,8 @@ struct workload_ops {
     int (*isolation)(const void *state, const void *arguments);
     /* Returns the transaction's restart settings. If the function or its result is NULL, [restart] applies. */
     const struct retry *(*retry)(const void *state, const void *arguments);
+    /* The number of connections that the transaction needs. NULL, or a result of 0: system.connections. */
+    int64_t (*connections)(const void *state, const void *arguments);
     /* Returns the levels that `isolation` may request, as bits 1u << level. They are checked against the algorithm
      * before the run. May be NULL. */
     unsigned (*levels)(const void *options);

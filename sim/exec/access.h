@@ -361,10 +361,10 @@ ALWAYS_INLINE bool next_statement(struct world *world, struct actor *actor, enum
     if (world->cc.keeps_programs) {
         checkpoint_take(world, actor);
     }
-    if (world->prices.round_trip_is_free) {
+    if (world->prices.messages_are_free) {
         return begin_statement(world, actor, known);
     }
-    return price_delay(world, actor, price_draw(actor, &world->spec->cost.round_trip));
+    return price_message(world, actor);
 }
 
 ALWAYS_INLINE bool next_step(struct world *world, struct actor *actor) {

@@ -81,6 +81,7 @@ static void free_actor(struct actor *actor) {
     vector_free(&actor->reply_rows);
     vector_free(&actor->durable.read_from);
     checkpoint_free(actor);
+    mem_free(actor->resume_registers);
 }
 
 void actors_init(struct world *world) {

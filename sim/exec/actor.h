@@ -82,7 +82,13 @@ struct actor {
     int64_t admission_ns, queued_ns; /* total time in the admission queue; when it last joined the queue */
     int64_t wait_ns, wait_since_ns;
     uint64_t attempts;
-    const char *wait_table; /* for toll.h: the table of the awaited row, or NULL */
+    uint8_t connections; /* admission slots that it holds */
+    bool is_queued;      /* it is in the admission queue */
+    bool begin_trip;     /* BEGIN costs a round trip */
+    bool resumes;        /* attempts start with resume_registers: STEP_CONTINUES */
+    void *resume_registers;
+    int64_t owed_ns, owed_cpu_ns; /* prices of the latest statement that are not charged yet */
+    const char *wait_table;       /* for toll.h: the table of the awaited row, or NULL */
     int64_t wait_key;
     /* the attempt */
     int64_t attempt_start_ns;

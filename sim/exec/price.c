@@ -59,12 +59,57 @@ int64_t price_work_done(struct world *world, struct actor *actor) {
     const struct cost_settings *cost = &world->spec->cost;
     struct work work = actor->txn.work;
     actor->txn.work = (struct work){0};
-    return draw_many(actor, &cost->cpu_lock, work.locks) + draw_many(actor, &cost->cpu_detect, work.searched) +
-           draw_many(actor, &cost->cpu_validate, work.validated) + draw_many(actor, &cost->cpu_hop, work.hops);
+    int64_t owed_ns = actor->owed_cpu_ns;
+    actor->owed_cpu_ns = 0;
+    return owed_ns + draw_many(actor, &cost->cpu_lock, work.locks) +
+           draw_many(actor, &cost->cpu_detect, work.searched) + draw_many(actor, &cost->cpu_validate, work.validated) +
+           draw_many(actor, &cost->cpu_hop, work.hops);
+}
+
+/* The number of transactions that wait for the actor's current row. */
+static int64_t count_waiters(const struct world *world, const struct actor *actor) {
+    const struct record *record = actor->txn.rows.items[actor->row].record;
+    int64_t count = 0;
+    for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        const struct actor *waiter = actor_seen(txn);
+        bool at_row =
+            actor_awaited_row(waiter) != NULL || (waiter->phase == PHASE_LOCATE && waiter->row < txn->rows.count);
+        count += at_row && txn->rows.items[waiter->row].record == record;
+    }
+    return count;
 }
 
 __attribute__((noinline)) int64_t price_write(struct world *world, struct actor *actor) {
-    return price_draw(actor, &world->spec->cost.cpu_write);
+    const struct cost_settings *cost = &world->spec->cost;
+    int64_t service_ns = draw_many(actor, &cost->cpu_write, 1);
+    if (!distribution_is_zero(&cost->cpu_waiter)) {
+        service_ns += price_draw(actor, &cost->cpu_waiter) * count_waiters(world, actor);
+    }
+    return service_ns;
+}
+
+/* The CPU time is charged with the statement's first row, and the delay with the next message. */
+static void owe_statement(const struct world *world, struct actor *actor) {
+    const struct cost_settings *cost = &world->spec->cost;
+    int64_t running = world->tally.active - world->tally.blocked, cpus = world->spec->system.cpus;
+    actor->owed_ns += draw_many(actor, &cost->statement, (actor->step.flags & STEP_NO_PRICE) == 0);
+    actor->owed_cpu_ns += draw_many(actor, &cost->cpu_statement, 1);
+    if (running > cpus) {
+        actor->owed_cpu_ns += draw_many(actor, &cost->cpu_switch, 1) * (running - cpus);
+    }
+}
+
+bool price_message(struct world *world, struct actor *actor) {
+    bool is_statement = actor->step.kind <= STEP_INSERT, has_trip = (actor->step.flags & STEP_NO_TRIP) == 0;
+    if (is_statement && !has_trip) {
+        return true; /* it is a part of the statement before it */
+    }
+    int64_t delay_ns = actor->owed_ns + (has_trip ? price_draw(actor, &world->spec->cost.round_trip) : 0);
+    actor->owed_ns = 0;
+    if (is_statement) {
+        owe_statement(world, actor);
+    }
+    return price_delay(world, actor, delay_ns);
 }
 
 int64_t price_undo(struct world *world, struct actor *actor, uint32_t writes) {

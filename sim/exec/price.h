@@ -17,7 +17,7 @@ struct world;
 struct prices {
     bool work_is_free;  /* cpu_lock, cpu_detect, cpu_validate and cpu_hop */
     bool write_is_free; /* cpu_write */
-    bool round_trip_is_free;
+    bool messages_are_free; /* round_trip, statement, cpu_statement and cpu_switch */
     bool row_is_cpu_only; /* a row needs neither the latch nor a disk */
     bool commits_at_once; /* no time passes between a successful prepare and the release */
 };
@@ -30,6 +30,8 @@ struct log_group {
 
 bool price_disk(struct world *world, struct actor *actor, const struct distribution *service);
 bool price_latch(struct world *world, struct actor *actor);
+/* Sends actor->step to the server: the round trip, and the prices of whole statements. */
+bool price_message(struct world *world, struct actor *actor);
 bool price_purge(struct world *world, struct actor *actor);
 bool price_deadlock(struct world *world, struct actor *actor);
 bool price_log(struct world *world, struct actor *actor);

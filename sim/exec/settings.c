@@ -38,6 +38,11 @@ static const struct option system_rows[] = {
      "log_devices = unlimited"},
     {"rows_per_page", OPTION_COUNT, AT(rows_per_page), "64", 1, 1e6, NULL, 0,
      "number of rows in a page, for algorithms that lock pages or track reads by page"},
+    {"connections", OPTION_COUNT, AT(connections), "1", 1, 16, NULL, OPTION_ADDED,
+     "number of connections that a transaction takes from the pool (system.mpl). It keeps the first while it "
+     "queues for the next, so a small pool can deadlock"},
+    {"connection_timeout", OPTION_DURATION, AT(connection_timeout_ns), "0", 0, 0, NULL, OPTION_ADDED,
+     "a transaction gives up when it has queued this long for a connection of the pool (system.mpl). 0: no limit"},
 };
 #undef AT
 
@@ -81,6 +86,17 @@ static const struct option cost_rows[] = {
     {"cpu_purge", OPTION_DISTRIBUTION, AT(cpu_purge), "0", 0, 0, NULL, OPTION_ADDED,
      "CPU time for each old version that a purge, pruning or a vacuum removes. The next attempt pays it "
      "before it begins"},
+    {"statement", OPTION_DISTRIBUTION, AT(statement), "0", 0, 0, NULL, OPTION_ADDED,
+     "time for each statement, in addition to its rows. It uses no CPU, and passes after the statement has "
+     "taken its locks"},
+    {"cpu_statement", OPTION_DISTRIBUTION, AT(cpu_statement), "0", 0, 0, NULL, OPTION_ADDED,
+     "CPU time for each statement, in addition to its rows"},
+    {"cpu_waiter", OPTION_DISTRIBUTION, AT(cpu_waiter), "0", 0, 0, NULL, OPTION_ADDED,
+     "CPU time that a write takes for each transaction that waits for the same row"},
+    {"cpu_switch", OPTION_DISTRIBUTION, AT(cpu_switch), "0", 0, 0, NULL, OPTION_ADDED,
+     "CPU time that a statement loses to context switches, for each running transaction beyond the number of CPUs"},
+    {"begin_trip", OPTION_BOOL, AT(begin_trip), "no", 0, 0, NULL, OPTION_ADDED,
+     "BEGIN is a message of its own and costs a round trip. So does the ROLLBACK after an abort"},
 };
 #undef AT
 

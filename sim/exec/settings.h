@@ -21,6 +21,8 @@ struct system_settings {
     int64_t log_devices; /* OPTION_UNLIMITED: a delay */
     bool log_group;
     int64_t rows_per_page;
+    int64_t connections;
+    int64_t connection_timeout_ns; /* 0: none */
 };
 enum { SYSTEM_TERMINALS_MAX = 1000000 };
 enum disk_queues { DISK_QUEUES_OWN, DISK_QUEUES_SHARED };
@@ -30,6 +32,8 @@ struct cost_settings {
     bool latch;
     struct distribution io_access, io_write, log_force, round_trip;
     struct distribution wake, deadlock, cpu_undo, cpu_purge;
+    struct distribution statement, cpu_statement, cpu_waiter, cpu_switch;
+    bool begin_trip;
 };
 
 struct restart_settings {

@@ -100,7 +100,7 @@ __attribute__((noinline)) bool statement_next_other(struct world *world, struct 
         step->kind = STEP_RETRY;
     }
     actor->phase = phase_of_step[step->kind];
-    if (step->kind == STEP_COMMIT && world->prices.round_trip_is_free) {
+    if (step->kind == STEP_COMMIT && world->prices.messages_are_free) {
         return true;
     }
     if (step->kind == STEP_THINK) {
@@ -111,10 +111,13 @@ __attribute__((noinline)) bool statement_next_other(struct world *world, struct 
     }
     actor->txn.statement += step->kind == STEP_LOCK_TABLE;
     if (step->kind == STEP_RETRY) {
-        CHECK(actor->reply.status == REPLY_ERROR);
-        actor->txn.reason = (uint8_t)actor->reply.reason;
+        bool from_start = (step->flags & STEP_FROM_START) != 0, failed = actor->reply.status == REPLY_ERROR;
+        CHECK(failed || from_start);
+        actor->txn.reason = failed ? (uint8_t)actor->reply.reason : REASON_VALIDATION;
+        actor->resumes &= !from_start;
+        actor->begin_trip = false; /* this step is the ROLLBACK */
     }
-    return price_delay(world, actor, price_draw(actor, &world->spec->cost.round_trip));
+    return price_message(world, actor);
 }
 
 /* After a failed statement the program decides how to continue, even if it has a list of accesses. */

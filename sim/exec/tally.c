@@ -162,6 +162,12 @@ void tally_commit(struct world *world, struct actor *actor) {
     tally_outcome(world, actor, OUTCOME_COMMIT);
 }
 
+void tally_part(struct world *world, const struct actor *actor) {
+    world->tally.cpu_useful_ns += actor->cpu_ns;
+    tally_versions(world);
+    tally_outcome(world, actor, OUTCOME_COMMIT);
+}
+
 void tally_abort(struct world *world, const struct actor *actor, enum reason reason) {
     world->tally.aborts_by_reason[reason]++;
     if (actor->type != NULL) {

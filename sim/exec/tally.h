@@ -47,6 +47,7 @@ void tally_blocked(struct world *world, int change);
 void tally_active(struct world *world, int change);
 void tally_end_transaction(struct world *world, const struct actor *actor); /* does not call tally_live */
 void tally_commit(struct world *world, struct actor *actor);
+void tally_part(struct world *world, const struct actor *actor); /* a commit with STEP_CONTINUES */
 void tally_abort(struct world *world, const struct actor *actor, enum reason reason);
 void tally_wait(struct world *world, const struct actor *actor);
 void tally_rollback(struct world *world, const struct actor *actor);

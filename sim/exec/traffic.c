@@ -98,17 +98,9 @@ void traffic_start(struct world *world) {
     }
 }
 
-/* ---- Admission ---- */
+/* ---- Admission: system.mpl is a pool of connections ---- */
 
-/* Takes a slot, or queues for one; true if the attempt can begin. */
-static bool admit(struct world *world, struct actor *actor) {
-    if (world->spec->system.mpl == OPTION_UNLIMITED || world->traffic.admitted < world->spec->system.mpl) {
-        world->traffic.admitted++;
-        actor->admitted = true;
-        tally_active(world, 1);
-        walker_start_attempt(world, actor);
-        return true;
-    }
+static void join_queue(struct world *world, struct actor *actor) {
     actor->queued_ns = world->agenda.now_ns;
     actor->ready_next = NULL;
     if (world->traffic.ready_last != NULL) {
@@ -117,27 +109,74 @@ static bool admit(struct world *world, struct actor *actor) {
         world->traffic.ready_first = actor;
     }
     world->traffic.ready_last = actor;
+    actor->is_queued = true;
     actor->phase = PHASE_READY;
-    return false;
+    price_delay(world, actor, world->spec->system.connection_timeout_ns);
 }
 
-/* Passes the admission slot to the first queued transaction, which begins in the same instant. */
-void traffic_leave(struct world *world, struct actor *actor) {
-    CHECK(actor->admitted);
-    actor->admitted = false;
-    struct actor *next = world->traffic.ready_first;
-    if (next == NULL) {
-        world->traffic.admitted--;
-        tally_active(world, -1);
-        return;
-    }
-    world->traffic.ready_first = next->ready_next;
+static struct actor *take_first_queued(struct world *world) {
+    struct actor *first = world->traffic.ready_first;
+    world->traffic.ready_first = first->ready_next;
     if (world->traffic.ready_first == NULL) {
         world->traffic.ready_last = NULL;
     }
-    next->admitted = true;
-    next->admission_ns += world->agenda.now_ns - next->queued_ns;
-    agenda_schedule(&world->agenda, next->txn.slot, world->agenda.now_ns);
+    first->is_queued = false;
+    first->admission_ns += world->agenda.now_ns - first->queued_ns;
+    return first;
+}
+
+static void take_connection(struct world *world, struct actor *actor) {
+    world->traffic.admitted++;
+    if (actor->connections++ == 0) {
+        actor->admitted = true;
+        tally_active(world, 1);
+    }
+}
+
+static int64_t connections_needed(const struct world *world, const struct actor *actor) {
+    const struct workload_ops *workload = world->spec->workload;
+    int64_t own = workload->connections != NULL ? workload->connections(world->workload_state, actor->arguments) : 0;
+    return own > 0 ? own : world->spec->system.connections;
+}
+
+/* Takes the missing connections, or queues for the next one. Returns true if the attempt can begin. */
+static bool admit(struct world *world, struct actor *actor) {
+    while (!actor->admitted || actor->connections < connections_needed(world, actor)) {
+        if (world->traffic.admitted >= world->spec->system.mpl) {
+            join_queue(world, actor);
+            return false;
+        }
+        take_connection(world, actor);
+    }
+    walker_start_attempt(world, actor);
+    return true;
+}
+
+/* A queued transaction has got a connection, or has timed out. All have the same timeout, so the first expires first. */
+bool traffic_ready(struct world *world, struct actor *actor) {
+    if (!actor->is_queued) {
+        return admit(world, actor);
+    }
+    CHECK(world->traffic.ready_first == actor);
+    take_first_queued(world);
+    tally_give_up(world, actor);
+    return traffic_finish(world, actor, false);
+}
+
+/* Passes each connection to the first queued transaction, which continues in the same instant. */
+void traffic_leave(struct world *world, struct actor *actor) {
+    if (actor->admitted) {
+        tally_active(world, -1);
+    }
+    actor->admitted = false;
+    for (; actor->connections > 0; actor->connections--) {
+        world->traffic.admitted--;
+        if (world->traffic.ready_first != NULL) {
+            struct actor *next = take_first_queued(world);
+            take_connection(world, next);
+            agenda_schedule(&world->agenda, next->txn.slot, world->agenda.now_ns);
+        }
+    }
 }
 
 /* ---- Transactions ---- */
@@ -205,6 +244,7 @@ static void start_life(const struct world *world, struct actor *actor) {
     actor->submitted_ns = world->agenda.now_ns;
     actor->wait_ns = actor->admission_ns = 0;
     actor->attempts = 0;
+    actor->resumes = false;
     actor->still_restarts = 0;
 }
 
@@ -221,7 +261,7 @@ static int64_t rest_ns(struct world *world, struct actor *actor, bool committed)
     const struct workload_ops *workload = world->spec->workload;
     int64_t delay_ns = distribution_is_zero(think) ? 0 : distribution_draw(think, &actor->think);
     const struct distribution *rest = NULL;
-    if (workload->ended != NULL) {
+    if (workload->ended != NULL && actor->attempts > 0) {
         rest = workload->ended(world->workload_state, actor->arguments, actor->registers, committed);
     }
     return rest == NULL || distribution_is_zero(rest) ? delay_ns : delay_ns + distribution_draw(rest, &actor->think);
@@ -234,6 +274,9 @@ static bool follow_at_once(struct world *world, struct actor *actor) {
     actor->still_transactions = 0;
     draw_next(world, actor);
     start_life(world, actor);
+    if (world->spec->workload->connections != NULL || world->spec->system.connections > 1) {
+        return admit(world, actor);
+    }
     walker_start_attempt(world, actor);
     return true;
 }
@@ -252,9 +295,8 @@ static __attribute__((noinline)) bool rest(struct world *world, struct actor *ac
 
 bool traffic_finish(struct world *world, struct actor *actor, bool committed) {
     tally_end_transaction(world, actor);
-    CHECK(actor->admitted);
-    bool follows =
-        world->traffic.follows_at_once && world->traffic.ready_first == NULL && actor->still_ns != world->agenda.now_ns;
+    bool follows = world->traffic.follows_at_once && actor->connections == 1 && world->traffic.ready_first == NULL &&
+                   actor->still_ns != world->agenda.now_ns;
     return follows ? follow_at_once(world, actor) : rest(world, actor, committed);
 }
 
@@ -309,6 +351,9 @@ bool traffic_restart(struct world *world, struct actor *actor) {
     int64_t delay_ns = restart_delay_ns(world, actor, own);
     if (world->toll != NULL) {
         world->toll->delay_ns += delay_ns;
+    }
+    if (actor->begin_trip) { /* the client sends ROLLBACK */
+        delay_ns += distribution_draw(&world->spec->cost.round_trip, &actor->service);
     }
     bool moved = delay_ns > 0 || actor->attempt_start_ns != world->agenda.now_ns;
     actor->still_restarts = moved ? 0 : actor->still_restarts + 1;

@@ -36,6 +36,7 @@ void traffic_leave(struct world *world, struct actor *actor); /* gives up the ad
 /* Phase functions (walker.c). */
 bool traffic_submit(struct world *world, struct actor *actor);
 bool traffic_enter(struct world *world, struct actor *actor);
+bool traffic_ready(struct world *world, struct actor *actor);
 bool traffic_readmit(struct world *world, struct actor *actor);
 bool traffic_restart(struct world *world, struct actor *actor);
 

@@ -139,6 +139,8 @@ bool walker_passes_slowly(struct world *world, struct actor *actor, enum cc_stat
 static void declare(const struct world *world, struct actor *actor) {
     const struct workload_ops *workload = world->spec->workload;
     enum declaration said = workload->declares(world->workload_state, actor->arguments);
+    actor->begin_trip =
+        (said & DECLARES_NO_BEGIN_TRIP) == 0 && (actor->begin_trip || (said & DECLARES_BEGIN_TRIP) != 0);
     actor->txn.declared = (struct txn_declared){.read_only = said & (DECLARES_READ_ONLY | DECLARES_DEFERRABLE),
                                                 .deferrable = said & DECLARES_DEFERRABLE,
                                                 .immediate = said & DECLARES_IMMEDIATE,
@@ -165,6 +167,10 @@ static void stop_for_level(struct world *world, const struct actor *actor) {
 
 /* Asks the workload for the transaction's properties, and reports the new attempt to the certifier. */
 static __attribute__((noinline)) void call_begin_hooks(struct world *world, struct actor *actor) {
+    if (actor->resumes) {
+        memcpy(actor->registers, actor->resume_registers, world->actors.registers_size);
+    }
+    actor->begin_trip = world->spec->cost.begin_trip;
     if (world->spec->workload->declares != NULL) {
         declare(world, actor);
     }
@@ -231,13 +237,12 @@ static bool phase_purged(struct world *world, struct actor *actor) {
 }
 
 static bool phase_ready(struct world *world, struct actor *actor) {
-    if (world->yields) {
+    if (world->yields && !actor->is_queued) {
         world->yields = false;
         agenda_schedule(&world->agenda, actor->txn.slot, world->agenda.now_ns);
         return false;
     }
-    walker_start_attempt(world, actor);
-    return true;
+    return traffic_ready(world, actor);
 }
 
 static bool phase_purge(struct world *world, struct actor *actor) {
@@ -251,6 +256,9 @@ static bool phase_begin(struct world *world, struct actor *actor) {
         return walker_goes_on(actor);
     }
     actor->phase = PHASE_NEXT;
+    if (actor->begin_trip) {
+        return price_delay(world, actor, price_draw(actor, &world->spec->cost.round_trip));
+    }
     return statement_next(world, actor);
 }
 
@@ -337,11 +345,28 @@ ALWAYS_INLINE void commit(struct world *world, struct actor *actor) {
     }
 }
 
+/* Starts the next transaction of a sequence. That is no restart, so it does not count as another attempt. */
+static bool continue_sequence(struct world *world, struct actor *actor) {
+    if (actor->resume_registers == NULL) {
+        actor->resume_registers = mem_new(1, world->actors.registers_size);
+    }
+    memcpy(actor->resume_registers, actor->registers, world->actors.registers_size);
+    actor->resumes = world->has_begin_hooks = true;
+    actor->attempts--;
+    walker_start_attempt(world, actor);
+    return true;
+}
+
 static bool phase_release(struct world *world, struct actor *actor) {
     if (world->ops->release != NULL) {
         world->ops->release(&world->cc, &actor->txn);
     }
-    tally_commit(world, actor);
+    bool continues = (actor->step.flags & STEP_CONTINUES) != 0;
+    if (continues) {
+        tally_part(world, actor);
+    } else {
+        tally_commit(world, actor);
+    }
     note_end(world, actor, TRACE_COMMIT, NULL);
     txn_clear(&actor->txn, &world->store);
     actor->txn.state = TXN_IDLE;
@@ -349,7 +374,7 @@ static bool phase_release(struct world *world, struct actor *actor) {
         durable_answer(world, actor);
     }
     waits_sample(world);
-    return traffic_finish(world, actor, true);
+    return continues ? continue_sequence(world, actor) : traffic_finish(world, actor, true);
 }
 
 static bool phase_prepare(struct world *world, struct actor *actor) {

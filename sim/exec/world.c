@@ -9,10 +9,13 @@
 
 static void init_prices(struct world *world) {
     const struct cost_settings *cost = &world->spec->cost;
-    world->prices.work_is_free = distribution_is_zero(&cost->cpu_lock) && distribution_is_zero(&cost->cpu_detect) &&
-                                 distribution_is_zero(&cost->cpu_validate) && distribution_is_zero(&cost->cpu_hop);
-    world->prices.round_trip_is_free = distribution_is_zero(&cost->round_trip);
-    world->prices.write_is_free = distribution_is_zero(&cost->cpu_write);
+    bool statements_use_no_cpu = distribution_is_zero(&cost->cpu_statement) && distribution_is_zero(&cost->cpu_switch);
+    world->prices.work_is_free = statements_use_no_cpu && distribution_is_zero(&cost->cpu_lock) &&
+                                 distribution_is_zero(&cost->cpu_detect) && distribution_is_zero(&cost->cpu_validate) &&
+                                 distribution_is_zero(&cost->cpu_hop);
+    world->prices.messages_are_free =
+        distribution_is_zero(&cost->round_trip) && distribution_is_zero(&cost->statement) && statements_use_no_cpu;
+    world->prices.write_is_free = distribution_is_zero(&cost->cpu_write) && distribution_is_zero(&cost->cpu_waiter);
     world->prices.row_is_cpu_only = !cost->latch && distribution_is_zero(&cost->io_access);
 }
 
@@ -22,8 +25,8 @@ static void init_plainness(struct world *world) {
     const struct cc_ops *ops = world->ops;
     const struct workload_ops *workload = world->spec->workload;
     world->is_plain = PLAIN_IS_BUILT && !world->spec->without_plain && world->prices.work_is_free &&
-                      world->prices.write_is_free && world->prices.round_trip_is_free &&
-                      world->prices.row_is_cpu_only && !world->cc.keeps_programs;
+                      world->prices.write_is_free && world->prices.messages_are_free && world->prices.row_is_cpu_only &&
+                      !world->cc.keeps_programs;
     unsigned levels = workload->isolation != NULL ? cc_levels(ops, world->cc.options) : 1u << world->level;
     bool ends_silently = ops->statement_end == NULL || (levels & ~ops->silent_levels) == 0;
     world->is_silent = ops->statement == NULL && ends_silently &&
@@ -42,7 +45,8 @@ static void init_ends(struct world *world) {
     world->traffic.follows_at_once = spec->system.terminals > 0 && spec->transactions_max == 0 &&
                                      workload->pause == NULL && workload->ended == NULL &&
                                      distribution_is_zero(&spec->system.think_time);
-    world->has_begin_hooks = workload->declares != NULL || workload->isolation != NULL || world->certifier != NULL;
+    world->has_begin_hooks =
+        workload->declares != NULL || workload->isolation != NULL || world->certifier != NULL || spec->cost.begin_trip;
     world->traffic.asks_response = spec->restart.delay.choice == RESTART_ADAPTIVE || workload->retry != NULL;
 }
 

@@ -135,7 +135,7 @@ static void add_tics(const struct map *map, const char *axis, const size_t *rows
 }
 
 static void add_plots(const struct map *map, struct text *out) {
-    if (memchr(map->wins, true, map->groups.count) == NULL) {
+    if (memchr(map->wins, 1, map->groups.count) == NULL) {
         drawing_add_empty_plot(out);
         return;
     }

@@ -110,7 +110,7 @@ enum font_coverage font_check(const char *script, struct text *error) {
     enum font_coverage coverage = FONT_MISSING;
     if (!coverage_read(covered)) {
         coverage = FONT_UNKNOWN;
-    } else if (memchr(covered, true, CODE_POINTS) == NULL) {
+    } else if (memchr(covered, 1, CODE_POINTS) == NULL) {
         text_add(error, "no font is installed. Install one (Debian: apt-get install %s)", package_of('a'));
     } else if (covers_script(covered, script, error)) {
         coverage = FONT_COVERED;

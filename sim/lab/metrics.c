@@ -266,7 +266,8 @@ static const struct metric metrics[] = {
      "Jain's index of the commits per terminal: 1 if all N terminals commit equally often, 1/N if one terminal "
      "makes all commits. Empty in open systems",
      fairness, 0, 0},
-    {"gave_up", "transactions", "transactions that gave up after restart.max_attempts attempts", count, GAVE_UP,
+    {"gave_up", "transactions",
+     "transactions that gave up after restart.max_attempts attempts or system.connection_timeout", count, GAVE_UP,
      BY_TYPE},
     REASONS(ABORTS) /* one column for each reason */
     {"false_positives", "attempts",

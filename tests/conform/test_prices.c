@@ -82,7 +82,44 @@ static void each_undone_write_is_paid(void **state) {
     run_result_free(&result);
 }
 
-TEST_GROUP(prices, cmocka_unit_test(a_hot_row_is_idle_during_each_wake_up),
+static void statements_and_begin_have_prices(void **state) {
+    (void)state;
+    expect_ms("2pl", "cost.round_trip=1ms cost.begin_trip=yes", 10);
+    expect_ms("2pl", "cost.statement=1ms", 8);
+    expect_ms("2pl", "cost.cpu_statement=1ms", 8);
+    expect_tps("workload.hot_access=increment cost.statement=1ms", 500); /* under the lock */
+    expect_tps("workload.hot_rows=0 system.cpus=1 cost.statement=1ms", 1000);
+    expect_tps("workload.hot_rows=0 system.cpus=1 cost.cpu_statement=1ms", 500);
+}
+
+static void waiters_and_context_switches_have_prices(void **state) {
+    (void)state;
+    expect_tps("workload.hot_access=increment cost.cpu_waiter=1ms", 250);
+    expect_tps("workload.hot_rows=0 system.cpus=1 cost.cpu_switch=1ms", 250);
+    expect_tps("workload.hot_rows=0 system.cpus=1 cost.cpu_switch=1ms system.mpl=1", 1000);
+}
+
+static void two_connections_can_deadlock_a_pool(void **state) {
+    (void)state;
+    expect_tps("workload.hot_rows=0 system.connections=2 system.mpl=8", 4000);
+    expect_tps("workload.hot_rows=0 system.connections=2 system.mpl=2", 0);
+}
+
+/* With a timeout near 0 the pool is Erlang's loss system. Two connections at a load of 1 lose a fifth of the arrivals. */
+static void a_timeout_sheds_arrivals(void **state) {
+    (void)state;
+    struct run_result result = run_of("2pl", "hot_row",
+                                      "system.arrival_rate=1000/s system.mpl=2 system.connection_timeout=1ns "
+                                      "cost.cpu_access=1ms workload.accesses=1 workload.hot_rows=0 duration=100s");
+    runs_assert_within((double)result.gave_up, 20000, .03, "timeouts");
+    runs_assert_within(runs_tps(&result), 800, .01, "commits");
+    run_result_free(&result);
+}
+
+TEST_GROUP(prices, cmocka_unit_test(statements_and_begin_have_prices),
+           cmocka_unit_test(waiters_and_context_switches_have_prices),
+           cmocka_unit_test(two_connections_can_deadlock_a_pool), cmocka_unit_test(a_timeout_sheds_arrivals),
+           cmocka_unit_test(a_hot_row_is_idle_during_each_wake_up),
            cmocka_unit_test(deadlocks_are_paid_one_after_another), cmocka_unit_test(each_purged_version_is_paid),
            cmocka_unit_test(each_undone_write_is_paid), cmocka_unit_test(locks_are_paid_as_they_are_taken),
            cmocka_unit_test(every_price_is_paid_once), cmocka_unit_test(locks_are_paid_at_the_cpus_or_at_the_latch))
