@@ -115,6 +115,13 @@ void certifier_delay_snapshot(struct certifier *certifier, struct node *txn) {
     }
 }
 
+void certifier_start_scan(struct certifier *certifier, struct node *txn) {
+    txn->statement_from = txn->accesses.count;
+    if (certifier->record != NULL) {
+        recording_line(certifier, "scanning %" PRIu64, txn->id);
+    }
+}
+
 /* Records a dirty read in the reader and the writer, so that it can be judged when the writer ends. Returns false if
  * the writer is not another running attempt. */
 static bool note_dirty(struct certifier *certifier, struct node *txn, uint64_t writer_id) {

@@ -116,6 +116,8 @@ void certifier_level(struct certifier *certifier, struct node *txn, enum certifi
 void certifier_statement(struct certifier *certifier, struct node *txn, uint32_t statement);
 /* Reports that the current statement runs without a snapshot. The next statement must be reported, and takes it. */
 void certifier_delay_snapshot(struct certifier *certifier, struct node *txn);
+/* Reports that the current statement's reads so far are not a part of its scan. */
+void certifier_start_scan(struct certifier *certifier, struct node *txn);
 void certifier_read(struct certifier *certifier, struct node *txn, uint32_t statement,
                     const struct certifier_read *read);
 /* A faster certifier_read for SIGHT_ROW with no flag set. */

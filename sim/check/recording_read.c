@@ -319,12 +319,13 @@ static bool event_unread(struct reader_state *state) {
     return take_end(state);
 }
 
-static bool event_delayed(struct reader_state *state) {
+/* Reads an event whose only field is the attempt. */
+static bool event_of_attempt(struct reader_state *state, void (*report)(struct certifier *, struct node *)) {
     struct attempt *attempt = take_attempt(state);
     if (attempt == NULL) {
         return false;
     }
-    certifier_delay_snapshot(state->certifier, attempt->node);
+    report(state->certifier, attempt->node);
     return take_end(state);
 }
 
@@ -454,7 +455,10 @@ static bool take_event(struct reader_state *state, const char *word) {
         return event_table(state);
     }
     if (strcmp(word, "delayed") == 0) {
-        return event_delayed(state);
+        return event_of_attempt(state, certifier_delay_snapshot);
+    }
+    if (strcmp(word, "scanning") == 0) {
+        return event_of_attempt(state, certifier_start_scan);
     }
     if (strcmp(word, "excused") == 0) {
         return event_excused(state);

@@ -220,6 +220,15 @@ static uint32_t deleter_of(struct player *player, const struct txn *txn, uint32_
            !(trace[i].life == life_of(txn->id) && trace[i].scan && rows[trace[i].row].id > rows[row].id)) {
         i++;
     }
+    /* A scan may wait for its next row. It has missed a version that was inserted during that wait. */
+    for (size_t j = i; j-- > txn_of(player, txn)->trace_from;) {
+        if (trace[j].kind == TRACE_INSTALL && trace[j].row == row) {
+            if (trace[j].absent) {
+                break;
+            }
+            i = j;
+        }
+    }
     return newest_before(player, row, i, PLAY_NONE);
 }
 

@@ -15,11 +15,11 @@ struct world;
 
 /* Which costs are zero. Computed once for each run. */
 struct prices {
-    bool work_is_free;  /* cpu_lock, cpu_detect, cpu_validate and cpu_hop */
-    bool write_is_free; /* cpu_write */
+    bool work_is_free;      /* cpu_lock, cpu_detect, cpu_validate and cpu_hop */
+    bool write_is_free;     /* cpu_write */
     bool messages_are_free; /* round_trip, statement, cpu_statement and cpu_switch */
-    bool row_is_cpu_only; /* a row needs neither the latch nor a disk */
-    bool commits_at_once; /* no time passes between a successful prepare and the release */
+    bool row_is_cpu_only;   /* a row needs neither the latch nor a disk */
+    bool commits_at_once;   /* no time passes between a successful prepare and the release */
 };
 
 /* The state of group commit. */

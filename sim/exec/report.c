@@ -212,6 +212,9 @@ void report_source_now(struct world *world, struct actor *actor, const struct ro
     if (seen->writer != actor->txn.id) {
         report_version(world, actor, row, seen, seen->absent ? SIGHT_NO_ROW : SIGHT_ROW);
     }
+    if (actor->step.scan) {
+        certifier_start_scan(world->certifier, actor->reported);
+    }
 }
 
 void report_skip_now(struct world *world, struct actor *actor, const struct row *row) {
