@@ -44,6 +44,9 @@ static const struct option experiment_rows[] = {
      "not written"},
     {"histograms", OPTION_BOOL, offsetof(struct experiment_settings, histograms), "no", 0, 0, NULL, 0,
      "write histograms.csv, which holds the distributions of the response time and the wait time"},
+    {"price_error", OPTION_SHARE, offsetof(struct experiment_settings, price_error), "0%", 0, .9, NULL, OPTION_ADDED,
+     "share by which the prices may overstate the capacity. `ccsim plan` raises all prices so that the capacity is "
+     "lower by this share. Other commands ignore it"},
 };
 
 static const struct option workload_head_rows[] = {

@@ -30,6 +30,7 @@ struct experiment_settings {
     bool certify;
     int64_t series_ns;
     bool histograms;
+    double price_error;
 };
 
 /* The key that selects an implementation: `name` in [workload], `type` in [algorithm NAME]. */

@@ -113,6 +113,7 @@ static void state_facts(struct experiment *plan) {
         .compare = plan_compares(plan) ? plan->own.compare : NULL,
         .warmup_ns = plan->own.warmup_ns,
         .duration_ns = plan->own.duration_ns,
+        .price_error = plan->own.price_error,
         .certify = plan->own.certify,
         .histograms = plan->own.histograms,
         .points = points,

@@ -51,6 +51,7 @@ struct experiment_facts {
     int64_t warmup_ns;         /* or OPTION_AUTO: pilot runs find it (pilot.h) */
     int64_t duration_ns;
     const char *compare; /* baseline algorithm of compare.csv; NULL if it is unset or does not run */
+    double price_error;  /* the planner lowers the capacity by this share */
     bool certify;
     bool histograms;  /* write histograms.csv */
     size_t points;    /* number of points that --only has kept */
