@@ -35,7 +35,7 @@ struct pgbench_command {
      * :cost(), so it excludes the round trip. SLEEP, OTHER and BEGIN become think(price); OTHER has no round trip of
      * its own. SET, COMMIT and ROLLBACK ignore it. */
     char price[64];
-    struct pgbench_steps *steps; /* private */
+    struct pgbench_statement *statement; /* private */
 };
 
 /* Which of BEGIN and COMMIT the simulator charges a round trip for. */
@@ -50,14 +50,14 @@ struct pgbench_script {
     int level; /* LEVEL_RC, LEVEL_RR or LEVEL_SER if the script asks for one, otherwise LEVEL_OWN */
     enum pgbench_begin begin;
     VECTOR(struct pgbench_command) commands;
-    struct text lets; /* private */
+    struct pgbench_source *source; /* private */
 };
 
 struct pgbench_table {
-    char *sql_name; /* as SQL needs it: with its schema and quotes, and otherwise in lower case */
-    char *name;     /* in the mix */
-    int64_t rows;   /* the highest key that the scripts draw. The caller may replace it */
-    bool searched;  /* the scripts do not show its size, so the caller must set `rows` */
+    char *sql_name;                  /* as SQL needs it: with its schema and quotes, and otherwise in lower case */
+    char *name;                      /* in the mix */
+    int64_t rows;                    /* the highest key that the scripts draw. The caller may replace it */
+    bool searched;                   /* the scripts do not show its size, so the caller must set `rows` */
     struct pgbench_columns *columns; /* private */
 };
 
