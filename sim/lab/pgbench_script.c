@@ -1,11 +1,12 @@
 /* pgbench_script.c - loads scripts and reads their commands. It reports the first error of each command. */
-#include "sim/lab/pgbench_script_parts.h"
+#include "sim/lab/pgbench_script.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/base/encoding.h"
+#include "sim/lab/pgbench_script_parts.h"
 #include "sim/store/level.h"
 
 enum { FILE_BYTES_MAX = 1 << 20, COMMANDS_MAX = 1000, ERRORS_MAX = 20, WEIGHT_MAX = 1000000 };
