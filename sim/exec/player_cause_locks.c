@@ -164,7 +164,7 @@ void cause_add_cycle(struct player *player, struct txn *const *cycle, size_t cou
 
 /* ---- Requests that are not queued ---- */
 
-static const char wound_rule[] = "an older transaction does not wait for a younger one";
+static const char wound_rule[] = "an older transaction aborts a younger one that blocks it";
 
 static void find_older_insert(void *context, const struct lock *lock) {
     struct conflict *conflict = context;

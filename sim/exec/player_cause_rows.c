@@ -134,10 +134,17 @@ static void add_pivot(const struct player *player, const struct blame *blame, st
         add_pair(player, edges[i]->life, edges[i]->other, edges[i], out);
         text_add(out, "; ");
     }
-    text_add(out, "both readers miss these changes, so there may be no serial order; ");
+    uint32_t first = edges[0]->life, last = edges[1]->other;
+    text_add(out, "neither reader saw the change, so a serial order needs %s before %s and %s before %s%s; ",
+             NAME(first), NAME(blame->pivot), NAME(blame->pivot), NAME(last),
+             first == last ? ", which is impossible" : "");
     size_t commit = commit_of(player, edges[1]->other);
     if (commit < commit_of(player, blame->pivot) && commit <= commit_of(player, edges[0]->life)) {
-        text_add(out, "%s committed first; ", NAME(edges[1]->other));
+        text_add(out, "%s committed first; ", NAME(last));
+    }
+    if (first != last) {
+        text_add(out, "that order is impossible if %s depends on %s, and the algorithm does not take this risk; ",
+                 NAME(first), NAME(last));
     }
 }
 
@@ -191,7 +198,7 @@ static void add_change(const struct player *player, const struct blame *blame, e
         use = change->absent ? "relied on the existence of" : "relied on the absence of";
     } else {
         use = verb_of_read(read, blame->scope);
-        since = read != NULL && read < change ? since : "while both were running";
+        since = read != NULL && read < change ? since : "while both were running, which counts as a conflict";
     }
     text_add(out, "%s %s %s; %s %s %s and committed %s; ", NAME(blame->life), use, ROW(blame->row), NAME(change->life),
              verb, ROW(blame->row), since);
@@ -212,7 +219,8 @@ static void add_deed(const struct player *player, const struct blame *blame, enu
                                                  : "looked for");
     }
     if (reason == REASON_TS_LATE && blame->other > blame->life) {
-        text_add(out, "%s began before %s, so this access comes too late; ", NAME(blame->life), NAME(blame->other));
+        text_add(out, "%s began before %s, and transactions must use a row in the order in which they began; ",
+                 NAME(blame->life), NAME(blame->other));
     } else if (reason == REASON_NOWAIT) {
         text_add(out, "%s is not allowed to wait for the end of %s; ", NAME(blame->life), NAME(blame->other));
     }

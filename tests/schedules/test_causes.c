@@ -151,7 +151,8 @@ static const struct {
     {"the commit of # outdates what # saw", "f0v1"},
     {"# is still running, *", "r0"},
     {"a transaction with an outdated snapshot *", ""},
-    {"both readers miss *", ""},
+    {"neither reader saw the change, *", ""},
+    {"that order is impossible if # depends on #, *", "n1"},
     {"# committed first", "f0"},
     {"*, so # must come * #", "v0f1"},
     {"# committed before #, *", "C0"},
@@ -310,7 +311,7 @@ static void every_refusal_names_true_facts(void **state) {
 
 static const struct trial examples[] = {
     {"postgres-ser", SKEW,
-     "T1 read bob, which T2 wrote; T2 read alice, which T1 wrote; both readers miss these changes, so there may be no serial order; T1 committed first; T2 is refused."},
+     "T1 read bob, which T2 wrote; T2 read alice, which T1 wrote; neither reader saw the change, so a serial order needs T1 before T2 and T2 before T1, which is impossible; T1 committed first; T2 is refused."},
     {"ssn", SKEW,
      "T2 read alice, which T1 wrote; T2 did not see that change, so T2 must come before T1; T1 read bob, which T2 wrote, so T2 must come after T1; T2 is refused."},
     {"ssi", "r2(y) w1(y) c1 r3(x,y) c3 w2(x) c2", "T3 read x, which T2 tried to write; T2 read y, which T1 wrote;"},
@@ -334,7 +335,7 @@ static const struct trial examples[] = {
     {"wait-depth", "w1(y) r3(x) r2(x) r2(y) w1(x)",
      "T2 needs y, which T1 has locked; T1 needs x, which T3 has locked;"},
     {"occ", "r1(y,x) w2(x) c2 w3(z) c3 c1", "T1 read x; T2 wrote x and committed after that;"},
-    {"occ", "r1(y) w2(x) c2 r1(x) c1", "T1 read x; T2 wrote x and committed while both were running;"},
+    {"occ", "r1(y) w2(x) c2 r1(x) c1", "T1 read x; T2 wrote x and committed while both were running,"},
     {"mvto", "b1 r2(x) w3(x) c3 r4(x) w1(x)", "T1 wants to write x, which T2 read; T1 began before T2,"},
     {"sqlite-wal", "r1(x) w2(y) c2 r3(x) c3 w1(x)", "T2 wrote y and committed after T1 took its snapshot;"},
 };
