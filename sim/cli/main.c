@@ -33,7 +33,7 @@ static char *commands_text(void) {
     struct text out = {0};
     text_add(&out, "%sCommands:\n", before_commands);
     for (size_t i = 0; i < cli_command_count; i++) {
-        text_add(&out, "  %-6s %s\n", cli_commands[i].name, cli_commands[i].summary);
+        text_add(&out, "  %-9s %s\n", cli_commands[i].name, cli_commands[i].summary);
     }
     text_add(&out, "\n%s", after_commands);
     return out.bytes;
