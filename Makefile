@@ -125,6 +125,12 @@ check-cluster: all ## the launchers of docs/cluster.md (Slurm, GNU parallel, MPI
 	@scripts/setup.sh cluster
 	@scripts/cluster/check.sh $(BUILD)
 
+.PHONY: check-postgres
+check-postgres: ## calibrate on a temporary PostgreSQL server, and compare the predictions with measurements
+	@scripts/setup.sh postgres
+	@+$(MAKE) --no-print-directory all
+	@scripts/check_postgres.sh $(BUILD)
+
 .PHONY: golden determinism
 golden: programs ## record the expected digests and CSVs again, after a new algorithm or a raised revision
 	@CCSIM_GOLDEN=1 $(BUILD)/ccsim_tests revisions

@@ -5,6 +5,7 @@
 #   setup.sh page       what building the web page needs
 #   setup.sh browsers   the browsers in which the web page is tested
 #   setup.sh cluster    what building and checking the launchers of docs/cluster.md need
+#   setup.sh postgres   what checking ccsim calibrate against a real server needs
 # Works as root or through sudo. Asks first when a person is at the terminal.
 set -eu
 
@@ -15,7 +16,9 @@ test=(libcmocka-dev bats datamash miller shellcheck clang clang-tidy clang-forma
 cluster=(slurm-wlm munge parallel openmpi-bin mpich)
 page=(clang lld wasi-libc libclang-rt-dev-wasm32 binaryen)
 browsers=()
+postgres=(miller)
 # These programs often come from elsewhere, and Debian's packages may conflict with them.
+compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || postgres+=(postgresql)
 command -v node >/dev/null || page+=(nodejs)
 command -v npm >/dev/null || page+=(npm)
 command -v chromium chromium-browser >/dev/null || browsers+=(chromium)
@@ -27,8 +30,9 @@ test) wanted=("${build[@]}" "${test[@]}") ;;
 page) wanted=("${build[@]}" "${page[@]}") ;;
 browsers) wanted=("${build[@]}" "${browsers[@]}") ;;
 cluster) wanted=("${build[@]}" "${cluster[@]}") ;;
+postgres) wanted=("${build[@]}" "${postgres[@]}") ;;
 *)
-    echo "usage: scripts/setup.sh build|test|page|browsers|cluster" >&2
+    echo "usage: scripts/setup.sh build|test|page|browsers|cluster|postgres" >&2
     exit 2
     ;;
 esac

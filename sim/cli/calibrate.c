@@ -15,14 +15,18 @@ enum { SECONDS_DEFAULT = 30, SECONDS_MOST = 3600 };
 
 static const struct argp_option options[] = {
     {"output", 'o', "FILE", 0, "write the config to FILE (default: standard output)", 0},
-    {"one", KEY_ONE, "REPORT", 0, "the output of pgbench -n -r with one client; repeat it in the order of the scripts", 0},
-    {"log", KEY_LOG, "FILE...", 0, "the logs (pgbench -l) of the preceding --one; they show how much the times vary", 0},
+    {"one", KEY_ONE, "REPORT", 0, "the output of pgbench -n -r with one client; repeat it in the order of the scripts",
+     0},
+    {"log", KEY_LOG, "FILE...", 0, "the logs (pgbench -l) of the preceding --one; they show how much the times vary",
+     0},
     {"many", KEY_MANY, "REPORT", 0, "a run with many clients, such as 16; it gives the price of a waiter", 0},
-    {"test", KEY_TEST, "REPORT", 0, "a run with another number of clients; it tests the prediction; may be repeated", 0},
+    {"test", KEY_TEST, "REPORT", 0, "a run with another number of clients; it tests the prediction; may be repeated",
+     0},
     {"rows", KEY_ROWS, "TABLE=N", 0, "the number of rows of a table", 0},
     {"define", 'D', "NAME=N", 0, "a variable of the scripts, as in pgbench", 0},
     {"isolation", KEY_ISOLATION, "LEVEL", 0, "with --one: the database's default level, rc (default), rr or ser", 0},
-    {"seconds", KEY_SECONDS, "N", 0, "the length of a pgbench run with one client (default: 30); the other runs scale with it", 0},
+    {"seconds", KEY_SECONDS, "N", 0,
+     "the length of a pgbench run with one client (default: 30); the other runs scale with it", 0},
     {0}};
 
 struct log_file {
@@ -43,7 +47,8 @@ static int parse_level(const char *command, const char *text) {
     static const struct {
         const char *name, *sql;
         int level;
-    } levels[] = {{"rc", "read committed", LEVEL_RC}, {"rr", "repeatable read", LEVEL_RR}, {"ser", "serializable", LEVEL_SER}};
+    } levels[] = {
+        {"rc", "read committed", LEVEL_RC}, {"rr", "repeatable read", LEVEL_RR}, {"ser", "serializable", LEVEL_SER}};
     for (size_t i = 0; i < sizeof levels / sizeof levels[0]; i++) {
         if (strcasecmp(text, levels[i].name) == 0 || strcasecmp(text, levels[i].sql) == 0) {
             return levels[i].level;
@@ -52,7 +57,9 @@ static int parse_level(const char *command, const char *text) {
     cli_bad_usage(command, "--isolation: unknown level `%s'; write rc, rr or ser", text);
 }
 
-static bool may_be_log(const char *word) { return word[0] != '-' && strcasestr(word, ".sql") == NULL && pgbench_builtin(word) == NULL; }
+static bool may_be_log(const char *word) {
+    return word[0] != '-' && strcasestr(word, ".sql") == NULL && pgbench_builtin(word) == NULL;
+}
 
 /* Takes the following words too, because the shell expands `--log one.*` to several. */
 static void take_logs(struct calibrate_arguments *arguments, const char *first, struct argp_state *state) {
@@ -93,10 +100,11 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "SCRIPT... -- pgbench [FLAG...] DATABASE\nSCRIPT... --one REPORT",
-    .doc = "Makes a config for `ccsim run' and `ccsim plan' from measurements of your PostgreSQL database, and says how "
-           "accurate it is. The first form runs pgbench for about 90 seconds. The second reads pgbench's saved output."
-           "\vA SCRIPT is a pgbench script, or tpcb-like, simple-update or select-only. order.sql@3 gives it the weight 3. "
-           "The scripts really run, so use a copy of your database. See docs/calibration.md."};
+    .doc =
+        "Makes a config for `ccsim run' and `ccsim plan' from measurements of your PostgreSQL database, and says how "
+        "accurate it is. The first form runs pgbench for about 90 seconds. The second reads pgbench's saved output."
+        "\vA SCRIPT is a pgbench script, or tpcb-like, simple-update or select-only. order.sql@3 gives it the weight 3. "
+        "The scripts really run, so use a copy of your database. See docs/calibration.md."};
 
 static void parse_arguments(struct calibrate_arguments *arguments, int argc, char **argv) {
     int own = 1;
@@ -111,7 +119,8 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
         }
     } else if (arguments->ones.count + arguments->logs.count + arguments->tests.count > 0 || arguments->many != NULL ||
                calibration->level != LEVEL_OWN) {
-        cli_bad_usage(argv[0], "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
+        cli_bad_usage(argv[0],
+                      "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
     } else if (!pgbench_process_parse(&arguments->process, argv + own + 1, &calibration->errors)) {
         cli_bad_usage(argv[0], "%s", text_string(&calibration->errors));
     }
@@ -169,7 +178,8 @@ static bool read_files(struct calibrate_arguments *arguments) {
         pgbench_report_read(&calibration->many, arguments->many, arguments->many, errors);
     }
     for (size_t i = 0; i < arguments->tests.count; i++) {
-        pgbench_report_read(vector_add(&calibration->tests), arguments->tests.items[i], arguments->tests.items[i], errors);
+        pgbench_report_read(vector_add(&calibration->tests), arguments->tests.items[i], arguments->tests.items[i],
+                            errors);
     }
     return calibration_translate(calibration, calibration->ones.items[0].scale) && calibration_match(calibration);
 }
@@ -179,7 +189,8 @@ static bool save(const char *path, const struct text *content, struct text *erro
     char *folder = mem_string(path), *name = mem_string(path);
     struct outfile file;
     bool saved = outfile_open(&file, dirname(folder), basename(name)) &&
-                 (content == NULL || (outfile_write(&file, content->bytes, content->length) && outfile_finish(&file) && outfile_commit(&file)));
+                 (content == NULL || (outfile_write(&file, content->bytes, content->length) && outfile_finish(&file) &&
+                                      outfile_commit(&file)));
     if (!saved) {
         text_add(errors, "%s: %s; choose another file with -o\n", path, strerror(file.error));
     }
@@ -196,7 +207,8 @@ static bool check_output(struct calibrate_arguments *arguments) {
         return true;
     }
     const char *problem = is_input(arguments, path) ? "the config would replace this input file"
-                          : lstat(path, &status) == 0 && !S_ISREG(status.st_mode) ? "this is not a regular file" : NULL;
+                          : lstat(path, &status) == 0 && !S_ISREG(status.st_mode) ? "this is not a regular file"
+                                                                                  : NULL;
     if (problem != NULL) {
         text_add(&arguments->calibration.errors, "%s: %s; choose another file with -o\n", path, problem);
         return false;
@@ -238,7 +250,8 @@ static enum lab_exit deliver(struct calibration *calibration, const char *output
 }
 
 int cli_calibrate(int argc, char **argv) {
-    struct calibrate_arguments arguments = {.command = argv[0], .seconds = SECONDS_DEFAULT, .calibration.level = LEVEL_OWN};
+    struct calibrate_arguments arguments = {
+        .command = argv[0], .seconds = SECONDS_DEFAULT, .calibration.level = LEVEL_OWN};
     parse_arguments(&arguments, argc, argv);
     enum lab_exit end = find_prices(&arguments);
     pgbench_process_close(&arguments.process);

@@ -74,12 +74,15 @@ bool calibration_translate(struct calibration *calibration, int64_t scale) {
 
 bool calibration_check_one(struct calibration *calibration, const struct pgbench_report *report) {
     if (report->clients != 1) {
-        text_add(&calibration->errors, "%s:%zu: the latencies of %" PRId64 " clients include waits, which would count twice; "
-                 "measure with -c 1, and give this report as --many\n", report->name, report->clients_line, report->clients);
+        text_add(&calibration->errors,
+                 "%s:%zu: the latencies of %" PRId64 " clients include waits, which would count twice; "
+                 "measure with -c 1, and give this report as --many\n",
+                 report->name, report->clients_line, report->clients);
         return false;
     }
     if (report->timings.count == 0) {
-        text_add(&calibration->errors, "%s:1: the report has no statement latencies; run pgbench with -r\n", report->name);
+        text_add(&calibration->errors, "%s:1: the report has no statement latencies; run pgbench with -r\n",
+                 report->name);
         return false;
     }
     return true;
@@ -99,8 +102,10 @@ static void match_ones(struct calibration *calibration) {
         }
     }
     if (count != wanted) {
-        text_add(&calibration->errors, "--one: the number of measured scripts is %zu instead of %zu; "
-                 "give one report for each script, in the same order\n", count, wanted);
+        text_add(&calibration->errors,
+                 "--one: the number of measured scripts is %zu instead of %zu; "
+                 "give one report for each script, in the same order\n",
+                 count, wanted);
     }
 }
 
@@ -125,15 +130,17 @@ bool calibration_match(struct calibration *calibration) {
         const struct pgbench_report *test = &calibration->tests.items[i];
         match_concurrent(calibration, test);
         if (test->clients == calibration->many.clients) {
-            text_add(&calibration->errors, "%s:%zu: the fit (--many) has the same number of clients; test with another number\n",
-                     test->name, test->clients_line);
+            text_add(&calibration->errors,
+                     "%s:%zu: the fit (--many) has the same number of clients; test with another number\n", test->name,
+                     test->clients_line);
         }
     }
     for (size_t i = 0; i < calibration->mix.tables.count; i++) {
         const struct pgbench_table *table = &calibration->mix.tables.items[i];
         if (table->searched) {
-            text_add(&calibration->errors, "ccsim: the scripts do not show the size of the table %s; add --rows %s=NUMBER\n",
-                     table->sql_name, table->name);
+            text_add(&calibration->errors,
+                     "ccsim: the scripts do not show the size of the table %s; add --rows %s=NUMBER\n", table->sql_name,
+                     table->name);
         }
     }
     return calibration->errors.length == 0;

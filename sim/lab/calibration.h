@@ -7,6 +7,7 @@
 
 #include "sim/lab/lab.h"
 #include "sim/lab/pgbench_process.h"
+#include "sim/store/level.h"
 
 struct calibration_script {
     struct pgbench_timing *timing; /* in a report of `ones` */
@@ -15,9 +16,9 @@ struct calibration_script {
 
 struct calibration {
     /* The request. */
-    VECTOR(const char *) arguments; /* the scripts, with their weights */
+    VECTOR(const char *) arguments;     /* the scripts, with their weights */
     VECTOR(const char *) defines, rows; /* NAME=VALUE */
-    int level; /* the database's default; LEVEL_OWN: unknown */
+    int level;                          /* the database's default; LEVEL_OWN: unknown */
 
     /* The measurements. */
     struct pgbench_mix mix;

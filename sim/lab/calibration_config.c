@@ -19,14 +19,19 @@ static char *format_price(char *buffer, double mean_ms, double spread) {
     if (mean_ms < 1e-4) {
         snprintf(buffer, PRICE_BYTES, "0");
     } else {
-        snprintf(buffer, PRICE_BYTES, "lognormal(%.5g%s, %.3f)", mean_ms < 1 ? 1e3 * mean_ms : mean_ms, mean_ms < 1 ? "us" : "ms", spread);
+        snprintf(buffer, PRICE_BYTES, "lognormal(%.5g%s, %.3f)", mean_ms < 1 ? 1e3 * mean_ms : mean_ms,
+                 mean_ms < 1 ? "us" : "ms", spread);
     }
     return buffer;
 }
 
-static bool is_sql(const struct pgbench_command *command) { return command->kind != PGBENCH_SET && command->kind != PGBENCH_SLEEP; }
+static bool is_sql(const struct pgbench_command *command) {
+    return command->kind != PGBENCH_SET && command->kind != PGBENCH_SLEEP;
+}
 
-static bool is_end(const struct pgbench_command *command) { return command->kind == PGBENCH_COMMIT || command->kind == PGBENCH_ROLLBACK; }
+static bool is_end(const struct pgbench_command *command) {
+    return command->kind == PGBENCH_COMMIT || command->kind == PGBENCH_ROLLBACK;
+}
 
 static bool changes_rows(const struct pgbench_command *command) {
     return command->kind == PGBENCH_WRITE && strncasecmp(command->text, "select", 6) != 0;
@@ -68,7 +73,8 @@ static void set_common_prices(struct calibration *calibration) {
 }
 
 /* Goes backwards, because a command that takes no price passes its time to the command before it. */
-static void set_step_prices(const struct calibration *calibration, struct pgbench_script *script, struct calibration_script *measured) {
+static void set_step_prices(const struct calibration *calibration, struct pgbench_script *script,
+                            struct calibration_script *measured) {
     double owed_ms = 0, gap_ms = measured->timing->cycle_ms;
     for (size_t i = script->commands.count; i-- > 0;) {
         struct pgbench_command *command = &script->commands.items[i];
@@ -78,13 +84,15 @@ static void set_step_prices(const struct calibration *calibration, struct pgbenc
             measured->think_ms += latency_ms;
             continue;
         }
-        owed_ms += latency_ms - (pays_trip(script, command) ? calibration->trip_ms : 0) - (forces_log(script, i) ? calibration->force_ms : 0);
+        owed_ms += latency_ms - (pays_trip(script, command) ? calibration->trip_ms : 0) -
+                   (forces_log(script, i) ? calibration->force_ms : 0);
         if (command->kind != PGBENCH_SET && !is_end(command) && owed_ms >= 1e-4) {
             format_price(command->price, owed_ms, measured->spread);
             owed_ms = 0;
         }
     }
-    measured->think_ms = fmax(0, measured->think_ms + owed_ms + fmax(-overhead_most_ms, fmin(gap_ms, overhead_most_ms)));
+    measured->think_ms =
+        fmax(0, measured->think_ms + owed_ms + fmax(-overhead_most_ms, fmin(gap_ms, overhead_most_ms)));
 }
 
 void calibration_set_prices(struct calibration *calibration) {
@@ -122,7 +130,8 @@ static int level_of(const struct calibration *calibration, const struct pgbench_
     return level == LEVEL_SER ? 2 : level == LEVEL_RR ? 1 : 0;
 }
 
-static void write_comments(const struct calibration *calibration, const struct calibration_part *part, struct text *out) {
+static void write_comments(const struct calibration *calibration, const struct calibration_part *part,
+                           struct text *out) {
     text_add(out, "; Written by ccsim calibrate. One client got %.2f transactions a second.\n; This config %s.\n",
              1e3 / part->cycle_ms, text_string(&calibration->sentence));
     for (const char *line = text_string(&calibration->notes); *line != '\0'; line += strcspn(line, "\n") + 1) {
@@ -147,7 +156,10 @@ static void write_system(const struct calibration *calibration, const struct cal
     }
     int64_t tries = calibration->many.clients > 0 ? calibration->many.tries : calibration->ones.items[0].tries;
     if (tries > 0) {
-        text_add(out, "\n[restart]\nmax_attempts = %" PRId64 " ; pgbench's --max-tries. Raise it if your application retries\n", tries);
+        text_add(out,
+                 "\n[restart]\nmax_attempts = %" PRId64
+                 " ; pgbench's --max-tries. Raise it if your application retries\n",
+                 tries);
     }
 }
 
@@ -175,5 +187,7 @@ void calibration_write(const struct calibration *calibration, const struct calib
             text_add(out, "\n[transaction %s]\nisolation = %s\n", mix.scripts.items[i].name, levels[level].isolation);
         }
     }
-    text_add(out, "\n[sweep]\nsystem.terminals = 1 2 4 8 16\n\n[figure throughput]\nx = system.terminals\ny = throughput_tps\n");
+    text_add(
+        out,
+        "\n[sweep]\nsystem.terminals = 1 2 4 8 16\n\n[figure throughput]\nx = system.terminals\ny = throughput_tps\n");
 }

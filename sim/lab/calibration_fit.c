@@ -23,13 +23,16 @@ static bool rolls_back(const struct pgbench_mix *mix) {
 static double mean_throughput(struct calibration *calibration, struct run_spec *spec, double wanted) {
     enum { REPLICATIONS_MOST = 50 };
     double ended = 0, seconds = 0;
-    for (spec->replication = 1; ended < wanted && spec->replication <= REPLICATIONS_MOST && calibration->errors.length == 0; spec->replication++) {
+    for (spec->replication = 1;
+         ended < wanted && spec->replication <= REPLICATIONS_MOST && calibration->errors.length == 0;
+         spec->replication++) {
         struct run_result result;
         run_simulate(spec, &result);
         if (result.status != RUN_OK) {
             text_add(&calibration->errors, "ccsim: %s\n", text_string(&result.message));
         } else if (result.rollbacks > result.commits && !rolls_back(&calibration->mix)) {
-            text_add(&calibration->errors, "ccsim: most simulated transactions found no row; enlarge the table with --rows TABLE=NUMBER\n");
+            text_add(&calibration->errors,
+                     "ccsim: most simulated transactions found no row; enlarge the table with --rows TABLE=NUMBER\n");
         }
         ended += (double)(result.commits + result.rollbacks); /* pgbench counts both */
         seconds += result.sim_seconds;
@@ -73,9 +76,11 @@ static enum lab_exit check_translation(struct calibration *calibration) {
             return LAB_USAGE;
         }
         if (fabs(simulated / measured - 1) > .02) {
-            text_add(&calibration->errors, "%s: one simulated client gets %.1f a second, but %.1f were measured. "
+            text_add(&calibration->errors,
+                     "%s: one simulated client gets %.1f a second, but %.1f were measured. "
                      "The difference exceeds 2%%, so no config was written. Check that every statement finds its row, "
-                     "and measure again on a quiet machine.\n", calibration->mix.scripts.items[i].path, simulated, measured);
+                     "and measure again on a quiet machine.\n",
+                     calibration->mix.scripts.items[i].path, simulated, measured);
             return LAB_BROKEN;
         }
     }
@@ -92,7 +97,8 @@ static double try_waiter(struct calibration *calibration, const struct calibrati
 static double fit_waiter(struct calibration *calibration, const struct calibration_part *all) {
     const struct pgbench_report *many = &calibration->many;
     double without_price = try_waiter(calibration, all, 0), without_waits = 1e3 * (double)many->clients / all->cycle_ms;
-    calibration->waiter_fitted = without_price < .9 * without_waits && try_waiter(calibration, all, waiter_most_ms) < many->tps;
+    calibration->waiter_fitted =
+        without_price < .9 * without_waits && try_waiter(calibration, all, waiter_most_ms) < many->tps;
     double low = 0, high = without_price > many->tps ? waiter_most_ms : 0;
     for (int i = 0; calibration->waiter_fitted && high > 0 && i < BISECTIONS; i++) {
         double middle = (low + high) / 2;
@@ -105,7 +111,9 @@ static double fit_waiter(struct calibration *calibration, const struct calibrati
     double simulated = try_waiter(calibration, all, calibration->waiter_fitted ? (low + high) / 2 : waiter_typical_ms);
     double error = fabs(simulated / many->tps - 1);
     if (error > .1) {
-        text_add(&calibration->notes, "The config gives %" PRId64 " clients %.1f a second, but %.1f were measured. %s\n", many->clients, simulated, many->tps,
+        text_add(&calibration->notes,
+                 "The config gives %" PRId64 " clients %.1f a second, but %.1f were measured. %s\n", many->clients,
+                 simulated, many->tps,
                  simulated > many->tps ? "Locks do not explain the loss. Check whether the CPUs were the limit."
                                        : "The run with one client may have been disturbed.");
     }
@@ -134,8 +142,8 @@ static double describe_tests(struct calibration *calibration, const struct calib
         }
     }
     double percent = fmax(1, round(100 * worst));
-    text_add(&calibration->sentence, "predicts %" PRId64 " clients to %.0f%% (%.*f a second, measured %.*f", clients, percent,
-             decimals(predicted), predicted, decimals(lowest), lowest);
+    text_add(&calibration->sentence, "predicts %" PRId64 " clients to %.0f%% (%.*f a second, measured %.*f", clients,
+             percent, decimals(predicted), predicted, decimals(lowest), lowest);
     if (highest > lowest) {
         text_add(&calibration->sentence, " to %.*f", decimals(highest), highest);
     }
@@ -156,7 +164,9 @@ enum lab_exit calibration_fit(struct calibration *calibration) {
         margin = 2 * describe_tests(calibration, &all);
     } else {
         double predicted = simulate(calibration, &all, 8);
-        text_add(&calibration->sentence, "predicts %.*f a second for 8 clients, which no measurement has tested (add --test)", decimals(predicted), predicted);
+        text_add(&calibration->sentence,
+                 "predicts %.*f a second for 8 clients, which no measurement has tested (add --test)",
+                 decimals(predicted), predicted);
     }
     margin = fmax(margin, ceil(100 * fmax(misfit, calibration->drift)));
     calibration->margin_percent = (int)fmin(margin, MARGIN_MOST_PERCENT);

@@ -8,8 +8,10 @@ enum { FIT_CLIENTS = 16, TEST_CLIENTS = 8 };
 
 static bool ask_level(struct calibration *calibration, struct pgbench_process *process) {
     int64_t answer;
-    if (!pgbench_process_ask(process, "CASE current_setting('default_transaction_isolation') "
-                             "WHEN 'serializable' THEN 2 WHEN 'repeatable read' THEN 1 ELSE 0 END", &answer, &calibration->errors)) {
+    if (!pgbench_process_ask(process,
+                             "CASE current_setting('default_transaction_isolation') "
+                             "WHEN 'serializable' THEN 2 WHEN 'repeatable read' THEN 1 ELSE 0 END",
+                             &answer, &calibration->errors)) {
         return false;
     }
     calibration->level = answer == 2 ? LEVEL_SER : answer == 1 ? LEVEL_RR : LEVEL_RC;
@@ -20,7 +22,8 @@ static bool ask_level(struct calibration *calibration, struct pgbench_process *p
 static bool ask_scale(struct calibration *calibration, struct pgbench_process *process) {
     for (size_t i = 0; i < calibration->mix.scripts.count; i++) {
         if (pgbench_builtin(calibration->mix.scripts.items[i].path) != NULL) {
-            return pgbench_process_ask(process, "SELECT count(*) FROM pgbench_branches", &process->scale, &calibration->errors) &&
+            return pgbench_process_ask(process, "SELECT count(*) FROM pgbench_branches", &process->scale,
+                                       &calibration->errors) &&
                    calibration_translate(calibration, process->scale);
         }
     }
@@ -34,8 +37,10 @@ static bool ask_rows(struct calibration *calibration, struct pgbench_process *pr
         struct pgbench_table *table = &calibration->mix.tables.items[i];
         if (table->searched) {
             struct text query = {0};
-            text_add(&query, "SELECT coalesce((SELECT CAST(reltuples AS bigint) FROM pg_class WHERE reltuples > 0 "
-                     "AND reltype = pg_typeof(CAST(NULL AS %s))), (SELECT count(*) FROM %s))", table->sql_name, table->sql_name);
+            text_add(&query,
+                     "SELECT coalesce((SELECT CAST(reltuples AS bigint) FROM pg_class WHERE reltuples > 0 "
+                     "AND reltype = pg_typeof(CAST(NULL AS %s))), (SELECT count(*) FROM %s))",
+                     table->sql_name, table->sql_name);
             answered = pgbench_process_ask(process, query.bytes, &table->rows, &calibration->errors);
             table->searched = false;
             text_free(&query);
@@ -69,8 +74,10 @@ static void add_repeat(struct calibration *calibration, size_t script, const str
     struct pgbench_report *first = &calibration->ones.items[script];
     double drift = fabs(repeat->tps / first->tps - 1);
     if (drift > .05) {
-        text_add(&calibration->notes, "One client of %s got %.1f a second at the start and %.1f at the end, a difference of %.0f%%. "
-                 "Measure again when the machine is quiet.\n", calibration->mix.scripts.items[script].name, first->tps, repeat->tps, 100 * drift);
+        text_add(&calibration->notes,
+                 "One client of %s got %.1f a second at the start and %.1f at the end, a difference of %.0f%%. "
+                 "Measure again when the machine is quiet.\n",
+                 calibration->mix.scripts.items[script].name, first->tps, repeat->tps, 100 * drift);
     }
     calibration->drift = fmax(calibration->drift, drift);
     pgbench_report_average(first, repeat);
@@ -83,10 +90,12 @@ static bool measure_prices(struct calibration *calibration, struct pgbench_proce
         const struct pgbench_script *script = &calibration->mix.scripts.items[i];
         struct text title = {0};
         text_add(&title, "the prices of %s%s", script->name, is_repeat ? ", again" : "");
-        struct pgbench_job job = {.title = title.bytes, .clients = 1, .seconds = seconds, .scripts = script, .script_count = 1};
+        struct pgbench_job job = {
+            .title = title.bytes, .clients = 1, .seconds = seconds, .scripts = script, .script_count = 1};
         struct pgbench_report report;
         valid = pgbench_process_measure(process, &job, &report, &calibration->errors) &&
-                calibration_check_one(calibration, &report) && pgbench_report_matches(&report, 0, script, &calibration->errors);
+                calibration_check_one(calibration, &report) &&
+                pgbench_report_matches(&report, 0, script, &calibration->errors);
         text_free(&title);
         if (!is_repeat) {
             vector_push(&calibration->ones, report);
@@ -102,8 +111,11 @@ static bool measure_prices(struct calibration *calibration, struct pgbench_proce
 
 /* The test runs in two halves, whose difference shows the noise of the measurement. */
 static bool measure_concurrency(struct calibration *calibration, struct pgbench_process *process, int seconds) {
-    struct pgbench_job fit = {.title = "the price of a waiter", .clients = FIT_CLIENTS, .seconds = (seconds + 1) / 2,
-                              .scripts = calibration->mix.scripts.items, .script_count = calibration->mix.scripts.count};
+    struct pgbench_job fit = {.title = "the price of a waiter",
+                              .clients = FIT_CLIENTS,
+                              .seconds = (seconds + 1) / 2,
+                              .scripts = calibration->mix.scripts.items,
+                              .script_count = calibration->mix.scripts.count};
     struct pgbench_job test = fit;
     test.title = "the test";
     test.clients = TEST_CLIENTS;
@@ -138,8 +150,9 @@ enum lab_exit calibration_measure(struct calibration *calibration, struct pgbenc
     fprintf(stderr, "Running pgbench for about %zu s. The scripts' changes stay in the database.\n",
             (2 * calibration->mix.scripts.count + 1) * (size_t)seconds);
     bool measured = pgbench_process_open(process, &calibration->errors) && ask_level(calibration, process) &&
-                    ask_scale(calibration, process) && ask_rows(calibration, process) && measure_ping(calibration, process) &&
-                    measure_prices(calibration, process, seconds) && measure_concurrency(calibration, process, seconds) &&
+                    ask_scale(calibration, process) && ask_rows(calibration, process) &&
+                    measure_ping(calibration, process) && measure_prices(calibration, process, seconds) &&
+                    measure_concurrency(calibration, process, seconds) &&
                     measure_prices(calibration, process, seconds) && calibration_match(calibration);
     if (measured) {
         calibration_set_prices(calibration);

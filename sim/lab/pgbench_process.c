@@ -17,10 +17,10 @@
 #include "sim/lab/progress.h"
 #include "sim/lab/workers.h"
 
-#define ADD_WORD(words, ...) \
-    do { \
-        struct text word = {0}; \
-        text_add(&word, __VA_ARGS__); \
+#define ADD_WORD(words, ...)            \
+    do {                                \
+        struct text word = {0};         \
+        text_add(&word, __VA_ARGS__);   \
         vector_push(words, word.bytes); \
     } while (0)
 
@@ -36,8 +36,8 @@ static void free_words(struct pgbench_words *words) {
 static const struct flag {
     const char *name;
     char letter;
-} flags[] = {{"--host", 'h'}, {"--port", 'p'}, {"--username", 'U'}, {"--dbname", 'd'}, {"--define", 'D'},
-             {"--scale", 's'}, {"--protocol", 'M'}, {"--jobs", 'j'}, {"--max-tries", 0}, {"--random-seed", 0}};
+} flags[] = {{"--host", 'h'},  {"--port", 'p'},     {"--username", 'U'}, {"--dbname", 'd'},  {"--define", 'D'},
+             {"--scale", 's'}, {"--protocol", 'M'}, {"--jobs", 'j'},     {"--max-tries", 0}, {"--random-seed", 0}};
 
 /* Sets *value if the word contains the flag's value. */
 static const struct flag *find_flag(const char *word, const char **value) {
@@ -79,8 +79,10 @@ bool pgbench_process_parse(struct pgbench_process *process, char *const *words, 
         }
         const struct flag *flag = word[0] == '-' ? find_flag(word, &value) : NULL;
         if (flag == NULL) {
-            text_add(errors, "`%s' cannot be passed to pgbench, because calibrate chooses the runs; give only the database "
-                     "and -h, -p, -U, -D, -s, -M, -j, --max-tries or --random-seed", word);
+            text_add(errors,
+                     "`%s' cannot be passed to pgbench, because calibrate chooses the runs; give only the database "
+                     "and -h, -p, -U, -D, -s, -M, -j, --max-tries or --random-seed",
+                     word);
             return false;
         }
         value = value != NULL ? value : *++words;
@@ -201,8 +203,10 @@ static int start(const struct pgbench_process *process, const struct pgbench_job
     build_command(process, job, &words);
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, process->output.bytes, O_WRONLY | O_CREAT | O_TRUNC, 0600);
-    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, process->messages.bytes, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, process->output.bytes, O_WRONLY | O_CREAT | O_TRUNC,
+                                     0600);
+    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, process->messages.bytes, O_WRONLY | O_CREAT | O_TRUNC,
+                                     0600);
     int error = posix_spawnp(child, process->program, &actions, NULL, words.items, environ);
     posix_spawn_file_actions_destroy(&actions);
     free_words(&words);

@@ -126,8 +126,9 @@ static const char *take_report_line(struct reader *reader, char *at) {
     if (take_label(&at, "maximum number of tries:")) {
         return take_whole(at, NUMBER_MOST, &report->tries);
     }
-    double *number = take_label(&at, "tps =") ? &report->tps
-                     : take_label(&at, "latency average =") ? &reader->average_ms : NULL;
+    double *number = take_label(&at, "tps =")               ? &report->tps
+                     : take_label(&at, "latency average =") ? &reader->average_ms
+                                                            : NULL;
     if (number != NULL && (!take_number(&at, number) || *number < 1e-3 || *number > 1e7)) {
         return "expected a positive number such as 45.6; measure until some transactions have finished";
     }

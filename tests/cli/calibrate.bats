@@ -1,0 +1,167 @@
+#!/usr/bin/env bats
+# ccsim calibrate. The folder pgbench has scripts, reports (NAME.CLIENTS.txt) and logs of a real PostgreSQL 15 server.
+# The run of warm with 2 clients is missing, because the server was disturbed during it.
+
+setup() {
+    ccsim=${CCSIM_BUILD_DIR:-$PWD/build}/ccsim
+    cd "$BATS_TEST_TMPDIR" || return 1
+    cp "$BATS_TEST_DIRNAME"/pgbench/* .
+}
+
+# gives CLIENTS TPS PERCENT: out.ini predicts this throughput.
+gives() {
+    "$ccsim" run out.ini -q --no-plot --fresh -o out --set "system.terminals=$1"
+    mlr --icsv --onidx stats1 -a mean -f throughput_tps out/runs.csv | awk -v tps="$2" -v most="$3" \
+        '{ got = $1 } END { print got, "against", tps; exit (100 * (got / tps - 1)) ^ 2 > most ^ 2 }'
+}
+
+# predicts NAME CLIENTS PERCENT
+predicts() { gives "$2" "$(awk '/^tps/ { print $3 }' "$1.$2.txt")" "$3"; }
+
+# fails CODE MESSAGE ARGUMENT...: an existing config stays as it is.
+fails() {
+    local code=0
+    echo old >out.ini
+    "$ccsim" calibrate -o out.ini "${@:3}" 2>errors || code=$?
+    cat errors
+    [ "$code" -eq "$1" ]
+    grep -qF -- "$2" errors
+    [ "$(cat out.ini*)" = old ]
+}
+
+# fake_pgbench [SHELL_LINE]: writes ./fake, which answers with the stored runs of hot.sql.
+fake_pgbench() {
+    mkdir -p tmp
+    export TMPDIR=$PWD/tmp
+    cat >fake <<SH
+#!/bin/bash
+echo "\$*" >>calls
+${1-}
+for word; do
+    case \$word in
+    --transactions=1) echo 'debug(script=0,command=2): int 0' >&2 ;;
+    --client=*) cat "hot.\${word#*=}.txt" ;;
+    --log-prefix=*) cp hot.log "\${word#*=}.1" ;;
+    esac
+done
+SH
+    chmod +x fake
+}
+
+@test "one client predicts 2 to 16 clients within 10%" {
+    for name in hot warm pause; do
+        "$ccsim" calibrate $name.sql -o out.ini --one $name.1.txt --log $name.log
+        predicts $name 1 2
+        for clients in 2 4 8 16; do
+            [ $name.$clients = warm.2 ] || predicts $name $clients 10
+        done
+    done
+}
+
+@test "one client predicts job queues and a slow network within 10%" {
+    for name in lock skip; do
+        fails 2 '--rows jobs=NUMBER' $name.sql --one $name.1.txt
+        "$ccsim" calibrate $name.sql -o out.ini --one $name.1.txt --rows jobs=10k
+        predicts $name 12 10
+    done
+    "$ccsim" calibrate net.sql --one net.1.txt >out.ini
+    predicts net 16 10
+}
+
+@test "the price of a waiter is fitted, and the test gives the margin" {
+    "$ccsim" calibrate hot.sql -o out.ini --one hot.1.txt --many hot.16.txt --test hot.4.txt >said
+    predicts hot 16 0.5
+    grep -E '^out.ini predicts 4 clients to 2% \(45.. a second, measured 44.4\); plan with 4% less.$' said
+    grep -F "$(cut -d' ' -f2- said)" out.ini
+    grep -x 'price_error  = 4%' out.ini
+    grep -F 'round_trip   = lognormal(110us,' out.ini
+    grep -F 'log_force    = lognormal(171us,' out.ini
+}
+
+@test "a loss without waits is reported and not blamed on waiters" {
+    sed -i 's/^tps = 712/tps = 400/' pause.16.txt
+    "$ccsim" calibrate pause.sql -o out.ini --one pause.1.txt --many pause.16.txt >said 2>&1
+    grep 'Locks do not explain' said
+    grep 'too uncertain' said
+    grep 'cpu_waiter.*not measured' out.ini
+}
+
+@test "the spread comes from the log without its slowest 1%" {
+    awk 'BEGIN { for (i = 1; i <= 1000; i++) print 0, i, (i > 990 ? 9000000 : i % 2 ? 16000 : 24000), 0, 1, 1 }' >hot.1.77
+    "$ccsim" calibrate --one hot.1.txt --log hot.1.* hot.sql | grep -F 'think(lognormal(20.712ms, 0.200))'
+}
+
+@test "scripts are weighted, and keep their isolation levels" {
+    sed -i 's/BEGIN/BEGIN ISOLATION LEVEL SERIALIZABLE/' net.sql net.1.txt
+    "$ccsim" calibrate net.sql@3 pause.sql -o out.ini --one net.1.txt --one pause.1.txt --isolation rr
+    grep 'algorithm *= postgres-ser' out.ini
+    grep 'isolation = si' out.ini
+    gives 1 57.97 1 # 4000 / (3 * 15.974 + 21.079)
+}
+
+@test "files saved on Windows give the same config" {
+    "$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log >clean
+    sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' hot.sql hot.1.txt hot.log
+    "$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log | cmp - clean
+}
+
+@test "a config that misses the run with one client is not written" {
+    sed -i 's/^tps = 45/tps = 43/' hot.1.txt
+    fails 1 'exceeds 2%' hot.sql --one hot.1.txt
+}
+
+@test "unsuitable files are refused with their line" {
+    fails 2 'hot.8.txt:5: the latencies of 8 clients' hot.sql --one hot.8.txt
+    fails 2 'warm.1.txt:14: the report has 7' hot.sql --one warm.1.txt
+    fails 2 'lock.12.txt:16: this command differs from hot.sql:2' hot.sql --one hot.1.txt --many lock.12.txt
+    fails 2 'hot.8.txt:5: the fit' hot.sql --one hot.1.txt --many hot.8.txt --test hot.8.txt
+    fails 2 'hot.2.txt:1: this is not a line' hot.sql --one hot.1.txt --log hot.2.txt
+    fails 2 'one report for each script' hot.sql warm.sql --one hot.1.txt
+    fails 2 'tables pgbench_accounts' hot.sql --one hot.1.txt --rows account=5
+    fails 2 'replace this input' hot.sql --one hot.1.txt -o ./hot.sql
+    fails 2 'absent: No such file' hot.sql --one absent
+    fails 2 'with -r' hot.sql --one <(head -n 13 hot.1.txt)
+    fails 2 ':15: the latency is invalid' hot.sql --one <(sed 's/0.110/0,110/' hot.1.txt)
+    fails 2 ':24: a second report' hot.sql --one <(cat hot.1.txt hot.2.txt)
+    fails 2 UTF-16 hot.sql --one <(iconv -t UTF-16 hot.1.txt)
+}
+
+@test "the command announces its runs, makes them in order and removes their files" {
+    fake_pgbench
+    "$ccsim" calibrate hot.sql -o out.ini -- ./fake -d shop -Uclerk 2>said
+    head -n 1 said | grep 'about 90 s'
+    [ "$(sed -n 's/.*client=\([0-9]*\).*time=\([0-9]*\).*/\1x\2/p' calls | xargs)" = '1x30 8x8 16x15 8x8 1x30' ]
+    [ "$(grep -vc -- '^-n -r -M prepared .* --username=clerk shop$' calls)" -eq 0 ]
+    predicts hot 16 1
+    rmdir tmp
+}
+
+@test "a machine that changes its speed is reported, and a slow commit is tested for group commit" {
+    fake_pgbench "[[ \$* != *client=16* ]] || sed -i 's/0.281/2.281/; s/45.630703/41.815/' hot.1.txt"
+    "$ccsim" calibrate hot.sql -o out.ini -- ./fake
+    grep '45.6 a second at the start and 41.8 at the end' out.ini
+    grep 'log_group *= no' out.ini
+}
+
+@test "pgbench does not start after a mistake" {
+    fake_pgbench
+    fails 2 "-i' cannot be passed" hot.sql -- ./fake -i shop
+    fails 2 'choose another file' hot.sql -o absent/out.ini -- ./fake
+    echo 'VACUUM;' >bad.sql
+    fails 2 bad.sql:1: bad.sql -- ./fake
+    [ ! -e calls ]
+}
+
+@test "a failed or interrupted pgbench leaves nothing behind" {
+    fake_pgbench 'echo no connection >&2; exit 1'
+    fails 3 'no connection' hot.sql -- ./fake
+    fails 3 'cannot run ./absent' hot.sql -- ./absent
+    fake_pgbench "kill \$PPID; exec sleep 100"
+    fails 130 interrupted hot.sql -- ./fake
+    rmdir tmp
+}
+
+@test "the manual's config for own latencies adds up" {
+    awk -v kind=ini -f "$BATS_TEST_DIRNAME/../../scripts/doc_blocks.awk" "$BATS_TEST_DIRNAME/../../docs/calibration.md" >out.ini
+    gives 1 200 1
+}
