@@ -29,10 +29,6 @@ static bool is_sql(const struct pgbench_command *command) {
     return command->kind != PGBENCH_SET && command->kind != PGBENCH_SLEEP;
 }
 
-static bool is_end(const struct pgbench_command *command) {
-    return command->kind == PGBENCH_COMMIT || command->kind == PGBENCH_ROLLBACK;
-}
-
 static bool changes_rows(const struct pgbench_command *command) {
     return command->kind == PGBENCH_WRITE && strncasecmp(command->text, "select", 6) != 0;
 }
@@ -50,7 +46,7 @@ static bool forces_log(const struct pgbench_script *script, size_t index) {
 }
 
 static bool pays_trip(const struct pgbench_script *script, const struct pgbench_command *command) {
-    if (command->kind == PGBENCH_BEGIN || is_end(command)) {
+    if (command->kind == PGBENCH_BEGIN || command->kind == PGBENCH_COMMIT) {
         return script->begin == PGBENCH_BEGIN_MESSAGE;
     }
     return command->kind == PGBENCH_READ || command->kind == PGBENCH_WRITE;
@@ -86,7 +82,7 @@ static void set_step_prices(const struct calibration *calibration, struct pgbenc
         }
         owed_ms += latency_ms - (pays_trip(script, command) ? calibration->trip_ms : 0) -
                    (forces_log(script, i) ? calibration->force_ms : 0);
-        if (command->kind != PGBENCH_SET && !is_end(command) && owed_ms >= 1e-4) {
+        if (command->kind != PGBENCH_SET && command->kind != PGBENCH_COMMIT && owed_ms >= 1e-4) {
             format_price(command->price, owed_ms, measured->spread);
             owed_ms = 0;
         }

@@ -8,17 +8,6 @@
 enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_MOST_PERCENT = 50 };
 static const double waiter_typical_ms = .025, waiter_most_ms = 1;
 
-static bool rolls_back(const struct pgbench_mix *mix) {
-    for (size_t s = 0; s < mix->scripts.count; s++) {
-        for (size_t i = 0; i < mix->scripts.items[s].commands.count; i++) {
-            if (mix->scripts.items[s].commands.items[i].kind == PGBENCH_ROLLBACK) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* Repeats the config's run until it has enough transactions. One longer run could empty a job queue. */
 static double mean_throughput(struct calibration *calibration, struct run_spec *spec, double wanted) {
     enum { REPLICATIONS_MOST = 50 };
@@ -30,11 +19,11 @@ static double mean_throughput(struct calibration *calibration, struct run_spec *
         run_simulate(spec, &result);
         if (result.status != RUN_OK) {
             text_add(&calibration->errors, "ccsim: %s\n", text_string(&result.message));
-        } else if (result.rollbacks > result.commits && !rolls_back(&calibration->mix)) {
+        } else if (result.rollbacks > result.commits) {
             text_add(&calibration->errors,
                      "ccsim: most simulated transactions found no row; enlarge the table with --rows TABLE=NUMBER\n");
         }
-        ended += (double)(result.commits + result.rollbacks); /* pgbench counts both */
+        ended += (double)result.commits;
         seconds += result.sim_seconds;
         run_result_free(&result);
     }
