@@ -14,14 +14,13 @@
 #include "sim/base/text.h"
 
 enum pgbench_kind {
-    PGBENCH_SET,      /* \set */
-    PGBENCH_SLEEP,    /* \sleep */
-    PGBENCH_BEGIN,    /* BEGIN, START TRANSACTION */
-    PGBENCH_COMMIT,   /* COMMIT, END */
-    PGBENCH_ROLLBACK, /* ROLLBACK, ABORT */
-    PGBENCH_READ,     /* SELECT without a lock */
-    PGBENCH_WRITE,    /* UPDATE, DELETE, INSERT, or SELECT with a lock: its commit writes to the log */
-    PGBENCH_OTHER,    /* SQL without a table, such as SELECT 1 or SET TRANSACTION */
+    PGBENCH_SET,    /* \set */
+    PGBENCH_SLEEP,  /* \sleep */
+    PGBENCH_BEGIN,  /* BEGIN, START TRANSACTION */
+    PGBENCH_COMMIT, /* COMMIT, END */
+    PGBENCH_READ,   /* SELECT without a lock */
+    PGBENCH_WRITE,  /* UPDATE, DELETE, INSERT, or SELECT with a lock: its commit writes to the log */
+    PGBENCH_OTHER,  /* SQL without a table, such as SELECT 1 or SET TRANSACTION */
 };
 
 /* A script has one command for each row of the latency table of `pgbench -r`, in the same order. */
@@ -33,7 +32,7 @@ struct pgbench_command {
     bool think_time; /* a \sleep before the first or after the last SQL command */
     /* Set by the caller: a distribution such as "lognormal(200us, 0.3)", or "" for none. READ and WRITE get it as
      * :cost(), so it excludes the round trip. SLEEP, OTHER and BEGIN become think(price); OTHER has no round trip of
-     * its own. SET, COMMIT and ROLLBACK ignore it. */
+     * its own. SET and COMMIT ignore it. */
     char price[64];
     struct pgbench_statement *statement; /* private */
 };

@@ -18,6 +18,9 @@ bool pgbench_fail(struct pgbench_reader *reader, const char *format, ...) {
         va_start(arguments, format);
         vsnprintf(sentence, sizeof sentence, format, arguments);
         va_end(arguments);
+        for (char *c = sentence; *c != '\0'; c++) {
+            *c = iscntrl((unsigned char)*c) ? '?' : *c;
+        }
         text_add(reader->errors, "%s:%zu: %s\n", reader->script->path, reader->line, sentence);
     }
     reader->failed = true;

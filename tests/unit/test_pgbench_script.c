@@ -220,6 +220,7 @@ static void errors_give_the_line_and_an_alternative(void **state) {
         {"SELECT \xe2\x80\x98x\xe2\x80\x99;", "write '"},
         {"/* a\n", "add */"},
         {"# a", "start a comment with --"},
+        {"\"a\nb\";", "cannot simulate `a?b`"},
         {"\\if :a > 1", "a.sql@9"},
         {"\\set b random(9, 1)", "smaller bound first"},
         {"\\set b 1;", "remove the semicolon"},
