@@ -40,6 +40,8 @@ struct engine {
     /* A release does not pass the lock to a waiter. Unless cost.wake delays them, woken waiters run before the next
      * attempt starts. A schedule reports only the waits that remain when nothing else can run. */
     bool waiters_race;
+    /* The defaults of cost.wake and cost.deadlock in experiments, as a user would type them. NULL: 0. */
+    const char *wake, *deadlock;
 
     /* The promised level, if it depends on the options. It replaces cc_ops.level and cc_ops.levels. */
     enum level (*promise)(const void *options);

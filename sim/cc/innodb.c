@@ -398,9 +398,10 @@ static const struct engine_error errors[] = {
     {REASON_NONE, NULL, NULL},
 };
 
-#define INNODB_ENGINE                                                                           \
-    .name = "InnoDB", .errors = errors, .same_is_no_change = true, .next_row = innodb_next_row, \
-    .update_index = innodb_index_update, .idle = innodb_purge, .each_lock = innodb_each_lock
+#define INNODB_ENGINE                                                                                              \
+    .name = "InnoDB", .errors = errors, .same_is_no_change = true, .next_row = innodb_next_row,                    \
+    .update_index = innodb_index_update, .idle = innodb_purge, .each_lock = innodb_each_lock, .wake = "exp(16us)", \
+    .deadlock = "lognormal(900us, 0.5)"
 
 static const struct engine engine = {INNODB_ENGINE};
 static const struct engine rr_engine = {INNODB_ENGINE, .late_snapshot = true, .promise = rr_promise};

@@ -308,6 +308,7 @@ static const struct engine engine = {
     .errors = errors,
     .errors_abort = true,
     .waiters_race = true,
+    .wake = "exp(16us)",
     .second_row = postgres_row_deleted_twin,
     .next_row = postgres_next_row,
     .update_index = postgres_update_index,

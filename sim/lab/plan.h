@@ -217,6 +217,11 @@ const struct setting *plan_override(const struct experiment *plan, const struct 
 /* Returns the setting that applies to the candidate, or NULL if the default applies. Ignores the axes. */
 const struct setting *plan_setting(const struct experiment *plan, const struct candidate *candidate, enum area area,
                                    const struct option *option);
+/* Whether an axis sets the option for the candidate. */
+bool plan_sweeps(const struct experiment *plan, const struct candidate *candidate, const struct option *option);
+/* Returns the algorithm's own default for an option of [cost] or [restart], or NULL if the common default applies. */
+const char *plan_own_default(const struct experiment *plan, const struct candidate *candidate,
+                             const struct option *option);
 
 /* Builds the point at `positions`, without its number and columns. Returns false with a message if a workload
  * written in the config is invalid there. Free the point in both cases. */

@@ -158,10 +158,39 @@ static void add_program(const struct experiment *plan, struct text *out) {
     }
 }
 
+static void add_own_default(const struct experiment *plan, const struct candidate *candidate, enum area area,
+                            const char *key, struct text *out) {
+    const struct option *option =
+        option_find(catalog_options(area, candidate->ops, plan->workload), strchr(key, '.') + 1);
+    const char *value = plan_own_default(plan, candidate, option);
+    if (value != NULL && !plan_sweeps(plan, candidate, option) && plan_setting(plan, candidate, area, option) == NULL) {
+        add_line(out, key, value);
+    }
+}
+
+/* Adds the defaults in which the algorithm differs from [cost] and [restart]. */
+static void add_own_defaults(const struct experiment *plan, const struct candidate *candidate, struct text *out) {
+    add_own_default(plan, candidate, AREA_COST, "cost.wake", out);
+    add_own_default(plan, candidate, AREA_COST, "cost.deadlock", out);
+    add_own_default(plan, candidate, AREA_RESTART, "restart.delay", out);
+}
+
+/* A variant with its own cost.round_trip may have another default of cost.wake than its algorithm. */
+static void add_variant_wake(const struct experiment *plan, const char *section, struct text *out) {
+    for (size_t i = 0; i < plan->candidates.count; i++) {
+        const struct candidate *candidate = &plan->candidates.items[i];
+        if (candidate->variant_section != NULL && strcmp(candidate->variant_section, section) == 0) {
+            add_own_default(plan, candidate, AREA_COST, "cost.wake", out);
+            return;
+        }
+    }
+}
+
 static void add_variants(const struct experiment *plan, struct text *out) {
     for (size_t i = 0; i < plan->variants.count; i++) {
         add_header(plan->variants.items[i].section, out);
         add_given(plan, plan->variants.items[i].section, out);
+        add_variant_wake(plan, plan->variants.items[i].section, out);
     }
 }
 
@@ -183,16 +212,6 @@ static bool has_settings(const struct experiment *plan, const char *section) {
     return false;
 }
 
-static void add_delay(const struct experiment *plan, const struct cc_ops *ops, struct text *out) {
-    const struct candidate candidate = {.ops = ops, .own_section = ops->name};
-    const struct option *delay = option_find(&restart_options, "delay");
-    bool swept = plan_find_axis(plan, "restart.delay") != NULL;
-    if ((ops->flags & CC_RESTART_ADAPTIVE) != 0 && !swept &&
-        plan_setting(plan, &candidate, AREA_RESTART, delay) == NULL) {
-        add_line(out, "restart.delay", "adaptive");
-    }
-}
-
 /* Adds all options of the algorithms in use, and the given settings of the other algorithms. */
 static void add_algorithms(const struct experiment *plan, struct text *out) {
     for (size_t i = 0; i < cc_registry_count; i++) {
@@ -200,7 +219,7 @@ static void add_algorithms(const struct experiment *plan, struct text *out) {
         struct text section = {0};
         if (takes_part(plan, ops)) {
             add_options(plan, ops->name, ops->options, &section);
-            add_delay(plan, ops, &section);
+            add_own_defaults(plan, &(struct candidate){.ops = ops, .own_section = ops->name}, &section);
         }
         for (size_t k = 0; k < plan->settings.count; k++) {
             const struct setting *setting = &plan->settings.items[k];

@@ -72,6 +72,15 @@ bool plan_axis_holds(const struct experiment *plan, const struct axis *axis, con
            axis_setting(plan, candidate->variant_section, axis) == NULL;
 }
 
+bool plan_sweeps(const struct experiment *plan, const struct candidate *candidate, const struct option *option) {
+    for (size_t i = 0; i < plan->axes.count; i++) {
+        if (plan->axes.items[i].target.option == option && plan_axis_holds(plan, &plan->axes.items[i], candidate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void refuse_override(struct experiment *plan, const struct axis *axis, const char *section) {
     const struct setting *setting = axis_setting(plan, section, axis);
     if (setting != NULL) {
@@ -131,6 +140,32 @@ static void parse_known(const struct option *option, const char *text, void *val
     text_free(&error);
 }
 
+static bool has_round_trip(const struct experiment *plan, const struct candidate *candidate) {
+    const struct option *option = option_find(&cost_options, "round_trip");
+    const struct setting *setting = plan_setting(plan, candidate, AREA_COST, option);
+    struct cost_settings cost = {0};
+    if (setting != NULL) {
+        parse_known(option, setting->value, &cost);
+    }
+    return !distribution_is_zero(&cost.round_trip) || plan_sweeps(plan, candidate, option);
+}
+
+const char *plan_own_default(const struct experiment *plan, const struct candidate *candidate,
+                             const struct option *option) {
+    const struct engine *engine = candidate->ops->engine;
+    if (option == option_find(&restart_options, "delay")) {
+        return (candidate->ops->flags & CC_RESTART_ADAPTIVE) != 0 ? "adaptive" : NULL;
+    }
+    if (engine != NULL && option == option_find(&cost_options, "deadlock")) {
+        return engine->deadlock;
+    }
+    if (engine != NULL && option == option_find(&cost_options, "wake")) {
+        /* Without a round trip, the old holder would return in no time and overtake the waiters every time. */
+        return engine->wake == NULL || has_round_trip(plan, candidate) ? engine->wake : "0";
+    }
+    return NULL;
+}
+
 static void fill_area(const struct experiment *plan, struct candidate *candidate, enum area area) {
     const struct option_table *options = catalog_options(area, candidate->ops, plan->workload);
     if (options == NULL) {
@@ -141,11 +176,9 @@ static void fill_area(const struct experiment *plan, struct candidate *candidate
     for (size_t i = 0; i < options->count; i++) {
         const struct option *option = &options->options[i];
         const struct setting *setting = plan_setting(plan, candidate, area, option);
-        bool is_delay = area == AREA_RESTART && strcmp(option->name, "delay") == 0;
-        if (setting != NULL) {
-            parse_known(option, setting->value, values);
-        } else if (is_delay && (candidate->ops->flags & CC_RESTART_ADAPTIVE) != 0) {
-            parse_known(option, "adaptive", values);
+        const char *value = setting != NULL ? setting->value : plan_own_default(plan, candidate, option);
+        if (value != NULL) {
+            parse_known(option, value, values);
         }
     }
 }
