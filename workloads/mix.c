@@ -12,11 +12,8 @@
 #include "workloads/mix.h"
 #include "sim/base/wrap.h"
 
+#include <limits.h>
 #include <string.h>
-
-struct mix_options {
-    struct mix *mix; /* NULL: use the built-in example */
-};
 
 struct mix_state {
     const struct mix *mix;
@@ -25,6 +22,7 @@ struct mix_state {
     int64_t *scratch;                    /* buffer for drawing the variables of all transaction types */
     uint64_t unexpected, expecting;      /* commits with a failed expect(), and commits with any expect() */
     int64_t surprise[2];                 /* left and right side of the first failed expect() */
+    bool ran_then;                       /* a `then` has committed */
     uint64_t commits[MIX_TYPES_MAX];
 };
 
@@ -421,6 +419,8 @@ static void mix_next(void *memory, const void *arguments, void *registers, const
     } else if (r->ended || (r->awaits && !resume(&running, reply))) {
         end(r, true, step);
         return;
+    } else if (running.type->program.items[r->at - 1].code == MIX_THEN) {
+        r->expects = r->surprised = false;
     }
     if (price != NULL && reply->status == REPLY_OK && !distribution_is_zero(price)) {
         step_think(step, price);
@@ -515,10 +515,8 @@ static size_t mix_type_of(const void *memory, const void *arguments) {
 static void mix_committed(void *memory, const void *arguments, const void *registers) {
     struct mix_state *state = memory;
     const struct mix_registers *r = registers;
-    if (!r->ended) {
-        return; /* the sequence continues */
-    }
-    state->commits[((const struct mix_arguments *)arguments)->type]++;
+    state->ran_then |= !r->ended;
+    state->commits[((const struct mix_arguments *)arguments)->type] += r->ended;
     state->expecting += r->expects;
     if (r->surprised && state->unexpected++ == 0) {
         memcpy(state->surprise, r->surprise, sizeof state->surprise);
@@ -538,6 +536,10 @@ static void mix_audit_all(const void *memory, const struct store *store, struct 
                  audit->message.length > 0 ? "; " : "", state->unexpected, state->expecting, state->surprise[0],
                  state->surprise[1]);
         audit->verdict = AUDIT_BROKEN;
+    }
+    if (state->ran_then && audit->verdict == AUDIT_BROKEN) {
+        audit->level = INT_MAX;
+        text_add(&audit->message, "; no isolation level protects steps that `then` separates");
     }
 }
 

@@ -164,6 +164,10 @@ struct mix_type {
     bool writes;    /* some step writes or locks a row */
 };
 
+struct mix_options {
+    struct mix *mix; /* NULL: use the built-in example */
+};
+
 /* ---- Invariants ---- */
 
 enum mix_measure { MIX_SUM, MIX_COUNT, MIX_MIN, MIX_MAX, MIX_COMMITS };

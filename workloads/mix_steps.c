@@ -165,6 +165,10 @@ static bool read_modifiers(struct mix_scope *scope, struct mix_instruction *stat
             continue;
         }
         if (mix_take_word(reader, "joined")) {
+            size_t count = scope->type->program.count;
+            if (count == 0 || scope->type->program.items[count - 1].code != MIX_STATEMENT) {
+                return mix_fail(reader, at, "a step with `:joined` must directly follow a statement");
+            }
             statement->form.flags |= STEP_NO_TRIP;
             continue;
         }

@@ -219,8 +219,8 @@ static void add_deed(const struct player *player, const struct blame *blame, enu
                                                  : "looked for");
     }
     if (reason == REASON_TS_LATE && blame->other > blame->life) {
-        text_add(out, "%s began before %s, and transactions must use a row in the order in which they began; ",
-                 NAME(blame->life), NAME(blame->other));
+        text_add(out, "%s began before %s, so it would have had to make this access first; ", NAME(blame->life),
+                 NAME(blame->other));
     } else if (reason == REASON_NOWAIT) {
         text_add(out, "%s is not allowed to wait for the end of %s; ", NAME(blame->life), NAME(blame->other));
     }

@@ -190,7 +190,8 @@ static const char *remedy_of(const struct starvation *starvation) {
                    : "Set restart.delay to adaptive or to a longer random time, or lower system.mpl.";
     case STARVATION_ROLLED_BACK: return "Check the options and steps of the workload that roll transactions back.";
     case STARVATION_BLOCKED: return "Run `ccsim trace' to see what they wait for, or set a longer duration.";
-    case STARVATION_UNFINISHED: return "Set a longer duration, or check the units of the costs.";
+    case STARVATION_UNFINISHED:
+        return "Set a longer duration, or check the units of the costs. If a transaction needs several connections, raise system.mpl or set system.connection_timeout.";
     case STARVATION_IDLE: break;
     }
     return "Set a longer duration, a shorter system.think_time or a higher system.arrival_rate.";

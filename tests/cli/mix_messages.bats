@@ -57,3 +57,19 @@ holds() {
     simulate 'w(t a, +=1)' "${pool[@]}" --set system.connection_timeout=50ms
     holds '$commits > 0 && $gave_up > 0'
 }
+
+@test "an invariant across then is broken without blaming the algorithm" {
+    simulate 'r(t a) then w(t a, $a+1)' --set system.terminals=4 --set 'invariant.counted=sum(t) - commits(x) = 0'
+    holds '$audit == "broken"'
+}
+
+@test "a failed expect counts even if a later transaction of the sequence rolls back" {
+    simulate 'r(t a) expect(sum=99) then r(t a) rollback'
+    holds '$audit == "broken"'
+}
+
+@test "joined needs a statement before it" {
+    run simulate 'r(t a) then w(t a, +=1):joined'
+    [ "$status" = 2 ]
+    [[ $output == *"must directly follow a statement"* ]]
+}
