@@ -256,6 +256,7 @@ int cli_calibrate(int argc, char **argv) {
     enum lab_exit end = find_prices(&arguments);
     pgbench_process_close(&arguments.process);
     if (end == LAB_DONE) {
+        fputs(arguments.process.program != NULL ? "Comparing the measurements with simulations.\n" : "", stderr);
         end = calibration_fit(&arguments.calibration);
     }
     if (end == LAB_DONE) {

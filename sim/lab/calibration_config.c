@@ -30,7 +30,11 @@ static bool is_sql(const struct pgbench_command *command) {
 }
 
 static bool changes_rows(const struct pgbench_command *command) {
-    return command->kind == PGBENCH_WRITE && strncasecmp(command->text, "select", 6) != 0;
+    const char *text = command->text;
+    for (const char *end; strncmp(text, "/*", 2) == 0 && (end = strstr(text, "*/")) != NULL;) {
+        text = end + 2 + strspn(end + 2, " \t");
+    }
+    return command->kind == PGBENCH_WRITE && strncasecmp(text, "select", 6) != 0;
 }
 
 /* Whether the simulator forces the log at this command. It does not after mere row locks. */
@@ -140,7 +144,13 @@ static void write_system(const struct calibration *calibration, const struct cal
     text_add(out, "\n[system]\ncpus         = unlimited ; pgbench does not measure CPU time\n");
     text_add(out, "start_within = %.0fms\n", ceil(part->cycle_ms));
     text_add(out, "think_time   = %s\n", format_price(price, part->think_ms, part->spread));
-    text_add(out, "log_devices  = 1\nlog_group    = %s\n", calibration->forces_singly ? "no" : "yes");
+    /* On one device, 8 clients form two alternating groups and gain a factor of 4. Without queueing they gain 8. */
+    double gain = calibration->commit_gain;
+    if (gain > 6) {
+        text_add(out, "log_devices  = unlimited ; the commits of 8 clients did not delay each other\n");
+    } else {
+        text_add(out, "log_devices  = 1\nlog_group    = %s\n", gain > 0 && gain <= 1.3 ? "no" : "yes");
+    }
     text_add(out, "\n[cost]\ncpu_access   = 0\n");
     text_add(out, "round_trip   = %s\n", format_price(price, calibration->trip_ms, part->spread));
     text_add(out, "log_force    = %s\n", format_price(price, calibration->force_ms, part->spread));

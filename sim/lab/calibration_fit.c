@@ -117,7 +117,8 @@ static double describe_tests(struct calibration *calibration, const struct calib
     int64_t clients = 0;
     for (size_t i = 0; i < calibration->tests.count; i++) {
         const struct pgbench_report *test = &calibration->tests.items[i];
-        double simulated = simulate(calibration, all, test->clients), error = fabs(simulated / test->tps - 1);
+        double simulated = test->clients == clients ? predicted : simulate(calibration, all, test->clients);
+        double error = fabs(simulated / test->tps - 1);
         if (error >= worst) {
             worst = error;
             predicted = simulated;
@@ -133,7 +134,7 @@ static double describe_tests(struct calibration *calibration, const struct calib
     double percent = fmax(1, round(100 * worst));
     text_add(&calibration->sentence, "predicts %" PRId64 " clients to %.0f%% (%.*f a second, measured %.*f", clients,
              percent, decimals(predicted), predicted, decimals(lowest), lowest);
-    if (highest > lowest) {
+    if (highest - lowest >= pow(10, -decimals(lowest))) {
         text_add(&calibration->sentence, " to %.*f", decimals(highest), highest);
     }
     text_add(&calibration->sentence, ")");

@@ -137,7 +137,7 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
     double alone = probe(process, &job, &errors);
     job.clients = TEST_CLIENTS;
     double together = alone > 0 ? probe(process, &job, &errors) : 0;
-    calibration->forces_singly = together > 0 && together <= 1.3 * alone;
+    calibration->commit_gain = together > 0 ? together / alone : 0;
     if (together == 0) {
         fputs(text_string(&errors), stderr);
         text_add(&calibration->notes, "Group commit could not be measured. The config assumes that it works.\n");

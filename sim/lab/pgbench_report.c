@@ -17,6 +17,7 @@ struct reader {
     struct pgbench_report *report;
     size_t line;
     bool in_table;
+    bool continued;    /* the previous line of the table ended with a backslash */
     double average_ms; /* from the latest line "latency average" */
 };
 
@@ -109,6 +110,11 @@ static const char *unsuitable_run(char *at) {
 
 static const char *take_report_line(struct reader *reader, char *at) {
     struct pgbench_report *report = reader->report;
+    bool is_continuation = reader->continued;
+    reader->continued = reader->in_table && at[strlen(at) - 1] == '\\';
+    if (is_continuation) {
+        return NULL;
+    }
     reader->in_table = reader->in_table && isdigit((unsigned char)at[0]);
     const char *problem = reader->in_table ? take_latency(reader, at) : unsuitable_run(at);
     if (reader->in_table || problem != NULL) {

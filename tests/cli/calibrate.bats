@@ -62,6 +62,7 @@ SH
     for name in lock skip; do
         fails 2 '--rows jobs=NUMBER' $name.sql --one $name.1.txt
         "$ccsim" calibrate $name.sql -o out.ini --one $name.1.txt --rows jobs=10k
+        sed -i 's/^duration.*/duration = 3s/' out.ini
         predicts $name 12 10
     done
     "$ccsim" calibrate net.sql --one net.1.txt >out.ini
@@ -105,6 +106,12 @@ SH
     "$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log | cmp - clean
 }
 
+@test "a command may continue on the next line of the script and the report" {
+    "$ccsim" calibrate warm.sql --one warm.1.txt >clean
+    sed -i 's/random(1, 10)/random(1, \\\n10)/' warm.sql warm.1.txt
+    "$ccsim" calibrate warm.sql --one warm.1.txt | cmp - clean
+}
+
 @test "a config that misses the run with one client is not written" {
     sed -i 's/^tps = 45/tps = 43/' hot.1.txt
     fails 1 'exceeds 2%' hot.sql --one hot.1.txt
@@ -141,6 +148,10 @@ SH
     "$ccsim" calibrate hot.sql -o out.ini -- ./fake
     grep '45.6 a second at the start and 41.8 at the end' out.ini
     grep 'log_group *= no' out.ini
+    for case in '160:log_group *= yes' '320:log_devices *= unlimited'; do
+        sed -i "s/^tps = [0-9]*/tps = ${case%:*}/" hot.8.txt
+        "$ccsim" calibrate hot.sql -- ./fake | grep "${case#*:}"
+    done
 }
 
 @test "pgbench does not start after a mistake" {
