@@ -124,6 +124,19 @@ static void state_facts(struct experiment *plan) {
     };
 }
 
+static void note_idle_group_commit(struct experiment *plan) {
+    const struct setting *group = plan_find(plan, "system", "log_group");
+    bool is_idle = group != NULL && plan->mistakes.count == 0 && plan_find_axis(plan, "system.log_devices") == NULL;
+    for (size_t i = 0; is_idle && i < plan->candidates.count; i++) {
+        const struct system_settings *system = &plan->candidates.items[i].spec.system;
+        is_idle = system->log_group && system->log_devices == OPTION_UNLIMITED;
+    }
+    if (is_idle) {
+        mistakes_add(&plan->notes, group->place,
+                     "note: log_group has no effect with unlimited log devices. Set system.log_devices = 1");
+    }
+}
+
 /* Builds the plan for the named workload, or for the first if `workload` is NULL. Returns NULL if the input has
  * mistakes. */
 static struct experiment *load_one(const struct experiment_request *request, const char *workload,
@@ -138,6 +151,7 @@ static struct experiment *load_one(const struct experiment_request *request, con
     plan_make_figures(plan);
     plan_make_candidates(plan);
     plan_check_method(plan);
+    note_idle_group_commit(plan);
     if (plan->notes.count > 0 && request->note != NULL) {
         struct text notes = {0};
         mistakes_print(&plan->notes, (const char *const *)plan->sources.items, &notes);

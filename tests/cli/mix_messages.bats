@@ -73,3 +73,10 @@ holds() {
     [ "$status" = 2 ]
     [[ $output == *"must directly follow a statement"* ]]
 }
+
+@test "group commit without a log device gets a note" {
+    run simulate 'w(t a, +=1)' --set system.log_group=yes
+    [[ $output == *"log_group has no effect"* ]]
+    run simulate 'w(t a, +=1)' --set system.log_group=yes --set system.log_devices=1
+    [[ $output != *log_group* ]]
+}
