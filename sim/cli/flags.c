@@ -52,7 +52,7 @@ static const struct flag {
     {"shard", spell_quantity, NULL},
     {"slo", spell_quantity, NULL},
     {"to", spell_quantity, NULL},
-    {"vary", spell_names, NULL},
+    {"vary", spelling_plain, NULL},
     {"world", spell_quantity, NULL},
     {"worlds", spell_quantity, NULL},
 };

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -17,8 +18,8 @@ static const struct argp_option options[] = {
      0},
     {"max-abort-rate", KEY_MAX_ABORT_RATE, "SHARE", 0, "the same as --slo 'abort_rate <= SHARE'", 0},
     {"vary", KEY_VARY, "KEY", 0,
-     "the option to vary. Finds the highest system.arrival_rate (the default), system.terminals or "
-     "system.mpl, or the lowest system.cpus",
+     "the key to vary: system.arrival_rate (the default), system.terminals, system.mpl, system.cpus, or any other "
+     "numeric key, such as cost.round_trip",
      0},
     {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
     {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
@@ -34,7 +35,7 @@ struct plan_arguments {
     struct cli_config config;
     VECTOR(struct planner_objective) objectives;
     enum planner_variable vary;
-    const char *from, *to, *command;
+    const char *key, *from, *to, *command;
     int64_t workers;
     bool quiet, json;
 };
@@ -60,16 +61,13 @@ static void take_abort_rate(struct plan_arguments *arguments, const char *share)
 }
 
 static void take_variable(struct plan_arguments *arguments, const char *key) {
-    for (int i = 0; i < PLANNER_VARIABLES; i++) {
-        if (strcmp(key, planner_keys[i]) == 0) {
+    arguments->key = cli_named(arguments->command, "--vary: the key's", key);
+    arguments->vary = PLANNER_OTHER;
+    for (int i = 0; i < PLANNER_OTHER; i++) {
+        if (strcasecmp(key, planner_keys[i]) == 0) {
             arguments->vary = (enum planner_variable)i;
-            return;
         }
     }
-    char suggestion[128];
-    text_suggestion(suggestion, sizeof suggestion, key, planner_keys, PLANNER_VARIABLES);
-    cli_bad_usage(arguments->command, "--vary: `%s' is not one of %s, %s, %s, %s%s", key, planner_keys[0],
-                  planner_keys[1], planner_keys[2], planner_keys[3], suggestion);
 }
 
 static error_t parse(int key, char *text, struct argp_state *state) {
@@ -92,18 +90,19 @@ static const struct argp argp = {
     .options = options,
     .parser = parse,
     .args_doc = "CONFIG...",
-    .doc = "Finds the capacity of the system that the configs describe: the highest arrival rate, number "
-           "of terminals or admission limit, or the lowest number of CPUs, that meets the objectives. For "
+    .doc = "Finds the highest load that meets the objectives, the fewest workers, connections or CPUs that are "
+           "enough, the best size of a pool, or the limit of any other numeric key. The answer says what was "
+           "assumed and which price matters most. For "
            "each algorithm and each point of the sweep, it prints the capacity with its confidence "
            "interval, the limiting objective, the headroom and the bottlenecks. It also reports if the "
            "objectives are met only above some value. Each replication is searched separately, with the "
            "same random numbers for all algorithms."};
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
- * flag was not given. */
+ * flag was not given, or if only the config can tell the unit. */
 static double bound(const struct plan_arguments *arguments, const char *option, const char *text) {
     double value;
-    if (text == NULL) {
+    if (text == NULL || arguments->vary == PLANNER_OTHER) {
         return 0;
     }
     if (arguments->vary != PLANNER_ARRIVAL_RATE) {
@@ -136,6 +135,9 @@ static int plan(const struct plan_arguments *arguments) {
     cli_add_run(&arguments->config, &command); /* the planner adds the varied value and the point */
     struct planner_request request = {.experiment = &experiment,
                                       .vary = arguments->vary,
+                                      .key = arguments->key,
+                                      .from_text = arguments->from,
+                                      .to_text = arguments->to,
                                       .objectives = arguments->objectives.items,
                                       .objective_count = arguments->objectives.count,
                                       .from = bound(arguments, "--from", arguments->from),

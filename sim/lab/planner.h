@@ -1,8 +1,9 @@
 /* planner.h - capacity planning: finds the load that a system can carry while it meets given objectives.
  *
- * The planner varies one key of [system]. It seeks the highest arrival rate, number of terminals or admission limit
- * that meets the objectives, or the lowest number of CPUs. This value is called the edge. Each point of the config's
- * sweep gets its own answer. If the objectives also fail at the other end of the range, both ends are reported.
+ * The planner varies one numeric key. The value at which the objectives stop being met is called the edge. The answer
+ * is the highest load, the fewest resources that are enough, or the pool with the best throughput (choose_goal in
+ * planner.c). Each point of the config's sweep gets its own answer. If the objectives also fail at the other end of
+ * the range, both ends are reported.
  *
  * Each replication is searched separately by bisection, with the same random numbers for every value and algorithm.
  * Its edge is an independent estimate, so Student's t gives a confidence interval for a rate. The recommended value
@@ -23,9 +24,9 @@
 #include "sim/lab/experiment.h"
 #include "sim/lab/lab.h"
 
-enum planner_variable { PLANNER_ARRIVAL_RATE, PLANNER_TERMINALS, PLANNER_MPL, PLANNER_CPUS, PLANNER_VARIABLES };
+enum planner_variable { PLANNER_ARRIVAL_RATE, PLANNER_TERMINALS, PLANNER_MPL, PLANNER_CPUS, PLANNER_OTHER };
 /* the full key of each variable, such as "system.arrival_rate" */
-extern const char *const planner_keys[PLANNER_VARIABLES];
+extern const char *const planner_keys[PLANNER_OTHER];
 
 /* `METRIC < VALUE`, or with <=, > or >=. VALUE is a number in the metric's unit, or has a unit: 50ms, 5%, 100/s. */
 struct planner_objective {
@@ -41,6 +42,7 @@ void planner_objective_free(struct planner_objective *objective);
 struct planner_request {
     const struct experiment_request *experiment; /* without the key that is varied */
     enum planner_variable vary;
+    const char *key, *from_text, *to_text; /* for PLANNER_OTHER: the key and the bounds as typed; a bound may be NULL */
     const struct planner_objective *objectives;
     size_t objective_count;
     double from, to; /* bounds of the search; 0: the default bound */

@@ -111,7 +111,7 @@ static bool has_failed(const struct probe *probe) {
 
 /* Records the point's crashed or stopped runs. The search treats such a run as missing the objectives, so its result
  * may only show where the failures begin. */
-static void find_failures(const struct planner *planner, struct answer *answer) {
+void planner_find_failures(const struct planner *planner, struct answer *answer) {
     for (size_t i = 0; i < planner->probes.count; i++) {
         const struct probe *probe = &planner->probes.items[i];
         if (probe->point == answer->point && has_failed(probe)) {
@@ -131,8 +131,7 @@ static double read_metric(const void *metrics, const char *name) {
 
 static void find_starvation(const struct planner *planner, struct answer *answer) {
     struct point point;
-    experiment_point(planner->experiment, answer->point, &point);
-    planner_put(planner->request->vary, answer->value, &point.spec);
+    planner_point(planner, answer->point, answer->value, &point);
     for (size_t r = 1; r <= (size_t)planner->facts->replications && answer->starvation.kind == STARVATION_NONE; r++) {
         const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
         if (outcome->end == PROBE_OK) {
@@ -142,7 +141,7 @@ static void find_starvation(const struct planner *planner, struct answer *answer
     point_free(&point);
 }
 
-static struct rung rung_of(const struct planner *planner, size_t point, double value) {
+struct rung planner_rung(const struct planner *planner, size_t point, double value) {
     struct rung rung = {.value = value, .met = true};
     size_t throughput = metric_number("throughput_tps"), response = metric_number("response_mean_ms"), count = 0;
     for (size_t r = 1; r <= (size_t)planner->facts->replications; r++) {
@@ -169,19 +168,22 @@ static void measure_rungs(const struct planner *planner, struct answer *answer) 
     answer->rung_count = planner->rung_count;
     for (size_t i = 0; i < planner->rung_count; i++) {
         struct rung *rungs = answer->rungs;
-        rungs[i] = rung_of(planner, answer->point, planner->rungs[i]);
+        rungs[i] = planner_rung(planner, answer->point, planner->rungs[i]);
         answer->sweep[i] = (struct usl_point){rungs[i].value, rungs[i].throughput};
         answer->peak = is_more(rungs[i].throughput, rungs[answer->peak].throughput) ? i : answer->peak;
         answer->knee = is_more(power(&rungs[i]), power(&rungs[answer->knee])) ? i : answer->knee;
     }
-    answer->fitted = planner->rung_count > 0 && usl_fit(answer->sweep, planner->rung_count, &answer->usl);
+    answer->fitted = planner->request->vary != PLANNER_OTHER && planner->rung_count > 0 &&
+                     usl_fit(answer->sweep, planner->rung_count, &answer->usl);
 }
+
+double answer_metric(const struct answer *answer, const char *name) { return answer->metrics[metric_number(name)]; }
 
 void planner_measure(struct planner *planner, struct answer *answer) {
     measure_metrics(planner, answer);
     find_binding(planner, answer);
     measure_rungs(planner, answer);
     planner_find_limits(planner, answer);
-    find_failures(planner, answer);
+    planner_find_failures(planner, answer);
     find_starvation(planner, answer);
 }

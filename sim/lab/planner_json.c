@@ -111,6 +111,9 @@ static json_t *answer_of(const struct planner *planner, const struct answer *ans
     if (answer->other_end > 0) {
         json_object_set_new(object, planner_wants_least(planner) ? "met_up_to" : "met_from", number(answer->other_end));
     }
+    if (answer->found && planner_wants_least(planner) && answer->value > planner->least) {
+        json_object_set_new(object, "met_from", number(answer->value));
+    }
     json_object_set_new(object, "measured_at", number(answer->value));
     json_object_set_new(object, "headroom", number(planner_headroom(planner, answer)));
     json_object_set_new(object, "binding", json_string(planner->request->objectives[answer->binding].text));
@@ -123,6 +126,26 @@ static json_t *answer_of(const struct planner *planner, const struct answer *ans
     }
     json_object_set_new(object, "scalability_law", law_of(answer));
     return object;
+}
+
+static void add_basis(const struct planner *planner, const struct answer *best, json_t *object) {
+    size_t count;
+    struct text assumed = {0};
+    json_t *list = json_array();
+    for (size_t i = 0; best != NULL && i < planner->effects.count; i++) {
+        const struct effect *effect = &planner->effects.items[i];
+        json_array_append_new(list,
+                              json_pack("{ss so ss so sb}", "price", effect->name, "price_ms", number(effect->price_ms),
+                                        "metric", metrics_all(&count)[planner->effect_metric].name, "value",
+                                        number(effect->value), "met", effect->met));
+    }
+    if (best != NULL) {
+        planner_add_assumptions(planner, best, &assumed);
+    }
+    json_object_set_new(object, "price_error", number(planner->facts->price_error));
+    json_object_set_new(object, "assumed", best != NULL ? string(&assumed) : json_null());
+    json_object_set_new(object, "sensitivity", list);
+    text_free(&assumed);
 }
 
 static int add_written(const char *bytes, size_t count, void *out) {
@@ -143,12 +166,16 @@ void planner_add_json(const struct planner *planner, struct text *out) {
     const struct answer *best = planner_best(planner);
     json_object_set_new(object, "sentence", string(&sentence));
     json_object_set_new(object, "complete", json_boolean(planner_is_complete(planner)));
-    json_object_set_new(object, "varied", json_string(planner_keys[planner->request->vary]));
+    json_object_set_new(object, "varied", json_string(planner->key));
     json_object_set_new(object, "from", number(planner->least));
     json_object_set_new(object, "to", number(planner->most));
     json_object_set_new(object, "objectives", objectives);
     json_object_set_new(object, "best", best != NULL ? string(&best->place) : json_null());
     json_object_set_new(object, "answers", answers);
+    static const char *const goals[] = {
+        [GOAL_MOST] = "highest", [GOAL_LEAST] = "lowest", [GOAL_BEST] = "best_throughput"};
+    json_object_set_new(object, "goal", json_string(goals[planner->goal]));
+    add_basis(planner, best, object);
     CHECK(json_dump_callback(object, add_written, out, JSON_REAL_PRECISION(JSON_DIGITS)) == 0);
     text_add(out, "\n");
     json_decref(object);

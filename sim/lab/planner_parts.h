@@ -14,10 +14,17 @@
 
 enum { PLANNER_METRICS_MAX = 128, PLANNER_LIMITS_MAX = 8, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
+enum { PLANNER_NAME_SIZE = 128 };
+
+/* Which of the values that meet the objectives is the answer. GOAL_BEST: the value with the best throughput. */
+enum planner_goal { GOAL_MOST, GOAL_LEAST, GOAL_BEST };
+enum planner_unit { UNIT_NONE, UNIT_WHOLE, UNIT_NUMBER, UNIT_MS };
+
 enum probe_end {
     PROBE_OK,
     PROBE_SATURATED, /* an open system whose backlog grew without end */
     PROBE_REFUSED,   /* the simulator stopped the run */
+    PROBE_INVALID,   /* the config does not allow this value; it counts as missing the objectives */
     PROBE_LOST       /* its worker died */
 };
 
@@ -34,6 +41,7 @@ struct probe {
     size_t point;
     uint64_t replication;
     double value;
+    size_t raised; /* 1 + the index in `effects` of the price that is 10% higher; 0: none */
     struct probe_outcome outcome;
 };
 
@@ -84,13 +92,13 @@ struct answer {
     bool open_end;                       /* the search reached its bound without finding the edge */
     double estimate, low, high;          /* the estimated edge and its interval; low = high if there is no interval */
     double value;                        /* the recommended value, at which `metrics` were measured */
-    double other_end;                    /* lowest value that meets the objectives (CPUs: highest); 0: no such limit */
+    double other_end;                    /* lowest value that meets the objectives (GOAL_LEAST: highest), or 0 */
     double current;                      /* the value in the config; 0 if there is none or several */
     double metrics[PLANNER_METRICS_MAX]; /* means over the replications */
     size_t binding;                      /* the objective with the least margin */
     struct limit limits[PLANNER_LIMITS_MAX];
     size_t limit_count;
-    struct rung rungs[PLANNER_RUNGS_MAX]; /* only if the varied key is an integer */
+    struct rung rungs[PLANNER_RUNGS_MAX]; /* none for the arrival rate */
     /* peak: index of the rung with the highest throughput; knee: with the highest throughput / response time */
     size_t rung_count, peak, knee;
     struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the rungs as input for usl_fit */
@@ -101,7 +109,27 @@ struct answer {
     struct starvation starvation; /* from the first replication that starves at `value` */
 };
 
+/* The result at the recommended value when one price is 10% higher. */
+struct effect {
+    char name[PLANNER_NAME_SIZE];
+    double price_ms; /* the mean in the config; for a mix, the sum over the steps */
+    double value;    /* the mean of planner.effect_metric; NaN: overloaded */
+    bool met;
+};
+
+/* A key that is not a number, with its values at two points. */
+struct choice {
+    const char *key, *first, *second;
+};
+
 struct planner {
+    char *key;              /* the varied key */
+    enum planner_unit unit; /* only for PLANNER_OTHER */
+    enum planner_goal goal;
+    double current;                /* the key's value in the config; 0 if there is none or several */
+    bool is_closed;                /* the config has terminals */
+    VECTOR(struct effect) effects; /* for the best answer, the largest first */
+    size_t effect_metric;
     const struct planner_request *request;
     const struct experiment *experiment; /* with the varied key at `start` */
     const struct experiment_facts *facts;
@@ -128,15 +156,50 @@ struct planner {
 };
 
 static inline bool planner_is_whole(const struct planner *planner) {
-    return planner->request->vary != PLANNER_ARRIVAL_RATE;
+    enum planner_variable vary = planner->request->vary;
+    return vary == PLANNER_OTHER ? planner->unit == UNIT_WHOLE : vary != PLANNER_ARRIVAL_RATE;
 }
 
 /* Returns true if the search seeks the lowest value that meets the objectives, as it does for CPUs. */
-static inline bool planner_wants_least(const struct planner *planner) { return planner->request->vary == PLANNER_CPUS; }
+static inline bool planner_wants_least(const struct planner *planner) { return planner->goal == GOAL_LEAST; }
+
+static inline bool answer_starves(const struct answer *answer) { return answer->starvation.kind != STARVATION_NONE; }
+
+/* --- planner.c --- */
+
+/* Sets the bounds to `from` and `to`. For a bound of 0 it takes the default, `least` or `most`, and moves it if the
+ * range would be empty. */
+void planner_set_range(struct planner *planner, double least, double most, double from, double to);
+
+/* --- planner_key.c --- */
+
+/* For PLANNER_OTHER: sets the unit, the current value and the bounds. If the config sweeps the key, `set` receives a
+ * KEY=VALUE that leaves one value. Returns false with a message if the key cannot be varied. */
+bool planner_open_key(struct planner *planner, const struct experiment *experiment, struct text *set);
+/* Adds the value as a config would have it. */
+void planner_add_setting(const struct planner *planner, size_t point, double value, struct text *out);
+/* Builds a point with the varied key at `value`. Returns false if that is invalid. Free the point in both cases. */
+bool planner_point(const struct planner *planner, size_t number, double value, struct point *point);
+/* Returns true if two points differ in one choice and in nothing else. */
+bool planner_differ_in_choice(const struct planner *planner, size_t first, size_t second, struct choice *choice);
+
+/* --- planner_pool.c --- */
+
+/* Sets the answer's value to the best size so far. Returns true if it has requested further probes. */
+bool planner_size_pool(struct planner *planner, struct answer *answer);
+
+/* --- planner_price.c --- */
+
+/* Applies experiment.price_error to all prices, and adds 10% to the price named `raised`, which may be NULL. */
+void planner_raise_prices(const struct planner *planner, const char *raised, struct point *point);
+/* Fills planner->effects. Returns what planner_compute returns. */
+enum lab_exit planner_weigh_prices(struct planner *planner, const struct answer *answer);
+void planner_add_assumptions(const struct planner *planner, const struct answer *answer, struct text *out);
+void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out);
 
 /* --- planner_probe.c --- */
 
-/* Sets the varied key. */
+/* Sets one of planner_keys. */
 void planner_put(enum planner_variable vary, double value, struct run_spec *spec);
 /* Returns the value of the varied key in `spec`, or 0 if it is unset or a profile of rates. */
 double planner_value_of(enum planner_variable vary, const struct run_spec *spec);
@@ -174,14 +237,19 @@ struct edge lane_edge(const struct lane *lane, bool upper);
 void planner_estimate(struct planner *planner,
                       struct answer *answer); /* combines the lanes; requests probes at the result */
 void planner_measure(struct planner *planner, struct answer *answer);
+struct rung planner_rung(const struct planner *planner, size_t point, double value);
+void planner_find_failures(const struct planner *planner, struct answer *answer);
+double answer_metric(const struct answer *answer, const char *name);
 
 /* --- planner_limit.c --- */
 
 /* Finds the bottlenecks at the answer's value, the largest first. */
 void planner_find_limits(const struct planner *planner, struct answer *answer);
 
-/* --- planner_report.c, planner_json.c --- */
+/* --- planner_sentence.c, planner_report.c, planner_json.c --- */
 
+void planner_add_number(double value, struct text *out);
+bool planner_repeats_metric(const struct planner *planner, size_t objective);
 const struct answer *
 planner_best(const struct planner *planner);             /* NULL: nothing meets the objectives, or a run failed */
 bool planner_is_complete(const struct planner *planner); /* no run crashed or was stopped */

@@ -15,8 +15,8 @@
 
 enum { MESSAGES_MOST = 20 };
 
-const char *const planner_keys[PLANNER_VARIABLES] = {"system.arrival_rate", "system.terminals", "system.mpl",
-                                                     "system.cpus"};
+const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
+                                                 "system.cpus"};
 
 void planner_put(enum planner_variable vary, double value, struct run_spec *spec) {
     struct system_settings *system = &spec->system;
@@ -28,7 +28,7 @@ void planner_put(enum planner_variable vary, double value, struct run_spec *spec
     case PLANNER_TERMINALS: system->terminals = (int64_t)value; return;
     case PLANNER_MPL: system->mpl = (int64_t)value; return;
     case PLANNER_CPUS: system->cpus = (int64_t)value; return;
-    case PLANNER_VARIABLES: break;
+    case PLANNER_OTHER: break;
     }
     CHECK_MSG(false, "no such variable");
 }
@@ -42,7 +42,7 @@ double planner_value_of(enum planner_variable vary, const struct run_spec *spec)
     case PLANNER_TERMINALS: return number_or_none(system->terminals);
     case PLANNER_MPL: return number_or_none(system->mpl);
     case PLANNER_CPUS: return number_or_none(system->cpus);
-    case PLANNER_VARIABLES: break;
+    case PLANNER_OTHER: break;
     }
     return 0;
 }
@@ -50,7 +50,7 @@ double planner_value_of(enum planner_variable vary, const struct run_spec *spec)
 const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value) {
     for (size_t i = planner->probes.count; i-- > 0;) {
         const struct probe *probe = &planner->probes.items[i];
-        if (probe->point == point && probe->replication == replication && probe->value == value) {
+        if (probe->point == point && probe->replication == replication && probe->value == value && probe->raised == 0) {
             return probe;
         }
     }
@@ -119,8 +119,12 @@ static bool keeps_up(const struct planner *planner, const struct run_spec *spec,
 
 void planner_add_selection(const struct planner *planner, size_t point, struct text *out) {
     struct text all = {0}, varied = {0};
-    text_add(&varied, " --only %s=", planner_keys[planner->request->vary]);
     experiment_select(planner->experiment, point, &all);
+    text_add(&varied, " --only '%s=", planner->key);
+    if (strstr(text_string(&all), varied.bytes) == NULL) {
+        text_clear(&varied);
+        text_add(&varied, " --only %s=", planner->key);
+    }
     const char *bytes = text_string(&all), *own = strstr(bytes, text_string(&varied));
     const char *behind = own != NULL ? strstr(own + 1, " --only ") : NULL;
     text_add(out, "%.*s%s", (int)(own != NULL ? own - bytes : (ptrdiff_t)all.length), bytes,
@@ -129,12 +133,25 @@ void planner_add_selection(const struct planner *planner, size_t point, struct t
     text_free(&varied);
 }
 
+static const char *raised_by(const struct planner *planner, const struct probe *probe) {
+    return probe->raised > 0 ? planner->effects.items[probe->raised - 1].name : NULL;
+}
+
 static void add_replay(const struct planner *planner, const struct probe *probe, struct text *out) {
-    char number[32];
-    text_add(out, "%s --set %s=%s%s", planner->request->command, planner_keys[planner->request->vary],
-             text_number(number, probe->value), planner_is_whole(planner) ? "" : "/s");
+    struct text set = {0};
+    text_add(&set, "%s=", planner->key);
+    planner_add_setting(planner, probe->point, probe->value, &set);
+    text_add(out, "%s --set ", planner->request->command);
+    text_add_shell_word(out, set.bytes);
+    text_free(&set);
     planner_add_selection(planner, probe->point, out);
     text_add(out, " --only replication=%" PRIu64, probe->replication);
+    if (planner->facts->price_error > 0) {
+        text_add(out, " # and divide all prices by %g", 1 - planner->facts->price_error);
+    }
+    if (probe->raised > 0) {
+        text_add(out, " # and add 10%% to %s", planner->effects.items[probe->raised - 1].name);
+    }
 }
 
 static void summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
@@ -161,18 +178,25 @@ static void simulate(void *context, size_t job, struct text *out) {
     const struct probe *probe = &planner->probes.items[planner->first_new + job];
     struct text replay = {0};
     struct point point;
+    struct probe_outcome outcome = {.end = PROBE_INVALID};
+    if (!planner_point(planner, probe->point, probe->value, &point)) {
+        text_add_bytes(out, (const char *)&outcome, sizeof outcome);
+        point_free(&point);
+        return;
+    }
     add_replay(planner, probe, &replay);
-    experiment_point(planner->experiment, probe->point, &point);
-    planner_put(planner->request->vary, probe->value, &point.spec);
+    planner_raise_prices(planner, raised_by(planner, probe), &point);
     point.spec.replication = probe->replication;
     point.spec.replay = text_string(&replay);
     point.spec.asks_toll = true;
     point.spec.live_max = point.spec.system.terminals > 0 ? 0 : live_max(planner, &point.spec);
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
     struct run_result result;
-    struct probe_outcome outcome = {0};
     run_simulate(&point.spec, &result);
     summarize(planner, &point.spec, &result, &outcome);
+    if (probe->raised > 0 && outcome.end == PROBE_REFUSED) {
+        outcome.end = PROBE_SATURATED; /* the user did not ask for this price, so the answer stands */
+    }
     text_add_bytes(out, (const char *)&outcome, sizeof outcome);
     const struct text *sentence = outcome.end == PROBE_REFUSED              ? &result.message
                                   : outcome.broken && result.promise_broken ? &result.witness

@@ -1,7 +1,7 @@
 /* planner_search.c - searches for the values at which the objectives stop being met. Each point and replication has
  * its own search (lane), whose next value depends only on its earlier trials.
  *
- * 1. For an integer key, try all rungs: values that double from the lower bound. The scalability law is fitted to
+ * 1. Except for a rate, try all rungs: values that double from the lower bound. The scalability law is fitted to
  *    them. For a rate, halve the start value until the objectives are met.
  * 2. If no trial meets them, a value between two trials still may. The margin of the worst objective has a single
  *    peak, provided that each objective's margin has. So bisect on both sides of the trial with the best margin.
@@ -106,6 +106,9 @@ static double between(const struct planner *planner, double a, double b) {
 }
 
 static double outwards(const struct planner *planner, double value, bool up) {
+    if (planner->rung_count > 0) {
+        return 0; /* the rungs include both bounds */
+    }
     double next = up ? fmin(round_rate(value * 2), planner->most) : fmax(round_rate(value / 2), planner->least);
     return next != value ? next : 0;
 }

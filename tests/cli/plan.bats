@@ -42,7 +42,7 @@ INI
 
 @test "a pool is large enough and small enough; the sweep carries the scalability law" {
     plan --json --vary system.mpl --slo 'throughput_tps > 100' --set system.terminals=16 --only algorithm=occ >out.json
-    jq -e '.answers[0] | .value >= 4 and .value < 16 and (.sweep | length == 5) and .sweep[0].met' out.json
+    jq -e '.answers[0] | .value == 1 and .met_up_to >= 4 and .met_up_to < 16 and (.sweep | length == 5) and .sweep[0].met' out.json
     jq -e '.answers[0].scalability_law | has("a") and has("b") and has("c") and has("does_not_hold_at")' out.json
 }
 
@@ -55,7 +55,7 @@ INI
             { misses[$column["system.terminals"]] += $column["throughput_tps"] <= tps || $column["response_mean_ms"] >= ms }
             END { for (n = 1; n <= 16; n++) if (!misses[n]) print n }' scan/runs.csv)
         plan --json "${occ[@]}" --vary system.terminals --to 16 --slo "throughput_tps > $tps" --slo "response_mean_ms < $ms" >out
-        found=$(jq -r '.answers[0] | "\(.met_from // 1) \(.value)"' out)
+        found=$(jq -r '.answers[0] | "\(.value) \(.met_up_to // 16)"' out)
         [ "$found" = "$(head -1 <<<"$met") $(tail -1 <<<"$met")" ] || { echo "$limits: $found, not one of" "$met" && false; }
     done
 }

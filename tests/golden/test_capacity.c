@@ -125,8 +125,10 @@ static void whole_numbers_are_exact(void **state) {
     } rows[] = {
         /* N terminals take turns: a response is N x 9 ms */
         {"--vary system.terminals --slo 'response_mean_ms < 50'", "rows", 5, 0},
-        /* all that are admitted stay so */
-        {"--vary system.mpl --slo 'active_mean <= 11'", "rows", 11, 0},
+        /* each connection commits 111 times a second */
+        {"--vary system.mpl --slo 'throughput_tps > 500' --slo 'active_mean <= 11' --set workload.hot_rows=0 "
+         "--set cost.cpu_access=1.125ms --set cost.log_force=0",
+         "admission", 5, 11},
         /* twelve terminals that never meet keep twelve CPUs busy: half of 24 */
         {"--vary system.cpus --slo 'cpu_utilization <= 50%' --set system.terminals=12 --set workload.hot_rows=0 "
          "--set cost.log_force=0",
@@ -142,7 +144,7 @@ static void whole_numbers_are_exact(void **state) {
         /* terminals that never meet commit 125 times a second each: 625 at 5, 750 at 6 */
         {"--vary system.terminals --slo 'throughput_tps > 700' --slo 'active_mean <= 7' --set workload.hot_rows=0 "
          "--set system.cpus=unlimited",
-         NULL, 7, 6}};
+         NULL, 6, 7}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char arguments[512];
         snprintf(arguments, sizeof arguments,
@@ -152,7 +154,7 @@ static void whole_numbers_are_exact(void **state) {
         const json_t *found = answer(object, 0);
         assert_near(real(found, "value"), rows[i].value, 0);
         assert_near(real(found, "low"), rows[i].value, 0);
-        assert_near(real(found, rows[i].other_end < rows[i].value ? "met_from" : "met_up_to"), rows[i].other_end, 0);
+        assert_near(real(found, "met_up_to"), rows[i].other_end, 0);
         assert_true(json_is_false(json_object_get(found, "search_ended")));
         if (rows[i].kind != NULL) {
             assert_string_equal(worst(found, "kind"), rows[i].kind);

@@ -56,6 +56,7 @@ static void bench_open(struct bench *bench, enum planner_variable vary, double s
     bench->request = (struct planner_request){.vary = vary, .objectives = bench->objectives};
     bench->planner =
         (struct planner){.request = &bench->request, .facts = &bench->facts, .start = start, .least = 1, .most = most};
+    bench->planner.goal = vary == PLANNER_CPUS ? GOAL_LEAST : GOAL_MOST;
     for (double rung = 1; rung <= most && planner_is_whole(&bench->planner); rung *= 2) {
         bench->planner.rungs[bench->planner.rung_count++] = rung;
     }
