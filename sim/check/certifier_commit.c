@@ -73,10 +73,15 @@ static bool breaks_level(struct certifier *certifier, struct node *start, bool *
 
 static bool search_from(struct certifier *certifier, struct node *closer, struct node *start) {
     struct graph *graph = &certifier->graph;
-    if (!cycle_find(graph, start, CYCLE_ANY, &certifier->cycle)) {
+    /* One search rules out all cycles. Where cycles are frequent, the narrower searches find one much sooner. */
+    if (!certifier->last_search_found && !cycle_find(graph, start, CYCLE_ANY, &certifier->cycle)) {
         return false;
     }
     enum flaw flaw = cycle_classify(graph, start, &certifier->cycle);
+    certifier->last_search_found = flaw != FLAW_COUNT;
+    if (flaw == FLAW_COUNT) {
+        return false;
+    }
     enum flaw nickname = cycle_nickname(&certifier->cycle);
     bool breaks = false, owed = true;
     if (!certifier->mixed) {

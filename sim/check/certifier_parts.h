@@ -21,6 +21,7 @@ struct certifier {
     uint64_t latest_id;         /* the id of the attempt that began last */
     size_t active_count;
     struct certifier_counts counts;
+    bool last_search_found; /* the latest search found a cycle */
     struct cycle cycle;
     VECTOR(char *) tables;
     FILE *record;

@@ -4,7 +4,6 @@
  * closed walk of a given sort is a simple cycle, provided that the searches for the narrower sorts found nothing. */
 #include "sim/check/cycle.h"
 
-#include "sim/base/check.h"
 #include "sim/check/certifier.h"
 
 struct search {
@@ -128,7 +127,6 @@ enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *
             return stages[i].name;
         }
     }
-    CHECK_MSG(false, "cycle_classify needs a cycle through the start node");
     return FLAW_COUNT;
 }
 

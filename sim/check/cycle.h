@@ -26,8 +26,8 @@ struct cycle {
 /* Finds the shortest cycle of the given sort that starts and ends at `start`. Returns false if there is none. */
 bool cycle_find(struct graph *graph, struct node *start, enum cycle_sort sort, struct cycle *cycle);
 
-/* Finds the simplest kind of cycle through `start`, stores it in `cycle`, and returns its Adya class. A cycle must
- * exist. */
+/* Finds the simplest kind of cycle through `start`, stores it in `cycle`, and returns its Adya class. Returns
+ * FLAW_COUNT if there is no cycle. */
 enum flaw cycle_classify(struct graph *graph, struct node *start, struct cycle *cycle);
 
 /* Returns the Adya class (G0 to G2) of the given cycle. */
