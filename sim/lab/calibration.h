@@ -26,6 +26,7 @@ struct calibration {
     struct pgbench_report many; /* 0 clients: not measured */
     double ping_ms;             /* the latency of SELECT 1; 0: not measured */
     double drift;               /* the relative difference between the repeats with one client */
+    double busy_commit_ms;      /* the latency of commits that follow each other without a pause; 0: not measured */
     double commit_gain; /* the commits of 8 clients on their own rows, divided by those of one; 0: not measured */
 
     /* The results. */

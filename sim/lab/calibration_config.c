@@ -67,6 +67,10 @@ static void set_common_prices(struct calibration *calibration) {
             }
         }
     }
+    /* Some disks answer more slowly after a pause. Only their time when busy makes other commits queue. */
+    if (calibration->busy_commit_ms > 0) {
+        forcing_ms = fmin(forcing_ms, calibration->busy_commit_ms);
+    }
     /* If every statement forces the log, the round trip is unknown. Counting it as time under the locks is safe. */
     calibration->trip_ms = isinf(plain_ms) ? 0 : fmin(plain_ms, forcing_ms);
     calibration->force_ms = isinf(forcing_ms) ? 0 : forcing_ms - calibration->trip_ms;
@@ -75,11 +79,13 @@ static void set_common_prices(struct calibration *calibration) {
 /* Goes backwards, because a command that takes no price passes its time to the command before it. */
 static void set_step_prices(const struct calibration *calibration, struct pgbench_script *script,
                             struct calibration_script *measured) {
+    measured->think_ms = 0;
     double owed_ms = 0, gap_ms = measured->timing->cycle_ms;
     for (size_t i = script->commands.count; i-- > 0;) {
         struct pgbench_command *command = &script->commands.items[i];
         double latency_ms = measured->timing->latencies.items[i].mean_ms;
         gap_ms -= latency_ms;
+        command->price[0] = '\0';
         if (command->think_time) {
             measured->think_ms += latency_ms;
             continue;

@@ -137,6 +137,7 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
     double alone = probe(process, &job, &errors);
     job.clients = TEST_CLIENTS;
     double together = alone > 0 ? probe(process, &job, &errors) : 0;
+    calibration->busy_commit_ms = alone > 0 ? 1e3 / alone : 0;
     calibration->commit_gain = together > 0 ? together / alone : 0;
     if (together == 0) {
         fputs(text_string(&errors), stderr);
@@ -158,6 +159,7 @@ enum lab_exit calibration_measure(struct calibration *calibration, struct pgbenc
         calibration_set_prices(calibration);
         if (calibration->force_ms > 0 && calibration->trip_ms + calibration->force_ms > 1) {
             measure_group_commit(calibration, process, seconds);
+            calibration_set_prices(calibration);
         }
     }
     if (pgbench_process_interrupted()) {

@@ -154,6 +154,14 @@ SH
     done
 }
 
+@test "a disk that is slow only after a pause gets the log force of its busy state" {
+    sed -i 's/0.281/2.281/; s/45.630703/41.815/' hot.1.txt
+    fake_pgbench "[[ \$* != *time=5* ]] || exec sed 's/41.815/2000/' hot.1.txt"
+    "$ccsim" calibrate hot.sql -o out.ini -- ./fake
+    grep -F 'log_force    = lognormal(390us,' out.ini
+    predicts hot 1 1
+}
+
 @test "pgbench does not start after a mistake" {
     fake_pgbench
     fails 2 "-i' cannot be passed" hot.sql -- ./fake -i shop
