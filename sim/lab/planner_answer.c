@@ -63,7 +63,9 @@ void planner_estimate(struct planner *planner, struct answer *answer) {
     if (answer->other_end > 0 && is_safer(planner, answer->value, answer->other_end)) {
         answer->found = false; /* the replications' ranges do not overlap */
     }
-    answer->other_end = answer->found ? answer->other_end : 0;
+    /* Upper limits need no minimum of arrivals. A run with few commits misses them only by chance. */
+    bool is_noise = planner->request->vary == PLANNER_ARRIVAL_RATE && !planner_asks_for_more(planner);
+    answer->other_end = answer->found && !is_noise ? answer->other_end : 0;
     if (answer->found && planner_is_whole(planner)) {
         estimate_whole(edges, count, answer);
     } else if (answer->found) {

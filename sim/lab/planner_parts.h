@@ -12,6 +12,8 @@
 #include "sim/lab/starvation.h"
 #include "sim/lab/usl.h"
 
+#define PLANNER_GIVE_UP_MAX .01 /* the share of the transactions that may give up */
+
 enum { PLANNER_METRICS_MAX = 128, PLANNER_LIMITS_MAX = 8, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
 enum { PLANNER_NAME_SIZE = 128 };

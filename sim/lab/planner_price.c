@@ -205,7 +205,7 @@ void planner_add_effects(const struct planner *planner, const struct answer *ans
         } else {
             planner_add_number(effect->value, out);
         }
-        text_add(out, " (%s%s)", effect->name, effect->met ? "" : ": objective missed");
+        text_add(out, " (%s%s)", effect->name, effect->met ? "" : ": a replication misses the objective");
     }
     text_add(out, ".");
 }

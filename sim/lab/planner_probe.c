@@ -107,7 +107,7 @@ static bool allows_giving_up(const struct planner *planner) {
  * backlog may grow by at most 1% of the arrivals plus random variation. */
 static bool keeps_up(const struct planner *planner, const struct run_spec *spec, const struct run_result *result) {
     double ended = (double)(result->commits + result->rollbacks + result->gave_up);
-    if ((double)result->gave_up > .01 * ended && !allows_giving_up(planner)) {
+    if ((double)result->gave_up > PLANNER_GIVE_UP_MAX * ended && !allows_giving_up(planner)) {
         return false;
     }
     if (spec->system.terminals > 0) {

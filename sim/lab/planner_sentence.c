@@ -229,6 +229,12 @@ static void add_closest(const struct planner *planner, const struct answer *answ
             planner_add_number(answer->metrics[metric], out);
         }
     }
+    double gave_up = answer_metric(answer, "gave_up");
+    double share = gave_up / (gave_up + answer_metric(answer, "commits") + answer_metric(answer, "rollbacks"));
+    if (share > PLANNER_GIVE_UP_MAX) {
+        text_add(out, ", and %.1f%% of the transactions give up; the default limit is %g%%", 100 * share,
+                 100 * PLANNER_GIVE_UP_MAX);
+    }
     text_add(out, ")");
 }
 
@@ -246,8 +252,11 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
     }
     text_add(out, "; the search covered %g to ", planner->least);
     planner_add_value(planner, planner->most, out);
-    text_add(out, " (--from, --to)");
-    text_add(out, ".");
+    text_add(out, " (--from, --to).");
+    if (planner->request->vary == PLANNER_ARRIVAL_RATE && !planner_asks_for_more(planner) &&
+        planner->request->from == 0) {
+        text_add(out, " A longer experiment.duration lets the search start at a lower rate.");
+    }
 }
 
 static void add_failures(const struct planner *planner, struct text *out) {
@@ -291,7 +300,9 @@ static void add_recommendation(const struct planner *planner, struct text *out) 
     add_carries(planner, best, out);
     text_add(out, " with ");
     add_objectives(planner, out);
-    if (best->limit_count > 0) {
+    if (best->limit_count > 0 && best->limits[0].ms < .01 * answer_metric(best, "response_mean_ms")) {
+        text_add(out, "; hardly anything queues or waits there");
+    } else if (best->limit_count > 0) {
         text_add(out, "; the limit is the %s, ", best->limits[0].name);
         planner_add_number(best->limits[0].ms, out);
         text_add(out, " ms per commit");
@@ -318,6 +329,9 @@ void planner_add_sentence(const struct planner *planner, struct text *out) {
         add_recommendation(planner, out);
         if (planner->facts->price_error > 0) {
             text_add(out, " This allows for %g%% less capacity (price_error).", 100 * planner->facts->price_error);
+        }
+        if (planner->facts->price_error >= .5) {
+            text_add(out, " Warning: that is the highest margin, so the prices are too uncertain for planning.");
         }
     } else {
         add_failures(planner, out);

@@ -123,3 +123,10 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
 --vary system.arrival_rate|--set system.terminals=8: plan varies system.arrival_rate
 CASES
 }
+
+@test "the answer names transactions that give up, and prices that are too uncertain" {
+    run plan row.ini --slo 'response_p99_ms < 100' --set algorithm=no-wait --set restart.max_attempts=1 --to 50/s
+    [[ $output == *"of the transactions give up"* && $output == *"start at a lower rate"* ]]
+    run plan row.ini --slo 'response_p99_ms < 200' --set experiment.price_error=50%
+    [[ $output == *"too uncertain for planning"* ]]
+}
