@@ -206,9 +206,17 @@ static bool check_output(struct calibrate_arguments *arguments) {
     if (path == NULL) {
         return true;
     }
-    const char *problem = is_input(arguments, path) ? "the config would replace this input file"
-                          : lstat(path, &status) == 0 && !S_ISREG(status.st_mode) ? "this is not a regular file"
-                                                                                  : NULL;
+    bool exists = lstat(path, &status) == 0;
+    const char *dot = strrchr(path, '.'), *ending = dot != NULL ? dot : "", *problem = NULL;
+    if (is_input(arguments, path)) {
+        problem = "the config would replace this input file";
+    } else if (exists && !S_ISREG(status.st_mode)) {
+        problem = "this is not a regular file";
+    } else if (strcasecmp(ending, ".sql") == 0) {
+        problem = "this is the name of a script";
+    } else if (exists && strcasecmp(ending, ".ini") != 0) {
+        problem = "the file exists and is not a config (.ini)";
+    }
     if (problem != NULL) {
         text_add(&arguments->calibration.errors, "%s: %s; choose another file with -o\n", path, problem);
         return false;
@@ -256,7 +264,7 @@ int cli_calibrate(int argc, char **argv) {
     enum lab_exit end = find_prices(&arguments);
     pgbench_process_close(&arguments.process);
     if (end == LAB_DONE) {
-        fputs(arguments.process.program != NULL ? "Comparing the measurements with simulations.\n" : "", stderr);
+        fputs("Comparing the measurements with simulations.\n", stderr);
         end = calibration_fit(&arguments.calibration);
     }
     if (end == LAB_DONE) {

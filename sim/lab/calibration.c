@@ -88,10 +88,25 @@ bool calibration_check_one(struct calibration *calibration, const struct pgbench
     return true;
 }
 
+/* A sampled log differs from its report too, so a difference is no error. */
+static void compare_log(struct calibration *calibration, const struct pgbench_report *report, size_t number) {
+    size_t logged = 0;
+    for (size_t i = 0; i < report->timings.count; i++) {
+        logged += report->timings.items[i].logged_us.count;
+    }
+    if (logged > 0 && (double)logged != report->processed) {
+        text_add(&calibration->notes,
+                 "Report %zu with one client has %.0f transactions, but its log has %zu. "
+                 "Check that the log is complete and from the same run.\n",
+                 number, report->processed, logged);
+    }
+}
+
 static void match_ones(struct calibration *calibration) {
     size_t count = 0, wanted = calibration->mix.scripts.count;
     for (size_t r = 0; r < calibration->ones.count; r++) {
         struct pgbench_report *report = &calibration->ones.items[r];
+        compare_log(calibration, report, r + 1);
         for (size_t t = 0; t < report->timings.count; t++, count++) {
             if (count < wanted) {
                 pgbench_report_matches(report, t, &calibration->mix.scripts.items[count], &calibration->errors);
@@ -113,6 +128,10 @@ static void match_concurrent(struct calibration *calibration, const struct pgben
     if (report->clients == 1) {
         text_add(&calibration->errors, "%s:%zu: one client never waits; measure with several, such as -c 16\n",
                  report->name, report->clients_line);
+    } else if (report->clients > 0 && strcmp(report->mode, calibration->ones.items[0].mode) != 0) {
+        text_add(&calibration->errors,
+                 "%s:%zu: the query mode differs from the run with one client; measure with -M %s\n", report->name,
+                 report->mode_line, calibration->ones.items[0].mode);
     } else if (report->timings.count > 0 && report->timings.count != calibration->mix.scripts.count) {
         text_add(&calibration->errors, "%s:%zu: the run had another number of scripts; measure all scripts together\n",
                  report->name, report->timings.items[0].line);

@@ -33,6 +33,7 @@ struct calibration {
     VECTOR(struct calibration_script) scripts; /* parallel to mix.scripts */
     double trip_ms, force_ms, waiter_ms;
     bool waiter_fitted;
+    double failed_share; /* of the transactions in the latest simulation */
     int margin_percent;
     struct text sentence, notes, errors; /* `notes` and `errors` hold whole lines */
 };

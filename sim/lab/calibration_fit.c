@@ -11,7 +11,7 @@ static const double waiter_typical_ms = .025, waiter_most_ms = 1;
 /* Repeats the config's run until it has enough transactions. One longer run could empty a job queue. */
 static double mean_throughput(struct calibration *calibration, struct run_spec *spec, double wanted) {
     enum { REPLICATIONS_MOST = 50 };
-    double ended = 0, seconds = 0;
+    double ended = 0, failed = 0, seconds = 0;
     for (spec->replication = 1;
          ended < wanted && spec->replication <= REPLICATIONS_MOST && calibration->errors.length == 0;
          spec->replication++) {
@@ -24,9 +24,11 @@ static double mean_throughput(struct calibration *calibration, struct run_spec *
                      "ccsim: most simulated transactions found no row; enlarge the table with --rows TABLE=NUMBER\n");
         }
         ended += (double)result.commits;
+        failed += (double)result.gave_up;
         seconds += result.sim_seconds;
         run_result_free(&result);
     }
+    calibration->failed_share = failed / fmax(1, ended + failed);
     return ended / seconds;
 }
 
@@ -76,6 +78,18 @@ static enum lab_exit check_translation(struct calibration *calibration) {
     return LAB_DONE;
 }
 
+/* The throughput can match although the isolation level is wrong. Call it after the simulation of this run. */
+static void compare_failures(struct calibration *calibration, const struct pgbench_report *report) {
+    double measured = report->failed / fmax(1, report->processed + report->failed);
+    if (fabs(calibration->failed_share - measured) > .1) {
+        text_add(&calibration->notes,
+                 "With %" PRId64
+                 " clients, %.0f%% of the simulated transactions fail, but %.0f%% of the measured ones. "
+                 "Check the isolation level and pgbench's --max-tries.\n",
+                 report->clients, 100 * calibration->failed_share, 100 * measured);
+    }
+}
+
 static double try_waiter(struct calibration *calibration, const struct calibration_part *all, double waiter_ms) {
     calibration->waiter_ms = waiter_ms;
     return simulate(calibration, all, calibration->many.clients);
@@ -98,6 +112,7 @@ static double fit_waiter(struct calibration *calibration, const struct calibrati
         }
     }
     double simulated = try_waiter(calibration, all, calibration->waiter_fitted ? (low + high) / 2 : waiter_typical_ms);
+    compare_failures(calibration, many);
     double error = fabs(simulated / many->tps - 1);
     if (error > .1) {
         text_add(&calibration->notes,
@@ -117,7 +132,11 @@ static double describe_tests(struct calibration *calibration, const struct calib
     int64_t clients = 0;
     for (size_t i = 0; i < calibration->tests.count; i++) {
         const struct pgbench_report *test = &calibration->tests.items[i];
-        double simulated = test->clients == clients ? predicted : simulate(calibration, all, test->clients);
+        double simulated = predicted;
+        if (test->clients != clients) {
+            simulated = simulate(calibration, all, test->clients);
+            compare_failures(calibration, test);
+        }
         double error = fabs(simulated / test->tps - 1);
         if (error >= worst) {
             worst = error;

@@ -108,6 +108,17 @@ static const char *unsuitable_run(char *at) {
     return take_label(&at, "rate limit schedule lag") ? "the rate was limited; measure without -R" : NULL;
 }
 
+static void take_totals(struct pgbench_report *report, size_t line, char *at) {
+    if (take_label(&at, "number of transactions actually processed:")) {
+        report->processed = strtod(at, NULL);
+    } else if (take_label(&at, "number of failed transactions:")) {
+        report->failed = strtod(at, NULL);
+    } else if (take_label(&at, "query mode:")) {
+        report->mode_line = line;
+        snprintf(report->mode, sizeof report->mode, "%s", at);
+    }
+}
+
 static const char *take_report_line(struct reader *reader, char *at) {
     struct pgbench_report *report = reader->report;
     bool is_continuation = reader->continued;
@@ -120,6 +131,7 @@ static const char *take_report_line(struct reader *reader, char *at) {
     if (reader->in_table || problem != NULL) {
         return problem;
     }
+    take_totals(report, reader->line, at);
     take_label(&at, "-");
     if (take_label(&at, "number of clients:")) {
         report->clients_line = reader->line;
@@ -135,6 +147,12 @@ static const char *take_report_line(struct reader *reader, char *at) {
     double *number = take_label(&at, "tps =")               ? &report->tps
                      : take_label(&at, "latency average =") ? &reader->average_ms
                                                             : NULL;
+    if (number != NULL && at[strspn(at, "0123456789")] == ',') {
+        return "the number has a decimal comma; write a point, as in 45.6";
+    }
+    if (number != NULL && strpbrk(at, " \t") == NULL) {
+        return "the line is cut off; save the whole output of pgbench";
+    }
     if (number != NULL && (!take_number(&at, number) || *number < 1e-3 || *number > 1e7)) {
         return "expected a positive number such as 45.6; measure until some transactions have finished";
     }
@@ -150,7 +168,7 @@ static const char *take_report_line(struct reader *reader, char *at) {
 }
 
 bool pgbench_report_read(struct pgbench_report *report, const char *path, const char *name, struct text *errors) {
-    *report = (struct pgbench_report){.name = name, .scale = 1};
+    *report = (struct pgbench_report){.name = name, .scale = 1, .mode_line = 1};
     if (!read_lines(report, path, name, take_report_line, errors)) {
         return false;
     }
@@ -210,8 +228,10 @@ bool pgbench_report_matches(const struct pgbench_report *report, size_t index, c
                             struct text *errors) {
     const struct pgbench_timing *timing = &report->timings.items[index];
     if (timing->latencies.count != script->commands.count) {
-        text_add(errors, "%s:%zu: the report has %zu commands, but %s has %zu; give the report of this script\n",
-                 report->name, timing->line, timing->latencies.count, script->path, script->commands.count);
+        text_add(
+            errors,
+            "%s:%zu: the report has %zu commands, but %s has %zu; it is cut off or from another script. Give the whole report of this script\n",
+            report->name, timing->line, timing->latencies.count, script->path, script->commands.count);
         return false;
     }
     for (size_t i = 0; i < script->commands.count; i++) {
@@ -226,6 +246,7 @@ bool pgbench_report_matches(const struct pgbench_report *report, size_t index, c
 }
 
 void pgbench_report_average(struct pgbench_report *report, const struct pgbench_report *repeat) {
+    report->processed += repeat->processed;
     report->tps = 2 / (1 / report->tps + 1 / repeat->tps);
     for (size_t t = 0; t < report->timings.count; t++) {
         struct pgbench_timing *own = &report->timings.items[t];

@@ -24,8 +24,9 @@ struct pgbench_report {
     const char *name; /* for messages */
     int64_t clients, scale;
     int64_t tries; /* 0: unlimited */
-    size_t clients_line;
-    double tps;
+    size_t clients_line, mode_line;
+    double tps, processed, failed;
+    char mode[16];                         /* pgbench -M */
     VECTOR(struct pgbench_timing) timings; /* empty without pgbench -r */
 };
 

@@ -133,6 +133,20 @@ SH
     fails 2 UTF-16 hot.sql --one <(iconv -t UTF-16 hot.1.txt)
 }
 
+@test "only a config is replaced" {
+    fails 2 'name of a script' hot.sql --one hot.1.txt -o warm.sql
+    fails 2 'not a config' hot.sql --one hot.1.txt -o warm.log
+}
+
+@test "measurements that are damaged or do not belong together are reported" {
+    fails 2 ':13: the line is cut off' hot.sql --one hot.1.txt --test <(head -n 12 hot.8.txt && printf 'tps = 4')
+    fails 2 ':11: the number has a decimal comma' hot.sql --one <(tr . , <hot.1.txt)
+    fails 2 ':4: the query mode' hot.sql --one hot.1.txt --many <(sed s/prepared/simple/ hot.16.txt)
+    "$ccsim" calibrate hot.sql --one hot.1.txt --log warm.log | grep '275 transactions, but its log has 268'
+    "$ccsim" calibrate hot.sql --one hot.1.txt --isolation rr --test hot.8.txt | grep 'fail, but 0%'
+    [ "$("$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log --test hot.8.txt | grep -c Check)" -eq 0 ]
+}
+
 @test "the command announces its runs, makes them in order and removes their files" {
     fake_pgbench
     "$ccsim" calibrate hot.sql -o out.ini -- ./fake -d shop -Uclerk 2>said
