@@ -106,6 +106,7 @@ static struct entry *add_entry(struct cc *cc, struct innodb_index *index, struct
 static void remove_entry(struct cc *cc, struct innodb_index *index, struct entry *entry) {
     struct entry **link = &index->root, *left = entry->left, *right = entry->right;
     while (*link != entry) {
+        CHECK(*link != NULL);
         link = child_towards(*link, entry->position);
     }
     while (left != NULL && right != NULL) { /* joins the two subtrees */

@@ -25,11 +25,12 @@ struct serial_edge {
     struct serial_txn *reader, *writer;
     TAILQ_ENTRY(serial_edge) in, out;
 };
+TAILQ_HEAD(serial_edges, serial_edge);
 
 struct serial_txn {
     struct mark_owner owner;      /* must be first */
     TAILQ_ENTRY(serial_txn) link; /* while active: in the list of its state */
-    TAILQ_HEAD(, serial_edge) ins, outs;
+    struct serial_edges ins, outs;
     struct txn *txn;                  /* NULL after the commit */
     uint64_t id;                      /* of the attempt */
     uint64_t begun, doomed, prepared; /* times, or SERIAL_NEVER */

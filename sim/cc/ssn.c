@@ -195,10 +195,11 @@ static __attribute__((cold)) void report_bounds(struct cc *cc, const struct txn 
     struct witness witness = {.bounds = bounds, .high = {.kind = CAUSE_AFTER_UNKNOWN, .txn = txn->id}};
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
-        if (is_read(row) || row == current) {
+        bool is_current = current == &txn->rows.items[i];
+        if (is_read(row) || is_current) {
             examine_read(&witness, txn, row, SCOPE_ROW);
         }
-        if (row->own != NULL || (row == current && writes)) {
+        if (row->own != NULL || (is_current && writes)) {
             examine_write(cc, &witness, txn, row);
         }
     }

@@ -55,9 +55,10 @@ static void show_lock(void *context, const struct lock *lock) {
 static void note_granules(struct player *player) {
     for (uint8_t level = 3; level > 0; level--) {
         const struct record *last = NULL;
+        struct lock_view view = {.player = player};
         for (size_t i = 0; i < player->schedule->row_count; i++) {
             const struct schedule_row *row = &player->schedule->rows[player->by_id[i]];
-            struct lock_view view = {player, {.row = player->by_id[i], .table = row->table, .level = level}, 0};
+            view.shown = (struct play_lock){.row = player->by_id[i], .table = row->table, .level = level};
             const struct record *record =
                 player->ops.granule(&player->world.cc, player->tables[row->table], row->id, level, &view.shown.page);
             if (record != NULL && record != last) {

@@ -51,7 +51,7 @@ static bool has_wait(const struct player_states *states, uint32_t waiter, uint32
 /* The transaction that closes a cycle is not yet in the list of waiters. */
 static void list_cycle(struct player *player, const struct play_event *event) {
     for (uint32_t i = 0; i < event->count; i++) {
-        const uint32_t *cycle = &player->play->cycles.items[event->first];
+        const uint32_t *cycle = player->play->cycles.items + event->first;
         uint32_t waiter = number_of(player, cycle[i]), blocker = number_of(player, cycle[(i + 1) % event->count]);
         if (!has_wait(player->states, waiter, blocker)) {
             add_wait(player->states, waiter, blocker);

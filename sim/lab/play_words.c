@@ -205,7 +205,7 @@ static void add_deadlock(const struct play *play, const struct play_event *event
     }
     text_add(out, event->closing != PLAY_NONE ? "This causes a deadlock: " : "A deadlock is found: ");
     for (size_t i = 0; continue_list(i, event->count, ", and ", out); i++) {
-        const uint32_t *cycle = &play->cycles.items[event->first];
+        const uint32_t *cycle = play->cycles.items + event->first;
         text_add(out, "T%" PRId64 " waits for T%" PRId64, play->schedule->txns[cycle[i]],
                  play->schedule->txns[cycle[(i + 1) % event->count]]);
     }

@@ -61,7 +61,7 @@ static void add_table(const struct writer *writer, const char *before, size_t ta
     for (size_t i = 1; i < writer->schedule->table_count; i++) {
         unnamed = strcasecmp(writer->schedule->tables[i], "t") == 0 ? "_t" : unnamed;
     }
-    add_name(writer, before, table > 0 ? writer->schedule->tables[table] : unnamed);
+    add_name(writer, before, table == 0 ? unnamed : writer->schedule->tables[table]);
 }
 
 static void add_test(const struct writer *writer, const char **joint, struct condition test) {
