@@ -163,6 +163,11 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
     struct plain_change change = {.adds = adds, .writes = adds != 0};
     *position = made + 1;
     count_statement(world, actor, next[1] == 0);
+    /* With old versions, the rows that were prefetched at the begin leave the cache before their turn. */
+    if (!silent && world->store.keeps_versions && world->ahead.draws_early && next[1] != 0) {
+        store_expect_next(list->table, next[1] >> list->key_shift);
+        store_expect(list->table, next[2] >> list->key_shift);
+    }
     /* A list names each row once. So this row is new, unless txn.rows has additional entries, for example from the
      * algorithm. */
     if (actor->txn.rows.count != made && txn_find_row(&actor->txn, list->table, key) != NULL) {
