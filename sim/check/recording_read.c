@@ -319,12 +319,13 @@ static bool event_unread(struct reader_state *state) {
     return take_end(state);
 }
 
-/* Reads an event whose only field is the attempt. */
+/* Reads an event whose only field is the attempt. The reads of a scan come after it. */
 static bool event_of_attempt(struct reader_state *state, void (*report)(struct certifier *, struct node *)) {
     struct attempt *attempt = take_attempt(state);
     if (attempt == NULL) {
         return false;
     }
+    attempt->read_any = attempt->descends = false;
     report(state->certifier, attempt->node);
     return take_end(state);
 }

@@ -80,3 +80,9 @@ holds() {
     run simulate 'w(t a, +=1)' --set system.log_group=yes --set system.log_devices=1
     [[ $output != *log_group* ]]
 }
+
+@test "check accepts the history of a scan with a subquery" {
+    simulate 'w(t v>=0, @2+1)' --set table.t.rows=4 --set system.terminals=2 --history scan.history
+    grep -q '^scanning ' scan.history
+    "$ccsim" check scan.history
+}
