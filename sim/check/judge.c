@@ -7,6 +7,15 @@
 
 #include "sim/check/judge_parts.h"
 
+const char *const judge_property_keys[JUDGE_PROPERTIES] = {
+    [JUDGE_CONFLICT_SERIALIZABLE] = "conflict_serializable",
+    [JUDGE_VIEW_SERIALIZABLE] = "view_serializable",
+    [JUDGE_RECOVERABLE] = "recoverable",
+    [JUDGE_CASCADELESS] = "cascadeless",
+    [JUDGE_STRICT] = "strict",
+    [JUDGE_RIGOROUS] = "rigorous",
+};
+
 const char *const judge_level_names[JUDGE_LEVELS] = {"ru", "rc", "rr", "si", "ser"};
 
 static void break_level(struct verdict *verdict, enum judge_level level, const char *what, const char *witness) {

@@ -26,6 +26,7 @@ enum judge_property {
     JUDGE_RIGOROUS,
     JUDGE_PROPERTIES
 };
+extern const char *const judge_property_keys[JUDGE_PROPERTIES]; /* the names in JSON */
 
 /* Isolation levels, weakest first. */
 enum judge_level { JUDGE_RU, JUDGE_RC, JUDGE_RR, JUDGE_SI, JUDGE_SER, JUDGE_LEVELS };

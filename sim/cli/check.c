@@ -86,20 +86,12 @@ static json_t *levels_json(const struct verdict *verdict, enum judge_answer answ
 
 static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule,
                        const char *written, const struct verdict *verdict) {
-    static const char *const keys[JUDGE_PROPERTIES] = {
-        [JUDGE_CONFLICT_SERIALIZABLE] = "conflict_serializable",
-        [JUDGE_VIEW_SERIALIZABLE] = "view_serializable",
-        [JUDGE_RECOVERABLE] = "recoverable",
-        [JUDGE_CASCADELESS] = "cascadeless",
-        [JUDGE_STRICT] = "strict",
-        [JUDGE_RIGOROUS] = "rigorous",
-    };
     json_t *object = json_object(), *reasons = json_object(), *witnesses = json_object(), *conflicts = json_array();
     bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     json_object_set_new(object, "schedule", json_string(written));
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, keys[p], answer_json(verdict_answer(verdict, p)));
-        json_object_set_new(reasons, keys[p], json_string(check_reason(verdict, p)));
+        json_object_set_new(object, judge_property_keys[p], answer_json(verdict_answer(verdict, p)));
+        json_object_set_new(reasons, judge_property_keys[p], json_string(check_reason(verdict, p)));
         if (p == JUDGE_CONFLICT_SERIALIZABLE) {
             json_object_set_new(object, good ? "serial_order" : "cycle",
                                 numbers_json(verdict->order, verdict->order_count));

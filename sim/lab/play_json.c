@@ -144,21 +144,13 @@ static json_t *json_found(const struct verdict *verdict, enum anomaly_name from,
 }
 
 static json_t *json_verdict(const struct play *play) {
-    static const char *const keys[JUDGE_PROPERTIES] = {
-        [JUDGE_CONFLICT_SERIALIZABLE] = "conflict_serializable",
-        [JUDGE_VIEW_SERIALIZABLE] = "view_serializable",
-        [JUDGE_RECOVERABLE] = "recoverable",
-        [JUDGE_CASCADELESS] = "cascadeless",
-        [JUDGE_STRICT] = "strict",
-        [JUDGE_RIGOROUS] = "rigorous",
-    };
     const struct verdict *verdict = &play->verdict;
     if (!play->judged) {
         return json_null();
     }
     json_t *object = json_object(), *witnesses = json_object(), *order = json_array();
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, keys[p], json_answer(verdict_answer(verdict, p)));
+        json_object_set_new(object, judge_property_keys[p], json_answer(verdict_answer(verdict, p)));
     }
     enum judge_answer serializable = verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE);
     if (serializable == JUDGE_YES && (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found)) {
