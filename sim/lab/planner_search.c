@@ -5,13 +5,14 @@
  *    them. For a rate, halve the start value until the objectives are met.
  * 2. If no trial meets them, a value between two trials still may. The margin of the worst objective has a single
  *    peak, provided that each objective's margin has. So bisect on both sides of the trial with the best margin.
- * 3. Once a trial meets them, double or halve until a value fails. Then bisect, for a rate to a width of 0.5%. Find
- *    the requested end of the range first, then the other end.
+ * 3. Once a trial meets them, double or halve until a value fails. Then bisect. For a rate, interpolate the
+ *    margins instead, but try only rates that a bisection to a width of 0.5% could reach (the grid). Find the
+ *    requested end of the range first, then the other end.
  *
  * The lanes of the first replication finish before the others start, so no value depends on the number of workers.
  * If such a lane meets the objectives, it is the guide of the point's other lanes. They start at the guide's edge
- * and move outwards through its trials, whose distances grow. They bisect only between two neighbouring trials of
- * the guide. An unguided search would bisect the same interval, so both find the same edge if there is only one.
+ * and move outwards through its trials, whose distances grow. They use the same grid as an unguided search, so both
+ * find the same edge if there is only one.
  *
  * Invariant: if `found` is set, the trials `first` to `last` meet the objectives, and their neighbours do not. */
 #include <math.h>
@@ -23,6 +24,7 @@
 
 enum { RATE_DIGITS = 4, AROUND = 2 };
 #define RATE_WIDTH .005 /* relative width at which the bisection of a rate stops */
+#define SHARE_MIN  .2   /* each trial removes about this share of the gap or more, even if the estimate is bad */
 #define HOPE       2    /* safety factor on how much the margin can improve between trials; see has_hope */
 
 /* Returns NULL if the lane has no guide. */
@@ -125,14 +127,52 @@ static double outwards(const struct planner *planner, double value, bool up) {
     return next != value ? next : 0;
 }
 
+/* Returns the two neighbouring rates around `target` at which doubling, halving and bisection would end. */
+static struct edge grid_around(const struct planner *planner, double target) {
+    bool up = target > planner->start;
+    struct edge cell = {planner->start, outwards(planner, planner->start, up)};
+    while (cell.outside > 0 && (target > cell.outside) == up) {
+        cell = (struct edge){cell.outside, outwards(planner, cell.outside, up)};
+    }
+    for (double middle; cell.outside > 0 && (middle = between(planner, cell.inside, cell.outside)) > 0;) {
+        *((target > middle) == up ? &cell.inside : &cell.outside) = middle;
+    }
+    return cell;
+}
+
+/* Estimates the rate between two trials at which the margin is 0. A response time grows without bound near overload, so a
+ * miss counts relative to the measured value and not to the limit. */
+static double estimate_edge(const struct trial *inside, const struct trial *outside) {
+    if (inside->margin <= 0 || outside->margin >= 0 || isinf(inside->margin) || isinf(outside->margin)) {
+        return sqrt(inside->value * outside->value);
+    }
+    double miss = -outside->margin / (1 - outside->margin), share = inside->margin / (inside->margin + miss);
+    return inside->value + (outside->value - inside->value) * fmin(fmax(share, SHARE_MIN), 1 - SHARE_MIN);
+}
+
+static bool is_within(struct edge gap, double value) {
+    return value > fmin(gap.inside, gap.outside) && value < fmax(gap.inside, gap.outside);
+}
+
+/* Returns the untried rate of the grid that is nearest to the estimate of the lane's upper or lower edge. */
+static double interpolate(const struct planner *planner, const struct lane *lane, bool up) {
+    const struct trial *inside = &lane->tried.items[up ? lane->last : lane->first];
+    double target = estimate_edge(inside, up ? inside + 1 : inside - 1);
+    struct edge gap = lane_edge(lane, up), cell = grid_around(planner, target);
+    double a = is_within(gap, cell.inside) ? cell.inside : 0, b = is_within(gap, cell.outside) ? cell.outside : 0;
+    return fabs(a - target) < fabs(b - target) ? a : b;
+}
+
 /* Returns the guide's trial that lies within `gap` and is nearest to the guide's upper or lower edge. The gap leads up
- * or down from gap.inside, and has no end if gap.outside is 0. */
-static double guided(const struct lane *guide, struct edge gap, bool up, bool upper_edge) {
+ * or down from gap.inside, and has no end if gap.outside is 0. `margin` is the lane's own at gap.inside. Trials with a
+ * smaller margin are skipped, because they are probably too near to cross the lane's edge. */
+static double guided(const struct lane *guide, struct edge gap, double margin, bool up, bool upper_edge) {
     double low = up ? gap.inside : gap.outside, high = up ? gap.outside : gap.inside, best = 0;
     for (size_t i = 0; guide != NULL && i < guide->tried.count; i++) {
         double value = guide->tried.items[i].value;
         bool is_nearer = best == 0 || i <= (upper_edge ? guide->last : guide->first);
-        best = value > low && (value < high || high == 0) && is_nearer ? value : best;
+        bool is_far = isinf(margin) || fabs(guide->tried.items[i].margin) >= fabs(margin);
+        best = value > low && (value < high || high == 0) && is_far && is_nearer ? value : best;
     }
     return best;
 }
@@ -144,7 +184,11 @@ static double beside(const struct planner *planner, const struct lane *lane, boo
     if (edge.outside == 0 && !up && !planner_asks_for_more(planner)) {
         return 0;
     }
-    double next = guided(guide_of(planner, lane), edge, up, up);
+    if (edge.outside > 0 && planner->rung_count == 0) {
+        return interpolate(planner, lane, up);
+    }
+    double margin = planner->rung_count == 0 ? lane->tried.items[up ? lane->last : lane->first].margin : 0;
+    double next = guided(guide_of(planner, lane), edge, margin, up, up);
     if (next > 0) {
         return next;
     }
@@ -185,8 +229,8 @@ static double seek(const struct planner *planner, const struct lane *lane) {
 static double seek_guided(const struct planner *planner, const struct lane *lane) {
     const struct lane *guide = guide_of(planner, lane);
     struct edge below = {lane->tried.items[0].value, 0}, above = {lane->tried.items[lane->tried.count - 1].value, 0};
-    double next = guided(guide, below, false, true);
-    next = next > 0 ? next : guided(guide, above, true, true);
+    double next = guided(guide, below, lane->tried.items[0].margin, false, true);
+    next = next > 0 ? next : guided(guide, above, 0, true, true);
     return next > 0 ? next : seek(planner, lane);
 }
 
