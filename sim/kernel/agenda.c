@@ -81,6 +81,10 @@ static void remove_hole(struct agenda *agenda) {
 /* Byte distance from the root to its last sibling. That spare node holds the first event of agenda->line. */
 enum { ASIDE = (ARITY - 1) * NODE };
 
+static inline agenda_key line_at(const struct agenda *agenda, uint32_t place) {
+    return agenda->line[place % AGENDA_LINE];
+}
+
 static void close_line(struct agenda *agenda) {
     *agenda_at(agenda->node, agenda->aside) = AGENDA_EMPTY;
     agenda->root = agenda->aside - ASIDE;
@@ -89,7 +93,7 @@ static void close_line(struct agenda *agenda) {
 
 /* Copies the first event of the FIFO queue agenda->line into the tree and recomputes the root. */
 static void play_first(struct agenda *agenda) {
-    agenda_key first = agenda->line[agenda->first];
+    agenda_key first = line_at(agenda, agenda->first);
     *agenda_at(agenda->node, agenda->aside) = first;
     *agenda_at(agenda->node, agenda->root) = wide_min(first, *agenda_at(agenda->node, agenda->aside - ASIDE));
 }
@@ -100,13 +104,17 @@ static bool fits_line(const struct agenda *agenda, agenda_key key) {
     if (agenda->aside == 0) {
         return agenda->root != NODE;
     }
-    return agenda->last < AGENDA_LINE && wide_less(agenda->line[agenda->last - 1], key);
+    return agenda->last - agenda->first < AGENDA_LINE && wide_less(line_at(agenda, agenda->last - 1), key);
+}
+
+static inline void append(struct agenda *agenda, uint32_t slot, agenda_key key) {
+    uint32_t place = agenda->last++ % AGENDA_LINE;
+    agenda->line[place] = key;
+    agenda->leaf[slot] = place * NODE + AGENDA_LINED;
 }
 
 static void join_line(struct agenda *agenda, uint32_t slot, agenda_key key) {
-    uint32_t place = agenda->last++;
-    agenda->line[place] = key;
-    agenda->leaf[slot] = place * NODE + AGENDA_LINED;
+    append(agenda, slot, key);
     if (agenda->aside == 0) {
         agenda->aside = agenda->root + ASIDE;
         agenda->root = agenda_parent(agenda->root);
@@ -117,7 +125,7 @@ static void join_line(struct agenda *agenda, uint32_t slot, agenda_key key) {
 void agenda_leave_line(struct agenda *agenda, uint32_t slot) {
     agenda->line[agenda->leaf[slot] / NODE] = AGENDA_EMPTY;
     agenda->leaf[slot] = 0;
-    while (agenda->first < agenda->last && wide_equal(agenda->line[agenda->first], AGENDA_EMPTY)) {
+    while (agenda->first != agenda->last && wide_equal(line_at(agenda, agenda->first), AGENDA_EMPTY)) {
         agenda->first++;
     }
     if (agenda->first == agenda->last) {
@@ -131,9 +139,9 @@ void agenda_leave_line(struct agenda *agenda, uint32_t slot) {
 static void dissolve_line(struct agenda *agenda) {
     uint32_t first = agenda->first, last = agenda->last;
     close_line(agenda);
-    for (uint32_t i = first; i < last; i++) {
-        if (!wide_equal(agenda->line[i], AGENDA_EMPTY)) {
-            add_leaf(agenda, agenda_slot_of(agenda->line[i]), agenda->line[i]);
+    for (uint32_t i = first; i != last; i++) {
+        if (!wide_equal(line_at(agenda, i), AGENDA_EMPTY)) {
+            add_leaf(agenda, agenda_slot_of(line_at(agenda, i)), line_at(agenda, i));
         }
     }
 }
@@ -241,7 +249,10 @@ ALWAYS_INLINE void put(struct agenda *agenda, uint32_t slot, agenda_key key) {
 }
 
 /* Schedules an event at the present instant: in the FIFO queue agenda->line if possible, otherwise in the tree. */
-static void put_now(struct agenda *agenda, uint32_t slot, agenda_key key) {
+static __attribute__((noinline)) void put_now(struct agenda *agenda, uint32_t slot, agenda_key key) {
+    if (agenda->aside != 0) { /* otherwise a chain of wake-ups would keep refilling the hole */
+        remove_hole(agenda);
+    }
     if (agenda->leaf[slot] == 0 && agenda->hole == 0 && fits_line(agenda, key)) {
         join_line(agenda, slot, key);
     } else {
@@ -249,7 +260,7 @@ static void put_now(struct agenda *agenda, uint32_t slot, agenda_key key) {
     }
 }
 
-static void grow(struct agenda *agenda, uint32_t slot) {
+static __attribute__((noinline)) void grow(struct agenda *agenda, uint32_t slot) {
     CHECK(slot < AGENDA_SLOTS_MAX);
     agenda_reserve(agenda, slot + 1);
 }
@@ -273,7 +284,12 @@ void agenda_schedule_now(struct agenda *agenda, uint32_t slot) {
     if (slot >= agenda->slots) {
         grow(agenda, slot);
     }
-    put_now(agenda, slot, agenda_key_of(agenda->now_ns, agenda_low(agenda, slot)));
+    agenda_key key = agenda_key_of(agenda->now_ns, agenda_low(agenda, slot));
+    if (agenda->aside != 0 && (agenda->leaf[slot] | agenda->hole) == 0 && agenda->last - agenda->first < AGENDA_LINE) {
+        append(agenda, slot, key);
+    } else {
+        put_now(agenda, slot, key);
+    }
 }
 
 void agenda_schedule_urgent(struct agenda *agenda, uint32_t slot) {
@@ -285,6 +301,11 @@ void agenda_schedule_urgent(struct agenda *agenda, uint32_t slot) {
 
 bool agenda_pending(const struct agenda *agenda, uint32_t slot) {
     return slot < agenda->slots && agenda->leaf[slot] != 0;
+}
+
+bool agenda_is_quiet(struct agenda *agenda) {
+    remove_hole(agenda);
+    return wide_high(*agenda_at(agenda->node, agenda->root)) > (uint64_t)agenda->now_ns;
 }
 
 void agenda_cancel(struct agenda *agenda, uint32_t slot) {
@@ -328,8 +349,8 @@ uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot) {
     agenda_key next = AGENDA_EMPTY;
     uint32_t leaf = agenda->leaf[slot];
     if ((leaf & AGENDA_LINED) != 0) {
-        for (uint32_t i = agenda->last - 1; i > agenda->first; i--) {
-            next = wide_min(next, agenda->line[i]);
+        for (uint32_t i = agenda->last - 1; i != agenda->first; i--) {
+            next = wide_min(next, line_at(agenda, i));
         }
         leaf = agenda->aside;
     }

@@ -56,8 +56,8 @@ struct agenda {
     uint64_t end_ns;              /* events at this time or later are not returned */
     uint64_t handled;             /* number of events returned so far */
     uint32_t aside;               /* byte offset of the node for the line's first event; 0: no line */
-    uint32_t first, last;         /* the queued events are line[first] .. line[last - 1] */
-    agenda_key line[AGENDA_LINE]; /* FIFO queue of events at the present instant; AGENDA_EMPTY if removed */
+    uint32_t first, last;         /* the queued events have the places first .. last - 1 */
+    agenda_key line[AGENDA_LINE]; /* ring of events at the present instant; AGENDA_EMPTY if removed */
 };
 
 #define AGENDA_NONE      UINT32_MAX
@@ -77,6 +77,9 @@ void agenda_schedule_urgent(struct agenda *agenda, uint32_t slot);
 void agenda_cancel(struct agenda *agenda, uint32_t slot); /* does nothing if no event is pending */
 bool agenda_pending(const struct agenda *agenda, uint32_t slot);
 
+/* Whether no event is pending at the present instant. */
+bool agenda_is_quiet(struct agenda *agenda);
+
 /* Advances the clock to the earliest event and returns its slot. The event stays pending: the caller must take it
  * out, hand it over or schedule the slot again. If the event is later than `limit_ns`, advances the clock to the
  * limit and returns AGENDA_NONE. If no event is pending, returns AGENDA_NONE and leaves the clock alone. */
@@ -92,6 +95,9 @@ static inline void agenda_take_out(struct agenda *agenda, uint32_t slot);
 /* Replaces the pending event of `from` by an event of `to` at `time_ns` >= now. The slot `to` must be reserved and
  * have no pending event. */
 static inline void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32_t to, int64_t time_ns);
+/* Has the effect of scheduling an event after `delay_ns`, reaching it and taking it out. Returns false and does nothing
+ * if another event is pending, or if the limit comes first. */
+static inline bool agenda_skip(struct agenda *agenda, int64_t delay_ns);
 /* Like agenda_next, but also removes the event. */
 uint32_t agenda_pop(struct agenda *agenda, int64_t limit_ns);
 
@@ -198,6 +204,16 @@ ALWAYS_INLINE void agenda_hand_over(struct agenda *agenda, uint32_t from, uint32
     leaf[from] = 0;
     leaf[to] = at;
     agenda_replay(agenda, at, agenda_key_of(time_ns, agenda_low(agenda, to)));
+}
+
+ALWAYS_INLINE bool agenda_skip(struct agenda *agenda, int64_t delay_ns) {
+    uint64_t time_ns = (uint64_t)agenda->now_ns + (uint64_t)delay_ns;
+    if (agenda->used != (agenda->hole != 0) || agenda->aside != 0 || time_ns >= agenda->end_ns) {
+        return false;
+    }
+    agenda->now_ns = (int64_t)time_ns;
+    agenda->handled++;
+    return true;
 }
 
 /* A part is a node three levels below the root. */

@@ -115,16 +115,28 @@ ALWAYS_INLINE void station_queue(struct station *station, struct station_job *jo
     station_add(&station->queue_in, now_ns);
 }
 
+ALWAYS_INLINE bool station_may_be_idle(const struct station *station) { return station->tail == station->barrier; }
+
 ALWAYS_INLINE void station_join_at(struct station *station, struct agenda *agenda, struct station_job *job,
                                    int64_t service_ns) {
     CHECK(job->at == NULL);
     job->at = station;
     job->service_ns = service_ns;
-    if (station->tail == station->barrier) {
+    if (station_may_be_idle(station)) {
         station_join_slowly(station, job);
     } else {
         station_queue(station, job, agenda->now_ns);
     }
+}
+
+/* Gives a whole service without an event, and advances the clock to its end. Returns false if agenda_skip does. */
+ALWAYS_INLINE bool station_serve_alone(struct station *station, struct agenda *agenda, int64_t service_ns) {
+    if (!agenda_skip(agenda, service_ns)) {
+        return false;
+    }
+    station->served_ns += service_ns;
+    station_add(&station->busy_out, service_ns);
+    return true;
 }
 
 /* The end of a service that starts now. An overflow gives a time in the past, which fails the agenda's check. */
