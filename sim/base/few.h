@@ -1,7 +1,7 @@
 /* few.h - a small set of numbers, in order of insertion.
  *
- * Duplicates are rare, so a 64-bit filter avoids most searches. Each number sets bit (number % 64). The set is
- * searched only if that bit was already set. */
+ * Duplicates are rare, so two 64-bit filters avoid most searches. Each number sets one bit in each filter. The set is
+ * searched only if both bits were already set. */
 #ifndef CCSIM_BASE_FEW_H
 #define CCSIM_BASE_FEW_H
 
@@ -9,14 +9,15 @@
 #include <stdint.h>
 
 struct few {
-    uint64_t count, filter; /* both are 0 for an empty set */
+    uint64_t count, low, high; /* all are 0 for an empty set */
 };
 
-/* Adds the number to the filter. True: the number is certainly new. False: it may be a duplicate. */
+/* Adds the number to the filters. True: the number is certainly new. False: it may be a duplicate. */
 static inline bool few_is_new(struct few *few, uint64_t number) {
-    uint64_t bit = UINT64_C(1) << (number % 64), before = few->filter;
-    few->filter = before | bit;
-    return __builtin_expect((before & bit) == 0, 1);
+    uint64_t low = number % 64, high = number / 64 % 64, known = few->low >> low & few->high >> high & 1;
+    few->low |= UINT64_C(1) << low;
+    few->high |= UINT64_C(1) << high;
+    return __builtin_expect(known == 0, 1);
 }
 
 /* Appends the number to `numbers`. Returns false if it is already there. */

@@ -54,9 +54,9 @@ bool rowlock_changed_since(struct cc *cc, const struct txn *txn, struct row *row
     return store_committed(cc->store, row->table, row->key, row->record)->stamp > txn->snapshot.stamp;
 }
 
-enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
-                             enum change change, enum patience patience, struct version **base) {
-    enum lock_mode mode = change == LOCK_SHARE ? MODE_S : MODE_X;
+static __attribute__((noinline)) enum cc_status claim_slowly(struct cc *cc, const struct deadlock_options *options,
+                                                             struct txn *txn, struct row *row, enum lock_mode mode,
+                                                             enum patience patience, struct version **base) {
     bool held = row->lock != NULL && row->lock->mode >= mode;
     if (!held) {
         if (rowlock_changed_since(cc, txn, row)) {
@@ -71,6 +71,19 @@ enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *optio
         return txn_refuse(txn, REASON_WRITE_CONFLICT);
     }
     *base = store_newest(cc->store, row->table, row->key, row->record);
+    return CC_OK;
+}
+
+/* Most rows are unlocked and unchanged. The newest version of an unlocked row is committed. */
+enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
+                             enum change change, enum patience patience, struct version **base) {
+    enum lock_mode mode = change == LOCK_SHARE ? MODE_S : MODE_X;
+    struct version *newest = row->record->newest;
+    if (newest == NULL || newest->stamp > txn->snapshot.stamp || !lock_acquire_free(cc, txn, row, mode)) {
+        return claim_slowly(cc, options, txn, row, mode, patience, base);
+    }
+    txn->work.locks++;
+    *base = newest;
     return CC_OK;
 }
 

@@ -40,6 +40,11 @@ static inline uint64_t version_word(uint64_t stamp, uint32_t statement, bool abs
     return (stamp & STORE_STAMP_MOST) | (uint64_t)statement << 41 >> 1 | (absent ? VERSION_ABSENT : 0);
 }
 
+/* Whether the version is committed and its row exists. */
+static inline bool version_is_live(const struct version *version) {
+    return (int64_t)(version->word & (STORE_STAMP_MOST | VERSION_ABSENT)) > 0;
+}
+
 struct record {
     union {
         struct {

@@ -65,7 +65,7 @@ static inline struct version *store_see(struct store *store, struct table *table
 /* Whether `seen` is the record's newest version, is committed, and has a row that exists. */
 static inline bool store_is_current(const struct store *store, const struct record *record,
                                     const struct version *seen) {
-    return seen == &store->seen || (record->newest == seen && seen->stamp != 0 && !seen->absent);
+    return seen == &store->seen || (record->newest == seen && version_is_live(seen));
 }
 
 /* Gets the newest committed value without changing the record. Returns false if the row is absent. */
@@ -90,7 +90,7 @@ struct version_origin {
 /* For the certifier: the attempt and the statement that wrote a version of `record`. */
 static inline struct version_origin store_origin(const struct table *table, struct record *record,
                                                  const struct version *version) {
-    if (version->writer == 0 && table->signs) {
+    if (table->signs && version->writer == 0) {
         uint64_t signature = *settled_signature(table, record);
         return (struct version_origin){attempt_serial(signature), attempt_slot(signature)};
     }

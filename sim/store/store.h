@@ -79,21 +79,25 @@ bool store_is_far(const struct store *store);
 
 /* Prefetching. store_expect fetches a record, which may span two cache lines. store_expect_next fetches the newest
  * version of a record that was prefetched earlier. A wrong hint is harmless. `place` is key - first_key. */
-ALWAYS_INLINE void store_expect_dense(const struct table *table, uint64_t place) {
-    const char *record = table->dense + place * table->stride;
+ALWAYS_INLINE void store_expect_record(const struct table *table, const struct record *record) {
     __builtin_prefetch(record, 1);
-    __builtin_prefetch(record + table->stride - 1, 1);
+    __builtin_prefetch((const char *)record + table->stride - 1, 1);
+}
+ALWAYS_INLINE void store_expect_dense(const struct table *table, uint64_t place) {
+    store_expect_record(table, (const void *)(table->dense + place * table->stride));
 }
 ALWAYS_INLINE void store_expect(const struct table *table, int64_t key) {
     if (table_is_dense(table, key)) {
         store_expect_dense(table, (uint64_t)key - (uint64_t)table->first_key);
     }
 }
-ALWAYS_INLINE void store_expect_next_dense(const struct table *table, uint64_t place) {
-    const struct record *record = (const void *)(table->dense + place * table->stride);
+ALWAYS_INLINE void store_expect_version(const struct table *table, const struct record *record) {
     const char *newest = record->newest != NULL ? (const char *)record->newest : (const char *)record;
     __builtin_prefetch(newest, 1);
     __builtin_prefetch(newest + table->reach, 1); /* it may lie across two cache lines */
+}
+ALWAYS_INLINE void store_expect_next_dense(const struct table *table, uint64_t place) {
+    store_expect_version(table, (const void *)(table->dense + place * table->stride));
 }
 ALWAYS_INLINE void store_expect_next(const struct table *table, int64_t key) {
     if (table_is_dense(table, key)) {
@@ -142,10 +146,11 @@ ALWAYS_INLINE struct version *store_new_version(struct store *store, uint64_t wr
     version->word = word;
     size_t size = store->version_tail;
     char *tail = version_tail(version);
-    if (size > 2 * sizeof word) {
+    if (size > 3 * sizeof word) {
         memset(tail, 0, size);
-    } else if (size > 0) { /* one or two words need no call */
+    } else if (size > 0) { /* up to three words need no call */
         memset(tail, 0, sizeof word);
+        memset(tail + size / 2 - sizeof word / 2, 0, sizeof word);
         memset(tail + size - sizeof word, 0, sizeof word);
     }
     return version;
@@ -235,8 +240,8 @@ static inline uint32_t store_bloat(const struct store *store, struct record *rec
     if (!store->is_heap) {
         return 0;
     }
-    bool is_linked = found->stamp != 0 || found->older != NULL;
-    return (uint32_t)(*store_places(store, record) - (is_linked && !found->absent));
+    bool has_place = version_is_live(found) || (found->older != NULL && !found->absent);
+    return (uint32_t)(*store_places(store, record) - has_place);
 }
 
 #endif
