@@ -407,6 +407,13 @@ static void hot_row_lists(const void *memory, struct plain_list *list) {
                                 .key_shift = ACCESS_KEY_SHIFT};
 }
 
+static bool hot_row_starts_alike(const void *memory, const void *values, const void *registers) {
+    (void)memory;
+    (void)values;
+    (void)registers;
+    return true;
+}
+
 /* Counts the rows that the transaction still has to access. The hot row is included until it is written. */
 static uint64_t hot_row_remaining(const void *memory, const void *values, const void *registers) {
     (void)values;
@@ -453,6 +460,7 @@ const struct workload_ops workload_hot_row = {
     .expect = hot_row_expect,
     .next = hot_row_next,
     .lists = hot_row_lists,
+    .starts_alike = hot_row_starts_alike,
     .remaining = hot_row_remaining,
     .plan = hot_row_plan,
     .tells_last_lock = true,

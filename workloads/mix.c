@@ -259,6 +259,7 @@ const struct workload_ops workload_mix = {
     .draw = mix_draw,
     .expect = mix_expect_versions,
     .next = mix_next,
+    .starts_alike = mix_starts_alike,
     .remaining = mix_remaining,
     .writes_again = mix_writes_again,
     .tells_last_lock = true,

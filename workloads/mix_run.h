@@ -37,6 +37,8 @@ struct mix_registers {
     int64_t seen[MIX_SEEN_MAX]; /* must be the last member: see mix_registers_used */
 };
 
+/* The function for workload_ops.starts_alike. */
+bool mix_starts_alike(const void *memory, const void *arguments, const void *registers);
 /* The function for workload_ops.next. */
 void mix_next(void *memory, const void *arguments, void *registers, const struct reply *reply, struct step *step);
 /* The function for workload_ops.writes_again (mix_plan.c). */

@@ -199,6 +199,9 @@ struct workload_ops {
      * produce. Its rows must be distinct, and the program must not access them in another way. `next` gets no
      * replies for them. Leave list->table NULL if the options allow no list. May be NULL. */
     void (*lists)(const void *state, struct plain_list *list);
+    /* Optional, for speed (exec/convoy.h). Called during the first statement. Returns true if that statement is the
+     * first step of every attempt, and if `next` changed only the registers to produce it. */
+    bool (*starts_alike)(const void *state, const void *arguments, const void *registers);
     /* Returns the number of rows that the program still expects to access. NULL: unknown. */
     uint64_t (*remaining)(const void *state, const void *arguments, const void *registers);
     /* Whether a later statement uses this row again. Called from the statement with `last_lock` onwards. May be NULL

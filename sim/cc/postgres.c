@@ -230,10 +230,6 @@ static void end(struct cc *cc, struct txn *txn, bool committed) {
 }
 
 static void postgres_commit(struct cc *cc, struct txn *txn) {
-    for (uint32_t i = 0; i < txn->writes.count; i++) { /* the written rows may have left the cache */
-        __builtin_prefetch(txn->rows.items[txn->writes.items[i].row].record, 1);
-        __builtin_prefetch(version_tail(txn->writes.items[i].version), 1);
-    }
     txn_publish(txn, cc->store, false);
     postgres_heap_commit(cc, txn);
     end(cc, txn, true);

@@ -72,15 +72,26 @@ void certifier_excuse_aborted_reads(struct certifier *certifier) { certifier->ex
 
 /* ---- Running attempts ---- */
 
-struct node *certifier_begin(struct certifier *certifier, uint64_t id) {
-    struct node *node = graph_node(&certifier->graph);
+static inline void join_active(struct certifier *certifier, struct node *node, uint64_t id) {
     node->id = id;
-    node->level = (uint8_t)certifier->promise;
     node->begin_seq = certifier->seq;
     node->begin_ns = *certifier->now_ns;
     node_list_append(&certifier->active, node);
-    certifier->active_count++;
     certifier->latest_id = id;
+}
+
+void certifier_renew(struct certifier *certifier, struct node *txn, uint64_t id) {
+    node_list_remove(&certifier->active, txn);
+    join_active(certifier, txn, id);
+    txn->snapshot_seq = txn->statement_seq = certifier->seq;
+    txn->accesses.count = 0;
+}
+
+struct node *certifier_begin(struct certifier *certifier, uint64_t id) {
+    struct node *node = graph_node(&certifier->graph);
+    node->level = (uint8_t)certifier->promise;
+    join_active(certifier, node, id);
+    certifier->active_count++;
     if (certifier->distributed) {
         certifier_begin_distributed(certifier, node);
     }

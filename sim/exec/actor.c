@@ -25,10 +25,6 @@ static size_t arguments_size(const struct world *world) {
     return aligned(used);
 }
 
-/* This many actors overflow a second-level cache: each takes about 2 KiB, and as much again in locks, rows and
- * versions. */
-enum { CROWD = 512 };
-
 static uint64_t program_streams(const struct run_spec *spec, uint64_t terminal) {
     struct stream_key key = {
         .seed = spec->seed, .replication = spec->replication, .purpose = STREAM_PROGRAM, .owner = terminal};
@@ -58,7 +54,7 @@ static struct actor *new_actor(struct world *world) {
     actor->timer_ns = -1;
     agenda_reserve(&world->agenda, actor->txn.slot + 1);
     world->actors.items[world->actors.count++] = actor;
-    world->ahead.is_crowded = world->ahead.is_on && world->actors.count >= CROWD;
+    world->ahead.is_crowded = world->ahead.is_on && world->actors.count >= AHEAD_CROWD;
     return actor;
 }
 

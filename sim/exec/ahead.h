@@ -24,11 +24,17 @@
 #define AHEAD_IS_BUILT true
 #endif
 
-enum { AHEAD_PASSED = 4 };
+/* This many actors overflow a second-level cache: each takes about 2 KiB, and as much again in locks, rows and
+ * versions. */
+enum { AHEAD_CROWD = 512 };
+enum { AHEAD_PASSED = 4, AHEAD_BY_ROW_FROM = 16 /* terminals */ };
 struct ahead {
     bool is_on;
     bool is_crowded;  /* the actors do not fit into a second-level cache */
     bool draws_early; /* a terminal's next arguments are drawn before its current transaction ends */
+    /* Rows are prefetched one at a time (ahead_row.h). With old versions and many terminals, a version that is
+     * prefetched at the begin leaves the cache before its turn. */
+    bool goes_by_row;
     const struct actor *passed[AHEAD_PASSED]; /* ring of the actors that were prefetched last */
     uint32_t passed_count;
     uint32_t part;  /* the subtree of the agenda (agenda_part) that held the previous event */

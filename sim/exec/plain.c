@@ -26,8 +26,8 @@ __attribute__((noinline)) bool plain_begin_slowly(struct world *world, struct ac
     return begin_slowly(world, actor);
 }
 
-__attribute__((noinline)) __attribute__((noinline)) bool
-plain_begin_known(struct world *world, struct actor *actor, struct row *row, struct plain_change change) {
+__attribute__((noinline)) bool plain_begin_known(struct world *world, struct actor *actor, struct row *row,
+                                                 struct plain_change change) {
     if (!world->is_silent || row->visited || row->read_statement != 0 || row->own != NULL || row->claimed) {
         return plain_begin_slowly(world, actor, row->table, row->key, change);
     }
@@ -114,10 +114,23 @@ bool plain_ask(struct world *world, struct actor *actor) {
     return next_step(world, actor);
 }
 
-bool plain_done(struct world *world, struct actor *actor) { return plain_next(world, actor, true); }
+/* Runs accesses for as long as their services need no event (plain_pay). */
+ALWAYS_INLINE bool run_accesses(struct world *world, struct actor *actor, bool silent) {
+    while (plain_next(world, actor, silent)) {
+        if (actor->phase != (silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_END) || world->stopped) {
+            return true;
+        }
+        if (!silent) {
+            plain_close_statement(world, actor);
+        }
+    }
+    return false;
+}
+
+bool plain_done(struct world *world, struct actor *actor) { return run_accesses(world, actor, true); }
 
 static __attribute__((noinline)) bool next_not_silent(struct world *world, struct actor *actor) {
-    return plain_next(world, actor, false);
+    return run_accesses(world, actor, false);
 }
 
 bool plain_end(struct world *world, struct actor *actor) {

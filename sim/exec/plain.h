@@ -9,6 +9,9 @@
  * place, keeps no old versions and publishes after the log force. There the path calls only cc_ops.read.
  * The constant parameter `silent` selects this form.
  *
+ * If no other event is pending, the CPU service needs no event: the clock advances, and the actor continues. This is
+ * usual with one terminal, and on a hot row for which all other transactions wait.
+ *
  * The slow path (access.h) takes over when anything else happens: the row is absent, was visited before or lies
  * outside the dense keys, txn.rows is full, or the algorithm does not grant the access. Only a wait in a silent
  * world stays on the fast path.
@@ -19,6 +22,7 @@
 
 #include "sim/base/wrap.h"
 #include "sim/exec/access.h"
+#include "sim/exec/ahead_row.h"
 
 #ifdef CCSIM_NO_PLAIN
 #define PLAIN_IS_BUILT false
@@ -70,6 +74,18 @@ ALWAYS_INLINE void plain_close_statement(struct world *world, struct actor *acto
     }
 }
 
+/* Charges the CPU time of a row. If no other event is pending, the actor continues at the end of the service. */
+ALWAYS_INLINE bool plain_pay(struct world *world, struct actor *actor) {
+    struct station *cpu = &world->machine.cpu;
+    int64_t service_ns = price_draw(actor, &world->spec->cost.cpu_access);
+    if (service_ns != 0 && station_may_be_idle(cpu) && world->trace == NULL &&
+        station_serve_alone(cpu, &world->agenda, service_ns)) {
+        actor->cpu_ns += service_ns;
+        return true;
+    }
+    return price_cpu_at(world, cpu, actor, service_ns);
+}
+
 /* Reads or increments a granted row, and charges the CPU time. With `answers`, fills the reply for the program. */
 ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint32_t number, struct version *seen,
                                  struct plain_change change, bool answers, bool silent) {
@@ -88,7 +104,7 @@ ALWAYS_INLINE bool plain_use_row(struct world *world, struct actor *actor, uint3
         actor->reply = (struct reply){.count = 1, .rows = &actor->only_row};
     }
     actor->phase = silent ? PHASE_PLAIN_DONE : PHASE_PLAIN_END;
-    return price_cpu_at(world, &world->machine.cpu, actor, price_draw(actor, &world->spec->cost.cpu_access));
+    return plain_pay(world, actor);
 }
 
 /* Claims the row if the read has not granted the change. Switches to the slow path unless the claim grants the
@@ -172,10 +188,8 @@ ALWAYS_INLINE bool plain_next(struct world *world, struct actor *actor, bool sil
     struct plain_change change = {.adds = adds, .writes = adds != 0};
     *position = made + 1;
     count_statement(world, actor, next[1] == 0);
-    /* With old versions, the rows that were prefetched at the begin leave the cache before their turn. */
-    if (!silent && world->store.keeps_versions && world->ahead.draws_early && next[1] != 0) {
-        store_expect_next(list->table, next[1] >> list->key_shift);
-        store_expect(list->table, next[2] >> list->key_shift);
+    if (!silent && world->ahead.goes_by_row) {
+        ahead_note_row(world, actor, next[1]);
     }
     /* A list names each row once. So this row is new, unless txn.rows has additional entries, for example from the
      * algorithm. */

@@ -42,11 +42,15 @@ static __attribute__((flatten)) bool readmit(struct world *world, struct actor *
     return traffic_restart(world, actor);
 }
 
-void refusal_open(struct world *world) {
+bool refusal_is_free(const struct world *world) {
     const struct run_spec *spec = world->spec;
     bool is_free = distribution_is_zero(&spec->cost.cpu_abort) && distribution_is_zero(&spec->cost.cpu_purge);
-    bool is_observed = spec->trace != NULL || spec->history != NULL || spec->asks_toll || spec->timeless;
-    if (world->ops->refuses != NULL && world->is_plain && is_free && !is_observed) {
+    bool is_observed = spec->trace != NULL || spec->history != NULL || spec->timeless;
+    return world->is_plain && is_free && !is_observed;
+}
+
+void refusal_open(struct world *world) {
+    if (world->ops->refuses != NULL && refusal_is_free(world) && !world->spec->asks_toll) {
         world->phases[PHASE_READMIT] = readmit;
     }
 }

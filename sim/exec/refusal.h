@@ -9,9 +9,13 @@
 #ifndef CCSIM_EXEC_REFUSAL_H
 #define CCSIM_EXEC_REFUSAL_H
 
+#include <stdbool.h>
+
 struct world;
 
-/* Replaces the function of PHASE_READMIT if a refused attempt costs nothing, and no observer needs its details. */
+/* Whether a refused attempt costs nothing, and no observer needs its details. */
+bool refusal_is_free(const struct world *world);
+/* Replaces the function of PHASE_READMIT if the path can apply. */
 void refusal_open(struct world *world);
 
 #endif

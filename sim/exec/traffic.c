@@ -341,8 +341,25 @@ static const struct retry *own_retry(const struct world *world, const struct act
     return workload->retry != NULL ? workload->retry(world->workload_state, actor->arguments) : NULL;
 }
 
+static const struct option_call *delay_of(const struct world *world, const struct retry *own) {
+    return own != NULL && own->delay != NULL ? own->delay : &world->spec->restart.delay;
+}
+
+static bool gives_up(const struct world *world, const struct actor *actor, const struct retry *own) {
+    int64_t attempts_max = own != NULL && own->max_attempts > 0 ? own->max_attempts : world->spec->restart.max_attempts;
+    return actor->attempts >= (uint64_t)attempts_max;
+}
+
+bool traffic_restarts_at_once(const struct world *world, const struct actor *actor) {
+    const struct retry *own = own_retry(world, actor);
+    const struct option_call *delay = delay_of(world, own);
+    return delay->choice == RESTART_DISTRIBUTION && distribution_is_zero(&delay->distribution) &&
+           world->spec->restart.keeps_slot && !gives_up(world, actor, own) &&
+           actor->attempt_start_ns != world->agenda.now_ns;
+}
+
 static int64_t restart_delay_ns(struct world *world, struct actor *actor, const struct retry *own) {
-    const struct option_call *delay = own != NULL && own->delay != NULL ? own->delay : &world->spec->restart.delay;
+    const struct option_call *delay = delay_of(world, own);
     switch ((enum restart_delay)delay->choice) {
     case RESTART_ADAPTIVE: return adaptive_delay_ns(world, actor);
     case RESTART_BACKOFF: return backoff_delay_ns(delay, actor);
@@ -355,8 +372,7 @@ static int64_t restart_delay_ns(struct world *world, struct actor *actor, const 
 bool traffic_restart(struct world *world, struct actor *actor) {
     const struct restart_settings *restart = &world->spec->restart;
     const struct retry *own = own_retry(world, actor);
-    int64_t attempts_max = own != NULL && own->max_attempts > 0 ? own->max_attempts : restart->max_attempts;
-    if (actor->attempts >= (uint64_t)attempts_max) {
+    if (gives_up(world, actor, own)) {
         tally_give_up(world, actor);
         return traffic_finish(world, actor, false);
     }
@@ -378,7 +394,11 @@ bool traffic_restart(struct world *world, struct actor *actor) {
     }
     /* Schedule an event even without a delay, so that the transactions woken by the abort run first. */
     actor->phase = PHASE_READMIT;
-    agenda_schedule(&world->agenda, actor->txn.slot, world->agenda.now_ns + delay_ns);
+    if (delay_ns == 0) {
+        agenda_schedule_now(&world->agenda, actor->txn.slot);
+    } else {
+        agenda_schedule(&world->agenda, actor->txn.slot, world->agenda.now_ns + delay_ns);
+    }
     return false;
 }
 

@@ -186,15 +186,20 @@ static inline void clear_room(void *room, size_t size) {
     }
 }
 
+void walker_number_attempt(struct world *world, struct actor *actor) {
+    actor->txn.id = attempt_id(++world->serial, actor->txn.slot);
+    actor->txn.attempts = (uint32_t)++actor->attempts;
+    actor->attempt_start_ns = world->agenda.now_ns;
+}
+
 ALWAYS_INLINE void reset_attempt(struct world *world, struct actor *actor) {
     struct txn *txn = &actor->txn;
     CHECK(txn->state == TXN_IDLE && txn->rows.count == 0);
-    txn->id = attempt_id(++world->serial, txn->slot);
     if (actor->attempts == 0) {
         txn->age = ++world->age;
         txn->search.victim_count = 0;
     }
-    txn->attempts = (uint32_t)++actor->attempts;
+    walker_number_attempt(world, actor);
     txn->state = TXN_ACTIVE;
     txn->doomed = txn->plan_lost = false;
     txn->reason = REASON_NONE;
@@ -205,7 +210,6 @@ ALWAYS_INLINE void reset_attempt(struct world *world, struct actor *actor) {
     clear_room(txn->tail, world->ops->txn_size);
     clear_room(actor->registers, world->actors.registers_size);
     memset(actor->savepoints, 0, sizeof actor->savepoints);
-    actor->attempt_start_ns = world->agenda.now_ns;
     actor->cpu_ns = 0;
     actor->fold = 0;
     actor->durable.read_from.count = 0;
@@ -379,7 +383,7 @@ static bool phase_release(struct world *world, struct actor *actor) {
 }
 
 static bool phase_prepare(struct world *world, struct actor *actor) {
-    if (actor->drawn > actor->number && !world->store.settles) {
+    if (actor->drawn > actor->number && !world->store.settles && !world->ahead.goes_by_row) {
         ahead_fetch_rows(world, actor->upcoming);
     }
     enum cc_status status = cc_prepare(world->ops, &world->cc, &actor->txn);

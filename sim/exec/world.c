@@ -2,6 +2,7 @@
 #include "sim/exec/world.h"
 
 #include "sim/base/check.h"
+#include "sim/exec/convoy.h"
 #include "sim/exec/geography.h"
 #include "sim/exec/plain.h"
 #include "sim/exec/refusal.h"
@@ -159,12 +160,15 @@ void world_init(struct world *world, const struct run_spec *spec, struct run_res
     init_types(world);
     sites_open(world);
     refusal_open(world);
+    convoy_open(world);
     if (spec->asks_toll) {
         world->toll = result->toll = mem_new(1, sizeof *result->toll);
     }
     report_open(world);
     init_ends(world);
     world->ahead.draws_early = world->ahead.is_on && closed && workload->expect != NULL && store_is_far(&world->store);
+    world->ahead.goes_by_row = world->ahead.draws_early && world->store.keeps_versions && world->list.table != NULL &&
+                               spec->system.terminals >= AHEAD_BY_ROW_FROM && spec->system.terminals < AHEAD_CROWD;
     if (closed) {
         world->commits_by_terminal = mem_new((size_t)spec->system.terminals + 1, sizeof *world->commits_by_terminal);
     }

@@ -57,6 +57,7 @@ static struct usage simulate(struct run_spec spec, struct text *outcome) {
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
         text_add(outcome, " %llu", (unsigned long long)counts[i]);
     }
+    text_add(outcome, " %a %a", result.cpu_busy_ns, result.cpu_useful_ns);
     run_result_free(&result);
     return usage;
 }
