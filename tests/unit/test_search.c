@@ -252,7 +252,7 @@ static void nothing_is_tried_in_vain(void **state) {
     const struct lane *lane = search(&bench);
     assert_edge(lane_edge(lane, true), 100);
     assert_true(lane_edge(lane, false).inside == 60 && lane_edge(lane, false).outside == 0);
-    assert_int_equal(bench.planner.probes.count, 2 + 8); /* 60, 120, and the interval halved to 0.5% */
+    assert_int_equal(bench.planner.probes.count, 2 + 5); /* 60, 120, then five trials; bisection needs eight */
     bench_free(&bench);
 }
 
