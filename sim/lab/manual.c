@@ -188,7 +188,7 @@ static void add_algorithm(const struct cc_ops *ops, struct text *out) {
              ops->engine != NULL && ops->engine->promise != NULL ? " with its default options" : "",
              ops->unrecoverable != NULL ? ", but if recoverability is off, only for committed transactions" : "");
     manual_add_paragraph(text_string(&promise), out);
-    if (ops->paper != NULL) {
+    if (ops->paper != NULL && strcmp(ops->paper, "none") != 0) {
         manual_add_paragraph(ops->paper, out);
     }
     add_table(ops->name, NULL, ops->options, out);

@@ -164,3 +164,8 @@ WORDS
     COLUMNS=200 "$ccsim" list algorithms | grep -A1 -x 'PostgreSQL:' | grep -q '^postgres-rc '
     COLUMNS=200 "$ccsim" list algorithms | grep -A1 -x 'Optimistic:' | grep -q '^occ '
 }
+
+@test "the help of an algorithm names a paper only if there is one" {
+    "$ccsim" help wound-wait | grep -F Rosenkrantz
+    [ "$("$ccsim" help 2pl-timeout | grep -cx ' *none')" = 0 ]
+}
