@@ -163,15 +163,21 @@ static double interpolate(const struct planner *planner, const struct lane *lane
     return fabs(a - target) < fabs(b - target) ? a : b;
 }
 
+/* A lane with a large margin is far from its edge, so it takes long steps. With a lower limit among the objectives, a long
+ * step could jump over the whole range that meets them. */
+static double stride_from(const struct planner *planner, const struct trial *trial) {
+    return planner->rung_count > 0 || planner_asks_for_more(planner) || isinf(trial->margin) ? 0 : fabs(trial->margin);
+}
+
 /* Returns the guide's trial that lies within `gap` and is nearest to the guide's upper or lower edge. The gap leads up
- * or down from gap.inside, and has no end if gap.outside is 0. `margin` is the lane's own at gap.inside. Trials with a
- * smaller margin are skipped, because they are probably too near to cross the lane's edge. */
-static double guided(const struct lane *guide, struct edge gap, double margin, bool up, bool upper_edge) {
+ * or down from gap.inside, and has no end if gap.outside is 0. Skips the trials whose absolute margin is below
+ * `stride`, except the lowest and the highest trial. */
+static double guided(const struct lane *guide, struct edge gap, double stride, bool up, bool upper_edge) {
     double low = up ? gap.inside : gap.outside, high = up ? gap.outside : gap.inside, best = 0;
     for (size_t i = 0; guide != NULL && i < guide->tried.count; i++) {
         double value = guide->tried.items[i].value;
         bool is_nearer = best == 0 || i <= (upper_edge ? guide->last : guide->first);
-        bool is_far = isinf(margin) || fabs(guide->tried.items[i].margin) >= fabs(margin);
+        bool is_far = fabs(guide->tried.items[i].margin) >= stride || i == 0 || i + 1 == guide->tried.count;
         best = value > low && (value < high || high == 0) && is_far && is_nearer ? value : best;
     }
     return best;
@@ -187,8 +193,8 @@ static double beside(const struct planner *planner, const struct lane *lane, boo
     if (edge.outside > 0 && planner->rung_count == 0) {
         return interpolate(planner, lane, up);
     }
-    double margin = planner->rung_count == 0 ? lane->tried.items[up ? lane->last : lane->first].margin : 0;
-    double next = guided(guide_of(planner, lane), edge, margin, up, up);
+    double stride = stride_from(planner, &lane->tried.items[up ? lane->last : lane->first]);
+    double next = guided(guide_of(planner, lane), edge, stride, up, up);
     if (next > 0) {
         return next;
     }
@@ -225,12 +231,12 @@ static double seek(const struct planner *planner, const struct lane *lane) {
     return below == 0 || above * below > closest->value * closest->value ? above : below;
 }
 
-/* Like seek, but first takes the guide's trials below and then above the lane's own. */
+/* Like seek, but first takes the guide's trials below the lane's own. With a lower limit, those above follow. */
 static double seek_guided(const struct planner *planner, const struct lane *lane) {
     const struct lane *guide = guide_of(planner, lane);
     struct edge below = {lane->tried.items[0].value, 0}, above = {lane->tried.items[lane->tried.count - 1].value, 0};
-    double next = guided(guide, below, lane->tried.items[0].margin, false, true);
-    next = next > 0 ? next : guided(guide, above, 0, true, true);
+    double next = guided(guide, below, stride_from(planner, lane->tried.items), false, true);
+    next = next > 0 || !planner_asks_for_more(planner) ? next : guided(guide, above, 0, true, true);
     return next > 0 ? next : seek(planner, lane);
 }
 

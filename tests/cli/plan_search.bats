@@ -17,3 +17,24 @@ plan() {
     jq -e '.answers[0].found' <<<"$one"
     [ "$one" = "$(plan --slo 'throughput_tps > 70' -j3)" ]
 }
+
+@test "a replication that misses badly at the first one's edge does not jump over its own range" {
+    cat >"$BATS_TEST_TMPDIR/range.ini" <<INI
+[experiment]
+algorithm=2pl
+replications=4
+warmup=2s
+duration=20s
+certify=no
+[system]
+cpus=2
+arrival_rate=50/s
+[workload]
+name=hot_row
+rows=1000
+accesses=4
+INI
+    "${CCSIM_BUILD_DIR:-$PWD/build}/ccsim" plan "$BATS_TEST_TMPDIR/range.ini" --quiet --json --seed 104 \
+        --set experiment.duration=5s --slo 'throughput_tps > 170' --slo 'response_mean_ms < 15' |
+        jq -e '.answers[0] | .found and .value > 190 and .value < 200'
+}
