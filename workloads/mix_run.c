@@ -403,7 +403,7 @@ void mix_next(void *memory, const void *arguments, void *registers, const struct
     }
 }
 
-/* A held variable may be a sequence number, which differs in each attempt. */
+/* The statement must be the first instruction. A held variable may be a sequence number, which differs in each attempt. */
 bool mix_starts_alike(const void *memory, const void *arguments, const void *registers) {
     const struct mix_registers *r = registers;
     return r->at == 1 && running_of(memory, arguments, NULL).type->held_count == 0;

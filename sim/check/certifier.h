@@ -159,7 +159,7 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
 void certifier_overwrite(struct certifier *certifier, struct node *txn, uint64_t writer);
 void certifier_commit(struct certifier *certifier, struct node *txn);
 void certifier_abort(struct certifier *certifier, struct node *txn);
-/* For speed: aborts an attempt in its first statement, and begins the next attempt with that statement. The attempt
+/* For speed: aborts an attempt in its first statement. The next attempt repeats that statement. The aborted attempt
  * must have written nothing and read only committed data. The run must have one site and no recording. */
 void certifier_renew(struct certifier *certifier, struct node *txn, uint64_t id);
 /* certifier_refuse reports an abort that was meant to prevent a cycle. When all overlapping attempts have ended, the

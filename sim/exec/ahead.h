@@ -27,7 +27,9 @@
 /* This many actors overflow a second-level cache: each takes about 2 KiB, and as much again in locks, rows and
  * versions. */
 enum { AHEAD_CROWD = 512 };
-enum { AHEAD_PASSED = 4, AHEAD_BY_ROW_FROM = 16 /* terminals */ };
+/* With fewer terminals, the rows that are prefetched at the begin stay in the cache. */
+enum { AHEAD_BY_ROW_FROM = 16 };
+enum { AHEAD_PASSED = 4 };
 struct ahead {
     bool is_on;
     bool is_crowded;  /* the actors do not fit into a second-level cache */

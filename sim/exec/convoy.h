@@ -1,13 +1,13 @@
 /* convoy.h - a fast path for the restart storm of `si` on a hot row.
  *
  * After a commit, each waiter in turn gets the row, finds it changed, aborts, restarts and queues again. If that row is
- * the first of its program, little differs between the two attempts. This path changes only that: it counts the abort,
- * renews the id and the snapshot, and moves the request to the end of the queue.
+ * the first of its program, the two attempts differ only in id and snapshot. This path counts the abort, renews both,
+ * and moves the request to the end of the queue.
  *
  * On the slow path, the restart is an event of its own, which comes after the next waiter's abort. These two steps commute
  * if no other event is due, the next waiter restarts in the same way, and a third waiter then gets the row.
  *
- * The path serves only the registered `si`, so a copy of that algorithm gets every call. It needs a plain world (plain.h).
+ * The path serves only the registered `si`. A copy of `si` takes the slow path. It needs a plain world (plain.h).
  * tests/conform/test_refusal.c compares it with the slow path. */
 #ifndef CCSIM_EXEC_CONVOY_H
 #define CCSIM_EXEC_CONVOY_H

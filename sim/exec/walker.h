@@ -17,7 +17,7 @@ void walker_start_attempt(struct world *world, struct actor *actor);
  * transaction's properties, and reports the attempt to the certifier. */
 void walker_reset_attempt(struct world *world, struct actor *actor);
 void walker_announce_attempt(struct world *world, struct actor *actor);
-/* Gives the attempt its id and its start time, and clears nothing. */
+/* Counts a new attempt, and gives it its id and its start time. Clears nothing. */
 void walker_number_attempt(struct world *world, struct actor *actor);
 /* Runs the actor's phases until it pauses. */
 void walker_run(struct world *world, struct actor *actor);

@@ -129,7 +129,8 @@ ALWAYS_INLINE void station_join_at(struct station *station, struct agenda *agend
     }
 }
 
-/* Gives a whole service without an event, and advances the clock to its end. Returns false if agenda_skip does. */
+/* Gives a whole service without an event, and advances the clock to its end. Returns false if another event is
+ * pending, or if the agenda's limit comes first. */
 ALWAYS_INLINE bool station_serve_alone(struct station *station, struct agenda *agenda, int64_t service_ns) {
     if (!agenda_skip(agenda, service_ns)) {
         return false;
