@@ -95,39 +95,19 @@ static bool any_waiter(struct cc *cc, const struct txn *txn, lock_visit *matches
     return branch != NULL;
 }
 
-/* Calls `visit` for each blocker of `waiting`, or only for the lock holders, until it returns true. */
-static bool visit_blockers(struct cc *cc, struct txn *waiting, lock_visit *visit, bool holders_only) {
-    if (waiting->predicates.queued == NULL) {
-        return holders_only ? lock_visit_holders(cc, waiting, visit) : lock_visit_blockers(cc, waiting, visit);
-    }
-    struct txn_list *list = &cc->search; /* queues of predicate locks are short */
-    size_t begin = list->count;
-    if (holders_only) {
-        locking_holders(waiting, list);
-    } else {
-        locking_blockers(cc, waiting, list, SIZE_MAX);
-    }
-    bool found = false;
-    for (size_t i = begin; i < list->count && !found; i++) {
-        found = visit(cc, waiting, list->items[i]);
-    }
-    list->count = begin;
-    return found;
-}
-
 /* Cuts the chain when other transactions wait for the requester: aborts the requester or all its blockers. The
  * search ends at the first longer transaction, so it is cheap even with long queues. */
 static enum cc_status decide_between_waiters_and_blockers(struct cc *cc, struct txn *txn) {
-    if (ignores_length(cc) || any_waiter(cc, txn, is_longer) || visit_blockers(cc, txn, is_longer, false)) {
+    if (ignores_length(cc) || any_waiter(cc, txn, is_longer) || locking_visit(cc, txn, is_longer, false)) {
         return txn_refuse(txn, REASON_DEPTH);
     }
-    visit_blockers(cc, txn, doom_live, false);
+    locking_visit(cc, txn, doom_live, false);
     return CC_WAIT;
 }
 
 /* Cuts the chain when `holder` waits itself: aborts the holder or the requester. */
 static enum cc_status decide_about_holder(struct cc *cc, struct txn *txn, struct txn *holder) {
-    if (!ignores_length(cc) && !is_longer(cc, holder, txn) && !visit_blockers(cc, holder, is_longer, true)) {
+    if (!ignores_length(cc) && !is_longer(cc, holder, txn) && !locking_visit(cc, holder, is_longer, true)) {
         return txn_refuse(txn, REASON_DEPTH);
     }
     txn_doom(cc, holder, REASON_DEPTH);

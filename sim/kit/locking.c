@@ -360,3 +360,22 @@ void locking_holders(const struct txn *waiting, struct txn_list *out) {
         lock_holders(waiting, out);
     }
 }
+
+bool locking_visit(struct cc *cc, struct txn *waiting, lock_visit *visit, bool holders_only) {
+    if (waiting->predicates.queued == NULL) {
+        return holders_only ? lock_visit_holders(cc, waiting, visit) : lock_visit_blockers(cc, waiting, visit);
+    }
+    struct txn_list *list = &cc->search; /* queues of predicate locks are short */
+    size_t begin = list->count;
+    if (holders_only) {
+        locking_holders(waiting, list);
+    } else {
+        locking_blockers(cc, waiting, list, SIZE_MAX);
+    }
+    bool found = false;
+    for (size_t i = begin; i < list->count && !found; i++) {
+        found = visit(cc, waiting, list->items[i]);
+    }
+    list->count = begin;
+    return found;
+}

@@ -86,6 +86,8 @@ void locking_abort(struct cc *cc, struct txn *txn);
 void locking_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
 /* Like locking_blockers, but adds only the holders of conflicting locks. */
 void locking_holders(const struct txn *waiting, struct txn_list *out);
+/* Calls `visit` for each blocker of `waiting`, or only for the lock holders, until it returns true. */
+bool locking_visit(struct cc *cc, struct txn *waiting, lock_visit *visit, bool holders_only);
 static inline bool locking_is_queued(const struct txn *txn) {
     return txn->locks.queued != NULL || txn->predicates.queued != NULL;
 }

@@ -152,7 +152,7 @@ copy_sources() {
 @test "docs/adding-an-algorithm.md: all steps with a real build, and each failure as the page shows it" {
     [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
     copy_sources
-    cp "$root"/tests/conform/test_{laws,wild,certified}.c tests/conform
+    cp "$root"/tests/conform/test_{laws,wild,certified,crowd}.c tests/conform
     rm bin/make
     unset CCSIM_LONG MAKEFLAGS MAKELEVEL
     export OPT=-O0 WERROR=no

@@ -48,7 +48,8 @@ static size_t longest_list(const struct cc_ops *algorithm, const char *access) {
 static void expect_short(const struct cc_ops *algorithm, const char *access) {
     size_t length = longest_list(algorithm, access);
     if (length > SHORT) {
-        fail_msg("%s, %s: room for %zu transactions in a list", algorithm->name, access, length);
+        fail_msg("%s, %s: cc->search grew to %zu entries. Use locking_visit instead of listing all blockers.",
+                 algorithm->name, access, length);
     }
 }
 
