@@ -7,7 +7,7 @@
  * On the slow path, the restart is an event of its own, which comes after the next waiter's abort. These two steps commute
  * if no other event is due, the next waiter restarts in the same way, and a third waiter then gets the row.
  *
- * The path serves only the registered `si`. A copy of `si` takes the slow path. It needs a plain world (plain.h).
+ * The path serves only the registered `si`, in a plain world (plain.h). A copy of `si` takes the slow path.
  * tests/conform/test_refusal.c compares it with the slow path. */
 #ifndef CCSIM_EXEC_CONVOY_H
 #define CCSIM_EXEC_CONVOY_H
