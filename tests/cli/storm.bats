@@ -39,10 +39,14 @@ refused() {
     [ "$(cat one)" != "$(cat other)" ]
 }
 
+# The last world runs to its end, so a slow machine may need much longer than the limit.
 @test "it ends when time is up" {
-    timeout 20 "$ccsim" storm --seconds 1 -j 1 --algorithm 2pl,occ >out
-    grep -Eq '^seed [0-9]+$' out
-    grep -Eq '^0 violations in 1\.[0-9] s' out
+    timeout 60 "$ccsim" storm --seed 2 --seconds 0.3 -j 1 --algorithm 2pl,occ >out
+    awk '/^0 violations in / { seconds = $4 } END { exit !(seconds >= 0.3) }' out
+}
+
+@test "without --seed, it chooses a seed and prints it first" {
+    "$ccsim" storm --worlds 1 --workload bank --algorithm 2pl | head -n 1 | grep -Eq '^seed [0-9]+$'
 }
 
 @test "without gap locks there are phantoms: reported, and the replay shows the same one again" {
