@@ -156,7 +156,7 @@ static void take_gap(struct cc *cc, struct txn *txn, const struct stop *stop, st
     if (bound != row->record) {
         struct txn_list *holders = &cc->search;
         holders->count = 0;
-        lock_each(bound, add_holder, holders);
+        lock_each(cc, bound, add_holder, holders);
         for (size_t i = 0; i < holders->count; i++) {
             struct txn *holder = holders->items[i];
             lock_gap(cc, holder, txn_row(holder, cc->store, stop->table, stop->key));

@@ -223,7 +223,7 @@ static void oracle_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct txn_list *waiters = &cc->search;
     while (txn->locks.held != NULL && txn->locks.held->since[MODE_X] >= mark) {
         waiters->count = 0;
-        lock_each(lock_row(txn->locks.held)->record, add_waiter, waiters);
+        lock_each(cc, lock_row(txn->locks.held)->record, add_waiter, waiters);
         for (size_t i = 0; i < waiters->count; i++) {
             lock_cancel(cc, waiters->items[i]);
             session_of(waiters->items[i])->parked_on = txn;

@@ -53,7 +53,7 @@ static void fetch_third_stage(const struct world *world, const struct actor *act
     struct record *record = next_record(world, actor);
     if (record != NULL) {
         mem_expect(record_newest(record), record);
-        if (world->cc.locks.size > 0) {
+        if (world->cc.locks.size > 0 && !lock_is_thin(lock_head_of(record))) {
             mem_expect(lock_head_of(record)->granted, record);
         }
     }

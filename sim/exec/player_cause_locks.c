@@ -69,7 +69,7 @@ static void compare_engine_lock(void *context, const struct engine_lock *lock) {
 
 static void examine(struct player *player, struct conflict *conflict) {
     if (conflict->row != NULL) {
-        lock_each(conflict->row->record, compare_lock, conflict);
+        lock_each(&player->world.cc, conflict->row->record, compare_lock, conflict);
     } else if (conflict->has_place && player->world.engine.each_lock != NULL) {
         player->world.engine.each_lock(&player->world.cc, conflict->other, compare_engine_lock, conflict);
     }
@@ -209,7 +209,7 @@ void cause_add_request(struct player *player, const struct cause *cause, struct 
     }
     if (cause->kind != CAUSE_LOCKED) {
         set_row(&conflict, row, cause->mode, cause->mode == MODE_NONE);
-        lock_each(row->record, cause->kind == CAUSE_REQUEST ? compare_lock : find_older_insert, &conflict);
+        lock_each(cc, row->record, cause->kind == CAUSE_REQUEST ? compare_lock : find_older_insert, &conflict);
     } else {
         conflict.place = (struct engine_lock){.table = row != NULL ? row->table : cause->table,
                                               .key = row != NULL ? row->key : cause->key,

@@ -84,7 +84,7 @@ static void note_granules(struct player *player, uint32_t site) {
             const struct record *record =
                 player->ops.granule(&player->world.cc, player->tables[row->table], row->id, level, &view.shown.page);
             if (record != NULL && record != last) {
-                lock_each(record, show_lock, &view);
+                lock_each(&player->world.cc, record, show_lock, &view);
             }
             last = record;
         }
@@ -98,12 +98,12 @@ static void note_row_locks(struct player *player, struct table *table) {
         int64_t id = player->schedule->rows[player->by_id[i]].id;
         view.shown.row = player->by_id[i];
         struct record *record = store_record(&player->world.store, table, id);
-        lock_each(record, show_lock, &view);
+        lock_each(&player->world.cc, record, show_lock, &view);
         store_release(&player->world.store, table, id, record);
     }
     view.shown.row = PLAY_NONE;
     for (uint32_t site = 0; site < player->world.cc.sites; site++) {
-        lock_each(place_end(table, site), show_lock, &view);
+        lock_each(&player->world.cc, place_end(table, site), show_lock, &view);
     }
 }
 

@@ -105,6 +105,11 @@ static struct txn *harness_find(void *context, uint64_t id) {
     return txn != NULL && txn->id == id && txn->state != TXN_IDLE ? txn : NULL;
 }
 
+static struct txn *harness_in_slot(void *context, uint32_t slot) {
+    const struct world *world = context;
+    return &world->actors.items[slot - SLOT_ACTORS]->txn;
+}
+
 static uint64_t harness_remaining(void *context, const struct txn *txn) {
     struct world *world = context;
     const struct txn *coordinator = txn->family != NULL ? txn->family->coordinator : txn;
@@ -173,6 +178,7 @@ void services_init(struct world *world) {
                                       .back = harness_back,
                                       .timer = harness_timer,
                                       .find = harness_find,
+                                      .in_slot = harness_in_slot,
                                       .remaining = harness_remaining,
                                       .plan_uses = harness_plan_uses,
                                       .partition_keys = harness_partition_keys,

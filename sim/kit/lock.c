@@ -272,14 +272,14 @@ bool lock_overtake(struct cc *cc, struct txn *txn, struct row *row, enum lock_mo
     return take_if_fits(cc, txn, row, lock_join(lock_held(txn, row), mode));
 }
 
-/* Tries to take or upgrade a thin lock on a record without a queue. If that fails, an existing thin lock is
+/* Tries to take or upgrade a thin lock on a record without a queue. If that fails, each thin lock there is
  * converted to a struct lock. */
 static bool acquire_alone(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     const struct lock_head *head = lock_head_of(row->record);
     if (!lock_is_thin(head)) {
         return txn->locks.start_thin && lock_acquire_thin(txn, row, mode);
     }
-    bool done = lock_is_thin_of(txn, head) && lock_strengthen_thin(cc, txn, row, mode);
+    bool done = lock_join_thin(cc, txn, row, mode);
     if (!done) {
         lock_inflate(cc, txn, row);
     }
@@ -291,7 +291,7 @@ static bool acquire_alone(struct cc *cc, struct txn *txn, struct row *row, enum 
 static inline bool is_held_off(const struct txn *txn, const struct row *row, enum lock_mode mode) {
     const struct lock_head *head = lock_head_of(row->record);
     if (lock_is_thin(head)) {
-        return !lock_is_thin_of(txn, head) && lock_conflict(mode, lock_thin_mode(head));
+        return lock_conflict(mode, lock_thin_mode(head)) && !lock_is_thin_of(txn, head);
     }
     const struct lock *first = lock_granted(head);
     return row->lock == NULL && first != NULL && lock_conflict(mode, (enum lock_mode)first->mode);

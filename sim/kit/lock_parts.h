@@ -29,13 +29,15 @@ bool lock_grant_early(struct cc *cc, struct lock *request);
 /* Grants the relaxed requests that may overtake the first request, which is blocked. */
 void lock_grant_relaxed(struct cc *cc, struct lock_queue *more);
 
-/* Converts the thin lock on the record of `row` to a struct lock. `row` belongs to `txn`, but any transaction may
- * own the lock. */
+/* Converts each thin lock on the record of `row` to a struct lock. `row` belongs to `txn`, but any transactions may
+ * own the locks. */
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row);
-/* For display: a temporary struct lock with the owner and mode of a thin lock. */
-struct lock lock_as_object(const struct lock_head *head);
-/* Upgrades the transaction's thin lock so that it covers `mode`. False: the upgrade needs a struct lock. */
-bool lock_strengthen_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode);
+/* The newest of the owners that lock_thin_owners returned. */
+static inline struct txn *lock_thin_owner(const struct cc *cc, uintptr_t owners) {
+    return cc->harness->in_slot(cc->harness->world, owners & LOCK_SLOT_MOST);
+}
+/* Adds or upgrades a thin lock on a record that has thin locks. False: the request needs a struct lock. */
+bool lock_join_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode);
 /* Releases all thin locks of the transaction. */
 void lock_release_thin(struct txn *txn);
 /* Sorts a list linked by held_next, the most recently acquired lock first. */

@@ -1,7 +1,7 @@
-/* lock_thin.c - the fast path for uncontended locks: upgrade, conversion and release of thin locks (lock.h).
+/* lock_thin.c - the fast path for uncontended locks: sharing, upgrade, conversion and release of thin locks (lock.h).
  *
  * A thin lock leaves out the struct lock, and with it the entries in the record's list of granted locks and in the
- * owner's list. So it cannot be shared, waited for, weakened or released early, and it records only one upgrade. It
+ * owner's list. So it cannot be waited for, weakened or released early, and it records only one upgrade. It
  * is converted to a struct lock when any of this is needed.
  *
  * The results are the same as with the slow path, in which every lock is a struct lock.
@@ -12,7 +12,7 @@
  * are acquired, and sorted when the order matters.
  *
  * Invariants
- *  1. A record with a thin lock has no other lock, no queue and no gap lock.
+ *  1. A record with thin locks has no struct lock, no queue and no gap lock. If it has several, all have the mode S.
  *  2. In the owner's row, `lock` is NULL, lock_order is the lock's number, and lock_statements is the statement that
  *     took the lock. After an upgrade, the upper half of lock_statements is the statement that upgraded it. */
 #include "sim/base/check.h"
@@ -20,27 +20,40 @@
 
 enum { STATEMENT_BITS = 16 }; /* width of each half of row->lock_statements after an upgrade */
 
-static inline struct txn *owner_of(const struct lock_head *head) {
-    return (struct txn *)(head->word - (head->word & LOCK_THIN_MASK));
-}
 static inline enum lock_mode weaker_of(const struct lock_head *head) {
     return (enum lock_mode)((head->word & LOCK_THIN_MASK) >> LOCK_WEAKER_SHIFT);
 }
 
-bool lock_strengthen_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
+static bool share(struct txn *txn, struct row *row, enum lock_mode mode) {
+    struct lock_head *head = lock_head_of(row->record);
+    uintptr_t owners = lock_thin_owners(head);
+    bool is_full = owners >> (LOCK_OWNERS_MOST - 1) * LOCK_SLOT_BITS != 0;
+    if (is_full || mode != MODE_S || lock_thin_mode(head) != MODE_S || !txn->locks.start_thin) {
+        return false;
+    }
+    head->word = lock_thin_word(owners << LOCK_SLOT_BITS | txn->slot, MODE_S);
+    lock_note_thin(txn, row);
+    return true;
+}
+
+static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     struct lock_head *head = lock_head_of(row->record);
     enum lock_mode held = lock_thin_mode(head);
     mode = lock_join(held, mode);
     if (mode == held) {
         return true;
     }
-    if (weaker_of(head) != MODE_NONE || txn->statement >> STATEMENT_BITS != 0) {
+    if (lock_thin_owners(head) != txn->slot || weaker_of(head) != MODE_NONE || txn->statement >> STATEMENT_BITS != 0) {
         return false;
     }
-    head->word = (uintptr_t)txn + ((uintptr_t)mode << LOCK_THIN_SHIFT) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
+    head->word = lock_thin_word(txn->slot, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
     row->lock_statements |= txn->statement << STATEMENT_BITS;
     cc->lock_upgrades++;
     return true;
+}
+
+bool lock_join_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
+    return lock_is_thin_of(txn, lock_head_of(row->record)) ? strengthen(cc, txn, row, mode) : share(txn, row, mode);
 }
 
 /* ---- Conversion to a struct lock ---- */
@@ -67,22 +80,24 @@ static struct row *row_of(struct txn *owner, const struct row *row) {
 }
 
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
-    struct lock_head *head = lock_head_of(row->record);
-    struct txn *owner = owner_of(head);
-    row = owner == txn ? row : row_of(owner, row);
-    CHECK(row != NULL && row->lock == NULL);
-    struct lock *lock = lock_new(cc, owner, row, lock_thin_mode(head));
-    note_statements(lock, weaker_of(head), row->lock_statements);
-    lock->order = row->lock_order;
-    lock->placed = 0; /* older than every lock that joins it */
-    lock->upgrades = NULL;
-    lock->aside = false;
-    head->granted = row->lock = lock;
-    lock_enlist(owner, lock);
-}
-
-struct lock lock_as_object(const struct lock_head *head) {
-    return (struct lock){.owner = owner_of(head), .mode = (uint8_t)lock_thin_mode(head)};
+    struct lock_head *head = lock_head_of(row->record), thin = *head;
+    struct lock *newer = NULL;
+    uint64_t placed = cc->placements += LOCK_OWNERS_MOST;
+    for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners >>= LOCK_SLOT_BITS) {
+        struct txn *owner = lock_thin_owner(cc, owners);
+        struct row *its = owner == txn ? row : row_of(owner, row);
+        CHECK(its != NULL && its->lock == NULL);
+        struct lock *lock = lock_new(cc, owner, its, lock_thin_mode(&thin));
+        note_statements(lock, weaker_of(&thin), its->lock_statements);
+        lock->order = its->lock_order;
+        lock->placed = placed--;
+        lock->upgrades = NULL;
+        lock->aside = false;
+        lock->previous = newer;
+        *(newer != NULL ? &newer->next : &head->granted) = lock;
+        newer = its->lock = lock;
+        lock_enlist(owner, lock);
+    }
 }
 
 /* ---- Order ---- */
@@ -150,13 +165,28 @@ struct lock *lock_all(struct cc *cc, struct txn *txn) {
     return txn->locks.held;
 }
 
+/* Removes a slot from a head with several owners. Returns false if the slot is not among them. */
+static bool unshare(struct lock_head *head, uint32_t slot) {
+    uintptr_t owners = lock_thin_owners(head);
+    for (int at = 0; at < LOCK_OWNERS_MOST * LOCK_SLOT_BITS; at += LOCK_SLOT_BITS) {
+        if ((owners >> at & LOCK_SLOT_MOST) == slot) {
+            uintptr_t newer = ((uintptr_t)1 << at) - 1;
+            head->word = lock_thin_word((owners & newer) | (owners >> LOCK_SLOT_BITS & ~newer), MODE_S);
+            return true;
+        }
+    }
+    return false;
+}
+
 void lock_release_thin(struct txn *txn) {
-    uint32_t count = 0;
+    uint32_t count = 0, slot = txn->slot;
     for (const struct row *row = txn->rows.items, *end = row + txn->rows.count; row < end; row++) {
         struct lock_head *head = lock_head_of(row->record);
-        if (lock_is_thin_of(txn, head)) {
+        if (lock_is_thin(head) && lock_thin_owners(head) == slot) {
             head->word = 0;
             count++;
+        } else if (lock_is_thin(head)) {
+            count += unshare(head, slot);
         }
     }
     txn->locks.returned += count;

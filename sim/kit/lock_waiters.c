@@ -132,11 +132,13 @@ static void show_list(const struct lock *first, void (*show)(void *user, const s
     }
 }
 
-void lock_each(const struct record *record, void (*show)(void *user, const struct lock *lock), void *user) {
+void lock_each(const struct cc *cc, const struct record *record, void (*show)(void *user, const struct lock *lock),
+               void *user) {
     const struct lock_head *head = (const struct lock_head *)(const void *)(record + 1);
     if (lock_is_thin(head)) {
-        struct lock thin = lock_as_object(head);
-        show(user, &thin);
+        for (uintptr_t owners = lock_thin_owners(head); owners != 0; owners >>= LOCK_SLOT_BITS) {
+            show(user, &(struct lock){.owner = lock_thin_owner(cc, owners), .mode = (uint8_t)lock_thin_mode(head)});
+        }
         return;
     }
     show_list(lock_granted(head), show, user);

@@ -42,6 +42,8 @@ struct harness {
     void (*timer)(void *world, struct txn *txn, int64_t delay_ns, int tag);
     /* The live attempt of that id, or NULL if it has ended. */
     struct txn *(*find)(void *world, uint64_t id);
+    /* The transaction with that txn.slot. It must exist. */
+    struct txn *(*in_slot)(void *world, uint32_t slot);
     /* The number of rows that the program will still access; a large number if that is unknown. */
     uint64_t (*remaining)(void *world, const struct txn *txn);
     /* The transaction's sorted footprint (store/footprint.h), or NULL if it is unknown. Valid until the next call. */

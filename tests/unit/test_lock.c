@@ -57,6 +57,8 @@ static void note_wake(struct wakes *wakes, int txn) {
     wakes->txns[wakes->count++] = txn;
 }
 
+static struct txn *in_slot(void *world, uint32_t slot) { return &((struct fixture *)world)->txns[slot - 1]; }
+
 static void on_wake(void *world, struct txn *txn) {
     struct fixture *fixture = world;
     note_wake(&fixture->wakes, (int)(txn - fixture->txns));
@@ -286,7 +288,7 @@ static void compare_granted(void *context, const struct lock *lock) {
 static void compare_holders(struct fixture *f, int key) {
     const struct naive_record *record = &f->naive.records[key];
     struct granted granted = {.fixture = f, .record = record};
-    lock_each(store_record(&f->store, f->table, key), compare_granted, &granted);
+    lock_each(&f->cc, store_record(&f->store, f->table, key), compare_granted, &granted);
     for (int txn = 0; txn < TXNS; txn++) {
         assert_int_equal((granted.holders >> txn) & 1, record->held[txn] != MODE_NONE);
         const struct row *row = txn_find_row(&f->txns[txn], f->table, key);
@@ -539,13 +541,14 @@ static void open_fixture(struct fixture *f, uint64_t seed) {
     *f = (struct fixture){0};
     struct stream_key key = {.seed = seed, .purpose = STREAM_TEST};
     stream_open(&f->stream, &key);
-    f->harness = (struct harness){.world = f, .wake = on_wake};
+    f->harness = (struct harness){.world = f, .wake = on_wake, .in_slot = in_slot};
     store_init(&f->store, sizeof(struct lock_head), &f->harness);
     f->table = store_add_table(&f->store, "locks", 0, KEYS, 0, false);
     f->cc = (struct cc){.store = &f->store, .harness = &f->harness};
     lock_table_start(&f->cc);
     for (int txn = 0; txn < TXNS; txn++) {
         f->txns[txn].id = f->txns[txn].age = (uint64_t)txn + 1;
+        f->txns[txn].slot = (uint32_t)txn + 1;
         f->txns[txn].statement = 1;
         f->naive.waits_at[txn] = -1;
     }

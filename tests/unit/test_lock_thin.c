@@ -16,6 +16,10 @@ struct fixture {
     int woken[KEYS], woken_count;
 };
 
+static struct txn *in_slot(void *world, uint32_t slot) {
+    return &((struct fixture *)world)->txns[LOCK_SLOT_MOST - slot];
+}
+
 static void on_wake(void *world, struct txn *txn) {
     struct fixture *f = world;
     f->woken[f->woken_count++] = (int)(txn - f->txns);
@@ -23,13 +27,14 @@ static void on_wake(void *world, struct txn *txn) {
 
 static void open_fixture(struct fixture *f) {
     *f = (struct fixture){0};
-    f->harness = (struct harness){.world = f, .wake = on_wake};
+    f->harness = (struct harness){.world = f, .wake = on_wake, .in_slot = in_slot};
     store_init(&f->store, sizeof(struct lock_head), &f->harness);
     f->table = store_add_table(&f->store, "locks", 0, KEYS, 0, false);
     f->cc = (struct cc){.store = &f->store, .harness = &f->harness};
     lock_table_start(&f->cc);
     for (int txn = 0; txn <= KEYS; txn++) {
         f->txns[txn].id = f->txns[txn].age = (uint64_t)txn + 1;
+        f->txns[txn].slot = LOCK_SLOT_MOST - (uint32_t)txn;
         f->txns[txn].statement = 1;
         f->txns[txn].locks.start_thin = true;
     }
@@ -150,6 +155,46 @@ static void nothing_is_forgotten(void **state) {
     }
 }
 
+/* One reader of a full head leaves and returns. The next reader converts all locks, which stay sorted newest first. */
+static void readers_share_a_head_until_it_is_full(void **state) {
+    (void)state;
+    for (int returner = 0; returner < LOCK_OWNERS_MOST; returner++) {
+        struct fixture f;
+        open_fixture(&f);
+        const struct lock_head *head = lock_head_of(row_at(&f, OWNER, 0)->record);
+        for (int txn = 0; txn < LOCK_OWNERS_MOST; txn++) {
+            f.txns[txn].statement = 10 + (uint32_t)txn;
+            assert_true(acquire(&f, txn, 0, MODE_S));
+        }
+        lock_release_all(&f.cc, &f.txns[returner]);
+        for (int txn = 0; txn < LOCK_OWNERS_MOST; txn++) {
+            assert_int_equal(lock_is_thin_of(&f.txns[txn], head), txn != returner);
+        }
+        assert_true(acquire(&f, returner, 0, MODE_S));
+        assert_true(lock_is_thin(head));
+        assert_true(acquire(&f, OWNER, 0, MODE_S));
+        const struct lock *lock = lock_granted(head)->next;
+        assert_ptr_equal(lock->owner, &f.txns[returner]);
+        for (int txn = LOCK_OWNERS_MOST - 1; txn >= 0; txn--) {
+            if (txn != returner) {
+                assert_true(lock->placed > lock->next->placed);
+                lock = lock->next;
+                assert_ptr_equal(lock->owner, &f.txns[txn]);
+                assert_int_equal(lock->since[MODE_S], 10 + txn);
+            }
+        }
+        assert_null(lock->next);
+        close_fixture(&f);
+    }
+}
+
+static void a_head_cannot_name_every_slot(void **state) {
+    (void)state;
+    assert_int_equal(lock_can_be_thin(&(struct txn){.slot = LOCK_SLOT_MOST}), LOCK_THIN_ENABLED);
+    assert_false(lock_can_be_thin(&(struct txn){.slot = LOCK_SLOT_MOST + 1}));
+    assert_false(lock_can_be_thin(&(struct txn){.slot = 0}));
+}
+
 /* ---- And back ---- */
 
 /* Two wait; the first gets an object, since the second still waits for it; what the second gets is thin, and says when it was
@@ -258,4 +303,5 @@ static void who_left_the_line_earlier_goes_first(void **state) {
 TEST_GROUP(lock_thin, cmocka_unit_test(who_left_the_line_earlier_goes_first),
            cmocka_unit_test(failed_statements_leave_nothing), cmocka_unit_test(who_waits_for_the_newest_is_woken_first),
            cmocka_unit_test(nothing_is_forgotten), cmocka_unit_test(who_waited_last_has_a_thin_lock),
-           cmocka_unit_test(who_has_slept_leaves_nothing))
+           cmocka_unit_test(who_has_slept_leaves_nothing), cmocka_unit_test(readers_share_a_head_until_it_is_full),
+           cmocka_unit_test(a_head_cannot_name_every_slot))
