@@ -124,7 +124,6 @@ struct actor {
     struct actor *force_previous; /* the member before it in a group commit, or NULL */
     struct durable_links durable;
     /* for report.c, if the run is certified */
-    struct node *reported;
     uint64_t begin_stamp; /* stamp of the latest commit when the attempt began */
     bool scan_incomplete; /* the statement has skipped a row */
 
@@ -151,6 +150,7 @@ struct actor {
     uint64_t fold;    /* running hash of what the attempt saw and wrote */
     int64_t cpu_ns;   /* CPU the attempt got inside the measured window */
     struct stream service;
+    struct node *reported; /* the attempt in the certifier, or NULL */
     void *arguments, *registers;
 };
 

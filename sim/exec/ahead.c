@@ -1,5 +1,6 @@
 #include "sim/exec/ahead.h"
 
+#include "sim/check/access.h"
 #include "sim/exec/world.h"
 #include "sim/kit/lock.h"
 
@@ -24,18 +25,24 @@ static struct record *next_record(const struct world *world, const struct actor 
 }
 
 /* Prefetches the next record and the entries that its access will fill. After the last lock, prefetches all rows for
- * their release. */
+ * their release, and the rest of the actor for the commit and the next begin. */
 static void fetch_second_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     __builtin_prefetch(&txn->id, 1);
+    mem_expect(actor->reported, txn);
     if (txn->last_lock) {
+        for (size_t at = 0; at < offsetof(struct actor, txn.id); at += MEMORY_LINE) {
+            __builtin_prefetch((const char *)actor + at, 1);
+        }
         for (uint32_t i = 0; i < txn->rows.count; i++) {
             __builtin_prefetch(&txn->rows.items[i], 1);
         }
         return;
     }
     __builtin_prefetch(txn->rows.items + txn->rows.count, 1);
-    __builtin_prefetch(txn->writes.items + txn->writes.count, 1);
+    if (txn->writes.count > 0) {
+        __builtin_prefetch(txn->writes.items + txn->writes.count, 1);
+    }
     mem_expect(next_record(world, actor), txn);
 }
 
@@ -44,6 +51,9 @@ static void fetch_second_stage(const struct world *world, const struct actor *ac
 static void fetch_third_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     if (txn->last_lock) {
+        if (actor->terminal > 0) {
+            __builtin_prefetch(&world->commits_by_terminal[actor->terminal], 1);
+        }
         for (uint32_t i = 0; i < txn->rows.count; i++) {
             mem_expect(txn->rows.items[i].lock, txn);
             __builtin_prefetch(txn->rows.items[i].record, 1);
@@ -59,6 +69,16 @@ static void fetch_third_stage(const struct world *world, const struct actor *act
     }
 }
 
+/* Prefetches the certifier's entry for the next read. After the last lock, prefetches all reads for the commit. */
+ALWAYS_INLINE void fetch_reads(const struct actor *actor) {
+    const struct access_list *list = access_list_of(actor->reported);
+    size_t end = list->count + (list->count < list->capacity);
+    for (size_t i = actor->txn.last_lock ? 0 : list->count; i < end; i++) {
+        __builtin_prefetch(&list->items[i], 1);
+        __builtin_prefetch(&list->items[i].gone, 1);
+    }
+}
+
 static void expect(struct world *world, const struct actor *actor) {
     struct ahead *ahead = &world->ahead;
     uint32_t count = ahead->passed_count++;
@@ -69,6 +89,9 @@ static void expect(struct world *world, const struct actor *actor) {
     if (third != NULL) {
         fetch_second_stage(world, second);
         fetch_third_stage(world, third);
+        if (third->reported != NULL) {
+            fetch_reads(third);
+        }
     }
 }
 

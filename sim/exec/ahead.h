@@ -2,7 +2,8 @@
  *
  * The events of all other terminals lie between two events of one terminal. With 64 terminals its state has left the
  * first-level cache by then, with 10,000 also the second-level cache. An access follows a chain of pointers: actor,
- * record, version. With many actors, the chain is prefetched in three stages, a few events apart.
+ * record, version. A certified access also follows the chain actor, node, list of reads. With many actors, both
+ * chains are prefetched in three stages, a few events apart.
  *
  * If few events are pending, the actor that starts its CPU service is prefetched. Otherwise it is the actor that has
  * just become the first in its part of the agenda, usually some dozens of events before its own.

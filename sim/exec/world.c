@@ -166,9 +166,10 @@ void world_init(struct world *world, const struct run_spec *spec, struct run_res
     }
     report_open(world);
     init_ends(world);
-    world->ahead.draws_early = world->ahead.is_on && closed && workload->expect != NULL && store_is_far(&world->store);
+    world->ahead.draws_early = world->ahead.is_on && closed && spec->system.terminals < AHEAD_CROWD &&
+                               workload->expect != NULL && store_is_far(&world->store);
     world->ahead.goes_by_row = world->ahead.draws_early && world->store.keeps_versions && world->list.table != NULL &&
-                               spec->system.terminals >= AHEAD_BY_ROW_FROM && spec->system.terminals < AHEAD_CROWD;
+                               spec->system.terminals >= AHEAD_BY_ROW_FROM;
     if (closed) {
         world->commits_by_terminal = mem_new((size_t)spec->system.terminals + 1, sizeof *world->commits_by_terminal);
     }
