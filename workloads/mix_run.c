@@ -207,7 +207,7 @@ static void take_nothing(struct mix_registers *r, const struct mix_instruction *
 
 ALWAYS_INLINE void take_simple_reply(struct mix_registers *r, const struct mix_instruction *i,
                                      const struct reply *reply) {
-    r->awaits = false;
+    r->awaited = NULL;
     r->count = reply->count;
     r->sum = reply->count > 0 ? reply->rows[0].value : 0;
     if (i->seen[0] >= 0) {
@@ -223,7 +223,7 @@ ALWAYS_INLINE bool perform_simple(const struct running *running, const struct mi
         return false;
     }
     r->at++;
-    r->awaits = true;
+    r->awaited = i;
     *step = i->form;
     step->table = running->state->tables[i->table];
     step->last_lock = is_last(running, i);
@@ -249,8 +249,8 @@ static void begin(struct mix_state *state, const struct running *running) {
 /* Processes the reply to the last statement. Returns false if the statement failed and has no `else`. */
 static bool resume(const struct running *running, const struct reply *reply) {
     struct mix_registers *r = running->r;
-    r->awaits = false;
-    const struct mix_instruction *i = &running->type->program.items[r->at - 1];
+    const struct mix_instruction *i = r->awaited;
+    r->awaited = NULL;
     if (reply->status == REPLY_OK) {
         take_reply(running, i, reply);
         return true;
@@ -312,7 +312,7 @@ static bool perform(const struct running *running, const struct mix_instruction 
             take_nothing(r, i);
             return false;
         }
-        r->awaits = true;
+        r->awaited = i;
         return true;
     case MIX_LOCK_TABLE:
         r->at++;
@@ -349,8 +349,8 @@ static bool finish_step(struct mix_state *state, const struct running *running, 
         begin(state, running);
         return false;
     }
-    const struct distribution *price = r->awaits ? &running->type->program.items[r->at - 1].think : NULL;
-    if (r->ended || (r->awaits && !resume(running, reply))) {
+    const struct distribution *price = r->awaited != NULL ? &r->awaited->think : NULL;
+    if (r->ended || (r->awaited != NULL && !resume(running, reply))) {
         end(r, true, step);
         return true;
     }
@@ -384,22 +384,35 @@ static __attribute__((noinline)) void resume_and_run(struct mix_state *state, co
     }
 }
 
+static __attribute__((noinline)) void set_operand(const struct mix_state *state, const struct mix_arguments *a,
+                                                  struct mix_registers *r, struct step *step) {
+    struct running running = running_of(state, a, r);
+    step->operand = value_of(&running, r->awaited->operand);
+}
+
 /* Goes from one simple statement to the next without a call, unless an operand must be computed. */
 void mix_next(void *memory, const void *arguments, void *registers, const struct reply *reply, struct step *step) {
     struct mix_registers *r = registers;
-    const struct running running = running_of(memory, arguments, r);
-    const struct mix_instruction *program = running.type->program.items, *i = &program[r->at];
-    if (!r->awaits || !i[-1].is_simple || reply->status != REPLY_OK) {
+    const struct mix_instruction *i = r->awaited;
+    if (i == NULL || !i->is_simple || reply->status != REPLY_OK) {
         resume_and_run(memory, arguments, r, reply, step);
         return;
     }
-    take_simple_reply(r, i - 1, reply);
-    if (i->code == MIX_AGAIN) {
-        r->at = (uint16_t)(next_round(r, i) ? i->target : r->at + UINT32_C(1));
-        i = &program[r->at];
+    take_simple_reply(r, i++, reply);
+    if (i->code == MIX_AGAIN && next_round(r, i)) {
+        uint32_t back = r->at - i->target;
+        r->at = (uint16_t)i->target;
+        i -= back;
+    } else if (i->code == MIX_AGAIN || i->code == MIX_EACH) {
+        r->round = 0;
+        r->at++;
+        i++;
     }
-    if (!i->is_simple || i->operand.count > 0 || !perform_simple(&running, i, step)) {
+    const struct running running = running_of(memory, arguments, r);
+    if (!i->is_simple || !perform_simple(&running, i, step)) {
         run_to_step(memory, arguments, r, step);
+    } else if (i->operand.count > 0) {
+        set_operand(memory, arguments, r, step);
     }
 }
 

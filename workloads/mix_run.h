@@ -26,9 +26,9 @@ struct mix_registers {
     uint16_t at;    /* the next instruction */
     uint16_t round; /* iteration of the current loop, from 0 */
     bool begun, ended;
-    bool awaits; /* the next reply belongs to instruction at - 1 */
     bool expects, surprised;
-    uint16_t named; /* bit i is set if held[i] has a value */
+    uint16_t named;                        /* bit i is set if held[i] has a value */
+    const struct mix_instruction *awaited; /* the statement at - 1 if the next reply belongs to it, or NULL */
     int64_t count, sum;
     int64_t surprise[2];
     int64_t held[MIX_HELD_MAX];
