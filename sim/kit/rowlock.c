@@ -43,10 +43,9 @@ static __attribute__((noinline)) enum cc_status take_slowly(struct cc *cc, const
 
 enum cc_status rowlock_take(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
                             enum lock_mode mode, enum patience patience) {
-    if (txn->locks.queued != NULL || !lock_acquire_free(cc, txn, row, mode)) {
+    if (txn->locks.queued != NULL || !rowlock_take_free(cc, txn, row, mode)) {
         return take_slowly(cc, options, txn, row, mode, patience);
     }
-    txn->work.locks++;
     return CC_OK;
 }
 
@@ -79,10 +78,9 @@ enum cc_status rowlock_claim(struct cc *cc, const struct deadlock_options *optio
                              enum change change, enum patience patience, struct version **base) {
     enum lock_mode mode = change == LOCK_SHARE ? MODE_S : MODE_X;
     struct version *newest = row->record->newest;
-    if (newest == NULL || newest->stamp > txn->snapshot.stamp || !lock_acquire_free(cc, txn, row, mode)) {
+    if (newest == NULL || newest->stamp > txn->snapshot.stamp || !rowlock_take_free(cc, txn, row, mode)) {
         return claim_slowly(cc, options, txn, row, mode, patience, base);
     }
-    txn->work.locks++;
     *base = newest;
     return CC_OK;
 }

@@ -12,6 +12,13 @@
 /* For cc_ops.start: creates the lock table and selects the edges that deadlock searches follow. */
 void rowlock_start(struct cc *cc);
 
+/* The usual case, for speed: locks a row that has no lock and no request. False: call rowlock_take. */
+static inline bool rowlock_take_free(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
+    bool is_taken = lock_acquire_free(cc, txn, row, mode);
+    txn->work.locks += is_taken;
+    return is_taken;
+}
+
 /* Acquires the lock on the row. After CC_WAIT, repeat the call at the wake-up. */
 enum cc_status rowlock_take(struct cc *cc, const struct deadlock_options *options, struct txn *txn, struct row *row,
                             enum lock_mode mode, enum patience patience);
