@@ -79,9 +79,10 @@ ALWAYS_INLINE void report_statement(struct world *world, struct actor *actor, bo
  * (check/access.h). Returns false if the read needs a full report. */
 ALWAYS_INLINE bool report_noted(struct world *world, struct actor *actor, const struct row *row,
                                 const struct version *seen) {
-    return store_is_current(&world->store, row->record, seen) &&
+    uint64_t writer;
+    return store_current_writer(&world->store, row->table, row->record, seen, &writer) &&
            access_note(access_list_of(actor->reported), actor->txn.statement, (uint16_t)row->table->index, row->key,
-                       report_writer(row, seen));
+                       writer);
 }
 
 /* Reports a version that read or claim returned. `wanted`: the row satisfies the statement's conditions. */

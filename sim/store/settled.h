@@ -17,7 +17,7 @@
  *  3. For a noted write, write->version and row->own are NULL.
  *
  * Certifying changes none of this. The certifier needs the true writer, so in a certified run each record also has a
- * signature at the end of its tail. Only store_origin and store_peek read it. */
+ * signature at the end of its tail. Only the functions for the certifier read it. */
 #ifndef CCSIM_STORE_SETTLED_H
 #define CCSIM_STORE_SETTLED_H
 
@@ -62,12 +62,6 @@ static inline struct version *store_see(struct store *store, struct table *table
     return &store->seen;
 }
 
-/* Whether `seen` is the record's newest version, is committed, and has a row that exists. */
-static inline bool store_is_current(const struct store *store, const struct record *record,
-                                    const struct version *seen) {
-    return seen == &store->seen || (record->newest == seen && version_is_live(seen));
-}
-
 /* Gets the newest committed value without changing the record. Returns false if the row is absent. */
 bool store_committed_value(const struct table *table, const struct record *record, int64_t key, int64_t *value);
 
@@ -95,6 +89,18 @@ static inline struct version_origin store_origin(const struct table *table, stru
         return (struct version_origin){attempt_serial(signature), attempt_slot(signature)};
     }
     return (struct version_origin){attempt_serial(version->writer), (uint32_t)version->statement};
+}
+
+/* For the certifier: gets the serial number of the writer of `seen`. Returns false unless `seen` is the record's newest
+ * version, is committed, and has a row that exists. */
+static inline bool store_current_writer(const struct store *store, const struct table *table, struct record *record,
+                                        const struct version *seen, uint64_t *serial) {
+    if (seen == &store->seen) {
+        *serial = attempt_serial(*settled_signature(table, record));
+        return true;
+    }
+    *serial = store_origin(table, record, seen).serial;
+    return record->newest == seen && version_is_live(seen);
 }
 
 /* For the certifier: a faster store_see and store_origin. Returns false if the record is not settled. */
