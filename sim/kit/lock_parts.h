@@ -34,7 +34,7 @@ void lock_grant_relaxed(struct cc *cc, struct lock_queue *more);
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row);
 /* The newest of the owners that lock_thin_owners returned. */
 static inline struct txn *lock_thin_owner(const struct cc *cc, uintptr_t owners) {
-    return cc->harness->in_slot(cc->harness->world, owners & LOCK_SLOT_MOST);
+    return cc->harness->in_slot(cc->harness->world, lock_newest_slot(owners));
 }
 /* Adds or upgrades a thin lock on a record that has thin locks. False: the request needs a struct lock. */
 bool lock_join_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode);

@@ -24,18 +24,6 @@ static inline enum lock_mode weaker_of(const struct lock_head *head) {
     return (enum lock_mode)((head->word & LOCK_THIN_MASK) >> LOCK_WEAKER_SHIFT);
 }
 
-static bool share(struct txn *txn, struct row *row, enum lock_mode mode) {
-    struct lock_head *head = lock_head_of(row->record);
-    uintptr_t owners = lock_thin_owners(head);
-    bool is_full = owners >> (LOCK_OWNERS_MOST - 1) * LOCK_SLOT_BITS != 0;
-    if (is_full || mode != MODE_S || lock_thin_mode(head) != MODE_S || !txn->locks.start_thin) {
-        return false;
-    }
-    head->word = lock_thin_word(owners << LOCK_SLOT_BITS | txn->slot, MODE_S);
-    lock_note_thin(txn, row);
-    return true;
-}
-
 static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     struct lock_head *head = lock_head_of(row->record);
     enum lock_mode held = lock_thin_mode(head);
@@ -43,17 +31,21 @@ static bool strengthen(struct cc *cc, struct txn *txn, struct row *row, enum loc
     if (mode == held) {
         return true;
     }
-    if (lock_thin_owners(head) != txn->slot || weaker_of(head) != MODE_NONE || txn->statement >> STATEMENT_BITS != 0) {
+    uintptr_t owner = lock_sole_owner(txn);
+    if (lock_thin_owners(head) != owner || weaker_of(head) != MODE_NONE || txn->statement >> STATEMENT_BITS != 0) {
         return false;
     }
-    head->word = lock_thin_word(txn->slot, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
+    head->word = lock_thin_word(owner, mode) + ((uintptr_t)held << LOCK_WEAKER_SHIFT);
     row->lock_statements |= txn->statement << STATEMENT_BITS;
     cc->lock_upgrades++;
     return true;
 }
 
 bool lock_join_thin(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
-    return lock_is_thin_of(txn, lock_head_of(row->record)) ? strengthen(cc, txn, row, mode) : share(txn, row, mode);
+    if (lock_is_thin_of(txn, lock_head_of(row->record))) {
+        return strengthen(cc, txn, row, mode);
+    }
+    return mode == MODE_S && txn->locks.start_thin && lock_share_thin(txn, row);
 }
 
 /* ---- Conversion to a struct lock ---- */
@@ -83,7 +75,7 @@ void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     struct lock_head *head = lock_head_of(row->record), thin = *head;
     struct lock *newer = NULL;
     uint64_t placed = cc->placements += LOCK_OWNERS_MOST;
-    for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners >>= LOCK_SLOT_BITS) {
+    for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners = lock_older_owners(owners)) {
         struct txn *owner = lock_thin_owner(cc, owners);
         struct row *its = owner == txn ? row : row_of(owner, row);
         CHECK(its != NULL && its->lock == NULL);
@@ -165,28 +157,36 @@ struct lock *lock_all(struct cc *cc, struct txn *txn) {
     return txn->locks.held;
 }
 
-/* Removes a slot from a head with several owners. Returns false if the slot is not among them. */
-static bool unshare(struct lock_head *head, uint32_t slot) {
-    uintptr_t owners = lock_thin_owners(head);
-    for (int at = 0; at < LOCK_OWNERS_MOST * LOCK_SLOT_BITS; at += LOCK_SLOT_BITS) {
-        if ((owners >> at & LOCK_SLOT_MOST) == slot) {
-            uintptr_t newer = ((uintptr_t)1 << at) - 1;
-            head->word = lock_thin_word((owners & newer) | (owners >> LOCK_SLOT_BITS & ~newer), MODE_S);
-            return true;
-        }
+/* All ones if the condition holds, otherwise 0. */
+static inline uintptr_t mask_if(bool condition) { return -(uintptr_t)condition; }
+
+/* Releases the thin locks of the rows from `row` on, shared or not, and returns their number. Readers meet at random,
+ * so no branch depends on a lock head. The transaction's slot must not be wide. */
+static __attribute__((noinline)) uint32_t release_shared(const struct txn *txn, const struct row *row) {
+    uint32_t count = 0, slot = txn->slot;
+    for (const struct row *end = txn->rows.items + txn->rows.count; row < end; row++) {
+        struct lock_head *head = lock_head_of(row->record);
+        uintptr_t word = head->word, owners = word >> LOCK_OWNERS_SHIFT;
+        uintptr_t found = lock_find_slot(owners, slot) & mask_if(lock_is_thin(head)) & mask_if(owners < LOCK_WIDE);
+        uintptr_t below = (found >> (LOCK_SLOT_BITS - 1) << LOCK_OWNERS_SHIFT) - 1; /* all bits if none is found */
+        word = (word & below) | (word >> LOCK_SLOT_BITS & ~below); /* the older owners move down by one field */
+        head->word = word & mask_if(word >> LOCK_OWNERS_SHIFT != 0);
+        count += found != 0;
     }
-    return false;
+    return count;
 }
 
 void lock_release_thin(struct txn *txn) {
-    uint32_t count = 0, slot = txn->slot;
+    uintptr_t owner = lock_sole_owner(txn);
+    uint32_t count = 0;
     for (const struct row *row = txn->rows.items, *end = row + txn->rows.count; row < end; row++) {
         struct lock_head *head = lock_head_of(row->record);
-        if (lock_is_thin(head) && lock_thin_owners(head) == slot) {
+        if (lock_thin_owners(head) == owner) {
             head->word = 0;
             count++;
-        } else if (lock_is_thin(head)) {
-            count += unshare(head, slot);
+        } else if (lock_is_thin(head) && owner < LOCK_WIDE) {
+            count += release_shared(txn, row);
+            break;
         }
     }
     txn->locks.returned += count;

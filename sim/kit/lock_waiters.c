@@ -136,7 +136,7 @@ void lock_each(const struct cc *cc, const struct record *record, void (*show)(vo
                void *user) {
     const struct lock_head *head = (const struct lock_head *)(const void *)(record + 1);
     if (lock_is_thin(head)) {
-        for (uintptr_t owners = lock_thin_owners(head); owners != 0; owners >>= LOCK_SLOT_BITS) {
+        for (uintptr_t owners = lock_thin_owners(head); owners != 0; owners = lock_older_owners(owners)) {
             show(user, &(struct lock){.owner = lock_thin_owner(cc, owners), .mode = (uint8_t)lock_thin_mode(head)});
         }
         return;

@@ -159,7 +159,7 @@ static __attribute__((noinline)) enum cc_status read_busy(struct cc *cc, struct 
     return status;
 }
 
-/* Completes a read after a free record has been locked. */
+/* Completes a read after the record has been locked without a conflict. */
 static inline enum cc_status read_free(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                        enum claimed claimed, struct version **seen) {
     txn->work.locks++;
@@ -198,6 +198,14 @@ static __attribute__((noinline)) enum cc_status read_without_thin(struct cc *cc,
     return is_free ? read_free(cc, txn, row, intent, CLAIMED, seen) : read_busy(cc, txn, row, intent, patience, seen);
 }
 
+/* Reads a record that is in use, for a transaction with thin locks. Often the record only has other readers. */
+static __attribute__((noinline)) enum cc_status read_shared(struct cc *cc, struct txn *txn, struct row *row,
+                                                            enum intent intent, enum patience patience,
+                                                            struct version **seen) {
+    bool shares = locking_mode_to_see[intent] == MODE_S && lock_share_thin(txn, row);
+    return shares ? read_free(cc, txn, row, intent, CLAIMED, seen) : read_busy(cc, txn, row, intent, patience, seen);
+}
+
 /* Most reads find a record without any lock or waiter, so this case is tested first. */
 enum cc_status locking_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience,
                             struct version **seen) {
@@ -206,7 +214,7 @@ enum cc_status locking_read(struct cc *cc, struct txn *txn, struct row *row, enu
     }
     bool is_free = lock_acquire_thin(txn, row, locking_mode_to_see[intent]);
     enum claimed claimed = intent == SEE_WRITE ? CLAIMED_ALONE : CLAIMED;
-    return is_free ? read_free(cc, txn, row, intent, claimed, seen) : read_busy(cc, txn, row, intent, patience, seen);
+    return is_free ? read_free(cc, txn, row, intent, claimed, seen) : read_shared(cc, txn, row, intent, patience, seen);
 }
 
 enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row) {

@@ -17,7 +17,13 @@ struct fixture {
 };
 
 static struct txn *in_slot(void *world, uint32_t slot) {
-    return &((struct fixture *)world)->txns[LOCK_SLOT_MOST - slot];
+    struct txn *txns = ((struct fixture *)world)->txns;
+    int txn = 0;
+    while (txn < OWNER && txns[txn].slot != slot) {
+        txn++;
+    }
+    assert_int_equal(txns[txn].slot, slot);
+    return &txns[txn];
 }
 
 static void on_wake(void *world, struct txn *txn) {
@@ -188,11 +194,46 @@ static void readers_share_a_head_until_it_is_full(void **state) {
     }
 }
 
-static void a_head_cannot_name_every_slot(void **state) {
+/* The wide slot has the same bits as the two small slots in one head. */
+static void a_wide_slot_is_not_taken_for_two_readers(void **state) {
     (void)state;
-    assert_int_equal(lock_can_be_thin(&(struct txn){.slot = LOCK_SLOT_MOST}), LOCK_THIN_ENABLED);
-    assert_false(lock_can_be_thin(&(struct txn){.slot = LOCK_SLOT_MOST + 1}));
-    assert_false(lock_can_be_thin(&(struct txn){.slot = 0}));
+    enum { FIRST, SECOND, WIDE };
+    struct fixture f;
+    open_fixture(&f);
+    f.txns[FIRST].slot = 1;
+    f.txns[SECOND].slot = 2;
+    f.txns[WIDE].slot = 1 << LOCK_SLOT_BITS | 2;
+    const struct lock_head *shared = lock_head_of(row_at(&f, WIDE, 0)->record);
+    assert_true(acquire(&f, FIRST, 0, MODE_S) && acquire(&f, SECOND, 0, MODE_S));
+    const struct lock_head *wide = lock_head_of(row_at(&f, SECOND, 1)->record);
+    assert_true(acquire(&f, WIDE, 1, MODE_S));
+    assert_true(lock_is_thin_of(&f.txns[WIDE], wide));
+    assert_false(lock_is_thin_of(&f.txns[WIDE], shared) || lock_is_thin_of(&f.txns[SECOND], wide));
+
+    lock_release_all(&f.cc, &f.txns[SECOND]);
+    assert_int_equal(lock_held(&f.txns[WIDE], row_at(&f, WIDE, 1)), MODE_S);
+    txn_clear(&f.txns[SECOND], &f.store);
+    assert_true(acquire(&f, SECOND, 0, MODE_S));
+    lock_release_all(&f.cc, &f.txns[WIDE]);
+    assert_int_equal(wide->word, 0);
+    assert_int_equal(lock_held(&f.txns[FIRST], row_at(&f, FIRST, 0)), MODE_S);
+    assert_int_equal(lock_held(&f.txns[SECOND], row_at(&f, SECOND, 0)), MODE_S);
+    close_fixture(&f);
+}
+
+static void a_wide_slot_shares_a_row_through_objects(void **state) {
+    (void)state;
+    enum { SMALL, WIDE };
+    for (int first = SMALL; first <= WIDE; first++) {
+        struct fixture f;
+        open_fixture(&f);
+        f.txns[WIDE].slot = (1 << ATTEMPT_SLOT_BITS) - 1;
+        assert_true(acquire(&f, first, 0, MODE_S) && acquire(&f, !first, 0, MODE_S));
+        const struct lock *newest = row_at(&f, !first, 0)->lock;
+        assert_non_null(newest);
+        assert_ptr_equal(newest->next->owner, &f.txns[first]);
+        close_fixture(&f);
+    }
 }
 
 /* ---- And back ---- */
@@ -304,4 +345,5 @@ TEST_GROUP(lock_thin, cmocka_unit_test(who_left_the_line_earlier_goes_first),
            cmocka_unit_test(failed_statements_leave_nothing), cmocka_unit_test(who_waits_for_the_newest_is_woken_first),
            cmocka_unit_test(nothing_is_forgotten), cmocka_unit_test(who_waited_last_has_a_thin_lock),
            cmocka_unit_test(who_has_slept_leaves_nothing), cmocka_unit_test(readers_share_a_head_until_it_is_full),
-           cmocka_unit_test(a_head_cannot_name_every_slot))
+           cmocka_unit_test(a_wide_slot_is_not_taken_for_two_readers),
+           cmocka_unit_test(a_wide_slot_shares_a_row_through_objects))
