@@ -7,7 +7,8 @@
 enum {
     STEP = 2,           /* calls of expect between two stages for the same actor */
     FORESEE_FROM = 256, /* from this agenda size on, a service that starts now does not end soon */
-    QUEUE_AHEAD = 8     /* a queued job is prefetched this many places before its turn */
+    QUEUE_AHEAD = 8,    /* a queued job is prefetched this many places before its turn */
+    LEAF_AHEAD = 2      /* its slot of the agenda is prefetched this many places before its turn */
 };
 _Static_assert(2 * STEP <= AHEAD_PASSED, "the ring must still hold the actor at its third stage");
 
@@ -18,7 +19,7 @@ static struct record *record_at(const struct table *table, int64_t key) {
 }
 
 /* The record that the next statement will probably access, or NULL if it is unknown. */
-static struct record *next_record(const struct world *world, const struct actor *actor) {
+ALWAYS_INLINE struct record *next_record(const struct world *world, const struct actor *actor) {
     const struct plain_list *list = &world->list;
     return list->table != NULL ? record_at(list->table, *plain_place(list, actor) >> list->key_shift)
                                : record_at(actor->step.table, actor->step.next_key);
@@ -26,11 +27,12 @@ static struct record *next_record(const struct world *world, const struct actor 
 
 /* Prefetches the next record and the entries that its access will fill. After the last lock, prefetches all rows for
  * their release, and the rest of the actor for the commit and the next begin. */
-static void fetch_second_stage(const struct world *world, const struct actor *actor) {
+ALWAYS_INLINE void fetch_second_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     __builtin_prefetch(&txn->id, 1);
     mem_expect(actor->reported, txn);
     if (txn->last_lock) {
+#pragma GCC unroll 16
         for (size_t at = 0; at < offsetof(struct actor, txn.id); at += MEMORY_LINE) {
             __builtin_prefetch((const char *)actor + at, 1);
         }
@@ -48,7 +50,7 @@ static void fetch_second_stage(const struct world *world, const struct actor *ac
 
 /* Prefetches the next record's version and lock. After the last lock, prefetches all records and locks for their
  * release. */
-static void fetch_third_stage(const struct world *world, const struct actor *actor) {
+ALWAYS_INLINE void fetch_third_stage(const struct world *world, const struct actor *actor) {
     const struct txn *txn = &actor->txn;
     if (txn->last_lock) {
         if (actor->terminal > 0) {
@@ -60,7 +62,8 @@ static void fetch_third_stage(const struct world *world, const struct actor *act
         }
         return;
     }
-    struct record *record = next_record(world, actor);
+    /* Settled records have no versions, and most of their locks are thin. */
+    struct record *record = world->store.settles ? NULL : next_record(world, actor);
     if (record != NULL) {
         mem_expect(record_newest(record), record);
         if (world->cc.locks.size > 0 && !lock_is_thin(lock_head_of(record))) {
@@ -79,7 +82,7 @@ ALWAYS_INLINE void fetch_reads(const struct actor *actor) {
     }
 }
 
-static void expect(struct world *world, const struct actor *actor) {
+ALWAYS_INLINE void expect(struct world *world, const struct actor *actor) {
     struct ahead *ahead = &world->ahead;
     uint32_t count = ahead->passed_count++;
     const struct actor *second = ahead->passed[(count - STEP) % AHEAD_PASSED];
@@ -97,12 +100,25 @@ static void expect(struct world *world, const struct actor *actor) {
 
 /* ---- Predicting the next actors ---- */
 
+static bool is_actor(uint32_t slot) { return slot != AGENDA_NONE && slot >= SLOT_ACTORS; }
+
 static const struct actor *actor_at(const struct world *world, uint32_t slot) {
-    return slot != AGENDA_NONE && slot >= SLOT_ACTORS ? world->actors.items[slot - SLOT_ACTORS] : NULL;
+    return is_actor(slot) ? world->actors.items[slot - SLOT_ACTORS] : NULL;
 }
 
-/* Prefetches the actor that is now first in the part of the agenda that held the previous event. This misses events
- * at the same instant, such as the wake-ups after a release. For those, the very next actor is prefetched. */
+/* Prefetches what the start of a CPU service needs: first the job, later its slot of the agenda. */
+ALWAYS_INLINE void fetch_queued(const struct world *world) {
+    const struct station *cpu = &world->machine.cpu;
+    mem_expect(*station_place(cpu, cpu->head + QUEUE_AHEAD), cpu);
+    const struct station_job *job = *station_place(cpu, cpu->head + LEAF_AHEAD);
+    if (job != NULL) {
+        agenda_expect(&world->agenda, job->slot);
+    }
+}
+
+/* Prefetches the heir: the actor that is now first in the part of the agenda that held the previous event. Its address
+ * is not in the cache either, so its stages begin at the next call. This misses events at the same instant, such as
+ * the wake-ups after a release. For those, the very next actor is prefetched. */
 static void foresee(struct world *world, uint32_t slot) {
     struct ahead *ahead = &world->ahead;
     const struct agenda *agenda = &world->agenda;
@@ -114,10 +130,14 @@ static void foresee(struct world *world, uint32_t slot) {
         return;
     }
     ahead->now_ns = agenda->now_ns;
-    mem_expect(*station_place(&world->machine.cpu, world->machine.cpu.head + QUEUE_AHEAD),
-               agenda); /* this job starts soon */
-    const struct actor *heir = actor_at(world, agenda_first_of(agenda, ahead->part));
+    fetch_queued(world);
+    const struct actor *heir = actor_at(world, ahead->heir);
+    ahead->heir = agenda_first_of(agenda, ahead->part);
     ahead->part = agenda_part(agenda, slot);
+    if (is_actor(ahead->heir)) {
+        agenda_expect(agenda, ahead->heir);
+        __builtin_prefetch(&world->actors.items[ahead->heir - SLOT_ACTORS]);
+    }
     if (heir != NULL) {
         expect(world, heir);
     }

@@ -41,6 +41,7 @@ struct ahead {
     const struct actor *passed[AHEAD_PASSED]; /* ring of the actors that were prefetched last */
     uint32_t passed_count;
     uint32_t part;  /* the subtree of the agenda (agenda_part) that held the previous event */
+    uint32_t heir;  /* the slot of the actor that is prefetched next */
     int64_t now_ns; /* the time of the previous event */
 };
 

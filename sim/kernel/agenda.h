@@ -109,6 +109,10 @@ uint32_t agenda_foresee(const struct agenda *agenda, uint32_t slot);
  * so the result is only a hint. */
 static inline uint32_t agenda_part(const struct agenda *agenda, uint32_t slot);
 static inline uint32_t agenda_first_of(const struct agenda *agenda, uint32_t part);
+/* Prefetches the entry of a reserved slot. */
+ALWAYS_INLINE void agenda_expect(const struct agenda *agenda, uint32_t slot) {
+    __builtin_prefetch(&agenda->leaf[slot], 1);
+}
 
 /* Whether any event is pending. Valid only after agenda_next returned AGENDA_NONE. */
 static inline bool agenda_any(const struct agenda *agenda);
