@@ -199,8 +199,8 @@ struct workload_ops {
      * produce. Its rows must be distinct, and the program must not access them in another way. `next` gets no
      * replies for them. Leave list->table NULL if the options allow no list. May be NULL. */
     void (*lists)(const void *state, struct plain_list *list);
-    /* Optional, for speed (exec/convoy.h). Called during the first statement. Returns true if that statement is the
-     * first step of every attempt, and if `next` changed only the registers to produce it. */
+    /* Optional, for speed (exec/convoy.h, exec/refusal.h). Called during the first statement. Returns true if that
+     * statement is the first step of every attempt, and if `next` changed only the registers to produce it. */
     bool (*starts_alike)(const void *state, const void *arguments, const void *registers);
     /* Returns the number of rows that the program still expects to access. NULL: unknown. */
     uint64_t (*remaining)(const void *state, const void *arguments, const void *registers);

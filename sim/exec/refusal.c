@@ -23,23 +23,42 @@ static __attribute__((noinline)) bool begin_with_step(struct world *world, struc
     return take_step(world, actor);
 }
 
-/* Flattened, because the many small calls would take much of its time. */
-static __attribute__((flatten)) bool readmit(struct world *world, struct actor *actor) {
-    struct txn *txn = &actor->txn;
-    if (txn->statement > 1 || !actor->admitted || actor->resumes) {
-        return traffic_readmit(world, actor);
-    }
+static bool refuse(struct world *world, struct actor *actor, enum reason reason) {
+    tally_versions(world);
+    waits_sample(world);
+    tally_abort(world, actor, reason);
+    return traffic_restart(world, actor);
+}
+
+static __attribute__((noinline, flatten)) bool ask_for_step(struct world *world, struct actor *actor) {
+    const struct workload_ops *workload = world->spec->workload;
     walker_reset_attempt(world, actor);
     world->workload_next(world->workload_state, actor->arguments, actor->registers, &actor->reply, &actor->step);
     enum reason reason = predict(world, actor);
     if (reason == REASON_NONE) {
         return begin_with_step(world, actor);
     }
-    txn->state = TXN_IDLE;
-    tally_versions(world);
-    waits_sample(world);
-    tally_abort(world, actor, reason);
-    return traffic_restart(world, actor);
+    if (workload->starts_alike != NULL &&
+        workload->starts_alike(world->workload_state, actor->arguments, actor->registers)) {
+        actor->step_kept_by = actor->txn.id;
+    }
+    actor->txn.state = TXN_IDLE;
+    return refuse(world, actor, reason);
+}
+
+/* Flattened, because the many small calls would take much of its time. */
+static __attribute__((flatten)) bool readmit(struct world *world, struct actor *actor) {
+    struct txn *txn = &actor->txn;
+    if (txn->statement > 1 || !actor->admitted || actor->resumes) {
+        return traffic_readmit(world, actor);
+    }
+    enum reason reason = actor->step_kept_by == txn->id ? predict(world, actor) : REASON_NONE;
+    if (reason == REASON_NONE) {
+        return ask_for_step(world, actor);
+    }
+    walker_number_attempt(world, actor);
+    actor->step_kept_by = txn->id;
+    return refuse(world, actor, reason);
 }
 
 bool refusal_is_free(const struct world *world) {
