@@ -203,6 +203,7 @@ static void release_from(struct cc *cc, struct txn *txn, uint32_t mark) {
 }
 
 static void postgres_savepoint(struct cc *cc, struct txn *txn) {
+    postgres_row_reveal(cc, txn);
     postgres_txn_of(txn)->xid = 0;
     if (is_serializable(txn)) {
         postgres_ssi_savepoint(ssi_of(cc), txn);
@@ -211,6 +212,7 @@ static void postgres_savepoint(struct cc *cc, struct txn *txn) {
 
 static void postgres_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     struct postgres_txn *own = postgres_txn_of(txn);
+    postgres_row_reveal(cc, txn);
     postgres_heap_undo(cc, txn, mark);
     release_from(cc, txn, mark);
     own->xid = 0;
@@ -268,6 +270,9 @@ static bool is_strongest(const struct row *row, const struct postgres_holder *ho
 
 static void postgres_each_lock(struct cc *cc, const struct txn *txn, engine_show *show, void *context) {
     const struct postgres_txn *own = postgres_txn_of(txn);
+    if (own->has_implicit_locks) {
+        postgres_row_reveal(cc, txn_find(cc, txn->id));
+    }
     for (const struct postgres_request *request = own->requests; request != NULL; request = request->next_of_owner) {
         if (request->queue->record == NULL) {
             show(context, &(struct engine_lock){.table = request->queue->table,

@@ -103,24 +103,35 @@ ALWAYS_INLINE void expect_holders(const struct txn *txn) {
     }
 }
 
+ALWAYS_INLINE void commit_version(struct cc *cc, const struct row *row, struct postgres_version written) {
+    *postgres_version_of(row->own) = written;
+    postgres_record_of(row->record)->unpruned = row->own->absent ? 0 : store_bloat(cc->store, row->record, row->own);
+    if (!row->own->older->absent && touches_index(row->table, row->own)) {
+        add_remains(cc, row);
+    }
+}
+
 void postgres_heap_commit(struct cc *cc, struct txn *txn) {
+    const struct postgres_txn *own = postgres_txn_of(txn);
+    if (own->has_implicit_locks) {
+        for (uint32_t i = txn->writes.count; i-- > 0;) {
+            const struct row *row = &txn->rows.items[txn->writes.items[i].row];
+            commit_version(cc, row, postgres_row_written(row));
+        }
+        return;
+    }
     expect_holders(txn);
-    for (const struct postgres_holder *at = postgres_txn_of(txn)->holders; at != NULL; at = at->next_of_owner) {
+    for (const struct postgres_holder *at = own->holders; at != NULL; at = at->next_of_owner) {
         if (at->written.place == 0) {
             continue;
         }
         const struct row *row = &txn->rows.items[at->row];
         struct postgres_version *version = postgres_version_of(row->own);
-        if (version->place != 0) { /* an earlier write of the same row */
+        if (version->place == 0) {
+            commit_version(cc, row, at->written);
+        } else { /* an earlier write of the same row */
             version->exclusive |= at->written.exclusive;
             version->inserted |= at->written.inserted;
-            continue;
-        }
-        *version = at->written;
-        postgres_record_of(row->record)->unpruned =
-            row->own->absent ? 0 : store_bloat(cc->store, row->record, row->own);
-        if (!row->own->older->absent && touches_index(row->table, row->own)) {
-            add_remains(cc, row);
         }
     }
 }
@@ -260,6 +271,7 @@ static void begin_scan(struct cc *cc, struct txn *txn, const struct statement *s
     own->scanned_to = is_unbounded(cc, txn->current.table, scan) ? INT64_MIN : scan->first;
     drop_page(cc, own);
     if (txn->intent != SEE && is_sequential(txn->current.table, scan)) {
+        postgres_row_reveal(cc, txn);
         own->page = pool_get(&postgres_of(cc)->pages);
         own->page->count = own->page->visited = 0;
         own->page->next_key = first_key;

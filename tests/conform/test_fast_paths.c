@@ -49,16 +49,7 @@ static struct usage simulate(struct run_spec spec, struct text *outcome) {
     counting.read = count_read;
     counting.claim = count_claim;
     spec.algorithm = &counting;
-    struct run_result result;
-    run_simulate(&spec, &result);
-    const uint64_t counts[] = {result.status, result.digest,          result.events,           result.commits,
-                               result.waits,  result.lock_upgrades,   result.anomalies,        result.false_positives,
-                               result.audit,  result.versions_walked, result.scan_version_rows};
-    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
-        text_add(outcome, " %llu", (unsigned long long)counts[i]);
-    }
-    text_add(outcome, " %a %a", result.cpu_busy_ns, result.cpu_useful_ns);
-    run_result_free(&result);
+    runs_outcome(&spec, outcome);
     return usage;
 }
 

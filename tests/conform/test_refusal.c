@@ -34,33 +34,7 @@ static void simulate(struct run_spec spec, bool fast, struct text *outcome) {
     struct workload_ops workload = *program;
     workload.starts_alike = fast && program->starts_alike != NULL ? count_renewal : NULL;
     spec.workload = &workload;
-    struct run_result r;
-    run_simulate(&spec, &r);
-    const uint64_t counts[] = {r.status,
-                               r.digest,
-                               r.events,
-                               r.commits,
-                               r.gave_up,
-                               r.waits,
-                               r.lock_upgrades,
-                               r.anomalies,
-                               r.audit,
-                               r.versions_walked,
-                               r.version_rows,
-                               r.versions_max,
-                               r.versions_dead_max,
-                               r.promise_broken};
-    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
-        text_add(outcome, "%llu ", (unsigned long long)counts[i]);
-    }
-    for (int i = 0; i < REASON_COUNT; i++) {
-        text_add(outcome, "%llu ", (unsigned long long)r.aborts_by_reason[i]);
-    }
-    for (int i = 0; i < TIME_CAUSES; i++) {
-        text_add(outcome, "%a ", r.time_ns[i]);
-    }
-    text_add(outcome, "%a %a %a %s", r.wait_sum_ns, r.versions_area_ns, r.cpu_useful_ns, text_string(&r.witness));
-    run_result_free(&r);
+    runs_outcome(&spec, outcome);
 }
 
 static void assert_same(struct run_spec spec, uint64_t number) {

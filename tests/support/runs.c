@@ -39,6 +39,39 @@ const char *runs_prompt(const char *algorithm) {
     return "";
 }
 
+void runs_outcome(const struct run_spec *spec, struct text *outcome) {
+    struct run_result r;
+    run_simulate(spec, &r);
+    const uint64_t counts[] = {r.status,
+                               r.digest,
+                               r.events,
+                               r.commits,
+                               r.gave_up,
+                               r.waits,
+                               r.lock_upgrades,
+                               r.anomalies,
+                               r.false_positives,
+                               r.audit,
+                               r.versions_walked,
+                               r.version_rows,
+                               r.scan_version_rows,
+                               r.versions_max,
+                               r.versions_dead_max,
+                               r.promise_broken};
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+        text_add(outcome, "%llu ", (unsigned long long)counts[i]);
+    }
+    for (int i = 0; i < REASON_COUNT; i++) {
+        text_add(outcome, "%llu ", (unsigned long long)r.aborts_by_reason[i]);
+    }
+    for (int i = 0; i < TIME_CAUSES; i++) {
+        text_add(outcome, "%a ", r.time_ns[i]);
+    }
+    text_add(outcome, "%a %a %a %a %s", r.wait_sum_ns, r.versions_area_ns, r.cpu_busy_ns, r.cpu_useful_ns,
+             text_string(&r.witness));
+    run_result_free(&r);
+}
+
 double runs_tps(const struct run_result *result) { return (double)result->commits / result->sim_seconds; }
 
 double runs_aborts(const struct run_result *result) {

@@ -13,6 +13,8 @@ struct run_result run_of(const char *algorithm, const char *workload, const char
  * Empty for other algorithms. */
 const char *runs_prompt(const char *algorithm);
 
+/* Simulates `spec`, and adds the digest and the main counts to `outcome`. Runs that took the same course add the same text. */
+void runs_outcome(const struct run_spec *spec, struct text *outcome);
 double runs_tps(const struct run_result *result);
 double runs_aborts(const struct run_result *result); /* all reasons */
 
