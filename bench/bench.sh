@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Measures the speed of the simulator against its limits: bench/bench.sh [BUILD [PART...]]
 #
-# docs/PERFORMANCE.md explains the method. RUNS (5) sets the number of pairs of runs. RELEASE names the commit to compare
+# docs/PERFORMANCE.md explains the method. RUNS (11) sets the number of pairs of runs. RELEASE names the commit to compare
 # with. The parts are listed at the end of this file; all of them run if none is named.
 set -euo pipefail
 export LC_ALL=C
 cd "$(dirname "$0")/.."
 build=${1:-build}
-runs=${RUNS:-5}
+runs=${RUNS:-11}
 parts=${*:2}
 enough=0.2 # seconds that a run takes if its duration may be chosen
 release=${RELEASE:-e9962f5}
@@ -29,13 +29,17 @@ field() {
 
 # row LABEL MEASURED LIMIT UNIT [AIM]: AIM such as '>= 0.7' is for measured / limit; LIMIT may be -.
 row() {
+    if [[ -z $2 ]]; then
+        echo "bench: no measurement for '$1'" >&2
+        exit 1
+    fi
     awk -v label="$1" -v measured="$2" -v limit="$3" -v unit="$4" -v aim="${5:-}" '
         function number(x) { return x == "-" ? x : sprintf(x < 10 ? "%.3f" : x < 1000 ? "%.1f" : "%.0f", x) }
         BEGIN {
             ratio = limit == "-" || limit == 0 ? "-" : sprintf("%.2f", measured / limit)
             split(aim, part, " ")
             missed = aim != "" && ratio != "-" && (part[1] == ">=" ? ratio + 0 < part[2] + 0 : ratio + 0 > part[2] + 0)
-            printf "%-58s %10s %10s %7s %8s  %s%s\n", label, number(measured), number(limit), ratio, aim, unit,
+            printf "%-66s %10s %10s %7s %8s  %s%s\n", label, number(measured), number(limit), ratio, aim, unit,
                 missed ? "  MISSED" : ""
         }'
 }
@@ -159,6 +163,12 @@ part_algorithms() {
         compare "closed model, 100000 rows, $algorithm against 2pl" 'million transactions/s' \
             1e6 '>= 0.4' 1 "run $algorithm hot_row $settings" "run 2pl hot_row $settings"
     done
+    local spread="run 2pl hot_row $settings,sites.count=3"
+    compare 'closed model, 2pl, 3 sites against 1' 'million transactions/s' 1e6 '' 1 "$spread" "run 2pl hot_row $settings"
+    for algorithm in spanner cockroachdb cockroachdb-rc tidb-optimistic tidb-pessimistic; do
+        compare "closed model, 3 sites, $algorithm against 2pl" 'million transactions/s' 1e6 '>= 0.4' 1 \
+            "${spread/2pl/$algorithm}" "$spread"
+    done
 }
 
 # The mix that CCBench and DBx1000 run: 16 requests, half of them writes.
@@ -225,11 +235,17 @@ part_mix() {
     done
 }
 
+# Neither figure depends on the machine, so one run is enough.
 part_plan() {
     local count
     count=$("$build/ccsim" plan configs/hot_row.ini --slo 'response_p99_ms < 100' --json --quiet 2>/dev/null |
         sed -n 's/.*"runs": *\([0-9]*\).*/\1/p')
     row 'plan of hot_row.ini' "$count" 261 runs '<= 1'
+    "$build/ccsim" run configs/hot_row.ini -o "$scratch/precision" --quiet --no-plot >/dev/null
+    row 'hot_row.ini, median half-width of the throughput' "$(awk -F, '
+        NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
+        { print 100 * $column["throughput_tps_ci95"] / $column["throughput_tps"] }' "$scratch/precision/summary.csv" |
+        median)" 0.4 % '<= 1'
 }
 
 # 250,000 a second is in the middle of what in-memory testbeds execute of this mix on one core.
@@ -249,7 +265,7 @@ part_ycsb() {
             for ((i = $(repeats "$algorithm"); i > 0; i--)); do
                 rates+="$(field 1 run "$algorithm" ycsb "${settings//,/ }")"$'\n'
             done
-            row "ycsb, theta $theta, $algorithm" "$(median <<<"${rates%$'\n'}" | scaled 1000)" "$limit" \
+            row "ycsb, theta $theta, $algorithm" "$(median <<<"${rates%$'\n'}" | awk '{ print $1 / 1000 }')" "$limit" \
                 'thousand transactions/s' "$aim"
         done
     done
@@ -316,12 +332,15 @@ part_startup() {
     row 'start-up of a run, 100000 rows' "$(for ((i = 0; i < runs; i++)); do field 1 startup 100000; done | median)" 5 ms '<= 1'
 }
 
-# seconds_of JOBS: wall time of the sweep.
-seconds_of() {
+# wall_seconds COMMAND...: fails if the command does.
+wall_seconds() {
     local start=$EPOCHREALTIME
-    "$build/ccsim" run bench/sweep.ini -j "$1" -o "$scratch" --fresh --quiet --no-plot >/dev/null
+    "$@" >/dev/null || return 1
     awk -v from="$start" -v to="$EPOCHREALTIME" 'BEGIN { print to - from }'
 }
+
+# seconds_of JOBS: wall time of the sweep.
+seconds_of() { wall_seconds "$build/ccsim" run bench/sweep.ini -j "$1" -o "$scratch/sweep" --fresh --quiet --no-plot; }
 
 part_sweep() {
     local i
@@ -335,8 +354,19 @@ part_sweep() {
         median_pair 'sweep of 400 short runs, -j2 against -j1, wall time' runs/s 1 '>= 1.9'
 }
 
-printf '%-58s %10s %10s %7s %8s\n' "median of $runs" measured limit ratio aim
-for part in hold closed algorithms certify release mix plan ycsb large memory hot sites startup sweep; do
+part_suite() {
+    local seconds
+    if ! command -v bats >/dev/null || [[ ! -x $build/ccsim_tests ]]; then
+        row 'test suite: run make test first' - - s
+    elif seconds=$(unset LC_ALL && wall_seconds scripts/test.sh "$build" 2); then
+        row 'test suite, two workers, wall time' "$seconds" 100 s '<= 1'
+    else
+        row 'test suite: failed' - - s
+    fi
+}
+
+printf '%-66s %10s %10s %7s %8s\n' "median of $runs" measured limit ratio aim
+for part in hold closed algorithms certify release mix plan ycsb large memory hot sites startup sweep suite; do
     if wanted "$part"; then
         "part_$part"
     fi
