@@ -70,9 +70,9 @@ static enum cc_status conflict(struct cc *cc, struct txn *txn) {
 
 /* ---- Finding the next key to lock ---- */
 
-/* The last key at which the item needs a lock. For a scan with gap locks, this is the key after its range. */
+/* The last key at which the item needs a lock. For a scan with gap locks, this is the key after its range, or the end of the table. */
 static int64_t end_of(const struct cc *cc, const struct planned *item) {
-    return item->scan ? item->last + locks_gaps(cc) : item->key;
+    return item->scan ? item->last + (locks_gaps(cc) && item->last < INT64_MAX) : item->key;
 }
 
 /* Finds the first key >= `from` at which the item needs a lock. Returns false if there is none. */

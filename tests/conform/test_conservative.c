@@ -6,6 +6,7 @@
 #include "sim/cc/cc.h"
 #include "tests/support/harness.h"
 #include "tests/support/runs.h"
+#include "tests/support/sections.h"
 #include "tests/support/wild.h"
 
 enum { WORLDS = 150, WORLDS_LONG = 2000 };
@@ -93,4 +94,36 @@ static void holds_from_the_begin_on(void **state) {
     }
 }
 
-TEST_GROUP(conservative, cmocka_unit_test(waits_at_its_begin_only), cmocka_unit_test(holds_from_the_begin_on))
+/* ---- In a table that grows, a scan without an upper bound reaches to the largest key ---- */
+
+static void run_open_scans(const struct cc_ops *algorithm, const char *scan) {
+    struct spec spec;
+    struct text mix = {0}, error = {0};
+    struct run_result result;
+    text_add(&mix, "[table t]\nrows = 5\n[transaction scan]\nlet a = uniform(t)\nsteps = %s w(t a, +=1)\n", scan);
+    text_add(&mix, "[transaction grow]\nlet b = uniform(4, 12)\nsteps = i(t b, 1) else (d(t b)) %s\n", scan);
+    assert_true(spec_open(&spec, algorithm->name, "mix"));
+    assert_true(spec_set(&spec, "system.terminals=6 duration=2s certify=yes", &error));
+    sections_compile(spec.run.workload, spec.workload_options, text_string(&mix));
+    run_simulate(&spec.run, &result);
+    assert_int_equal(result.status, RUN_OK);
+    assert_true(result.commits > 20 && result.anomalies == 0 && runs_aborts(&result) == 0);
+    run_result_free(&result);
+    spec.run.workload->discard(spec.workload_options);
+    spec_close(&spec);
+    text_free(&mix);
+}
+
+static void a_plan_may_have_a_scan_without_an_end(void **state) {
+    (void)state;
+    static const char *const scans[] = {"q(t *)", "q(t id>=8)", "w(t id>=8, +=1)"};
+    static const char *const algorithms[] = {"2pl-conservative", "vll", "calvin"};
+    for (size_t i = 0; i < sizeof algorithms / sizeof *algorithms; i++) {
+        for (size_t k = 0; k < sizeof scans / sizeof *scans; k++) {
+            run_open_scans(cc_find(algorithms[i]), scans[k]);
+        }
+    }
+}
+
+TEST_GROUP(conservative, cmocka_unit_test(a_plan_may_have_a_scan_without_an_end),
+           cmocka_unit_test(waits_at_its_begin_only), cmocka_unit_test(holds_from_the_begin_on))
