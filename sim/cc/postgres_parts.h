@@ -181,7 +181,8 @@ static inline bool postgres_row_is_free(const struct txn *txn, const struct row 
 void postgres_row_update_free(struct cc *cc, struct txn *txn, struct row *row);
 /* Creates the holders for the transaction's implicit locks. */
 void postgres_row_reveal(struct cc *cc, struct txn *txn);
-/* The tail of the version that was written under an implicit lock. Its place is the lock's serial number. */
+/* The data for a version that was written under an implicit lock. The lock's serial number gives the physical order. The
+ * mask cuts it to the 62 bits of `place`. */
 static inline struct postgres_version postgres_row_written(const struct row *row) {
     return (struct postgres_version){.place = row->mark & UINT64_MAX >> 2};
 }

@@ -103,7 +103,7 @@ static inline void assign_xid(struct cc *cc, struct txn *txn) {
     }
 }
 
-/* Links a copy of `lock`, which needs only the fields that describe the lock itself. */
+/* Adds a holder to the row and the transaction. `lock` supplies since, serial, written, statement and strength. */
 static struct postgres_holder *link_holder(struct cc *cc, struct txn *txn, const struct row *row,
                                            struct postgres_holder lock) {
     struct postgres_txn *own = postgres_txn_of(txn);

@@ -102,7 +102,7 @@ struct actor {
     uint32_t machine;      /* the site whose resources it uses */
     /* the attempt */
     int64_t attempt_start_ns;
-    uint64_t step_kept_by;                    /* id of a refused attempt whose first step the next one reuses */
+    uint64_t step_kept_by;                    /* if it equals txn.id, the next attempt may reuse `step` (refusal.h) */
     size_t deferred;                          /* number of deferred writes that have been charged */
     uint32_t savepoints[STEP_SAVEPOINTS_MAX]; /* first statement undone by rolling back to it; 0: not set */
     struct checkpoints checkpoints;

@@ -8,7 +8,7 @@ enum {
     STEP = 2,           /* calls of expect between two stages for the same actor */
     FORESEE_FROM = 256, /* from this agenda size on, a service that starts now does not end soon */
     QUEUE_AHEAD = 8,    /* a queued job is prefetched this many places before its turn */
-    LEAF_AHEAD = 2      /* its slot of the agenda is prefetched this many places before its turn */
+    LEAF_AHEAD = 2      /* a queued job's entry in the agenda is prefetched this many places before its turn */
 };
 _Static_assert(2 * STEP <= AHEAD_PASSED, "the ring must still hold the actor at its third stage");
 
@@ -116,9 +116,9 @@ ALWAYS_INLINE void fetch_queued(const struct world *world) {
     }
 }
 
-/* Prefetches the heir: the actor that is now first in the part of the agenda that held the previous event. Its address
- * is not in the cache either, so its stages begin at the next call. This misses events at the same instant, such as
- * the wake-ups after a release. For those, the very next actor is prefetched. */
+/* Prefetches the heir: the actor that is now first in the part of the agenda that held the previous event. This call
+ * prefetches its entry in world->actors, and the next call begins its stages. Events at the same instant have no heir,
+ * for example the wake-ups after a release. For those, the very next actor is prefetched. */
 static void foresee(struct world *world, uint32_t slot) {
     struct ahead *ahead = &world->ahead;
     const struct agenda *agenda = &world->agenda;

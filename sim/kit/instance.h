@@ -70,7 +70,7 @@ struct cc {
     uint64_t search_count;
     uint64_t lock_upgrades, escalations; /* counters for the run's metrics */
     struct pool locks, queues;           /* memory of the lock table */
-    uint64_t placements;                 /* locks granted so far, upgrades included */
+    uint64_t placements;                 /* the highest lock.placed so far */
     bool knows_sleepers;                 /* each lock queue lists the holders that wait: lock_sleep */
     bool follows_sleepers;               /* the current deadlock search needs only blockers that wait */
     bool prices_searches;                /* cost.cpu_detect is set: no deadlock search may be skipped */

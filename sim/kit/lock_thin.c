@@ -74,6 +74,7 @@ static struct row *row_of(struct txn *owner, const struct row *row) {
 void lock_inflate(struct cc *cc, struct txn *txn, struct row *row) {
     struct lock_head *head = lock_head_of(row->record), thin = *head;
     struct lock *newer = NULL;
+    /* The newest owner comes first, and gets the highest of the reserved numbers. */
     uint64_t placed = cc->placements += LOCK_OWNERS_MOST;
     for (uintptr_t owners = lock_thin_owners(&thin); owners != 0; owners = lock_older_owners(owners)) {
         struct txn *owner = lock_thin_owner(cc, owners);
@@ -160,8 +161,8 @@ struct lock *lock_all(struct cc *cc, struct txn *txn) {
 /* All ones if the condition holds, otherwise 0. */
 static inline uintptr_t mask_if(bool condition) { return -(uintptr_t)condition; }
 
-/* Releases the thin locks of the rows from `row` on, shared or not, and returns their number. Readers meet at random,
- * so no branch depends on a lock head. The transaction's slot must not be wide. */
+/* Releases the thin locks of the rows from `row` on, shared or not, and returns their number. Readers share rows at random,
+ * so branches on the lock heads would be mispredicted. Masks replace them. The transaction's slot must fit a field. */
 static __attribute__((noinline)) uint32_t release_shared(const struct txn *txn, const struct row *row) {
     uint32_t count = 0, slot = txn->slot;
     for (const struct row *end = txn->rows.items + txn->rows.count; row < end; row++) {
