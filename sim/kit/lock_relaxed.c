@@ -8,6 +8,8 @@ static bool conflicts(const struct lock *lock, enum lock_mode mode) {
     return lock_conflict(mode, (enum lock_mode)lock->mode);
 }
 
+static bool is_for_writing(int mode) { return !lock_only_reads(mode) && mode != MODE_U; }
+
 static bool may_overtake(const struct lock_queue *more, enum lock_mode mode) {
     if (!lock_only_reads((int)mode) || (more->granted != NULL && conflicts(more->granted, mode))) {
         return false;
@@ -29,7 +31,11 @@ bool lock_acquire_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
 
 void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode) {
     lock_enqueue(cc, txn, row, mode);
-    txn->locks.queued->relaxed = true;
+    struct lock *request = txn->locks.queued;
+    const struct lock *ahead = request->previous;
+    request->relaxed = true;
+    request->follows_writer =
+        ahead != NULL && ahead->upgrades == NULL && (ahead->follows_writer || is_for_writing(ahead->mode));
 }
 
 void lock_grant_relaxed(struct cc *cc, struct lock_queue *more) {
@@ -61,13 +67,15 @@ void lock_relaxed_blockers(const struct txn *waiting, struct txn_list *out, size
             txn_list_add(out, lock->owner);
         }
     }
+    /* X covers all modes. Among IS, S and U, only two U conflict. In both cases a search omits all new requests. */
+    bool omits_new = for_search && (mode == MODE_X || !(is_for_writing((int)mode) || request->follows_writer));
     const struct lock *ahead = request->upgrades != NULL ? request : more->first;
     for (; ahead != request && out->count - begin < most; ahead = ahead->next) {
+        if (omits_new && ahead->upgrades == NULL) {
+            return;
+        }
         bool is_listed = ahead->upgrades != NULL && conflicts(ahead->upgrades, mode);
         bool is_omitted = for_search && ahead->upgrades == NULL && lock_covers(mode, (enum lock_mode)ahead->mode);
-        if (is_omitted && mode == MODE_X) {
-            return; /* X covers all further requests too */
-        }
         if (conflicts(ahead, mode) && !is_listed && !is_omitted) {
             txn_list_add(out, ahead->owner);
         }
