@@ -111,6 +111,20 @@ static void a_dirty_read_is_not_refused(void **state) {
                     1);
 }
 
+/* Only the type `same` starts each attempt with the same step. One terminal runs transactions of all three types. */
+static void only_a_constant_first_step_is_reused(void **state) {
+    (void)state;
+    static const char mix[] = "[table t]\nrows = 2\n[transaction same]\nsteps = w(t 1, +=1) think(10ms)\n"
+                              "[transaction counts]\nlet n = sequence(t)\nsteps = w(t 1, n) w(t 2, n)\n"
+                              "[transaction pauses]\nsteps = think(1ms) w(t 1, +=1)\n";
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        renewed = 0;
+        compare_written(seed % 2 == 0 ? "no-wait" : "wait-die",
+                        "system.terminals=4 system.think_time=exp(2ms) restart.delay=exp(1ms) duration=1s", mix, seed);
+        assert_int_equal(renewed > 0, PLAIN_IS_BUILT);
+    }
+}
+
 /* ---- Convoys ---- */
 
 #define PICK(stream, choices) (choices)[stream_below(stream, sizeof(choices) / sizeof *(choices))]
@@ -186,5 +200,6 @@ static void convoys_change_nothing(void **state) {
     assert_int_equal(taken[0] > worlds / 20 && taken[1] > worlds / 20, PLAIN_IS_BUILT);
 }
 
-TEST_GROUP(refusal, cmocka_unit_test(a_dirty_read_is_not_refused), cmocka_unit_test(predicted_refusals_change_nothing),
+TEST_GROUP(refusal, cmocka_unit_test(only_a_constant_first_step_is_reused),
+           cmocka_unit_test(a_dirty_read_is_not_refused), cmocka_unit_test(predicted_refusals_change_nothing),
            cmocka_unit_test(convoys_change_nothing))
