@@ -9,7 +9,8 @@ cd "$(dirname "$0")/.."
 build=${1:-build}
 runs=${RUNS:-11}
 parts=${*:2}
-enough=0.2 # seconds that a run takes if its duration may be chosen
+enough=0.2   # seconds that a run takes if its duration may be chosen
+sample=30000 # events of a run whose instructions are counted
 release=${RELEASE:-e9962f5}
 released=$build/bench/$release
 scratch=$(mktemp -d)
@@ -80,13 +81,13 @@ sized() {
 
 # ---- Steps: instructions an event, which valgrind counts; they are the same whatever else the machine does ----
 
-# eventful ARGUMENT...: milliseconds to simulate until some 30,000 events have come; fails if a run does.
+# eventful ARGUMENT...: milliseconds to simulate until about $sample events have come; fails if a run does.
 eventful() {
     local duration=10 events
     while ((duration < 100000000)); do
         events=$(field 7 run "$@" "duration=${duration}ms") || return 1
-        ((events < 25000)) || break
-        duration=$((duration * (events < 1000 ? 20 : 30000 / events + 1)))
+        ((events < sample * 5 / 6)) || break
+        duration=$((duration * (events < 1000 ? 20 : sample / events + 1)))
     done
     echo "$duration"
 }
@@ -274,7 +275,8 @@ part_ycsb() {
 # Reads only, so that the many do not wait for each other; the rows' cache misses show between the two lines of rates.
 part_large() {
     local reads='workload.hot_rows=0,workload.accesses=10' small rows aim='>= 0.5'
-    compare_steps '10,000 terminals, 1,000 CPUs, 10^8 rows, step against 64, 10^5' 2pl hot_row \
+    # The sample is large enough for each terminal to commit.
+    sample=300000 compare_steps '10,000 terminals, 1,000 CPUs, 10^8 rows, step against 64, 10^5' 2pl hot_row \
         "system.terminals=10000,system.cpus=1000,workload.rows=100000000,$reads" \
         "system.terminals=64,system.cpus=16,workload.rows=100000,$reads"
     small="run 2pl hot_row system.terminals=64,system.cpus=16,workload.rows=100000,$reads,duration=120s"
