@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <ini.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
@@ -25,6 +26,7 @@ struct ini_input {
     bool has_key;      /* the current section header has been followed by a key */
     bool expects_call; /* libinih should call the handler for this line */
     bool drops;        /* the key was rejected, so its continuation lines are ignored */
+    bool in_sql;       /* the line is below the header [sql] */
     size_t column;     /* the column at which the line's value starts */
     struct text text;  /* the line, without its comment */
     struct text value; /* the value of the last entry; that entry owns the bytes */
@@ -148,7 +150,15 @@ static bool take_section(struct ini_input *reader, char *header) {
     if (name[0] == '\0' || strlen(name) > INI_NAME_BYTES) {
         return open_section(reader, "", "the name of a section has 1 to 49 bytes");
     }
-    return open_section(reader, name, NULL);
+    if (strcasecmp(name, "sql") != 0) {
+        return open_section(reader, name, NULL);
+    }
+    if (reader->ini->sql_line > 0) {
+        return open_section(reader, "", "a config has at most one section [sql]");
+    }
+    reader->in_sql = true;
+    reader->ini->sql_line = reader->line;
+    return open_section(reader, "", NULL);
 }
 
 /* Accepts a continuation line, unless it looks like an indented header or key. */
@@ -240,6 +250,12 @@ static bool next_line(struct ini_input *reader) {
         return false;
     }
     reader->line++;
+    reader->in_sql = reader->in_sql && line->bytes[0] != '[';
+    if (reader->in_sql && line->length <= INI_LINE_BYTES && reader->line <= INI_LINES_MAX) {
+        text_add_bytes(&reader->ini->sql, line->bytes, line->length);
+        text_add(&reader->ini->sql, "\n");
+        text_clear(line);
+    }
     const char *problem = encoding_problem(line->bytes, line->length);
     int binary = strlen(line->bytes) < line->length ? binary_byte(line->bytes, line->length, false) : -1;
     if (line->length <= INI_LINE_BYTES) {
@@ -409,5 +425,6 @@ void ini_free(struct ini *ini) {
     }
     vector_free(&ini->sections);
     vector_free(&ini->entries);
+    text_free(&ini->sql);
     text_free(&ini->description);
 }

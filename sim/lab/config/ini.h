@@ -3,7 +3,9 @@
  * The grammar is libinih's: `[section]`, `key = value`, comments from `;` after a blank and from `#` or `;` at the
  * start of a line, a value that goes on in indented lines (joined here by one blank). A quoted value may contain
  * `;`. Our reader counts the lines for libinih and reports what the library would ignore: invalid bytes, lines without
- * `=` and repeated keys. The reader also keeps the value, because the library's buffer holds only 200 bytes. */
+ * `=` and repeated keys. The reader also keeps the value, because the library's buffer holds only 200 bytes.
+ *
+ * The section [sql] has no keys. Its lines are kept as they are, up to the next line that starts with `[`. */
 #ifndef CCSIM_LAB_CONFIG_INI_H
 #define CCSIM_LAB_CONFIG_INI_H
 
@@ -50,6 +52,8 @@ struct ini {
         struct ini_entry *items;
         size_t count, capacity;
     } entries;
+    struct text sql;
+    size_t sql_line;         /* of the header [sql]; 0: there is none */
     struct text description; /* the comment before the first section, without its comment marks */
 };
 

@@ -9,6 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text/spelling.h"
 #include "sim/lab/sweep/sweep.h"
+#include "sim/lab/sweep/sweep_sql.h"
 
 enum { KEY_WIDTH = 14, LINE_WIDTH = 110 };
 
@@ -309,6 +310,7 @@ void experiment_echo(const struct experiment *experiment, struct text *out) {
     add_variants(experiment, &echo);
     add_sweep(experiment, &echo);
     add_figures(experiment, &echo);
+    sweep_sql_echo(experiment, &echo);
     text_add(out, "%s", text_string(&echo));
     text_free(&echo);
 }

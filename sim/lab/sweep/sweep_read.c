@@ -139,6 +139,9 @@ static void read_files(struct experiment *sweep, const struct experiment_request
                 take_entry(sweep, ini, &ini->entries.items[i], source);
             }
         }
+        if (ini->sql_line > 0) {
+            sweep_sql_embed(sweep, sweep->sources.items[source], ini);
+        }
         ini_free(ini);
     }
     mem_free(files);

@@ -69,8 +69,31 @@ static const char *take_path(const char *at, struct text *path) {
     return at + strspn(at, " ");
 }
 
+static void clear_bundle(struct experiment *sweep) {
+    sweep_sql_free(sweep);
+    sweep->sql = mem_new(1, sizeof *sweep->sql);
+}
+
+static bool is_embedded(const struct experiment *sweep) {
+    return sweep->sql != NULL && sweep->sql->files.count > 0 && sweep->sql->files.items[0].lines_above > 0;
+}
+
+void sweep_sql_embed(struct experiment *sweep, const char *path, const struct ini *ini) {
+    clear_bundle(sweep);
+    sql_bundle_embed(sweep->sql, path, ini->sql_line, &ini->sql);
+}
+
+void sweep_sql_echo(const struct experiment *sweep, struct text *out) {
+    if (is_embedded(sweep)) {
+        text_add(out, "\n[sql]\n%s", text_string(&sweep->sql->text));
+    }
+}
+
 static void add_file(struct experiment *sweep, const char *word, struct place place, struct text *value) {
     struct text error = {0};
+    if (is_embedded(sweep)) {
+        clear_bundle(sweep);
+    }
     if (!sql_bundle_add(sweep->sql, word, &error)) {
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     }
@@ -98,24 +121,26 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     const struct setting *swept = sweep_find(sweep, "sweep", "workload.file");
     struct text value = {0};
     struct place place = named != NULL ? named->place : sweep_whole();
-    sweep->sql = mem_new(1, sizeof *sweep->sql);
+    if (sweep->sql == NULL) {
+        clear_bundle(sweep);
+    }
     for (size_t i = 0; i < request->file_count && request->text == NULL; i++) {
         if (sweep_sql_is_file(request->files[i])) {
             add_file(sweep, request->files[i], (struct place){.source = i}, &value);
         }
     }
-    if (value.length > 0 && !sweep_sql_is_used(sweep)) {
-        mistakes_add(&sweep->mistakes, place, "files of SQL need the workload sql, but another workload is named");
+    if (sweep->sql->files.count > 0 && !sweep_sql_is_used(sweep)) {
+        mistakes_add(&sweep->mistakes, place, "SQL needs the workload sql, but another workload is named");
     } else if (sweep_sql_is_used(sweep)) {
         if (value.length == 0 && named != NULL) {
             add_named(sweep, request, named, &value);
         }
         if (swept != NULL) {
             mistakes_add(&sweep->mistakes, swept->place, "workload.file cannot be swept. Run each file on its own");
-        } else if (value.length == 0) {
-            mistakes_add(&sweep->mistakes, place, "[workload] needs `file`");
-        } else {
+        } else if (value.length > 0) {
             sweep_put(sweep, "workload", "file", text_string(&value), place);
+        } else if (!is_embedded(sweep)) {
+            mistakes_add(&sweep->mistakes, place, "[workload] needs `file`, or the config a section [sql]");
         }
     }
     if (sweep_sql_is_alone(request)) {

@@ -12,7 +12,11 @@ bool sweep_sql_is_used(const struct experiment *sweep);
 
 /* Adds the config that the request's SQL file number `source` stands for. */
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out);
-/* Reads the files that the request or workload.file names. */
+/* Takes the section [sql] of a config. It replaces that of an earlier config. */
+void sweep_sql_embed(struct experiment *sweep, const char *path, const struct ini *ini);
+/* Adds the section [sql], if the runs use it. */
+void sweep_sql_echo(const struct experiment *sweep, struct text *out);
+/* Reads the files that the request or workload.file names. They replace a section [sql]. */
 void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request);
 /* Reports an error that begins with a place in an SQL file. Returns false for any other error. */
 bool sweep_sql_report(struct experiment *sweep, const char *error);

@@ -70,7 +70,8 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     if (is_script) {
         add_mark(bundle, text_string(&path), weight);
     }
-    vector_push(&bundle->files, ((struct sql_bundle_file){mem_string(text_string(&path)), bundle->lines, is_script}));
+    vector_push(&bundle->files,
+                ((struct sql_bundle_file){mem_string(text_string(&path)), bundle->lines, is_script, 0}));
     size_t skipped = strncmp(text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
     text_add_bytes(&bundle->text, text + skipped, bytes.length - skipped);
     text_add(&bundle->text, "\n");
@@ -80,6 +81,12 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     text_free(&path);
     text_free(&bytes);
     return good;
+}
+
+void sql_bundle_embed(struct sql_bundle *bundle, const char *path, size_t header_line, const struct text *section) {
+    vector_push(&bundle->files,
+                ((struct sql_bundle_file){.path = mem_string(path), .lines_above = (uint32_t)header_line}));
+    text_add_bytes(&bundle->text, text_string(section), section->length);
 }
 
 void sql_bundle_free(struct sql_bundle *bundle) {
@@ -102,7 +109,7 @@ static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, ui
 void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *mistake, struct text *out) {
     if (mistake->place.line > 0) {
         const struct sql_bundle_file *file = file_at(bundle, mistake->place.line);
-        uint32_t line = mistake->place.line - file->lines_before;
+        uint32_t line = mistake->place.line - file->lines_before + file->lines_above;
         text_add(out, "%s:%u:%u: ", file->path, line > 0 ? line : 1, line > 0 ? mistake->place.column : 1);
     }
     text_add(out, "%s", text_string(&mistake->message));

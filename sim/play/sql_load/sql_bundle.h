@@ -12,6 +12,7 @@ struct sql_bundle_file {
     char *path;
     uint32_t lines_before; /* in the joined text */
     bool is_script;
+    uint32_t lines_above; /* in its file: a config has its SQL in a section */
 };
 
 struct sql_bundle {
@@ -33,6 +34,8 @@ struct sql_givens {
 size_t sql_bundle_path_length(const char *word);
 /* Appends the file PATH or PATH@WEIGHT. Returns false if it cannot be read. */
 bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *error);
+/* Makes the section [sql] of a config the only file. */
+void sql_bundle_embed(struct sql_bundle *bundle, const char *path, size_t header_line, const struct text *section);
 void sql_bundle_free(struct sql_bundle *bundle);
 
 /* Reads the script. The variables replace its own assignments to them. Free the script in either case. */

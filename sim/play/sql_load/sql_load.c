@@ -133,6 +133,7 @@ struct sql_load {
     struct sql_server server;
     struct sql_mistake mistake;
     struct sql_statements types[SQL_SESSIONS_MAX];
+    const struct sql_cost *costs;
     uint64_t weight_sum;
     size_t client_id;           /* the number of pgbench's variable; SIZE_MAX if it is unused, or the set-up sets it */
     struct key_order *by_actor; /* the terminal for the address of an actor's arguments */
@@ -190,6 +191,7 @@ static void open_load(void *state, const void *options, struct store *store, str
     load->by_actor = key_order_new(sizeof(struct sql_terminal *));
     sql_bundle_read(load->options->bundle, sql_play_dialect(world->spec->algorithm, world->cc.options),
                     &load->options->variables, script, &load->mistake);
+    load->costs = sql_cost_read(script, &load->options->bundle->text, &load->mistake);
     load->server = (struct sql_server){.script = script,
                                        .schema = &load->schema,
                                        .mistake = &load->mistake,
@@ -234,6 +236,7 @@ static struct sql_terminal *find_terminal(struct sql_load *load, const void *arg
     if (node == NULL) {
         struct sql_terminal *terminal = mem_new(1, sizeof *terminal);
         sql_terminal_init(terminal, &load->server, (int)load->terminals.count, &load->world->spec->cost.round_trip);
+        terminal->bill.costs = load->costs;
         vector_push(&load->terminals, terminal);
         node = key_order_insert(load->by_actor, (intptr_t)arguments);
         *(struct sql_terminal **)key_node_record(node) = terminal;

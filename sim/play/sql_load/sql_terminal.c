@@ -14,6 +14,7 @@ void sql_terminal_free(struct sql_terminal *terminal) {
     mem_free(terminal->bookmark.variables);
     vector_free(&terminal->bookmark.branches);
     vector_free(&terminal->bookmark.drawn);
+    vector_free(&terminal->bill.due);
 }
 
 /* ---- The bookmark ---- */
@@ -50,6 +51,7 @@ static void return_to_bookmark(struct sql_terminal *terminal) {
     const struct sql_bookmark *bookmark = &terminal->bookmark;
     reconnect(session);
     terminal->position = bookmark->position;
+    terminal->bill.due.count = 0;
     terminal->trips_owed = 0;
     terminal->has_begin = terminal->bookmark_is_due = false;
     session->stream = bookmark->stream;
@@ -105,6 +107,9 @@ static void end_statement(struct sql_terminal *terminal) {
         terminal->has_begin |= begins;
         terminal->trips_owed += !begins;
     }
+    if (!session->result.skipped) {
+        sql_bill_charge(&terminal->bill);
+    }
     if (terminal->bookmark_is_due && !session->transaction.in_block) {
         set_bookmark(terminal, terminal->position);
     }
@@ -120,6 +125,7 @@ static enum sql_turn advance(struct sql_terminal *terminal, const struct reply *
             }
             const struct sql_statement *statement = terminal->statements->items[terminal->position++];
             terminal->trip_is_due = statement->command < SQL_ASSIGN;
+            sql_bill_start(&terminal->bill, statement);
             sql_session_start(session, statement, false);
         }
         enum sql_turn turn = sql_session_next(session, reply, step);
@@ -189,6 +195,7 @@ void sql_terminal_begin(struct sql_terminal *terminal) {
     if (terminal->state == SQL_TERMINAL_READY) {
         set_bookmark(terminal, 0);
     }
+    terminal->bill.holds = false;
     resume(terminal);
     terminal->is_idle = terminal->turn != SQL_TURN_BEGIN;
     terminal->declares = DECLARES_NO_BEGIN_TRIP;
@@ -262,7 +269,7 @@ static void price(struct sql_terminal *terminal, struct step *step) {
     terminal->trip_is_due &= !pays;
 }
 
-void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
+static void next_step(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     if (terminal->is_idle || terminal->trips_owed > 0) {
         next_idle(terminal, step);
         return;
@@ -280,9 +287,19 @@ void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply,
     } else if (step->kind != STEP_THINK) {
         price(terminal, step);
         if (step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK) {
+            sql_bill_charge(&terminal->bill);
             step->flags |= has_sequel(terminal) ? STEP_CONTINUES : 0;
             terminal->has_rolled_back = step->kind == STEP_ROLLBACK;
             terminal->state = terminal->has_rolled_back ? SQL_TERMINAL_ENDED : SQL_TERMINAL_RUNNING;
         }
+    }
+}
+
+void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
+    if (!terminal->bill.holds) {
+        next_step(terminal, reply, step);
+    }
+    if (terminal->bill.holds || terminal->bill.due.count > 0) {
+        sql_bill_pay(&terminal->bill, step);
     }
 }

@@ -9,6 +9,7 @@
 #ifndef CCSIM_PLAY_SQL_LOAD_SQL_TERMINAL_H
 #define CCSIM_PLAY_SQL_LOAD_SQL_TERMINAL_H
 
+#include "sim/play/sql_load/sql_cost.h"
 #include "sim/sql/session/sql_session.h"
 
 struct sql_bookmark {
@@ -43,6 +44,7 @@ struct sql_terminal {
     bool has_begin;   /* a BEGIN has not paid its round trip */
     int trips_owed;   /* by statements that sent no step */
     struct distribution sleep;
+    struct sql_bill bill;
     enum declaration declares; /* of the attempt */
     enum level asks;
 };
