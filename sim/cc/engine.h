@@ -49,6 +49,8 @@ struct engine {
     enum read_only_locks read_only_locks;
     /* The defaults of cost.wake and cost.deadlock in experiments, as a user would type them. NULL: 0. */
     const char *wake, *deadlock;
+    /* If above 0, cost.deadlock holds for this number of waiting transactions, and half of it is proportional to them. */
+    int deadlock_waiters;
 
     /* The product's name, if it is not `name`: "MySQL" or "MariaDB". `options` may be NULL, for the defaults. */
     const char *(*product)(const void *options);

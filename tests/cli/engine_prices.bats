@@ -46,9 +46,10 @@ holds() {
     holds 'abs($throughput_tps * 84e-6 - 1) < 0.01' 2pl cost.round_trip=10us
 }
 
-@test "a deadlock costs 0.9 ms under InnoDB, and nothing under 2pl" {
+@test "a deadlock costs InnoDB 0.5 ms with 3 waiters and 1.9 ms with 64, and nothing under 2pl" {
     sed -i 's/u(t 1)/r(t 1)/; s/= 32/= 4/' hot.ini
-    holds 'abs($throughput_tps * (0.01 + 3 * 0.0009) - 1) < 0.02' innodb-ser
+    holds 'abs($throughput_tps * (0.01 + 3 * 0.0005) - 1) < 0.02' innodb-ser
+    holds 'abs($throughput_tps * (0.01 + 64 * 0.0019) - 1) < 0.05' innodb-ser system.terminals=65
     holds 'abs($throughput_tps - 100) < 1' innodb-ser cost.deadlock=0
     holds 'abs($throughput_tps - 100) < 1' 2pl
 }

@@ -136,6 +136,10 @@ static bool uses_index_of_innodb(const struct run_spec *spec) {
                                (strcmp(name, "wild") == 0 && workload_has(spec, "index", "yes")));
 }
 
+static bool pays_for_deadlocks_of_innodb(const struct run_spec *spec) {
+    return is_innodb(spec) && !distribution_is_zero(&spec->cost.deadlock);
+}
+
 static bool connects_later(const struct type_rules *rules) { return rules->connections > 1; }
 
 static bool takes_further_connections(const struct run_spec *spec) {
@@ -182,6 +186,8 @@ static const struct correction corrections[] = {
     {"innodb_entries", 1, uses_index_of_innodb},
     /* A transaction type asks for its further connections after its first step. */
     {"connections", 1, takes_further_connections},
+    /* A deadlock of InnoDB takes longer with each waiting transaction. */
+    {"innodb_deadlock", 1, pays_for_deadlocks_of_innodb},
     {0},
 };
 
