@@ -140,7 +140,7 @@ refused() {
 ALTER TABLE c ADD COLUMN x int;|DDL
 TRUNCATE c;|TRUNCATE
 SET lock_timeout = '1s';|lock_timeout
-SELECT pg_advisory_xact_lock(1);|advisory locks
+SELECT pg_advisory_lock(1);|advisory locks
 SELECT nothing FROM c;|nothing
 SELECT n FROM c WHERE id = :unset;|has no value
 BEGIN;|open transaction

@@ -6,8 +6,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/sql/read/sql_parse.h"
-
 /* ---- Files ---- */
 
 size_t sql_bundle_path_length(const char *word) {
@@ -34,15 +32,23 @@ static bool read_bytes(const char *path, struct text *out, struct text *error) {
     return good;
 }
 
-/* Whether a line is `-- transaction NAME`, alone or before a comma. */
+/* Whether a line is `-- transaction NAME`, alone or with a weight. Such words also occur in the comments of pgbench
+ * scripts. So a line without a weight counts only in lower case, and before the first random number. */
 static bool marks_types(const char *text) {
     static const char mark[] = "-- transaction ";
-    for (const char *at = text; (at = strcasestr(at, mark)) != NULL; at++) {
-        const char *name = at + strlen(mark), *rest = name + strcspn(name, " ,\r\n");
-        rest += strspn(rest, " ");
-        if ((at == text || at[-1] == '\n') && (strchr(",\r\n", *rest) != NULL || strncmp(rest, "weight", 6) == 0)) {
-            return true;
+    bool draws = false;
+    for (const char *at = text; *at != '\0'; at += strspn(at, "\r\n")) {
+        const char *end = at + strcspn(at, "\r\n");
+        if (strncasecmp(at, mark, strlen(mark)) == 0) {
+            const char *name = at + strlen(mark), *rest = name + strcspn(name, " ,\r\n");
+            rest += strspn(rest, " ,");
+            if (strncasecmp(rest, "weight", 6) == 0 ||
+                (rest == end && !draws && strncmp(at, mark, strlen(mark)) == 0)) {
+                return true;
+            }
         }
+        draws |= strncmp(at, "\\set", 4) == 0 && memmem(at, (size_t)(end - at), "random", 6) != NULL;
+        at = end;
     }
     return false;
 }
@@ -61,7 +67,8 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     struct text path = {0}, bytes = {0};
     text_add_bytes(&path, word, sql_bundle_path_length(word));
     bool good = read_bytes(text_string(&path), &bytes, error);
-    const char *text = text_string(&bytes), *weight = word + path.length;
+    size_t skipped = strncmp(text_string(&bytes), "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+    const char *text = text_string(&bytes) + skipped, *weight = word + path.length;
     bool is_script = bundle->files.count > 0 && !marks_types(text);
     if (good && weight[0] != '\0' && !is_script) {
         text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
@@ -72,12 +79,12 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     }
     vector_push(&bundle->files,
                 ((struct sql_bundle_file){mem_string(text_string(&path)), bundle->lines, is_script, 0}));
-    size_t skipped = strncmp(text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
-    text_add_bytes(&bundle->text, text + skipped, bytes.length - skipped);
+    text_add_bytes(&bundle->text, text, bytes.length - skipped);
     text_add(&bundle->text, "\n");
-    for (size_t i = 0; i <= bytes.length; i++) {
-        bundle->lines += i == bytes.length || text[i] == '\n';
+    for (size_t i = 0; i < bytes.length - skipped; i++) {
+        bundle->lines += text[i] == '\n' || (text[i] == '\r' && text[i + 1] != '\n' && text[i + 1] != '\0');
     }
+    bundle->lines++;
     text_free(&path);
     text_free(&bytes);
     return good;
@@ -145,8 +152,10 @@ static const char *unmodelled(const struct sql_script *script, const struct sql_
     case SQL_UNLOCK_TABLES: return sql_is_innodb(script->values.dialect) ? "LOCK TABLES and its metadata locks" : NULL;
     default: break;
     }
-    bool locks_name = calls(statement, "pg_advisory_") || calls(statement, "pg_try_advisory_");
-    return locks_name ? "advisory locks" : calls(statement, "get_lock") ? "GET_LOCK" : NULL;
+    if (calls(statement, "pg_advisory_lock") || calls(statement, "pg_try_advisory_lock")) {
+        return "advisory locks that outlive a transaction. Use pg_advisory_xact_lock";
+    }
+    return calls(statement, "get_lock") ? "GET_LOCK" : NULL;
 }
 
 static void check_steps(const struct sql_bundle *bundle, const struct sql_script *script, struct sql_mistake *mistake) {
@@ -188,45 +197,89 @@ size_t sql_bundle_variable(const struct sql_script *script, const char *name) {
     return SIZE_MAX;
 }
 
-static void drop_assignments(struct sql_statements *statements, size_t variable) {
-    size_t kept = 0;
+/* SELECT of the value, which is a number or else a text. */
+static struct sql_query *query_of(struct sql_script *script, const char *value) {
+    struct sql_expr *expr = sql_expr_new(&script->arena, SQL_VALUE, (struct sql_place){0});
+    struct sql_query query = {.verb = SQL_SELECT};
+    int64_t number = sql_number(&script->values, value, strlen(value));
+    script->values.failure = (struct sql_failure){0};
+    expr->value = number != SQL_NULL ? number : sql_text(&script->values, value, strlen(value));
+    sql_push(&script->arena, &query.items, ((struct sql_item){expr, NULL}));
+    return sql_arena_copy(&script->arena, &query, sizeof query);
+}
+
+static bool is_assignment(const struct sql_statement *statement, size_t variable) {
+    return statement->command == SQL_ASSIGN && statement->stores.count == 1 && statement->stores.items[0] == variable;
+}
+
+/* Whether the statement names the variable behind a colon or an @, also inside quotes. */
+static bool reads(const struct sql_script *script, const struct sql_statement *statement, size_t variable) {
+    const char *name = script->variables.items[variable];
+    size_t length = strlen(name), count = 0;
+    for (const char *at = statement->text; (at = strpbrk(at, ":@")) != NULL; at += strspn(at, ":@")) {
+        const char *word = at + 1 + (at[1] == '\'');
+        count += strncasecmp(word, name, length) == 0 && !isalnum((unsigned char)word[length]) && word[length] != '_';
+    }
+    return count >
+           (size_t)(is_assignment(statement, variable) && statement->text[0] != '\\'); /* SET @x names it once */
+}
+
+/* An assignment after a read stays, so a counter or a flag starts at the value and then changes. */
+static void replace_assignments(struct sql_script *script, const struct sql_statements *statements, size_t variable,
+                                const char *value) {
+    bool was_read[SQL_SESSIONS_MAX + 1] = {0};
     for (size_t i = 0; i < statements->count; i++) {
         struct sql_statement *statement = statements->items[i];
-        if (statement->command != SQL_ASSIGN || statement->stores.count != 1 ||
-            statement->stores.items[0] != variable) {
-            statements->items[kept++] = statement;
+        was_read[statement->session + 1] |= reads(script, statement, variable);
+        if (is_assignment(statement, variable) && !was_read[statement->session + 1]) {
+            statement->query = query_of(script, value);
         }
     }
-    statements->count = kept;
 }
 
 /* Makes the assignment the first statement of the set-up. */
-static void assign_first(struct sql_script *script, size_t variable, const char *number, struct sql_mistake *mistake) {
-    struct text text = {0};
-    text_add(&text, "SELECT %s", number);
-    const char *query = sql_arena_string(&script->arena, text.bytes, text.length);
-    struct sql_parse parse = {
-        .arena = &script->arena, .values = &script->values, .variables = &script->variables, .mistake = mistake};
-    struct sql_statement *statement =
-        sql_parse_statement(&parse, (struct sql_lexer){.at = query, .end = query + text.length});
-    text_free(&text);
-    if (statement == NULL) {
-        return;
-    }
-    statement->command = SQL_ASSIGN;
-    statement->text = query;
-    statement->session = -1;
-    sql_push(&script->arena, &statement->stores, variable);
-    sql_push(&script->arena, &script->setup, statement);
+static void assign_first(struct sql_script *script, size_t variable, const char *value) {
+    struct sql_statement statement = {
+        .command = SQL_ASSIGN, .text = "", .session = -1, .query = query_of(script, value)};
+    sql_push(&script->arena, &statement.stores, variable);
+    sql_push(&script->arena, &script->setup, NULL);
     for (size_t i = script->setup.count - 1; i > 0; i--) {
         script->setup.items[i] = script->setup.items[i - 1];
     }
-    script->setup.items[0] = statement;
+    script->setup.items[0] = sql_arena_copy(&script->arena, &statement, sizeof statement);
+}
+
+/* pgbench's own variables. The workload sets client_id. */
+static const char *const defaults[][2] = {{"scale", "1"}, {"default_seed", "0"}, {"random_seed", "0"}};
+
+struct sql_bundle_scripts {
+    struct sql_pgbench pgbench;
+    const struct sql_bundle *bundle;
+    const struct sql_givens *variables;
+};
+
+static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
+    const struct sql_bundle_file *file = file_at(((const struct sql_bundle_scripts *)pgbench)->bundle, line);
+    return file->is_script && line > file->lines_before;
+}
+
+static bool defines(const struct sql_pgbench *pgbench, const char *name) {
+    const struct sql_givens *variables = ((const struct sql_bundle_scripts *)pgbench)->variables;
+    bool found = strcmp(name, "client_id") == 0;
+    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) {
+        found |= strcmp(name, defaults[i][0]) == 0;
+    }
+    for (size_t i = 0; i < variables->count; i++) {
+        found |= sql_same_name(name, variables->items[i].name);
+    }
+    return found;
 }
 
 void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
                      struct sql_script *script, struct sql_mistake *mistake) {
-    if (!sql_script_read(script, text_string(&bundle->text), bundle->text.length, dialect, mistake)) {
+    struct sql_bundle_scripts scripts = {.pgbench = {has_line, defines}, .bundle = bundle, .variables = variables};
+    if (!sql_script_read_pgbench(script, text_string(&bundle->text), bundle->text.length, dialect, &scripts.pgbench,
+                                 mistake)) {
         return;
     }
     check_steps(bundle, script, mistake);
@@ -237,11 +290,13 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
             sql_refuse(mistake, (struct sql_place){0}, "variables.%s: the SQL has no such variable", given->name);
             return;
         }
-        drop_assignments(&script->setup, variable);
-        drop_assignments(&script->steps, variable);
-        assign_first(script, variable, given->value, mistake);
+        replace_assignments(script, &script->setup, variable, given->value);
+        replace_assignments(script, &script->steps, variable, given->value);
+        assign_first(script, variable, given->value);
     }
-    if (sql_bundle_variable(script, "scale") != SIZE_MAX) { /* pgbench's default; any other assignment comes later */
-        assign_first(script, sql_bundle_variable(script, "scale"), "1", mistake);
+    for (size_t i = 0; i < sizeof defaults / sizeof defaults[0]; i++) { /* any other assignment comes later */
+        if (sql_bundle_variable(script, defaults[i][0]) != SIZE_MAX) {
+            assign_first(script, sql_bundle_variable(script, defaults[i][0]), defaults[i][1]);
+        }
     }
 }

@@ -38,7 +38,8 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
 void sql_bundle_embed(struct sql_bundle *bundle, const char *path, size_t header_line, const struct text *section);
 void sql_bundle_free(struct sql_bundle *bundle);
 
-/* Reads the script. The variables replace its own assignments to them. Free the script in either case. */
+/* Reads the script. A variable starts with its given value, which also replaces each assignment to it before its first
+ * use. Free the script in either case. */
 void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
                      struct sql_script *script, struct sql_mistake *mistake);
 /* The number of the variable, or SIZE_MAX. */

@@ -17,11 +17,11 @@ static const struct option option_rows[] = {{"file", OPTION_WORDS, offsetof(stru
                                              0, 0, NULL, OPTION_OPTIONAL,
                                              "a file of SQL with transaction types, or a schema and pgbench scripts"}};
 static const struct option variable_rows[] = {
-    {"NAME", OPTION_NUMBER, 0, "10", -1e18, 1e18, NULL, OPTION_OPTIONAL, "value of the variable"}};
+    {"NAME", OPTION_WORDS, 0, "10", 0, 0, NULL, OPTION_OPTIONAL, "value of the variable: a number or a text"}};
 static const struct option weight_rows[] = {
     {"NAME", OPTION_COUNT, 0, "1", 0, 1e9, NULL, OPTION_OPTIONAL, "weight of the transaction type"}};
 static const struct option_table option_table = OPTION_TABLE(option_rows, struct sql_load_options),
-                                 variable_table = OPTION_TABLE(variable_rows, double),
+                                 variable_table = OPTION_TABLE(variable_rows, char[OPTION_WORDS_SIZE]),
                                  weight_table = OPTION_TABLE(weight_rows, int64_t);
 static const struct workload_section sections[] = {
     {"variables", false, &variable_table, "variables of the workload sql"},
@@ -58,8 +58,8 @@ static bool compile(void *values, const struct workload_entry *entries, size_t c
     for (size_t i = 0; i < count; i++) {
         const struct option *option = section_option(entries[i].section, entries[i].key);
         struct text error = {0};
-        int64_t number;
-        if (entries[i].key != NULL && option_parse(option, entries[i].value, &number, &error)) {
+        char value[OPTION_WORDS_SIZE] __attribute__((aligned(8)));
+        if (entries[i].key != NULL && option_parse(option, entries[i].value, value, &error)) {
             struct sql_givens *givens = option == weight_rows ? &options->weights : &options->variables;
             vector_push(givens,
                         ((struct sql_given){mem_string(entries[i].key), option_spelling(option, entries[i].value)}));

@@ -1,7 +1,10 @@
 #include "sim/sql/data/sql_function.h"
 
+#include <math.h>
+#include <stdio.h>
 #include <string.h>
 
+#include "sim/base/random/random.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_evaluate.h"
 #include "sim/sql/data/sql_object.h"
@@ -170,6 +173,73 @@ static int64_t hash_text(const struct sql_use *call) {
     return (int64_t)(sql_object_hash(text_at(call, 0)->bytes, text_at(call, 0)->size) >> 32) + INT32_MIN;
 }
 
+/* RFC 1321, for one block of 16 words. */
+static void add_md5_block(uint32_t *state, const uint32_t *words) {
+    static const uint32_t sines[64] = {
+        0xd76aa478, 0xe8c7b756, 0x242070db, 0xc1bdceee, 0xf57c0faf, 0x4787c62a, 0xa8304613, 0xfd469501,
+        0x698098d8, 0x8b44f7af, 0xffff5bb1, 0x895cd7be, 0x6b901122, 0xfd987193, 0xa679438e, 0x49b40821,
+        0xf61e2562, 0xc040b340, 0x265e5a51, 0xe9b6c7aa, 0xd62f105d, 0x02441453, 0xd8a1e681, 0xe7d3fbc8,
+        0x21e1cde6, 0xc33707d6, 0xf4d50d87, 0x455a14ed, 0xa9e3e905, 0xfcefa3f8, 0x676f02d9, 0x8d2a4c8a,
+        0xfffa3942, 0x8771f681, 0x6d9d6122, 0xfde5380c, 0xa4beea44, 0x4bdecfa9, 0xf6bb4b60, 0xbebfbc70,
+        0x289b7ec6, 0xeaa127fa, 0xd4ef3085, 0x04881d05, 0xd9d4d039, 0xe6db99e5, 0x1fa27cf8, 0xc4ac5665,
+        0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
+        0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
+    static const uint8_t turns[4][4] = {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
+    uint32_t a = state[0], b = state[1], c = state[2], d = state[3];
+    for (unsigned i = 0; i < 64; i++) {
+        const uint32_t mixes[] = {(b & c) | (~b & d), (d & b) | (~d & c), b ^ c ^ d, c ^ (b | ~d)};
+        const unsigned picks[] = {i, 5 * i + 1, 3 * i + 5, 7 * i}, turn = turns[i / 16][i % 4];
+        uint32_t sum = a + mixes[i / 16] + sines[i] + words[picks[i / 16] % 16];
+        a = d, d = c, c = b;
+        b += sum << turn | sum >> (32 - turn);
+    }
+    state[0] += a, state[1] += b, state[2] += c, state[3] += d;
+}
+
+static int64_t md5(const struct sql_use *call) {
+    const uint8_t *bytes = text_at(call, 0)->bytes;
+    size_t size = text_at(call, 0)->size;
+    uint32_t state[] = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
+    for (size_t start = 0; start <= size + 8; start += 64) {
+        uint32_t words[16] = {0};
+        for (size_t i = start; i <= size && i < start + 64; i++) {
+            words[i / 4 % 16] |= (uint32_t)(i < size ? bytes[i] : 0x80) << (i % 4 * 8);
+        }
+        words[14] |= start + 64 > size + 8 ? (uint32_t)size * 8 : 0;
+        add_md5_block(state, words);
+    }
+    char digits[32];
+    for (unsigned i = 0; i < sizeof digits; i++) {
+        digits[i] = "0123456789abcdef"[state[i / 8] >> ((i % 8 ^ 1) * 4) & 15];
+    }
+    return sql_text(call->values, digits, sizeof digits);
+}
+
+/* An array is kept as its text, such as {1,"a,b"}. Its first element has the number 1. */
+static int64_t slice_array(const struct sql_use *call) {
+    const char *at = sql_skip_blanks(text_at(call, 0)->bytes);
+    struct text out = {0};
+    bool is_plain = *at == '{';
+    text_add(&out, "{");
+    for (int64_t number = 1; is_plain && *at != '}'; number++) {
+        const char *start = sql_skip_blanks(at + 1);
+        bool in_quotes = false;
+        for (at = start; *at != '\0' && (in_quotes || strchr("{,}", *at) == NULL); at++) {
+            in_quotes ^= *at == '"';
+            at += at[0] == '\\' && at[1] != '\0';
+        }
+        is_plain = *at == ',' || *at == '}';
+        if (number >= call->args[1] && number <= call->args[2]) {
+            text_add(&out, "%s%.*s", out.length > 1 ? "," : "", (int)(at - start), start);
+        }
+    }
+    text_add(&out, "}");
+    int64_t part = sql_object_intern(call->values, SQL_OPAQUE, 0, out.bytes, out.length);
+    text_free(&out);
+    return is_plain ? part
+                    : sql_value_limit(call->values, "ccsim slices only an array of one dimension, such as {1,2,3}");
+}
+
 /* ---- Numbers ---- */
 
 static int64_t apply(const struct sql_use *call) {
@@ -202,10 +272,126 @@ static int64_t divide_whole(const struct sql_use *call) {
     return exact == SQL_NULL ? exact : sql_decimal_whole(values, exact, SQL_TOWARDS_ZERO);
 }
 
+/* The lowest numbers are decimals (sql_value.h). */
+static int64_t from_bits(const struct sql_use *call, uint64_t unsigned_bits) {
+    int64_t bits = (int64_t)unsigned_bits;
+    return sql_is_integer(bits) ? bits : sql_apply(call->values, SQL_ADD, bits / 2, bits - bits / 2);
+}
+
 static int64_t combine_bits(const struct sql_use *call) {
     uint64_t a = (uint64_t)call->args[0], b = (uint64_t)call->args[1];
-    int64_t bits = (int64_t)(call->variant == '&' ? a & b : a | b);
-    return sql_is_integer(bits) ? bits : sql_apply(call->values, SQL_ADD, bits / 2, bits - bits / 2);
+    return from_bits(call, call->variant == '&' ? a & b : a | b);
+}
+
+/* The products differ in the cases that are refused. */
+static int64_t shift_bits(const struct sql_use *call) {
+    int64_t number = call->args[0], count = call->args[1];
+    if (number < 0 || count < 0 || count > 62 || (call->variant == '<' && number > INT64_MAX >> count)) {
+        return sql_value_limit(call->values, "ccsim does not model a shift that overflows, or has a negative operand");
+    }
+    return call->variant == '<' ? number << count : number >> count;
+}
+
+static double float_at(const struct sql_use *call, size_t i) {
+    struct text digits = {0};
+    double number = 0;
+    sql_decimal_add(call->values, call->args[i], &digits);
+    text_parse_number(text_string(&digits), &number);
+    text_free(&digits);
+    return number;
+}
+
+static double power(double base, double exponent) {
+    if (fabs(exponent) > 1e9 || exponent != floor(exponent)) {
+        return base > 0 ? exact_exp(exponent * exact_log(base)) : base == 0 && exponent > 0 ? 0 : (double)NAN;
+    }
+    double result = 1;
+    for (uint32_t bits = (uint32_t)fabs(exponent); bits > 0; bits /= 2, base *= base) {
+        result *= bits % 2 == 1 ? base : 1;
+    }
+    return exponent < 0 ? 1 / result : result;
+}
+
+/* The result has 15 digits. */
+static int64_t compute_float(const struct sql_use *call) {
+    double x = call->count > 0 ? float_at(call, 0) : 0, result;
+    switch (call->variant) {
+    case 's':
+        result = x == 0 ? 0 : (power(x, 0.5) + x / power(x, 0.5)) / 2; /* Newton's step */
+        break;
+    case 'e': result = exact_exp(x); break;
+    case 'l': result = x > 0 ? exact_log(x) : (double)NAN; break;
+    case '^': result = power(x, float_at(call, 1)); break;
+    default: result = 3.141592653589793;
+    }
+    if (!isfinite(result)) {
+        return sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[0]);
+    }
+    char digits[32];
+    int size = snprintf(digits, sizeof digits, "%.15g", fabs(result) < 1e-60 ? 0 : result);
+    int64_t number = sql_number(call->values, digits, (size_t)size);
+    sql_values_guess(call->values, SQL_GUESSES_FLOATS);
+    return sql_is_integer(number) ? sql_decimal_round(call->values, number, 0, SQL_HALF_AWAY) : number;
+}
+
+/* ---- pgbench ---- */
+
+static int64_t first_argument(const struct sql_use *call) { return call->args[0]; }
+
+/* A half rounds to the even number. */
+static int64_t to_int(const struct sql_use *call) {
+    if (sql_is_integer(call->args[0])) {
+        return call->args[0];
+    }
+    double whole = rint(float_at(call, 0));
+    return fabs(whole) < 9e18 ? (int64_t)whole : sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[0]);
+}
+
+static int64_t to_double(const struct sql_use *call) {
+    return sql_convert(call->values, call->args[0], (struct sql_type){.kind = SQL_DECIMAL});
+}
+
+static int64_t divide_as_client(const struct sql_use *call) {
+    if (call->args[1] == 0) {
+        return sql_value_fail(call->values, SQL_FAILS_DIVISION, 0);
+    }
+    return sql_is_integer(call->args[0]) && sql_is_integer(call->args[1]) ? call->args[0] / call->args[1] : apply(call);
+}
+
+/* MurmurHash2 and FNV-1a of the 8 bytes of a number. The default seed is 0. */
+static int64_t hash_number(const struct sql_use *call) {
+    const uint64_t factor = UINT64_C(0xc6a4a7935bd1e995);
+    uint64_t number = (uint64_t)call->args[0], hash = call->count > 1 ? (uint64_t)call->args[1] : 0;
+    if (call->variant == 'f') {
+        hash ^= UINT64_C(0xcbf29ce484222325);
+        for (int i = 0; i < 64; i += 8) {
+            hash = (hash ^ (number >> i & 0xff)) * UINT64_C(0x100000001b3);
+        }
+        return from_bits(call, hash);
+    }
+    number *= factor;
+    hash = (hash ^ 8 * factor ^ (number ^ number >> 47) * factor) * factor;
+    hash = (hash ^ hash >> 47) * factor;
+    return from_bits(call, hash ^ hash >> 47);
+}
+
+/* A permutation of 0 .. size - 1, but not the one of pgbench. A Feistel network permutes a range of 4^k numbers, and is
+ * repeated until its result is below the size. */
+static int64_t permute(const struct sql_use *call) {
+    if (call->args[1] <= 0) {
+        return sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[1]);
+    }
+    uint64_t size = (uint64_t)call->args[1], number = (uint64_t)call->args[0] % size;
+    uint64_t seed = random_mix(call->count > 2 ? (uint64_t)call->args[2] : 0);
+    int half = (65 - __builtin_clzll(size)) / 2;
+    uint64_t mask = (UINT64_C(1) << half) - 1;
+    do {
+        for (uint64_t round = 1; round <= 4; round++) {
+            uint64_t low = number & mask;
+            number = low << half | ((number >> half ^ random_mix(seed + (round << 32) + low)) & mask);
+        }
+    } while (number >= size);
+    return (int64_t)number;
 }
 
 /* ---- Choices ---- */
@@ -293,6 +479,8 @@ static const struct sql_function {
     {"lpad ", 2, 3, "tit", pad, SQL_TEXT, AT_START},
     {"rpad ", 2, 3, "tit", pad, SQL_TEXT, AT_END},
     {"hashtext ", 1, 1, "t", hash_text, SQL_INTEGER, 0},
+    {"md5 ", 1, 1, "t", md5, SQL_TEXT, 0},
+    {"[:] ", 3, 3, "ti", slice_array, SQL_OPAQUE, 0},
     {"abs ", 1, 1, "n", absolute, SQL_UNKNOWN, 0},
     {"sign ", 1, 1, "n", sign, SQL_INTEGER, 0},
     {"mod ", 2, 2, "n", apply, SQL_UNKNOWN, SQL_REMAINDER},
@@ -303,6 +491,20 @@ static const struct sql_function {
     {"ceil ceiling ", 1, 1, "n", round_number, SQL_UNKNOWN, SQL_CEILING},
     {"bitand ", 2, 2, "l", combine_bits, SQL_INTEGER, '&'},
     {"bitor ", 2, 2, "l", combine_bits, SQL_INTEGER, '|'},
+    {"<< ", 2, 2, "l", shift_bits, SQL_INTEGER, '<'},
+    {">> ", 2, 2, "l", shift_bits, SQL_INTEGER, '>'},
+    {"sqrt ", 1, 1, "n", compute_float, SQL_DECIMAL, 's'},
+    {"exp ", 1, 1, "n", compute_float, SQL_DECIMAL, 'e'},
+    {"ln ", 1, 1, "n", compute_float, SQL_DECIMAL, 'l'},
+    {"pow power ", 2, 2, "n", compute_float, SQL_DECIMAL, '^'},
+    {"pi ", 0, 0, "n", compute_float, SQL_DECIMAL, 'p'},
+    {"/ ", 2, 2, "n", divide_as_client, SQL_UNKNOWN, SQL_DIVIDE},
+    {"int ", 1, 1, "n", to_int, SQL_INTEGER, 0},
+    {"double ", 1, 1, "n", to_double, SQL_DECIMAL, 0},
+    {"debug ", 1, 1, "v", first_argument, SQL_UNKNOWN, 0},
+    {"hash hash_murmur2 ", 1, 2, "l", hash_number, SQL_INTEGER, 'm'},
+    {"hash_fnv1a ", 1, 2, "l", hash_number, SQL_INTEGER, 'f'},
+    {"permute ", 2, 3, "l", permute, SQL_INTEGER, 0},
     {"least ", 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, -1},
     {"greatest ", 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, 1},
     {"nullif ", 2, 2, "?", null_if, SQL_UNKNOWN, SQL_EQ},

@@ -10,6 +10,13 @@ static bool is_any(const struct sql_token *token, const char *const *words) {
     return *words != NULL;
 }
 
+void sql_client_refuse_xor(struct sql_reader *reader, const struct sql_token *token) {
+    if (*token->start == '#' && reader->script->shown != SQL_MYSQL &&
+        sql_parse_is_pgbench(&reader->parse, token->place)) {
+        sql_refuse(reader->mistake, token->place, "ccsim does not model the operator #");
+    }
+}
+
 /* The arguments reach to a comment, the next command or the end of the line. A backslash continues the line. */
 static struct sql_lexer take_arguments(struct sql_reader *reader) {
     struct sql_lexer arguments = reader->lexer;
@@ -22,6 +29,7 @@ static struct sql_lexer take_arguments(struct sql_reader *reader) {
     arguments.end = arguments.at;
     for (;;) {
         struct sql_token token = sql_token_next(&ahead);
+        sql_client_refuse_xor(reader, &token);
         if (token.kind == SQL_TOKEN_END || token.kind == SQL_TOKEN_COMMENT || token.kind == SQL_TOKEN_COMMAND ||
             sql_token_is(&token, ";")) {
             sql_lexer_skip(&reader->lexer, arguments.end);
@@ -42,11 +50,32 @@ static struct sql_statement *new_statement(struct sql_reader *reader, enum sql_c
     return sql_arena_copy(reader->arena, &made, sizeof made);
 }
 
+/* The client computes with 64 bits, and its quotient of two integers is an integer, whatever the server does. */
+static void compute_as_client(struct sql_arena *arena, struct sql_expr *expr) {
+    for (size_t i = 0; i < expr->args.count; i++) {
+        compute_as_client(arena, expr->args.items[i]);
+    }
+    if (expr->op == SQL_DIVIDE) {
+        expr->op = SQL_FUNCTION;
+        expr->name = "/";
+    } else if (expr->op >= SQL_ADD && expr->op <= SQL_MULTIPLY && expr->args.items[0]->type.kind == SQL_INTEGER &&
+               expr->args.items[1]->op != SQL_VARIABLE) {
+        struct sql_expr *wide = sql_expr_new(arena, SQL_CAST, expr->place);
+        wide->type = (struct sql_type){.kind = SQL_INTEGER, .bits = 64};
+        sql_expr_add(arena, wide, expr->args.items[0]);
+        expr->args.items[0] = wide;
+    }
+}
+
 static struct sql_statement *with_value(struct sql_reader *reader, enum sql_command kind,
                                         const struct sql_token *command, struct sql_lexer value) {
     struct sql_statement *statement = new_statement(reader, kind, command);
     statement->query = sql_parse_value(&reader->parse, value);
-    return statement->query != NULL ? statement : NULL;
+    if (statement->query == NULL) {
+        return NULL;
+    }
+    compute_as_client(reader->arena, statement->query->items.items[0].expr);
+    return statement;
 }
 
 static struct sql_statement *read_set(struct sql_reader *reader, const struct sql_token *command) {
@@ -70,7 +99,13 @@ static struct sql_statement *read_set(struct sql_reader *reader, const struct sq
     }
     struct sql_statement *statement = with_value(reader, SQL_ASSIGN, command, arguments);
     if (statement != NULL) {
-        size_t variable = sql_parse_variable(&reader->parse, sql_arena_string(reader->arena, name.start, name.length));
+        const char *spelling = sql_arena_string(reader->arena, name.start, name.length);
+        size_t variable = sql_parse_variable(&reader->parse, spelling);
+        const char *known = reader->script->variables.items[variable];
+        if (strcmp(known, spelling) != 0 && sql_parse_is_pgbench(&reader->parse, name.place)) {
+            sql_refuse(reader->mistake, name.place, "the variables %s and %s differ only in case; rename one", known,
+                       spelling);
+        }
         sql_push(reader->arena, &statement->stores, variable);
     }
     return statement;
@@ -123,12 +158,12 @@ struct sql_statement *sql_client_command(struct sql_reader *reader, const struct
     bool connects = sql_token_is(command, "\\c") || sql_token_is(command, "\\connect");
     if (is_any(command, ignored) && !(connects && reader->script->steps.count > 0)) {
         sql_lexer_skip(&reader->lexer, sql_line_end(reader->lexer.at, reader->lexer.end));
-    } else if (sql_token_is(command, "\\gset")) {
-        sql_refuse(reader->mistake, command->place, "\\gset stands in place of a query's semicolon");
+    } else if (sql_token_is(command, "\\gset") || sql_token_is(command, "\\aset")) {
+        sql_refuse(reader->mistake, command->place, "%.5s stands in place of a query's semicolon", command->start);
     } else {
         sql_refuse(
             reader->mistake, command->place,
-            "the command %.*s is not supported; ccsim knows \\set, \\gset, \\if, \\elif, \\else, \\endif and \\sleep",
+            "the command %.*s is not supported; ccsim knows \\set, \\gset, \\aset, \\if, \\elif, \\else, \\endif and \\sleep",
             (int)command->length, command->start);
     }
     return NULL;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/sql/read/sql_script.h"
 #include "sim/store/level.h"
 
 enum { VARIABLES_MAX = 1000, SHOWN_BYTES = 40, PATH_PARTS_MAX = 4 };
@@ -279,6 +280,20 @@ size_t sql_parse_variable(struct sql_parse *parse, const char *name) {
     return parse->variables->count - 1;
 }
 
+bool sql_parse_is_pgbench(const struct sql_parse *parse, struct sql_place place) {
+    return parse->pgbench != NULL && parse->pgbench->has_line(parse->pgbench, place.line);
+}
+
+size_t sql_parse_known_variable(const struct sql_parse *parse, const char *at) {
+    size_t length = strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789");
+    const char *name = sql_arena_string(parse->arena, at, length);
+    bool is_known = parse->pgbench->defines(parse->pgbench, name);
+    for (size_t i = 0; i < parse->variables->count; i++) {
+        is_known |= strcmp(parse->variables->items[i], name) == 0;
+    }
+    return is_known ? length : 0;
+}
+
 size_t sql_read_variable(struct sql_parser *parser) {
     if (parser->at->kind != SQL_TOKEN_VARIABLE) {
         sql_expected(parser, "a variable");
@@ -354,6 +369,18 @@ static void read_comment(struct sql_parser *parser, const struct sql_token *comm
     }
 }
 
+/* pgbench replaces a variable in the text of a statement, so sbtest:n names a table. */
+static void refuse_splice(struct sql_parse *file, const struct sql_token *token) {
+    bool may_splice = token->kind == SQL_TOKEN_NAME || sql_token_is(token, ":");
+    const char *colon = may_splice ? memchr(token->start, ':', token->length) : NULL;
+    size_t length =
+        colon != NULL && sql_parse_is_pgbench(file, token->place) ? sql_parse_known_variable(file, colon + 1) : 0;
+    if (length > 0) {
+        sql_refuse(file->mistake, token->place,
+                   "ccsim does not model the variable %.*s as a part of a name or a number", (int)length + 1, colon);
+    }
+}
+
 static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struct tokens *tokens, bool in_comment) {
     struct sql_mistake *mistake = parser->file->mistake;
     for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
@@ -363,6 +390,7 @@ static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struc
             if (memchr(token.start, '\0', token.length) != NULL) {
                 sql_refuse(mistake, token.place, "the statement contains a zero byte");
             }
+            refuse_splice(parser->file, &token);
             add_token(tokens, token);
         } else if (!in_comment) {
             read_comment(parser, &token, tokens);

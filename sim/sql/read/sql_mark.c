@@ -124,7 +124,7 @@ struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_
     struct sql_mark mark = {.place = comment->place};
     const char *end = comment->start + comment->length;
     const char *at = behind_blanks(comment->start + strspn(comment->start, " \t-=*#/["));
-    if (at >= end) {
+    if (at >= end || sql_parse_is_pgbench(&reader->parse, comment->place)) {
         return mark;
     }
     const char *rest = read_title(reader, at, &mark);
@@ -180,6 +180,9 @@ static bool leads_to_statement(struct sql_lexer lexer, const char *rest) {
 }
 
 size_t sql_mark_prefix(struct sql_reader *reader, struct sql_lexer lexer, struct sql_mark *mark) {
+    if (sql_parse_is_pgbench(&reader->parse, lexer.place)) {
+        return 0;
+    }
     const char *at = lexer.at;
     size_t length = name_length(at);
     size_t prompt = sql_mark_prompt(lexer);

@@ -14,12 +14,13 @@ struct sql_enum {
     struct sql_names labels;
 };
 
-/* What the statements of one file share. The caller sets the four pointers, and zeroes the rest. */
+/* What the statements of one file share. The caller sets the pointers, and zeroes the rest. */
 struct sql_parse {
     struct sql_arena *arena;
     struct sql_values *values;
     struct sql_names *variables;
     struct sql_mistake *mistake;
+    const struct sql_pgbench *pgbench; /* may be NULL (sql_script.h) */
     struct {
         SQL_LIST(struct sql_enum);
     } enums;                       /* from CREATE TYPE, which becomes SQL_NOTHING */
@@ -33,6 +34,10 @@ struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_le
 struct sql_query *sql_parse_value(struct sql_parse *parse, struct sql_lexer range);
 /* The number of a variable, whose name has no : or @. A new name is copied and appended to the list. */
 size_t sql_parse_variable(struct sql_parse *parse, const char *name);
+/* Whether the place is in a pgbench script. */
+bool sql_parse_is_pgbench(const struct sql_parse *parse, struct sql_place place);
+/* The length of the name at `at` if pgbench knows it as a variable, otherwise 0. */
+size_t sql_parse_known_variable(const struct sql_parse *parse, const char *at);
 /* Whether a statement can begin with this word. */
 bool sql_parse_begins(const struct sql_token *token);
 

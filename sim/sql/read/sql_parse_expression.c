@@ -320,6 +320,18 @@ static struct sql_expr *read_comparison(struct sql_parser *parser, struct sql_ex
 
 static struct sql_expr *read_from(struct sql_parser *parser, enum precedence least);
 
+/* Starts behind the [ of array[first:last]. */
+static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *array) {
+    struct sql_expr *slice = sql_node(parser, SQL_FUNCTION, array, sql_read_operand(parser));
+    slice->name = "[:]";
+    if (!sql_accept(parser, ":")) {
+        sql_stop(parser, array->place, "ccsim does not model the elements of arrays, only slices such as a[1:2]");
+    }
+    sql_expr_add(parser->arena, slice, sql_read_operand(parser));
+    sql_expect(parser, "]");
+    return slice;
+}
+
 static struct sql_expr *read_postfix(struct sql_parser *parser) {
     struct sql_expr *expr = sql_read_term(parser);
     while (!sql_sees(parser, ",|)")) {
@@ -339,8 +351,10 @@ static struct sql_expr *read_postfix(struct sql_parser *parser) {
             if (!sql_same_name(sql_text_in(parser, zone), "utc")) {
                 sql_stop(parser, zone->place, "ccsim does not model time zones other than UTC");
             }
+        } else if (sql_accept(parser, "[")) {
+            expr = read_slice(parser, expr);
+            sql_forbid(parser, "[", "arrays with several dimensions");
         } else {
-            sql_forbid(parser, "[", "the elements of arrays");
             break;
         }
     }

@@ -40,6 +40,26 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
     return sql_node_value(parser, place, value, sql_is_integer(value) ? SQL_INTEGER : SQL_DECIMAL);
 }
 
+/* pgbench also replaces the variables inside a string, except behind two colons. */
+static struct sql_expr *splice_variables(struct sql_parser *parser, struct sql_place place, const char *text) {
+    struct sql_expr *joined = NULL;
+    for (const char *at = text; (at = strchr(at, ':')) != NULL; at += strspn(at, ":")) {
+        size_t length = sql_parse_known_variable(parser->file, at + 1);
+        if (length > 0) {
+            struct sql_expr *before =
+                sql_node_text(parser, place, sql_arena_string(parser->arena, text, (size_t)(at - text)));
+            struct sql_expr *variable = sql_expr_new(parser->arena, SQL_VARIABLE, place);
+            variable->value =
+                (int64_t)sql_parse_variable(parser->file, sql_arena_string(parser->arena, at + 1, length));
+            joined = joined == NULL ? before : sql_node(parser, SQL_CONCAT, joined, before);
+            joined = sql_node(parser, SQL_CONCAT, joined, variable);
+            text = at + 1 + length;
+        }
+    }
+    struct sql_expr *rest = sql_node_text(parser, place, text);
+    return joined == NULL ? rest : sql_node(parser, SQL_CONCAT, joined, rest);
+}
+
 static struct sql_expr *read_string(struct sql_parser *parser) {
     const struct sql_token *token = sql_take(parser);
     const char *text = sql_token_text(parser->arena, token, parser->written);
@@ -47,7 +67,8 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
         return bytes_value(parser, token->place, text);
     }
     if (*token->start != 'b' && *token->start != 'B') {
-        return sql_node_text(parser, token->place, text);
+        return (sql_parse_is_pgbench(parser->file, token->place) ? splice_variables
+                                                                 : sql_node_text)(parser, token->place, text);
     }
     size_t length = strspn(text, "01");
     int64_t bits = 0;

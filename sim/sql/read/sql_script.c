@@ -112,6 +112,11 @@ static void refuse_log(struct sql_reader *reader) {
 
 bool sql_script_read(struct sql_script *script, const char *bytes, size_t length, enum sql_dialect dialect,
                      struct sql_mistake *mistake) {
+    return sql_script_read_pgbench(script, bytes, length, dialect, NULL, mistake);
+}
+
+bool sql_script_read_pgbench(struct sql_script *script, const char *bytes, size_t length, enum sql_dialect dialect,
+                             const struct sql_pgbench *pgbench, struct sql_mistake *mistake) {
     *script = (struct sql_script){0};
     sql_values_init(&script->values, dialect);
     if (length > SQL_FILE_BYTES_MAX) {
@@ -126,7 +131,8 @@ bool sql_script_read(struct sql_script *script, const char *bytes, size_t length
         .parse = {.arena = &script->arena,
                   .values = &script->values,
                   .variables = &script->variables,
-                  .mistake = mistake},
+                  .mistake = mistake,
+                  .pgbench = pgbench},
     };
     load(&reader, bytes, length);
     refuse_log(&reader);

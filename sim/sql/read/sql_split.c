@@ -283,6 +283,7 @@ static const char *find_end(struct splitter *splitter) {
             return end;
         }
         sql_token_next(lexer);
+        sql_client_refuse_xor(reader, &token);
         depth += sql_token_is(&token, "(") - sql_token_is(&token, ")");
         if (token.kind != SQL_TOKEN_COMMENT) {
             end = lexer->at;
@@ -304,10 +305,13 @@ static struct sql_statement *read_statement(struct splitter *splitter) {
     struct sql_token token = sql_token_next(&ahead);
     if (sql_token_is(&token, ";") || sql_token_is(&token, "\\g")) {
         reader->lexer = ahead;
-    } else if (sql_token_is(&token, "\\gset") && statement != NULL) {
+    } else if ((sql_token_is(&token, "\\gset") || sql_token_is(&token, "\\aset")) && statement != NULL) {
         reader->lexer = ahead;
         sql_client_gset(reader, &token, statement);
-    } else if (token.kind == SQL_TOKEN_COMMAND) {
+    } else if (token.kind == SQL_TOKEN_COMMAND && strncmp(token.start, "\\;", 2) == 0) {
+        sql_refuse(reader->mistake, token.place,
+                   "ccsim does not model \\;, which sends several statements in one message");
+    } else if (token.kind == SQL_TOKEN_COMMAND && !sql_parse_is_pgbench(&reader->parse, token.place)) {
         sql_refuse(reader->mistake, token.place, "end the statement before %.*s with a semicolon", (int)token.length,
                    token.start);
     }

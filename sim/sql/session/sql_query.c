@@ -161,6 +161,12 @@ static enum sql_turn store_variables(struct sql_session *session) {
     const struct sql_buffer *rows = &session->result.rows;
     size_t width = session->result.program->query->items.count;
     enum sql_dialect dialect = sql_dialect_of(session);
+    if (statement->gset != NULL && statement->gset[1] == 'a') { /* \aset takes the last row, if there is one */
+        for (size_t i = 0; rows->count > 0 && i < statement->stores.count; i++) {
+            session->variables[statement->stores.items[i]] = rows->items[rows->count - width + i];
+        }
+        return conclude(session);
+    }
     if (rows->count > width && sql_is_innodb(dialect)) {
         return sql_raise(session, "1172", "Result consisted of more than one row");
     }
