@@ -29,13 +29,31 @@ static struct sql_unit open_unit(struct sql_arena *arena, const struct sql_conte
                              .routines = routines};
 }
 
-/* Replaces the labels by addresses. */
+/* The first instruction from `address` on that is no jump. A circle of jumps is never reached. */
+static int behind_jumps(const struct sql_program *program, int address) {
+    for (size_t i = 0; i < program->code.count && program->code.items[address].code == SQL_OP_JUMP; i++) {
+        address = program->code.items[address].target;
+    }
+    return address;
+}
+
+/* Replaces the labels by addresses, and lets each instruction lead past the jumps behind it. */
 static void close_unit(struct sql_unit *unit) {
+    struct sql_program *program = unit->program;
+    int end = (int)program->code.count;
     sql_emit(unit, (struct sql_op){.code = SQL_OP_END});
-    for (size_t i = 0; i < unit->program->code.count && !unit->mistake->found; i++) {
-        struct sql_op *op = &unit->program->code.items[i];
-        op->target = op->target == 0 ? (int)i + 1 : unit->labels.items[op->target - 1];
+    if (unit->mistake->found) {
+        return;
+    }
+    for (int i = 0; i < end; i++) {
+        struct sql_op *op = &program->code.items[i];
+        op->target = op->target == 0 ? i + 1 : unit->labels.items[op->target - 1];
         CHECK(op->target >= 0);
+    }
+    for (int i = end; i-- > 0;) {
+        struct sql_op *op = &program->code.items[i];
+        op->target = behind_jumps(program, op->target);
+        op->next = behind_jumps(program, i + 1);
     }
 }
 
@@ -76,7 +94,9 @@ struct sql_program *sql_compile(struct sql_arena *arena, const struct sql_contex
         context->executor->start(&unit);
     }
     int done = sql_label(&unit), next = sql_select(&unit, top, done);
-    sql_emit(&unit, (struct sql_op){.code = SQL_OP_RESULT, .b = top->row, .c = (int)top->items.count});
+    if (top->items.count > 0) {
+        sql_emit(&unit, (struct sql_op){.code = SQL_OP_RESULT, .b = top->row, .c = (int)top->items.count});
+    }
     sql_jump(&unit, next);
     sql_place(&unit, done);
     /* The changes in WITH that nothing has read run last, in reverse order. */

@@ -13,8 +13,8 @@ struct sql_context {
     bool checks_references;
     bool is_direct;       /* sql_machine_run will run it, so no engine hides the statement's own writes from it */
     const char *database; /* qualifies the tables that have no qualifier, or NULL */
-    /* Whether the session answers a function, and the type of its result. */
-    bool (*answers)(const char *name, size_t count, struct sql_type *type);
+    /* Whether the session answers a call of a function. If so, it sets the call's `type`, and may use its `value`. */
+    bool (*answers)(struct sql_expr *call);
     /* Whether LOCK TABLES holds the relation for writing. May be NULL. */
     bool (*is_write_locked)(const void *session, const struct sql_relation *relation);
     const void *session;

@@ -99,20 +99,30 @@ struct sql_expr *sql_row_is_in(struct sql_unit *unit, struct sql_index *index, i
                          sql_constant(unit, 0));
 }
 
-struct sql_expr *sql_rows_differ(struct sql_unit *unit, const int *columns, size_t count, int a, int b) {
-    struct sql_expr *any = sql_operation(unit, SQL_OR, sql_constant(unit, 0), sql_constant(unit, 0));
-    for (size_t i = 0; i < count; i++) {
-        sql_expr_add(unit->arena, any, sql_differ(unit, a + columns[i], b + columns[i]));
+/* Adds a term to an AND or an OR, which is NULL before the first term. */
+static struct sql_expr *connect(struct sql_unit *unit, enum sql_operator op, struct sql_expr *chain,
+                                struct sql_expr *term) {
+    if (chain != NULL && chain->op == op) {
+        sql_expr_add(unit->arena, chain, term);
+        return chain;
     }
-    return any;
+    return chain == NULL ? term : sql_operation(unit, op, chain, term);
+}
+
+struct sql_expr *sql_rows_differ(struct sql_unit *unit, const int *columns, size_t count, int a, int b) {
+    struct sql_expr *any = NULL;
+    for (size_t i = 0; i < count; i++) {
+        any = connect(unit, SQL_OR, any, sql_differ(unit, a + columns[i], b + columns[i]));
+    }
+    return any != NULL ? any : sql_constant(unit, 0);
 }
 
 struct sql_expr *sql_row_has_all(struct sql_unit *unit, const int *columns, size_t count, int row) {
-    struct sql_expr *all = sql_operation(unit, SQL_AND, sql_constant(unit, 1), sql_constant(unit, 1));
+    struct sql_expr *all = NULL;
     for (size_t i = 0; i < count; i++) {
-        sql_expr_add(unit->arena, all, sql_present(unit, sql_register(unit, row + columns[i])));
+        all = connect(unit, SQL_AND, all, sql_present(unit, sql_register(unit, row + columns[i])));
     }
-    return all;
+    return all != NULL ? all : sql_constant(unit, 1);
 }
 
 /* ---- New values ---- */

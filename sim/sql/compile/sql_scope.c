@@ -195,7 +195,7 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
     call->value = sql_function_find(call->name, call->args.count);
     if (call->value >= 0) {
         call->type = sql_result_type(unit->dialect, call);
-    } else if (unit->context->answers != NULL && unit->context->answers(call->name, call->args.count, &call->type)) {
+    } else if (unit->context->answers != NULL && unit->context->answers(call)) {
         call->op = SQL_ASK;
         call->waits = true;
     } else {

@@ -155,7 +155,7 @@ static int limit_loop(struct sql_unit *unit, int limit, int next, int done) {
 
 int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done) {
     const struct sql_query *query = plan->query;
-    int offset = sql_fresh(unit, query->offset != NULL ? query->offset : sql_constant(unit, 0));
+    int offset = query->offset != NULL ? sql_fresh(unit, query->offset) : sql_registers(unit, 1); /* or 0 */
     int limit = query->limit != NULL ? sql_fresh(unit, query->limit) : 0, most = 0, seen = 0;
     if (limit != 0) {
         sql_if(unit, compared(unit, limit, SQL_EQ, 0), done);

@@ -2,7 +2,6 @@
 
 #include "sim/base/assertion.h"
 #include "sim/sql/compile/sql_select.h"
-#include "sim/sql/data/sql_evaluate.h"
 
 /* ---- Registers and expressions ---- */
 
@@ -46,10 +45,7 @@ struct sql_expr *sql_both(struct sql_unit *unit, struct sql_expr *a, struct sql_
 }
 
 struct sql_expr *sql_differ(struct sql_unit *unit, int a, int b) {
-    struct sql_expr *same = sql_operation(unit, SQL_FUNCTION, sql_register(unit, a), sql_register(unit, b));
-    same->name = "identical";
-    same->value = sql_function_find(same->name, 2);
-    return sql_not(unit, same);
+    return sql_operation(unit, SQL_DIFFERS, sql_register(unit, a), sql_register(unit, b));
 }
 
 /* ---- Instructions ---- */
@@ -71,19 +67,24 @@ void sql_jump(struct sql_unit *unit, int label) {
     sql_emit(unit, (struct sql_op){.code = SQL_OP_JUMP, .target = label});
 }
 
-void sql_unless(struct sql_unit *unit, struct sql_expr *condition, int label) {
-    if (condition != NULL) {
+static bool is_never_null(const struct sql_expr *expr) { return expr->op == SQL_IS_NULL || expr->op == SQL_DIFFERS; }
+
+/* Jumps if `wanted` says whether the condition is true. NULL is a true condition. */
+static void branch(struct sql_unit *unit, struct sql_expr *condition, bool wanted, int label) {
+    if (condition == NULL || (condition->op == SQL_VALUE && sql_is_integer(condition->value))) {
+        if (wanted == (condition == NULL || condition->value != 0)) {
+            sql_jump(unit, label);
+        }
+    } else if (condition->op == SQL_NOT && is_never_null(condition->args.items[0])) {
+        branch(unit, condition->args.items[0], !wanted, label);
+    } else {
         const struct sql_expr *settled = sql_settle(unit, condition);
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_UNLESS, .expr = settled, .target = label});
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_BRANCH, .a = wanted, .expr = settled, .target = label});
     }
 }
 
-void sql_if(struct sql_unit *unit, struct sql_expr *condition, int label) {
-    int otherwise = sql_label(unit);
-    sql_unless(unit, condition, otherwise);
-    sql_jump(unit, label);
-    sql_place(unit, otherwise);
-}
+void sql_unless(struct sql_unit *unit, struct sql_expr *condition, int label) { branch(unit, condition, false, label); }
+void sql_if(struct sql_unit *unit, struct sql_expr *condition, int label) { branch(unit, condition, true, label); }
 
 void sql_unless_all(struct sql_unit *unit, const struct sql_exprs *conditions, int label) {
     for (size_t i = 0; i < conditions->count; i++) {

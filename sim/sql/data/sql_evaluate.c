@@ -139,13 +139,13 @@ int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, in
 
 /* ---- Expressions ---- */
 
-static int64_t truth_of(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    int64_t value = sql_evaluate(values, expr, registers);
-    return value == SQL_NULL ? value : sql_value_holds(values, value);
+bool sql_evaluate_truth(struct sql_values *values, int64_t value) {
+    return value != SQL_NULL && sql_value_holds(values, value);
 }
 
-bool sql_condition_holds(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    return truth_of(values, expr, registers) == 1;
+static inline int64_t truth_of(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    int64_t value = sql_evaluate(values, expr, registers);
+    return sql_is_integer(value) ? value != 0 : value == SQL_NULL ? value : sql_value_holds(values, value);
 }
 
 static int64_t connect_all(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -179,7 +179,8 @@ static int64_t is_among(struct sql_values *values, const struct sql_expr *expr, 
     return result;
 }
 
-static int64_t choose_case(struct sql_values *values, const struct sql_exprs *args, const int64_t *registers) {
+static int64_t choose_case(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    const struct sql_exprs *args = &expr->args;
     size_t i = 0;
     for (; i + 1 < args->count; i += 2) {
         if (truth_of(values, args->items[i], registers) == 1) {
@@ -189,7 +190,8 @@ static int64_t choose_case(struct sql_values *values, const struct sql_exprs *ar
     return i < args->count ? sql_evaluate(values, args->items[i], registers) : SQL_NULL;
 }
 
-static int64_t coalesce(struct sql_values *values, const struct sql_exprs *args, const int64_t *registers) {
+static int64_t coalesce(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    const struct sql_exprs *args = &expr->args;
     int64_t value = SQL_NULL;
     for (size_t i = 0; i < args->count && value == SQL_NULL; i++) {
         value = sql_evaluate(values, args->items[i], registers);
@@ -207,7 +209,9 @@ static int64_t text_operand(struct sql_values *values, const struct sql_expr *ex
 }
 
 static int64_t cast(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    int64_t value = (expr->type.kind == SQL_TEXT ? text_operand : sql_evaluate)(values, expr->args.items[0], registers);
+    const struct sql_expr *argument = expr->args.items[0];
+    int64_t value = expr->type.kind == SQL_TEXT ? text_operand(values, argument, registers)
+                                                : sql_evaluate(values, argument, registers);
     return (expr->value == 1 ? sql_value_cast : sql_convert)(values, value, expr->type);
 }
 
@@ -225,10 +229,15 @@ static int64_t call(struct sql_values *values, const struct sql_expr *expr, cons
     return result;
 }
 
+static int64_t concatenate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    int64_t a = text_operand(values, expr->args.items[0], registers);
+    return sql_apply(values, SQL_CONCAT, a, text_operand(values, expr->args.items[1], registers));
+}
+
 static int64_t binary(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    CHECK(expr->op >= SQL_EQ && expr->op <= SQL_CONCAT && expr->args.count == 2);
-    int64_t a = (expr->op == SQL_CONCAT ? text_operand : sql_evaluate)(values, expr->args.items[0], registers);
-    int64_t b = (expr->op == SQL_CONCAT ? text_operand : sql_evaluate)(values, expr->args.items[1], registers);
+    CHECK(expr->op >= SQL_EQ && expr->op < SQL_CONCAT && expr->args.count == 2);
+    int64_t a = sql_evaluate(values, expr->args.items[0], registers);
+    int64_t b = sql_evaluate(values, expr->args.items[1], registers);
     if (expr->op == SQL_DIVIDE && expr->type.kind == SQL_DECIMAL && sql_is_integer(a) &&
         values->dialect != SQL_SQLITE) {
         a = sql_convert(values, a, (struct sql_type){.kind = SQL_DECIMAL}); /* as in coalesce(1, 0.5) / 2 */
@@ -240,25 +249,31 @@ static int64_t binary(struct sql_values *values, const struct sql_expr *expr, co
     return result;
 }
 
-int64_t sql_evaluate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
-    switch (expr->op) {
-    case SQL_VALUE: return expr->value;
-    case SQL_REGISTER: return registers[expr->value];
-    case SQL_AND:
-    case SQL_OR: return connect_all(values, expr, registers);
-    case SQL_NOT: {
-        int64_t truth = truth_of(values, expr->args.items[0], registers);
-        return truth == SQL_NULL ? truth : !truth;
-    }
-    case SQL_IS_NULL: return sql_evaluate(values, expr->args.items[0], registers) == SQL_NULL;
-    case SQL_IN:
-    case SQL_IN_TUPLE: return is_among(values, expr, registers);
-    case SQL_CASE: return choose_case(values, &expr->args, registers);
-    case SQL_COALESCE: return coalesce(values, &expr->args, registers);
-    case SQL_CAST: return cast(values, expr, registers);
-    case SQL_FUNCTION: return call(values, expr, registers);
-    default: return binary(values, expr, registers);
-    }
+static int64_t negate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    int64_t truth = truth_of(values, expr->args.items[0], registers);
+    return truth == SQL_NULL ? truth : !truth;
+}
+
+static int64_t is_null(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    return sql_evaluate(values, expr->args.items[0], registers) == SQL_NULL;
+}
+
+static int64_t compare_bits(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    int64_t a = sql_evaluate(values, expr->args.items[0], registers);
+    int64_t b = sql_evaluate(values, expr->args.items[1], registers);
+    return expr->op == SQL_DIFFERS ? a != b : (a & b) != 0;
+}
+
+/* With a table instead of a switch, no operator pays for the stack frame of another. */
+int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    static int64_t (*const operators[SQL_IN_QUERY + 1])(struct sql_values *, const struct sql_expr *,
+                                                        const int64_t *) = {
+        [SQL_AND] = connect_all,      [SQL_OR] = connect_all,        [SQL_NOT] = negate,
+        [SQL_IS_NULL] = is_null,      [SQL_IN] = is_among,           [SQL_IN_TUPLE] = is_among,
+        [SQL_CONCAT] = concatenate,   [SQL_CASE] = choose_case,      [SQL_COALESCE] = coalesce,
+        [SQL_DIFFERS] = compare_bits, [SQL_OVERLAPS] = compare_bits, [SQL_CAST] = cast,
+        [SQL_FUNCTION] = call};
+    return (operators[expr->op] != NULL ? operators[expr->op] : binary)(values, expr, registers);
 }
 
 /* ---- Types ---- */

@@ -4,10 +4,22 @@
 
 #include "sim/sql/data/sql_syntax.h"
 
+/* The rarer halves of the next two functions. */
+int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers);
+bool sql_evaluate_truth(struct sql_values *values, int64_t value);
+
 /* Errors go to values->failure. AND, OR, CASE and COALESCE skip the arguments that they do not need. */
-int64_t sql_evaluate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers);
+static inline int64_t sql_evaluate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    return expr->op == SQL_REGISTER ? registers[expr->value]
+           : expr->op == SQL_VALUE  ? expr->value
+                                    : sql_evaluate_operator(values, expr, registers);
+}
 /* Whether a condition is true. A decimal or a text counts by its value. */
-bool sql_condition_holds(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers);
+static inline bool sql_condition_holds(struct sql_values *values, const struct sql_expr *expr,
+                                       const int64_t *registers) {
+    int64_t value = sql_evaluate(values, expr, registers);
+    return sql_is_integer(value) ? value != 0 : sql_evaluate_truth(values, value);
+}
 /* Applies an operator from SQL_EQ to SQL_SAME, or from SQL_LIKE to SQL_CONCAT. */
 int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b);
 /* The type of an operator's or a function's result, from the types of its arguments. */

@@ -416,7 +416,6 @@ static int64_t null_if(const struct sql_use *call) { return sql_is_true(apply(ca
 static int64_t choose(const struct sql_use *call) {
     return call->args[sql_value_holds(call->values, call->args[0]) ? 1 : 2];
 }
-static int64_t identical(const struct sql_use *call) { return call->args[0] == call->args[1]; }
 
 /* ---- Times ---- */
 
@@ -509,7 +508,6 @@ static const struct sql_function {
     {"greatest ", 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, 1},
     {"nullif ", 2, 2, "?", null_if, SQL_UNKNOWN, SQL_EQ},
     {"if iif ", 3, 3, "?", choose, SQL_UNKNOWN, 0},
-    {"identical ", 2, 2, "?", identical, SQL_BOOLEAN, 0},
 };
 
 int sql_function_find(const char *name, size_t count) {

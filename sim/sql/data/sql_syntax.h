@@ -39,6 +39,8 @@ enum sql_operator {
     SQL_CONCAT,
     SQL_CASE, /* when, then, when, then, ..., else */
     SQL_COALESCE,
+    SQL_DIFFERS,  /* only from the compiler: whether two int64 differ. NULL and handles count as plain numbers */
+    SQL_OVERLAPS, /* only from the compiler: whether two int64 have a bit in common */
     SQL_CAST,     /* to `type`; `value` is 1 for an explicit cast, which cuts a long text instead of failing */
     SQL_FUNCTION, /* `name` in lower case. count(*) has no argument. Bound: `value` is from sql_function_find */
     SQL_ASK,      /* bound: a function that the session answers, because it waits or has an effect */

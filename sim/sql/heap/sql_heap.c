@@ -60,7 +60,5 @@ struct sql_access *sql_heap_latest_lock(struct sql_unit *unit, const struct sql_
 }
 
 struct sql_expr *sql_heap_answer_has(struct sql_unit *unit, int answer, int bit) {
-    struct sql_expr *low =
-        sql_operation(unit, SQL_REMAINDER, sql_register(unit, answer), sql_constant(unit, 2 * (int64_t)bit));
-    return sql_operation(unit, SQL_GE, low, sql_constant(unit, bit));
+    return sql_operation(unit, SQL_OVERLAPS, sql_register(unit, answer), sql_constant(unit, bit));
 }

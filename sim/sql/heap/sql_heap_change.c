@@ -98,7 +98,7 @@ static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_h
 }
 
 int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
-    struct sql_heap_write write = {.relation = query->target->relation, .before = query->target->row};
+    struct sql_heap_write write = {.relation = query->target->relation, .before = query->target->row, .update = query};
     struct sql_plan *plan = sql_plan_of(unit, query);
     int buffer = sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query) ? empty_buffer(unit) : 0;
     int ended = buffer != 0 ? sql_label(unit) : done, next = each_begun(unit, plan, &write, ended);

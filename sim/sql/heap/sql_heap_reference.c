@@ -163,7 +163,7 @@ static void schedule_as_parent(struct sql_unit *unit, const struct sql_heap_writ
     int end = sql_label(unit);
     sql_unless(unit, sql_row_has_all(unit, columns->items, columns->count, write->before), end);
     if (write->after != 0) {
-        sql_unless(unit, sql_rows_differ(unit, columns->items, columns->count, write->before, write->after), end);
+        sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
     }
     call(unit, write, moment_of(unit, reference, action), act_on_children, reference,
          write->after != 0 ? SQL_UPDATE : SQL_DELETE);
@@ -183,7 +183,7 @@ static void schedule_as_child(struct sql_unit *unit, const struct sql_heap_write
         const struct sql_relation *child = write->relation;
         sql_if(unit, sql_heap_answer_has(unit, write->answer, PART_IS_OWN), due);
         sql_if(unit, sql_differ(unit, sql_row_key(child, write->before), sql_row_key(child, write->after)), due);
-        sql_unless(unit, sql_rows_differ(unit, columns->items, columns->count, write->before, write->after), end);
+        sql_unless(unit, sql_heap_write_changes(unit, write, columns), end);
     }
     sql_place(unit, due);
     call(unit, write, moment_of(unit, reference, SQL_NO_ACTION), check_child, reference, 0);

@@ -59,13 +59,17 @@ void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int sk
 
 /* ---- sql_heap_write.c ---- */
 
-/* The change of one row. Its members are registers. */
+/* The change of one row. Its numbers are registers. */
 struct sql_heap_write {
     struct sql_relation *relation;
-    int before, after; /* the rows. An insert has no `before`, and a delete has no `after` */
-    int answer;        /* the engine's answer about `before`, or 0 */
+    int before, after;              /* the rows. An insert has no `before`, and a delete has no `after` */
+    int answer;                     /* the engine's answer about `before`, or 0 */
+    const struct sql_query *update; /* the UPDATE that has computed `after` from `before`, or NULL */
 };
 
+/* The condition that the update changes one of the columns. It tests only those that the statement can change. */
+struct sql_expr *sql_heap_write_changes(struct sql_unit *unit, const struct sql_heap_write *write,
+                                        const struct sql_numbers *columns);
 /* Whether a change of the column is a change of the key, which conflicts with FOR KEY SHARE. */
 bool sql_heap_is_key(const struct sql_relation *relation, int column);
 /* The first half of an update or a delete: writes the row and removes its old entries. Jumps to `missed` if the row is

@@ -46,10 +46,39 @@ bool sql_heap_is_key(const struct sql_relation *relation, int column) {
     return false;
 }
 
-static struct sql_expr *differs_in(struct sql_unit *unit, const struct sql_heap_write *write,
-                                   const struct sql_numbers *columns) {
-    return columns->count > 0 ? sql_rows_differ(unit, columns->items, columns->count, write->before, write->after)
-                              : sql_constant(unit, 0);
+static struct sql_numbers indexed_columns(struct sql_unit *unit, const struct sql_relation *relation) {
+    struct sql_numbers columns = {0};
+    for (size_t i = 1; i < relation->indexes.count; i++) {
+        const struct sql_index *index = relation->indexes.items[i];
+        if (!index->is_pending) {
+            add_indexed(unit, index, index->declared, &columns);
+        }
+    }
+    return columns;
+}
+
+static bool may_change(struct sql_unit *unit, const struct sql_heap_write *write, int number) {
+    const struct sql_column *column = &write->relation->columns.items[number];
+    bool may = write->update == NULL || sql_query_assigns(write->update, number) || column->generated != NULL ||
+               column->on_update != NULL;
+    if (number != 0 && number == write->relation->place) {
+        struct sql_numbers indexed = indexed_columns(unit, write->relation);
+        for (size_t i = 0; i < indexed.count; i++) {
+            may |= may_change(unit, write, indexed.items[i]);
+        }
+    }
+    return may;
+}
+
+struct sql_expr *sql_heap_write_changes(struct sql_unit *unit, const struct sql_heap_write *write,
+                                        const struct sql_numbers *columns) {
+    struct sql_numbers tested = {0};
+    for (size_t i = 0; i < columns->count; i++) {
+        if (may_change(unit, write, columns->items[i])) {
+            sql_push(unit->arena, &tested, columns->items[i]);
+        }
+    }
+    return sql_rows_differ(unit, tested.items, tested.count, write->before, write->after);
 }
 
 static struct sql_expr *sets_key(struct sql_unit *unit, const struct sql_heap_write *write) {
@@ -59,18 +88,7 @@ static struct sql_expr *sets_key(struct sql_unit *unit, const struct sql_heap_wr
             sql_push(unit->arena, &columns, column);
         }
     }
-    return differs_in(unit, write, &columns);
-}
-
-static struct sql_expr *sets_indexed(struct sql_unit *unit, const struct sql_heap_write *write) {
-    struct sql_numbers columns = {0};
-    for (size_t i = 1; i < write->relation->indexes.count; i++) {
-        const struct sql_index *index = write->relation->indexes.items[i];
-        if (!index->is_pending) {
-            add_indexed(unit, index, index->declared, &columns);
-        }
-    }
-    return differs_in(unit, write, &columns);
+    return sql_heap_write_changes(unit, write, &columns);
 }
 
 /* Whether the change replaces the row's record in an index. NULL if it always does. */
@@ -81,7 +99,7 @@ static struct sql_expr *moves_in(struct sql_unit *unit, const struct sql_heap_wr
     }
     struct sql_numbers columns = {0};
     add_indexed(unit, index, index->columns.count, &columns);
-    return differs_in(unit, write, &columns);
+    return sql_heap_write_changes(unit, write, &columns);
 }
 
 /* ---- Entries ---- */
@@ -165,8 +183,8 @@ static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap
 static void renew_place(struct sql_unit *unit, const struct sql_heap_write *write) {
     const struct sql_relation *relation = write->relation;
     int placed = sql_label(unit);
+    sql_unless(unit, sql_heap_write_changes(unit, write, &(struct sql_numbers){&write->relation->place, 1, 1}), placed);
     sql_unless(unit, sql_heap_answer_has(unit, write->answer, PART_WAITED), placed);
-    sql_unless(unit, sql_differ(unit, write->before + relation->place, write->after + relation->place), placed);
     draw_place(unit, relation, write->after);
     struct sql_access *access = sql_heap_row_access(unit, STEP_UPDATE, relation, write->after, SQL_TO_CHANGE);
     access->part.latest = true;
@@ -178,7 +196,8 @@ static void update_row(struct sql_unit *unit, const struct sql_heap_write *write
     const struct sql_relation *relation = write->relation;
     int placed = sql_label(unit), keeps_key = sql_label(unit), in_place = sql_label(unit), written = sql_label(unit);
     if (relation->place != 0) {
-        sql_unless(unit, sets_indexed(unit, write), placed);
+        struct sql_numbers indexed = indexed_columns(unit, relation);
+        sql_unless(unit, sql_heap_write_changes(unit, write, &indexed), placed);
         draw_place(unit, relation, write->after);
     }
     sql_place(unit, placed);

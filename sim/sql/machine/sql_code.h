@@ -69,7 +69,7 @@ enum sql_opcode {
     SQL_OP_SET,     /* register a = expr */
     SQL_OP_COPY,    /* c registers from b on, to a */
     SQL_OP_JUMP,    /* to target */
-    SQL_OP_UNLESS,  /* jumps unless expr is true */
+    SQL_OP_BRANCH,  /* with a = 1, jumps if expr is true. With a = 0, jumps unless it is */
     SQL_OP_REMIND,  /* register a = target */
     SQL_OP_RETURN,  /* jumps to the address in register a */
     SQL_OP_STEP,    /* `subject` is a struct sql_access. Jumps if the step finds or changes no row */
@@ -106,11 +106,13 @@ struct sql_frame {
     int pc;
     int64_t *registers;
     struct sql_buffer *buffers;
+    int register_room, buffer_room; /* the machine uses their memory again for later programs */
 };
 
 struct sql_op {
     enum sql_opcode code;
-    int a, b, c, d, target;
+    int a, b, c, d;
+    int next, target; /* the address of the next instruction without a jump, and with it */
     const struct sql_expr *expr;
     void *subject;
     bool (*run)(struct sql_frame *frame, const struct sql_op *op);

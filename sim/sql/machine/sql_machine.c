@@ -16,26 +16,38 @@ void sql_buffer_add(struct sql_buffer *buffer, const int64_t *items, size_t coun
 /* ---- Frames ---- */
 
 static struct sql_frame *top_of(const struct sql_machine *machine) {
-    return &machine->frames.items[machine->frames.count - 1];
+    return &machine->frames.items[machine->depth - 1];
+}
+
+static void *with_room(void *items, int *room, int count, size_t size) {
+    if (count > *room) {
+        mem_free(items);
+        *room = count;
+        return mem_new((size_t)count, size);
+    }
+    return items;
 }
 
 static struct sql_frame *push_frame(struct sql_machine *machine, const struct sql_program *program) {
-    struct sql_frame frame = {.values = machine->values,
-                              .program = program,
-                              .registers = mem_new((size_t)program->registers, sizeof(int64_t)),
-                              .buffers = mem_new((size_t)program->buffers, sizeof(struct sql_buffer))};
-    vector_push(&machine->frames, frame);
-    return top_of(machine);
+    if (machine->depth++ == machine->frames.count) {
+        vector_push(&machine->frames, ((struct sql_frame){.values = machine->values}));
+    }
+    struct sql_frame *frame = top_of(machine);
+    frame->program = program;
+    frame->pc = 0;
+    frame->registers = with_room(frame->registers, &frame->register_room, program->registers, sizeof(int64_t));
+    frame->buffers = with_room(frame->buffers, &frame->buffer_room, program->buffers, sizeof(struct sql_buffer));
+    memset(frame->registers, 0, (size_t)program->registers * sizeof(int64_t));
+    return frame;
 }
 
 static void pop_frame(struct sql_machine *machine) {
     struct sql_frame *frame = top_of(machine);
-    for (int i = 0; i < frame->program->buffers; i++) {
+    for (int i = 1; i < frame->program->buffers; i++) {
         mem_free(frame->buffers[i].items);
+        frame->buffers[i] = (struct sql_buffer){0};
     }
-    mem_free(frame->buffers);
-    mem_free(frame->registers);
-    machine->frames.count--;
+    machine->depth--;
 }
 
 static void enter_routine(struct sql_machine *machine, struct sql_call call) {
@@ -48,7 +60,7 @@ static void enter_routine(struct sql_machine *machine, struct sql_call call) {
 }
 
 static void stop(struct sql_machine *machine) {
-    while (machine->frames.count > 0) {
+    while (machine->depth > 0) {
         pop_frame(machine);
     }
     machine->due.count = machine->next_due = 0;
@@ -80,6 +92,10 @@ void sql_machine_start_deferred(struct sql_machine *machine) {
 
 void sql_machine_free(struct sql_machine *machine) {
     stop(machine);
+    for (size_t i = 0; i < machine->frames.count; i++) {
+        mem_free(machine->frames.items[i].registers);
+        mem_free(machine->frames.items[i].buffers);
+    }
     vector_free(&machine->frames);
     vector_free(&machine->due);
     vector_free(&machine->deferred);
@@ -203,7 +219,8 @@ static void take_reply(struct sql_machine *machine, const struct sql_access *acc
 /* Ends the instruction that has waited. Returns false if the statement cannot go on. */
 static bool resume(struct sql_machine *machine, const struct reply *reply) {
     struct sql_frame *frame = top_of(machine);
-    const struct sql_op *op = &frame->program->code.items[frame->pc++];
+    const struct sql_op *op = &frame->program->code.items[frame->pc];
+    frame->pc = op->next;
     machine->awaits = false;
     if (op->code == SQL_OP_ASK) {
         frame->registers[op->a] = machine->answer;
@@ -232,7 +249,7 @@ static void call(struct sql_machine *machine, const struct sql_op *op) {
         vector_push(&machine->due, routine);
     } else if (op->a == SQL_AT_COMMIT) {
         vector_push(&machine->deferred, routine);
-    } else if (machine->frames.count >= (machine->values->dialect == SQL_SQLITE ? FRAMES_MAX_SQLITE : FRAMES_MAX)) {
+    } else if (machine->depth >= (machine->values->dialect == SQL_SQLITE ? FRAMES_MAX_SQLITE : FRAMES_MAX)) {
         machine->values->failure = (struct sql_failure){.kind = SQL_FAILS_TOO_DEEP};
     } else {
         enter_routine(machine, routine);
@@ -265,59 +282,52 @@ static bool next_of_buffer(struct sql_frame *frame, const struct sql_op *op) {
     return true;
 }
 
-/* Runs an instruction that needs nothing from the caller. */
-static void execute(struct sql_machine *machine, const struct sql_op *op) {
-    struct sql_frame *frame = top_of(machine);
-    int64_t *r = frame->registers;
-    bool jumps = false;
-    frame->pc++;
-    switch (op->code) {
-    case SQL_OP_SET: r[op->a] = sql_evaluate(frame->values, op->expr, r); break;
-    case SQL_OP_COPY: memmove(r + op->a, r + op->b, (size_t)op->c * sizeof *r); break;
-    case SQL_OP_JUMP: jumps = true; break;
-    case SQL_OP_UNLESS: jumps = !sql_condition_holds(frame->values, op->expr, r); break;
-    case SQL_OP_REMIND: r[op->a] = op->target; break;
-    case SQL_OP_RETURN: frame->pc = (int)r[op->a]; break;
-    case SQL_OP_CLEAR: frame->buffers[op->a].count = 0; break;
-    case SQL_OP_APPEND: append(frame, &frame->buffers[op->a], op); break;
-    case SQL_OP_NEXT: jumps = !next_of_buffer(frame, op); break;
-    case SQL_OP_CALL: call(machine, op); break;
-    case SQL_OP_RESULT: append(frame, &machine->result, op); break;
-    case SQL_OP_COUNT: machine->count += sql_evaluate(frame->values, op->expr, r); break;
-    case SQL_OP_FAIL: fail(frame, op); break;
-    case SQL_OP_FUNCTION: jumps = !op->run(frame, op); break;
-    case SQL_OP_END: pop_frame(machine); break;
-    case SQL_OP_STEP:
-    case SQL_OP_CONTROL:
-    case SQL_OP_ASK: break;
-    }
-    if (jumps) {
-        frame->pc = op->target;
-    }
+static enum sql_status control(const struct sql_op *op, struct step *step) {
+    const struct sql_index *index = op->subject;
+    *step = (struct step){.kind = (enum step_kind)op->a,
+                          .operand = op->b,
+                          .flags = STEP_NO_TRIP | STEP_PART,
+                          .table = index != NULL ? index->table : NULL};
+    return SQL_STEPS;
 }
 
-/* Runs the next instruction. Returns SQL_DONE unless it needs the caller. */
+/* Runs the top frame until it needs the caller. Returns SQL_DONE if it has ended, called a routine or failed. */
 static enum sql_status advance(struct sql_machine *machine, struct step *step) {
-    const struct sql_frame *frame = top_of(machine);
-    const struct sql_op *op = &frame->program->code.items[frame->pc];
-    if (op->code == SQL_OP_STEP) {
-        fill_step(machine, op->subject, step);
-        return SQL_STEPS;
+    struct sql_frame *frame = top_of(machine);
+    struct sql_values *values = frame->values;
+    const struct sql_op *code = frame->program->code.items;
+    int64_t *r = frame->registers;
+    for (int pc = frame->pc; values->failure.kind == SQL_NO_FAILURE;) {
+        const struct sql_op *op = &code[pc];
+        frame->pc = pc;
+        pc = op->next;
+        switch (op->code) {
+        case SQL_OP_SET: r[op->a] = sql_evaluate(values, op->expr, r); break;
+        case SQL_OP_COPY: memmove(r + op->a, r + op->b, (size_t)op->c * sizeof *r); break;
+        case SQL_OP_JUMP: pc = op->target; break;
+        case SQL_OP_BRANCH: pc = sql_condition_holds(values, op->expr, r) == op->a ? op->target : pc; break;
+        case SQL_OP_REMIND: r[op->a] = op->target; break;
+        case SQL_OP_RETURN: pc = (int)r[op->a]; break;
+        case SQL_OP_CLEAR: frame->buffers[op->a].count = 0; break;
+        case SQL_OP_APPEND: append(frame, &frame->buffers[op->a], op); break;
+        case SQL_OP_NEXT: pc = next_of_buffer(frame, op) ? pc : op->target; break;
+        case SQL_OP_RESULT: append(frame, &machine->result, op); break;
+        case SQL_OP_COUNT: machine->count += sql_evaluate(values, op->expr, r); break;
+        case SQL_OP_FAIL: fail(frame, op); break;
+        case SQL_OP_FUNCTION: pc = op->run(frame, op) ? pc : op->target; break;
+        case SQL_OP_CALL:
+            frame->pc = pc;
+            call(machine, op);
+            return SQL_DONE;
+        case SQL_OP_END: pop_frame(machine); return SQL_DONE;
+        case SQL_OP_STEP: fill_step(machine, op->subject, step); return SQL_STEPS;
+        case SQL_OP_CONTROL: return control(op, step);
+        case SQL_OP_ASK:
+            machine->question = op->expr;
+            machine->arguments = r + op->b;
+            return SQL_ASKS;
+        }
     }
-    if (op->code == SQL_OP_CONTROL) {
-        const struct sql_index *index = op->subject;
-        *step = (struct step){.kind = (enum step_kind)op->a,
-                              .operand = op->b,
-                              .flags = STEP_NO_TRIP | STEP_PART,
-                              .table = index != NULL ? index->table : NULL};
-        return SQL_STEPS;
-    }
-    if (op->code == SQL_OP_ASK) {
-        machine->question = op->expr;
-        machine->arguments = frame->registers + op->b;
-        return SQL_ASKS;
-    }
-    execute(machine, op);
     return SQL_DONE;
 }
 
@@ -327,8 +337,8 @@ static enum sql_status proceed(struct sql_machine *machine, const struct reply *
         stop(machine);
         return reply->status == REPLY_AGAIN ? SQL_AGAIN : SQL_FAILED;
     }
-    while (machine->frames.count > 0 || machine->next_due < machine->due.count) {
-        if (machine->frames.count == 0) {
+    while (machine->depth > 0 || machine->next_due < machine->due.count) {
+        if (machine->depth == 0) {
             enter_routine(machine, machine->due.items[machine->next_due++]);
         }
         enum sql_status status = advance(machine, step);
@@ -350,7 +360,7 @@ static enum sql_status proceed(struct sql_machine *machine, const struct reply *
 static enum sql_strictness strictness_of(const struct sql_machine *machine) {
     enum sql_dialect dialect = machine->values->dialect;
     const struct sql_query *query =
-        sql_is_innodb(dialect) && machine->frames.count > 0 ? machine->frames.items[0].program->query : NULL;
+        sql_is_innodb(dialect) && machine->depth > 0 ? machine->frames.items[0].program->query : NULL;
     if (query == NULL || !(query->verb == SQL_INSERT || query->verb == SQL_UPDATE ||
                            (query->verb == SQL_DELETE && dialect == SQL_MYSQL))) {
         return SQL_LAX;

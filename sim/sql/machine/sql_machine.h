@@ -33,7 +33,8 @@ struct sql_machine {
     int64_t answer;
     VECTOR(struct sql_call) deferred; /* until the COMMIT. The caller shortens it after a rollback */
     /* Private. */
-    VECTOR(struct sql_frame) frames;
+    VECTOR(struct sql_frame) frames; /* the first `depth` of them are in use */
+    size_t depth;
     VECTOR(struct sql_call) due;
     size_t next_due;
     bool awaits;

@@ -16,18 +16,20 @@ static enum sql_turn refuse(struct sql_session *session, const char *need) {
     return sql_done(session);
 }
 
-/* Returns `value` times `factor`, rounded; or SQL_NULL if it is no number. */
-static int64_t scaled(struct sql_session *session, int64_t value, int64_t factor) {
-    struct sql_values *values = values_of(session);
-    int64_t product;
-    if (sql_is_integer(value) && !__builtin_mul_overflow(value, factor, &product) && sql_is_integer(product)) {
-        return product;
-    }
+static int64_t scale_decimal(struct sql_values *values, int64_t value, int64_t factor) {
     int64_t number = sql_convert(values, value, (struct sql_type){.kind = SQL_DECIMAL});
     int64_t result =
         sql_convert(values, sql_apply(values, SQL_MULTIPLY, number, factor), (struct sql_type){.kind = SQL_INTEGER});
     values->failure = (struct sql_failure){0};
     return sql_is_integer(result) ? result : SQL_NULL;
+}
+
+/* Returns `value` times `factor`, rounded; or SQL_NULL if it is no number. */
+static inline int64_t scaled(struct sql_session *session, int64_t value, int64_t factor) {
+    int64_t product;
+    bool is_whole =
+        sql_is_integer(value) && !__builtin_mul_overflow(value, factor, &product) && sql_is_integer(product);
+    return is_whole ? product : scale_decimal(values_of(session), value, factor);
 }
 
 int64_t sql_functions_duration_ns(struct sql_session *session, int64_t value, int64_t unit_ns) {
@@ -96,7 +98,7 @@ static enum sql_turn draw_between(struct sql_session *session) {
     if (session->draws != NULL) {
         return sql_answer(session, session->draws(session, low, high));
     }
-    if (strcmp(name, "random") == 0) {
+    if (session->machine.question->args.count == 2) {
         return sql_answer(session, low + (int64_t)stream_below(&session->stream, count));
     }
     double parameter = (double)scaled(session, arguments[2], 1000000) / 1e6;
@@ -291,25 +293,19 @@ static const struct function {
     {"sleep", 1, SQL_INTEGER, go_to_sleep},
 };
 
-static const struct function *find_function(const char *name, size_t count) {
+bool sql_functions_have(struct sql_expr *call) {
     for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {
-        if (functions[i].count == count && strcmp(functions[i].name, name) == 0) {
-            return &functions[i];
+        if (functions[i].count == call->args.count && strcmp(functions[i].name, call->name) == 0) {
+            call->type = (struct sql_type){.kind = functions[i].kind};
+            call->value = (int64_t)i;
+            return true;
         }
     }
-    return NULL;
-}
-
-bool sql_functions_have(const char *name, size_t count, struct sql_type *type) {
-    const struct function *function = find_function(name, count);
-    if (function != NULL) {
-        *type = (struct sql_type){.kind = function->kind};
-    }
-    return function != NULL || sql_advisory_have(name, count, type);
+    call->value = -1;
+    return sql_advisory_have(call->name, call->args.count, &call->type);
 }
 
 enum sql_turn sql_functions_call(struct sql_session *session) {
-    const struct sql_expr *call = session->machine.question;
-    const struct function *function = find_function(call->name, call->args.count);
-    return function != NULL ? function->answer(session) : sql_advisory_call(session);
+    int64_t number = session->machine.question->value;
+    return number >= 0 ? functions[number].answer(session) : sql_advisory_call(session);
 }

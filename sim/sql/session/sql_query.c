@@ -14,7 +14,7 @@ static const struct sql_executor *executor_of(enum sql_dialect dialect) {
 
 /* ---- Programs ---- */
 
-static struct sql_context context_of(struct sql_session *session) {
+static inline struct sql_context context_of(struct sql_session *session) {
     const struct sql_transaction *transaction = &session->transaction;
     return (struct sql_context){.schema = session->server->schema,
                                 .executor = executor_of(sql_dialect_of(session)),
@@ -44,31 +44,54 @@ struct sql_form {
     const struct sql_program *program;
 };
 
-static bool is_same_form(const struct sql_form *a, const struct sql_form *b) {
-    const struct sql_context *x = &a->context, *y = &b->context;
-    return a->shape == b->shape && a->locker == b->locker && x->level == y->level &&
-           x->in_transaction == y->in_transaction && x->checks_references == y->checks_references &&
-           x->is_direct == y->is_direct && x->database == y->database;
+/* What all runs of a statement share. */
+struct sql_prepared {
+    struct sql_uses uses;
+    struct sql_form *forms;
+};
+
+static void prepare(struct sql_session *session) {
+    struct sql_server *server = session->server;
+    const struct sql_query *query = session->statement->query;
+    int64_t key = query != NULL ? (intptr_t)query : (intptr_t)session->statement;
+    struct key_node *node = key_order_find(server->programs, key);
+    struct sql_prepared **known = key_node_record(node != NULL ? node : key_order_insert(server->programs, key));
+    if (node == NULL) {
+        struct sql_uses uses = {0};
+        *known = sql_arena_new(&server->schema->arena, 1, sizeof **known);
+        if (query != NULL) {
+            sql_uses_list(query, &uses);
+        }
+        for (size_t i = 0; i < uses.count; i++) {
+            sql_push(&server->schema->arena, &(*known)->uses, uses.items[i]);
+        }
+        vector_free(&uses);
+    }
+    session->prepared = *known;
+    session->uses = session->prepared->uses;
 }
 
-/* The program for the query of the session's statement. It is compiled once for each context. NULL after a mistake. */
+static bool is_same_context(const struct sql_context *x, const struct sql_context *y) {
+    return x->level == y->level && x->in_transaction == y->in_transaction &&
+           x->checks_references == y->checks_references && x->is_direct == y->is_direct && x->database == y->database;
+}
+
+/* The program for the query of the prepared statement. It is compiled once for each context. NULL after a mistake. */
 static const struct sql_program *program_of(struct sql_session *session, const struct sql_query *query) {
     struct sql_server *server = session->server;
-    const struct sql_statement *statement = session->statement;
-    int64_t key = statement->query != NULL ? (intptr_t)statement->query : (intptr_t)statement;
-    struct key_node *node = key_order_find(server->programs, key);
-    struct sql_form **first = key_node_record(node != NULL ? node : key_order_insert(server->programs, key));
-    struct sql_form wanted = {*first, context_of(session), server->shape, sql_guard_locker(session), NULL};
-    for (const struct sql_form *form = *first; form != NULL; form = form->next) {
-        if (is_same_form(form, &wanted)) {
+    const struct sql_statement *locker = server->metadata.tickets.count > 0 ? sql_guard_locker(session) : NULL;
+    struct sql_context context = context_of(session);
+    for (const struct sql_form *form = session->prepared->forms; form != NULL; form = form->next) {
+        if (form->shape == server->shape && form->locker == locker && is_same_context(&form->context, &context)) {
             return form->program;
         }
     }
-    wanted.program = sql_compile(&server->schema->arena, &wanted.context, query, server->mistake);
-    if (wanted.program != NULL) {
-        *first = sql_arena_copy(&server->schema->arena, &wanted, sizeof wanted);
+    struct sql_form form = {session->prepared->forms, context_of(session), server->shape, locker, NULL};
+    form.program = sql_compile(&server->schema->arena, &form.context, query, server->mistake);
+    if (form.program != NULL) {
+        session->prepared->forms = sql_arena_copy(&server->schema->arena, &form, sizeof form);
     }
-    return wanted.program;
+    return form.program;
 }
 
 /* ---- The end of a statement ---- */
@@ -93,17 +116,16 @@ static enum sql_turn start_again(struct sql_session *session) {
 
 static enum sql_turn run_machine(struct sql_session *session) {
     struct sql_machine *machine = &session->machine;
-    struct step step = {0};
     if (++session->step_count > STEPS_MAX && session->number >= 0) {
         sql_refuse(session->server->mistake, session->statement->place,
                    "this statement needs more than 5 million accesses");
         return sql_done(session);
     }
     switch (session->number < 0 ? sql_machine_run(machine, session->server->store)
-                                : sql_machine_next(machine, &session->reply, &step)) {
-    case SQL_STEPS: sql_functions_note_step(session, &step); return sql_try(session, step, run_machine);
+                                : sql_machine_next(machine, &session->reply, &session->step)) {
+    case SQL_STEPS: sql_functions_note_step(session, &session->step); return sql_try(session, run_machine);
     case SQL_ASKS: return sql_functions_call(session);
-    case SQL_DONE: return sql_then(session, session->after_machine);
+    case SQL_DONE: return session->after_machine(session);
     case SQL_AGAIN: return sql_send(session, (struct step){.kind = STEP_UNDO}, start_again);
     case SQL_FAILED: break;
     }
@@ -135,6 +157,7 @@ enum sql_turn sql_query_delete_all(struct sql_session *session, struct sql_relat
     struct sql_source *source = &all;
     struct sql_query query = {.verb = SQL_DELETE, .place = all.place, .sources = {&source, 1, 1}, .target = source};
     bool checks = session->settings.checks_references;
+    prepare(session);
     session->settings.checks_references = false;
     const struct sql_program *program = program_of(session, &query);
     session->settings.checks_references = checks;
@@ -239,7 +262,7 @@ enum sql_turn sql_query_run(struct sql_session *session) {
 
 enum sql_turn sql_query_start(struct sql_session *session) {
     struct sql_transaction *transaction = &session->transaction;
-    sql_uses_list(session->statement->query, &session->uses);
+    prepare(session);
     session->next_use = 0;
     if (is_of_client(session) || session->number < 0) {
         return sql_query_run(session);

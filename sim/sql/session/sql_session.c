@@ -29,7 +29,6 @@ void sql_session_free(struct sql_session *session) {
     text_free(&session->result.detail);
     vector_free(&session->result.rows);
     vector_free(&session->savepoints);
-    vector_free(&session->uses);
     vector_free(&session->branches);
     vector_free(&session->drawn);
     vector_free(&session->defined);
@@ -37,11 +36,6 @@ void sql_session_free(struct sql_session *session) {
 }
 
 /* ---- From stage to stage ---- */
-
-enum sql_turn sql_then(struct sql_session *session, sql_stage *then) {
-    session->stage = then;
-    return SQL_TURN_STAGE;
-}
 
 static enum declaration declaration_of(struct sql_traits traits) {
     int said =
@@ -78,7 +72,7 @@ static enum sql_turn take_reply(struct sql_session *session) {
     if (session->reply.status == REPLY_ERROR && !session->tolerates_error) {
         return sql_raise_for(session, (enum reason)session->reply.reason);
     }
-    return sql_then(session, session->after_step);
+    return session->after_step(session);
 }
 
 static enum sql_turn issue(struct sql_session *session) {
@@ -90,20 +84,18 @@ static enum sql_turn issue(struct sql_session *session) {
     return SQL_TURN_STEP;
 }
 
-static enum sql_turn send(struct sql_session *session, struct step step, bool tolerates_error, sql_stage *then) {
-    session->step = step;
+static enum sql_turn send(struct sql_session *session, bool tolerates_error, sql_stage *then) {
     session->after_step = then;
     session->tolerates_error = tolerates_error;
     return session->is_open ? issue(session) : sql_begin(session, issue);
 }
 
 enum sql_turn sql_send(struct sql_session *session, struct step step, sql_stage *then) {
-    return send(session, step, false, then);
+    session->step = step;
+    return send(session, false, then);
 }
 
-enum sql_turn sql_try(struct sql_session *session, struct step step, sql_stage *then) {
-    return send(session, step, true, then);
-}
+enum sql_turn sql_try(struct sql_session *session, sql_stage *then) { return send(session, true, then); }
 
 enum sql_turn sql_touch(struct sql_session *session, enum step_locking locking, sql_stage *then) {
     struct step step = {.kind = STEP_SELECT, .locking = locking, .table = session->server->blank};

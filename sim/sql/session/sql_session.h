@@ -179,7 +179,8 @@ struct sql_session {
     /* The statement. */
     const struct sql_statement *statement; /* NULL between two statements */
     bool has_sequel;
-    struct sql_uses uses;
+    struct sql_prepared *prepared; /* sql_query.c */
+    struct sql_uses uses;          /* they belong to `prepared` */
     int64_t step_count;
     size_t next_use;                           /* the first use whose table is not locked yet */
     size_t deferred;                           /* the number of deferred checks before the statement */

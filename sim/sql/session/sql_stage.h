@@ -20,11 +20,14 @@ static inline bool sql_is_like_postgres(const struct sql_session *session) {
 
 /* ---- sql_session.c ---- */
 
-enum sql_turn sql_then(struct sql_session *session, sql_stage *then);
+static inline enum sql_turn sql_then(struct sql_session *session, sql_stage *then) {
+    session->stage = then;
+    return SQL_TURN_STAGE;
+}
 /* Runs a step, and first begins a transaction if none is open. An error of the step fails the statement. */
 enum sql_turn sql_send(struct sql_session *session, struct step step, sql_stage *then);
-/* Like sql_send, but `then` also gets an error, in session->reply. */
-enum sql_turn sql_try(struct sql_session *session, struct step step, sql_stage *then);
+/* Like sql_send for the step in session->step, but `then` also gets an error, in session->reply. */
+enum sql_turn sql_try(struct sql_session *session, sql_stage *then);
 /* Reads the blank table. */
 enum sql_turn sql_touch(struct sql_session *session, enum step_locking locking, sql_stage *then);
 /* Like sql_send, for a part. Its answer is in session->part. */
@@ -95,7 +98,7 @@ struct sql_settings sql_settings_default(enum sql_dialect dialect);
 void sql_settings_apply(struct sql_settings *settings, const struct sql_server *server,
                         const struct sql_statement *statement);
 
-bool sql_functions_have(const char *name, size_t count, struct sql_type *type); /* as sql_context.answers */
+bool sql_functions_have(struct sql_expr *call); /* as sql_context.answers */
 /* The stage that answers machine.question. */
 sql_stage sql_functions_call;
 /* These note the values that an INSERT draws from a sequence. */

@@ -33,7 +33,9 @@ static const char *const operators[SQL_CAST] = {[SQL_AND] = "and",
                                                 [SQL_REMAINDER] = "%",
                                                 [SQL_CONCAT] = "||",
                                                 [SQL_CASE] = "case",
-                                                [SQL_COALESCE] = "coalesce"};
+                                                [SQL_COALESCE] = "coalesce",
+                                                [SQL_DIFFERS] = "differs",
+                                                [SQL_OVERLAPS] = "overlaps"};
 
 static const struct {
     const char *name;
@@ -232,8 +234,10 @@ static void other_dialects(void **state) {
                                               {"(concat 'a' null)", "null"},
                                               {"(substr 'hello' -3 2)", "ll"},
                                               {"(if 0.0 1 2)", "2"},
-                                              {"(identical 'a' 'A')", "0"},
-                                              {"(identical null null)", "1"},
+                                              {"(differs 'a' 'A')", "1"},
+                                              {"(overlaps 6 2)", "1"},
+                                              {"(overlaps 5 2)", "0"},
+                                              {"(differs null null)", "0"},
                                               {"(timestamp3 '2025-01-01 10:00:00.0996')", "2025-01-01 10:00:00.100"},
                                               {"(date_add '2025-01-31' (* 2 (interval '1 day')))", "2025-02-02"},
                                               {0}};
