@@ -68,3 +68,26 @@ safe_cures() {
     safe_cures twice.sql -a mysql
     [ "$(jq -c '[.cures[].source | contains("LOCK TABLES")] | unique' cures.json)" = '[false]' ]
 }
+
+@test "each safe cure has its throughput, and only a level needs retries" {
+    safe_cures "$examples/doctors.sql" -a postgres
+    [ "$(jq -c '[.speed, (.cures[] | select(.safe) | .speed) | .retry_share > 0]' cures.json)" = '[false,false,true,false]' ]
+    jq -e '.speed.throughput > .cures[0].speed.throughput and (.costs | test("^Assumed costs: 8 CPUs"))' cures.json
+    safe_cures "$examples/transfers.sql" -a postgres
+    jq -e '.cures[0].speed.throughput > 3 * .cures[1].speed.throughput and .speed.clients == 8' cures.json
+    run "$ccsim" explore "$root/configs/sql/last_seat.sql" -a postgres --fix
+    [[ $output == *"$(grep -B2 -A1 'transactions/s' "$root/docs/tutorials/can-it-go-wrong.md")"* ]]
+    [[ $output == *'Without a cure: 550 transactions/s; no retries.'*'Assumed costs: '* ]]
+}
+
+@test "--costs takes the costs and the deadlock timeout of a config" {
+    local file=$root/configs/sql/opposite_transfers.sql
+    printf '%s\n' '[experiment]' 'algorithm = postgres' '[workload]' 'name = bank' '[system]' 'terminals = 1' '[postgres]' \
+        'detect = after(80ms)' '[cost]' 'cpu_access = 0' 'round_trip = 1us' 'wake = 0' 'log_force = 10ms' >own.ini
+    run "$ccsim" explore "$file" --fix --costs own.ini
+    [[ $output == *' 100 transactions/s; no retries.'*'Without a cure: 20 transactions/s; 33% '*'those of own.ini.'* ]]
+    for wrong in '-a mysql --fix --costs own.ini' '--costs own.ini' '--fix --costs absent.ini'; do
+        run "$ccsim" explore "$file" $wrong
+        [ "$status" -eq 2 ]
+    done
+}

@@ -46,7 +46,7 @@ static void expect_of(struct judge judge, const char *algorithm, const char *fil
     struct text shown = {0};
     add_finding(&base, EXPLORE_DEADLOCK, "");
     explore_cures_find(&input, true, (struct explore_request){0}, &base, judge_file, &judge, &cures);
-    explore_show_cures(&cures, &shown);
+    explore_show_cures(&cures, "", 0, &shown);
     if (strstr(shown.bytes, expected) == NULL) {
         fail_msg("expected\n%s\nin\n%s", expected, shown.bytes);
     }

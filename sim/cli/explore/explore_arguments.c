@@ -12,6 +12,7 @@ enum {
     KEY_EXAMPLE,
     KEY_SAVE,
     KEY_FIX,
+    KEY_COSTS,
     KEY_JSON
 };
 enum { VALUES_MOST = 64, LIMIT_SECONDS = 60 };
@@ -31,7 +32,9 @@ static const struct argp_option options[] = {
     {"require", KEY_REQUIRE, "safe", 0, "exit with 1 unless the answer is safe at the default or the named level", 0},
     {"example", KEY_EXAMPLE, "N|all", 0, "explain finding N (default: the first one, if it is unsafe)", 0},
     {"save", KEY_SAVE, "DIR", 0, "write each finding's example into this folder, as a file for `ccsim play'", 0},
-    {"fix", KEY_FIX, NULL, 0, "try the usual cures, search each one, and print the safe ones", 0},
+    {"fix", KEY_FIX, NULL, 0, "try the usual cures, search each one, and print the safe ones with their throughput", 0},
+    {"costs", KEY_COSTS, "CONFIG", 0,
+     "time the cures with the costs of this config, such as one from `ccsim calibrate'", 0},
     {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm, at the default or the named level", 0},
     {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
     {0},
@@ -78,6 +81,7 @@ static error_t take(int key, char *text, struct argp_state *state) {
         return 0;
     case KEY_SAVE: arguments->folder = cli_named(command, "--save: the folder's", text); return 0;
     case KEY_FIX: arguments->fixes = true; return 0;
+    case KEY_COSTS: arguments->costs = cli_named(command, "--costs: the config's", text); return 0;
     case KEY_JSON: arguments->json = true; return 0;
     case 'q': arguments->quiet = true; return 0;
     case ARGP_KEY_ARG:
@@ -108,6 +112,9 @@ const struct argp cli_explore_parser = {
 void explore_arguments_parse(struct explore_arguments *arguments, int argc, char **argv) {
     *arguments = (struct explore_arguments){.play.command = argv[0], .limit_seconds = LIMIT_SECONDS};
     cli_parse(&cli_explore_parser, argc, argv, arguments);
+    if (arguments->costs != NULL && !arguments->fixes) {
+        cli_bad_usage(argv[0], "--costs times the cures. Add --fix");
+    }
     if (arguments->example != 0 && (arguments->json || arguments->quiet)) {
         cli_bad_usage(argv[0], "--example prints an explanation. Use it without --json and --quiet");
     }

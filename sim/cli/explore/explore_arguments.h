@@ -10,6 +10,7 @@ struct explore_arguments {
     struct play_request play; /* the source, the algorithms and their settings */
     bool is_sql;              /* known once the source is read */
     const char *folder;       /* of --save, or NULL */
+    const char *costs;        /* the config of --costs, or NULL */
     size_t example;           /* the number of a finding, or EXPLORE_ALL_EXAMPLES. 0: not given */
     double limit_seconds;
     int workers, values; /* 0: the default */

@@ -28,6 +28,7 @@ struct explore_command {
     VECTOR(void *) options;                /* of each result */
     size_t main_count;
     struct explore_cures cures;
+    struct explore_config config;
     int status;
 };
 
@@ -198,6 +199,10 @@ static void print_json(const struct explore_command *command, const struct explo
     if (command->arguments.fixes && !explore_show_is_refused(result)) {
         json_object_set_new(object, "cures", explore_show_cures_json(&command->cures));
     }
+    if (explore_speed_is_tried(&command->cures.unchanged)) {
+        json_object_set_new(object, "speed", explore_show_speed_json(&command->cures.unchanged));
+        json_object_set_new(object, "costs", sql_show_string(text_string(&command->config.sentence)));
+    }
     jsonout_print(object);
     json_decref(fields);
     text_free(&mistake);
@@ -256,7 +261,7 @@ static void print_text(struct explore_command *command, const struct explore_res
     }
     if (command->arguments.fixes && explore_is_unsafe(&focus->answer)) {
         struct text out = {0};
-        explore_show_cures(&command->cures, &out);
+        explore_show_cures(&command->cures, text_string(&command->config.sentence), terminal_width(stdout), &out);
         printf("\n%s", text_string(&out));
         text_free(&out);
     }
@@ -271,7 +276,7 @@ static void answer(struct explore_command *command) {
     explore_runner_run(&command->runner, command->results.items, command->results.count, until);
     const struct explore_result *focus = focus_of(command);
     if (focus != NULL && arguments->fixes && explore_is_unsafe(&focus->answer)) {
-        explore_fix(arguments, &command->runner, focus, &command->cures);
+        explore_fix(arguments, &command->runner, focus, &command->config, &command->cures);
     }
     struct text commands = {0};
     const char *saved = NULL;
@@ -297,7 +302,12 @@ int cli_explore(int argc, char **argv) {
     if (choose_algorithms(&command)) {
         explore_runner_start(&command.runner, arguments->workers, arguments->quiet);
         add_results(&command);
-        answer(&command);
+        if (!arguments->fixes ||
+            explore_config_load(&command.config, arguments, command.results.items[0].input.algorithm)) {
+            answer(&command);
+        } else {
+            command.status = LAB_USAGE;
+        }
     } else {
         command.status = LAB_USAGE;
     }
@@ -308,6 +318,7 @@ int cli_explore(int argc, char **argv) {
         mem_free(command.options.items[i]);
     }
     explore_cures_free(&command.cures);
+    explore_config_free(&command.config);
     vector_free(&command.results);
     vector_free(&command.options);
     text_free(&command.input);

@@ -30,7 +30,13 @@ static bool search_cure(void *context, const struct explore_input *input, struct
 }
 
 void explore_fix(const struct explore_arguments *arguments, struct explore_runner *runner,
-                 const struct explore_result *result, struct explore_cures *cures) {
+                 const struct explore_result *result, const struct explore_config *config,
+                 struct explore_cures *cures) {
     struct explore_fixer fixer = {arguments, runner};
     explore_cures_find(&result->input, arguments->is_sql, result->request, &result->answer, search_cure, &fixer, cures);
+    if (arguments->is_sql && !explore_runner_is_interrupted()) {
+        struct explore_input input = result->input;
+        input.options = config->options;
+        explore_cures_measure(&input, &config->costs, cures);
+    }
 }

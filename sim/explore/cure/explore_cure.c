@@ -27,6 +27,7 @@ static void free_cure(struct explore_cure *cure) {
     mem_free(cure->is_new);
     text_free(&cure->title);
     text_free(&cure->source);
+    text_free(&cure->speed.missing);
     explore_answer_free(&cure->answer);
 }
 
@@ -36,26 +37,33 @@ void explore_cures_free(struct explore_cures *cures) {
     }
     vector_free(&cures->list);
     text_free(&cures->unfinished);
+    text_free(&cures->unchanged.missing);
 }
 
 /* ---- One remedy ---- */
 
-static bool search(const struct explore_trials *trials, struct explore_cure *cure) {
-    struct explore_input input = *trials->draft.input;
-    const struct option_table *table = input.algorithm->options;
+/* Applies the cure to a copy of the user's input. Returns the new options or NULL, for mem_free. */
+static void *apply(const struct explore_cure *cure, struct explore_input *input) {
+    const struct option_table *table = input->algorithm->options;
     void *options = cure->level != NULL ? mem_new(1, table->size) : NULL;
     if (options != NULL) {
-        if (input.options != NULL) {
-            memcpy(options, input.options, table->size);
+        if (input->options != NULL) {
+            memcpy(options, input->options, table->size);
         } else {
             options_default(table, options);
         }
         struct text error = {0};
         CHECK(option_parse(option_find(table, "level"), cure->level, options, &error));
-        input.options = options;
+        input->options = options;
     }
-    input.bytes = text_string(&cure->source);
-    input.length = cure->source.length;
+    input->bytes = text_string(&cure->source);
+    input->length = cure->source.length;
+    return options;
+}
+
+static bool search(const struct explore_trials *trials, struct explore_cure *cure) {
+    struct explore_input input = *trials->draft.input;
+    void *options = apply(cure, &input);
     bool is_accepted = trials->searcher(trials->context, &input, trials->request, &cure->answer);
     mem_free(options);
     return is_accepted;
@@ -240,4 +248,17 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
     }
     sort_stable(cures->list.items, cures->list.count, sizeof *cures->list.items, compare_cures);
     explore_draft_close(&trials.draft);
+}
+
+void explore_cures_measure(const struct explore_input *input, const struct explore_costs *costs,
+                           struct explore_cures *cures) {
+    for (size_t i = 0; i < cures->list.count && explore_is_safe(&cures->list.items[i].answer); i++) {
+        if (i == 0) {
+            explore_speed_measure(input, costs, &cures->unchanged);
+        }
+        struct explore_input cured = *input;
+        void *options = apply(&cures->list.items[i], &cured);
+        explore_speed_measure(&cured, costs, &cures->list.items[i].speed);
+        mem_free(options);
+    }
 }

@@ -5,6 +5,7 @@
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 
+#include "sim/explore/cure/explore_speed.h"
 #include "sim/explore/search/explore.h"
 
 /* The caller's way to search a file, with its cores and its limit of time. Returns false if the file is refused, and
@@ -30,6 +31,7 @@ struct explore_cure {
     struct explore_cure_lines change;
     struct explore_answer answer; /* the search of an unsafe cure ends early */
     bool *is_new;                 /* for each finding: whether the user's file lacks it */
+    struct explore_speed speed;   /* of a safe cure, after explore_cures_measure */
 };
 
 struct explore_cures {
@@ -38,6 +40,7 @@ struct explore_cures {
     VECTOR(struct explore_cure) list;
     /* The names of the sessions that leave a transaction open, as in "T1 and T2". Every cure adds their COMMIT. */
     struct text unfinished;
+    struct explore_speed unchanged; /* of the user's file, after explore_cures_measure */
 };
 
 /* `base` is the answer for `input`, and `request` is that of its search. `is_sql` is false for the short notation, for
@@ -45,6 +48,9 @@ struct explore_cures {
 void explore_cures_find(const struct explore_input *input, bool is_sql, struct explore_request request,
                         const struct explore_answer *base, explore_searcher *searcher, void *context,
                         struct explore_cures *cures);
+/* Measures the user's SQL file and its safe cures, if there are any. */
+void explore_cures_measure(const struct explore_input *input, const struct explore_costs *costs,
+                           struct explore_cures *cures);
 void explore_cures_free(struct explore_cures *cures);
 
 #endif

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/text/terminal.h"
 #include "sim/explore/show/explore_show.h"
 #include "sim/play/sql_show/sql_show.h"
 
@@ -66,6 +67,62 @@ static void add_sentence(const char *words, struct text *out) {
     }
 }
 
+static void add_share(double share, const char *words, struct text *out) {
+    text_add(out, "; %s%.0f%% of the %s", share < 0.01 ? "under " : "", share < 0.01 ? 1 : 100 * share, words);
+}
+
+/* Two digits, because the rounds are a sample. */
+static void add_rate(double rate, struct text *out) {
+    double unit = 1;
+    int decimals = 0;
+    while (rate >= 100 * unit) {
+        unit *= 10;
+    }
+    for (; rate < 10 * unit; decimals++) {
+        unit /= 10;
+    }
+    text_add(out, "%.*f", decimals, (double)(int64_t)(rate / unit + 0.5) * unit);
+}
+
+static void add_speed(const struct explore_speed *speed, struct text *out) {
+    if (speed->rounds == 0) {
+        text_add(out, "no throughput is known, because ");
+        sql_show_add_plain(text_string(&speed->missing), out);
+        return;
+    }
+    add_rate(speed->per_second, out);
+    text_add(out, " transactions/s");
+    if (speed->retry_share > 0) {
+        add_share(speed->retry_share, "attempts are retried", out);
+    } else {
+        text_add(out, "; no retries");
+    }
+    if (speed->failure_share > 0) {
+        add_share(speed->failure_share, "transactions fail", out);
+    }
+}
+
+static void add_comparison(const struct explore_cures *cures, const char *costs, size_t width, struct text *out) {
+    struct text lines = {0};
+    int clients = cures->unchanged.clients;
+    for (size_t i = 0; i < cures->list.count && clients == 0; i++) {
+        clients = cures->list.items[i].speed.clients;
+    }
+    text_add(&lines, "\nWithout a cure: ");
+    add_speed(&cures->unchanged, &lines);
+    text_add(&lines, ".\n");
+    if (clients > 0) {
+        text_add(
+            &lines,
+            "Timed in rounds: %d clients start almost together on the file's rows, and retry until all are done.\n",
+            clients);
+        sql_show_add_plain(costs, &lines);
+        text_add(&lines, "\n");
+    }
+    terminal_add_wrapped(out, lines.bytes, 0, width);
+    text_free(&lines);
+}
+
 static void add_safe(const struct explore_cure *cure, size_t number, const char *outcome, struct text *out) {
     text_add(out, "\n%zu. ", number);
     add_sentence(text_string(&cure->title), out);
@@ -75,6 +132,14 @@ static void add_safe(const struct explore_cure *cure, size_t number, const char 
     text_add(out, ".\n   ");
     add_sentence(outcome, out);
     text_add(out, ".\n");
+    if (explore_speed_is_tried(&cure->speed)) {
+        struct text speed = {0};
+        add_speed(&cure->speed, &speed);
+        text_add(out, "   ");
+        add_sentence(speed.bytes, out);
+        text_add(out, ".\n");
+        text_free(&speed);
+    }
     for (size_t i = 0; i < cure->change.count; i++) {
         const struct explore_cure_line *line = &cure->change.items[i];
         text_add(out, "%7" PRIu32 " %c ", line->number, line->is_added ? '+' : '-');
@@ -97,7 +162,7 @@ static void add_heading(const struct explore_cures *cures, struct text *out) {
                                        : "Safe cures, the least invasive first:");
 }
 
-void explore_show_cures(const struct explore_cures *cures, struct text *out) {
+void explore_show_cures(const struct explore_cures *cures, const char *costs, size_t width, struct text *out) {
     add_heading(cures, out);
     const char *group = NULL;
     struct text outcome = {0};
@@ -107,6 +172,10 @@ void explore_show_cures(const struct explore_cures *cures, struct text *out) {
         add_outcome(cure, &outcome);
         if (explore_is_safe(&cure->answer)) {
             add_safe(cure, i + 1, outcome.bytes, out);
+            if (explore_speed_is_tried(&cure->speed) &&
+                (i + 1 == cures->list.count || !explore_is_safe(&cure[1].answer))) {
+                add_comparison(cures, costs, width, out);
+            }
             continue;
         }
         const char *own = explore_is_unsafe(&cure->answer) ? "Not safe" : "Not proved";
@@ -120,6 +189,14 @@ void explore_show_cures(const struct explore_cures *cures, struct text *out) {
         text_add(out, ".\n");
     }
     text_free(&outcome);
+}
+
+json_t *explore_show_speed_json(const struct explore_speed *speed) {
+    if (speed->rounds == 0) {
+        return json_pack("{s:o}", "missing", sql_show_string(speed->missing.bytes));
+    }
+    return json_pack("{s:f, s:f, s:f, s:i, s:i}", "throughput", speed->per_second, "retry_share", speed->retry_share,
+                     "failure_share", speed->failure_share, "clients", speed->clients, "rounds", speed->rounds);
 }
 
 static json_t *cure_json(const struct explore_cure *cure) {
@@ -137,6 +214,9 @@ static json_t *cure_json(const struct explore_cure *cure) {
         explore_is_safe(answer), "unsafe", explore_is_unsafe(answer), "outcome", sql_show_string(outcome.bytes),
         "orders", (json_int_t)answer->orders, "retries", (json_int_t)answer->orders_with[EXPLORE_RETRY], "level",
         cure->level, "change", change, "source", sql_show_string(text_string(&cure->source)));
+    if (explore_speed_is_tried(&cure->speed)) {
+        json_object_set_new(object, "speed", explore_show_speed_json(&cure->speed));
+    }
     text_free(&outcome);
     return object;
 }

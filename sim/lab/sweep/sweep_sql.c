@@ -17,6 +17,9 @@ static const char default_config[] = "; The costs are assumed: " DEFAULT_COSTS "
                                      "[sweep]\nsystem.terminals = 1, 2, 4, 8, 16, 32, 64\n"
                                      "[experiment]\nwarmup = 1s\nduration = 5s\nreplications = 3\ncertify = yes\n";
 
+const char *sweep_sql_default_config(void) { return default_config; }
+const char *sweep_sql_default_costs(void) { return DEFAULT_COSTS; }
+
 bool sweep_sql_is_file(const char *name) {
     static const char *const endings[] = {".sql", ".pgbench", ".bench"};
     size_t length = sql_bundle_path_length(name);

@@ -10,6 +10,9 @@ bool sweep_sql_is_file(const char *name);
 bool sweep_sql_is_alone(const struct experiment_request *request);
 bool sweep_sql_is_used(const struct experiment *sweep);
 
+/* The config with the default costs, and these costs in words. The config ends in [experiment], without an algorithm. */
+const char *sweep_sql_default_config(void);
+const char *sweep_sql_default_costs(void);
 /* Adds the config that the request's SQL file number `source` stands for. */
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out);
 /* Takes the section [sql] of a config. It replaces that of an earlier config. */

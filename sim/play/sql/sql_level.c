@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/base/assertion.h"
 #include "sim/cc/product.h"
 #include "sim/play/sql/sql_play.h"
 
@@ -49,4 +50,18 @@ void sql_level_offer(const struct cc_ops *ops, const void *options, struct sql_s
     for (enum level level = 0; dialect == SQL_POSTGRES && level < LEVEL_COUNT; level++) {
         server->levels |= (promises >> sql_level_asked(ops, options, dialect, level) & 1) << level;
     }
+}
+
+static void take_mode(const struct cc_ops *ops, enum sql_switch said, const char *name, const char *value,
+                      void *options) {
+    const struct option *option = said != SQL_UNSAID && ops->options != NULL ? option_find(ops->options, name) : NULL;
+    struct text error = {0};
+    bool good = option == NULL || option_parse(option, value, options, &error);
+    CHECK(good);
+}
+
+void sql_level_take_modes(const struct cc_ops *ops, const struct sql_modes *modes, void *options) {
+    enum sql_switch snapshot = modes->read_committed_snapshot;
+    take_mode(ops, modes->wal, "journal_mode", modes->wal == SQL_ON ? "wal" : "delete", options);
+    take_mode(ops, snapshot, "read_committed_snapshot", snapshot == SQL_ON ? "yes" : "no", options);
 }

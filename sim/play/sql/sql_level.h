@@ -12,5 +12,7 @@ const char *sql_level_algorithm(enum sql_dialect dialect);
 enum level sql_level_asked(const struct cc_ops *ops, const void *options, enum sql_dialect dialect, enum level named);
 /* Sets the server's `level`, `levels` and `refuses_levels`. */
 void sql_level_offer(const struct cc_ops *ops, const void *options, struct sql_server *server);
+/* Sets those of the algorithm's options that the script decides. */
+void sql_level_take_modes(const struct cc_ops *ops, const struct sql_modes *modes, void *options);
 
 #endif

@@ -110,7 +110,6 @@ bool sql_player_has_timeout(const struct sql_player *player, const struct sql_cl
 static void choose_options(struct sql_player *player, struct sql_ground *ground) {
     const struct cc_ops *algorithm = player->request->algorithm;
     const struct option_table *table = algorithm->options;
-    const struct sql_modes *modes = &player->server.modes;
     driver_open_spec(&ground->spec, algorithm);
     player->options = ground->spec.algorithm_options;
     if (table != NULL && player->request->options != NULL) {
@@ -120,12 +119,7 @@ static void choose_options(struct sql_player *player, struct sql_ground *ground)
         option_is(table, player->options, "detect", find_option(player, "detect")->fallback)) {
         set_option(player, "detect", "wait");
     }
-    if (modes->wal != SQL_UNSAID) {
-        set_option(player, "journal_mode", modes->wal == SQL_ON ? "wal" : "delete");
-    }
-    if (modes->read_committed_snapshot != SQL_UNSAID) {
-        set_option(player, "read_committed_snapshot", modes->read_committed_snapshot == SQL_ON ? "yes" : "no");
-    }
+    sql_level_take_modes(algorithm, &player->server.modes, player->options);
     driver_add_heading(cc_variant(algorithm, player->options), player->options, &ground->heading);
 }
 

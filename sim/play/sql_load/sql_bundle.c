@@ -144,7 +144,7 @@ static void check_timeout(const struct sql_script *script, const struct sql_stat
     }
 }
 
-static const char *unmodelled(const struct sql_script *script, const struct sql_statement *statement) {
+const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement) {
     switch (statement->command) {
     case SQL_DEFINE: return "DDL in a transaction type";
     case SQL_TRUNCATE: return "TRUNCATE in a transaction type";
@@ -175,8 +175,9 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
                        session->name);
         } else if (file->is_script && is_same_file != (statement->session == before->session)) {
             sql_refuse(mistake, statement->place, "a pgbench script is one type, and its file needs a name of its own");
-        } else if (unmodelled(script, statement) != NULL) {
-            sql_refuse(mistake, statement->place, "a timed run does not model %s", unmodelled(script, statement));
+        } else if (sql_bundle_unmodelled(script, statement) != NULL) {
+            sql_refuse(mistake, statement->place, "a timed run does not model %s",
+                       sql_bundle_unmodelled(script, statement));
         }
         check_timeout(script, statement, mistake);
     }

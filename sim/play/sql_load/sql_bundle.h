@@ -42,6 +42,8 @@ void sql_bundle_free(struct sql_bundle *bundle);
  * use. Free the script in either case. */
 void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, const struct sql_givens *variables,
                      struct sql_script *script, struct sql_mistake *mistake);
+/* Names what a timed run does not model of the statement, or returns NULL. */
+const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement);
 /* The number of the variable, or SIZE_MAX. */
 size_t sql_bundle_variable(const struct sql_script *script, const char *name);
 /* Adds FILE:LINE:COLUMN: MESSAGE. A mistake in line 0 has only its message. */

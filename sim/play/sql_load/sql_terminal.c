@@ -238,8 +238,20 @@ static void refuse_open_end(struct sql_terminal *terminal) {
                "the type ends in an open transaction. Add a COMMIT");
 }
 
+static void hold(struct sql_terminal *terminal, struct step *step) {
+    if (!terminal->holds_waits) {
+        sql_refuse(terminal->session.server->mistake, latest(terminal)->place,
+                   "a timed run does not model a wait for a metadata lock");
+    }
+    terminal->is_held = true;
+    *step = (struct step){.kind = STEP_HOLD};
+}
+
 static void next_idle(struct sql_terminal *terminal, struct step *step) {
-    if (terminal->trips_owed == 0 && terminal->turn == SQL_TURN_STAGE) { /* it has slept */
+    if (terminal->is_held) {
+        terminal->is_held = false;
+        terminal->turn = advance(terminal, &(struct reply){0}, step);
+    } else if (terminal->trips_owed == 0 && terminal->turn == SQL_TURN_STAGE) { /* it has slept */
         terminal->bookmark_is_due = true;
         terminal->turn = advance(terminal, &(struct reply){0}, step);
     }
@@ -249,6 +261,8 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
     } else if (terminal->turn == SQL_TURN_SLEEP) {
         fall_asleep(terminal, step);
         terminal->turn = SQL_TURN_STAGE;
+    } else if (terminal->turn == SQL_TURN_WAIT) {
+        hold(terminal, step);
     } else if (terminal->turn == SQL_TURN_BEGIN) {
         *step = (struct step){.kind = STEP_COMMIT, .flags = STEP_NO_TRIP | STEP_CONTINUES};
     } else if (has_failed(terminal)) {
@@ -274,12 +288,12 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
         next_idle(terminal, step);
         return;
     }
+    terminal->is_held = false;
     enum sql_turn turn = advance(terminal, reply, step);
     if (turn == SQL_TURN_SLEEP) {
         fall_asleep(terminal, step);
     } else if (turn == SQL_TURN_WAIT) {
-        sql_refuse(terminal->session.server->mistake, latest(terminal)->place,
-                   "a timed run does not model a wait for a metadata lock");
+        hold(terminal, step);
     } else if (turn != SQL_TURN_STEP && has_failed(terminal)) {
         give_up(terminal, step);
     } else if (turn != SQL_TURN_STEP) {

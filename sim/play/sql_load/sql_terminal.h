@@ -39,6 +39,8 @@ struct sql_terminal {
     enum sql_terminal_state state;
     enum sql_turn turn; /* the session's latest one. SQL_TURN_DONE: the type has no further statement */
     bool is_idle, has_rolled_back;
+    /* The host may set `holds_waits`. A wait for a metadata lock is then STEP_HOLD, and the host wakes the actor. */
+    bool holds_waits, is_held;
     bool bookmark_is_due;
     bool trip_is_due; /* the running statement has not paid its round trip */
     bool has_begin;   /* a BEGIN has not paid its round trip */

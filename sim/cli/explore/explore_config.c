@@ -1,0 +1,112 @@
+#include "sim/cli/explore/explore_config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/cc/cc.h"
+#include "sim/cli/shipped.h"
+#include "sim/exec/spec/geography.h"
+#include "sim/lab/sweep/sweep_sql.h"
+#include "sim/play/sql/sql_play.h"
+#include "sim/play/sql_load/sql_load.h"
+
+static bool is_same_engine(const struct cc_ops *a, const struct cc_ops *b) {
+    return a == b || (a->engine != NULL && b->engine != NULL && strcmp(a->engine->name, b->engine->name) == 0);
+}
+
+/* PostgreSQL's deadlock_timeout is the option `detect`. */
+static void take_deadlock_timeout(const struct point *point, const struct cc_ops *algorithm, void *options) {
+    if (sql_play_dialect(algorithm, options) != SQL_POSTGRES) {
+        return;
+    }
+    const struct option *own = option_find(algorithm->options, "detect");
+    const struct option *given = option_find(point->spec.algorithm->options, "detect");
+    if (option_is(algorithm->options, options, own->name, own->fallback)) {
+        memcpy((char *)options + own->offset, (const char *)point->algorithm_options + given->offset,
+               sizeof(struct option_call));
+    }
+}
+
+static void take_sql(struct explore_config *config, const struct run_spec *spec) {
+    const struct sql_load_options *options = spec->workload_options;
+    if (spec->workload == &workload_sql && strstr(text_string(&options->bundle->text), "-- cost:") != NULL) {
+        text_add(&config->costs.sql, "%s", text_string(&options->bundle->text));
+        text_add(&config->sentence, " A statement that its SQL lacks pays only the costs of [cost].");
+    }
+}
+
+/* Takes the costs of the algorithm's first point, or adds the reason why the config has none. */
+static void take_costs(struct explore_config *config, const struct experiment *experiment,
+                       const struct cc_ops *algorithm, struct text *error) {
+    const struct experiment_facts *facts = experiment_facts(experiment);
+    for (size_t i = 0; i < facts->axes; i++) {
+        const char *key = experiment_axis(experiment, i);
+        if (strncmp(key, "cost.", strlen("cost.")) == 0 || strncmp(key, "system.cpus", strlen("system.cpus")) == 0) {
+            text_add(error, "sweeps %s, but the cures need one value", key);
+            return;
+        }
+    }
+    bool is_found = false;
+    for (size_t i = 0; i < facts->points && !is_found; i++) {
+        struct point point;
+        experiment_point(experiment, i, &point);
+        const struct run_spec *spec = &point.spec;
+        is_found = is_same_engine(spec->algorithm, algorithm);
+        if (is_found) {
+            config->costs.spec = (struct run_spec){
+                .system = spec->system, .cost = spec->cost, .restart = spec->restart, .sites = spec->sites};
+            take_deadlock_timeout(&point, algorithm, config->options);
+            take_sql(config, spec);
+        }
+        point_free(&point);
+    }
+    if (!is_found) {
+        text_add(error, "does not run %s, so it has no costs for it", algorithm->name);
+    } else if (geography_count(&config->costs.spec) > 1) {
+        text_add(error, "has several sites, but SQL runs at one");
+    }
+}
+
+bool explore_config_load(struct explore_config *config, const struct explore_arguments *arguments,
+                         const struct cc_ops *algorithm) {
+    const char *command = arguments->play.command, *file = "the default costs";
+    if (!arguments->is_sql) {
+        if (arguments->costs != NULL) {
+            cli_bad_usage(command, "--costs needs SQL. The cures of a schedule are not timed");
+        }
+        return true;
+    }
+    config->options = play_request_options(&arguments->play, algorithm);
+    struct text defaults = {0}, error = {0};
+    if (arguments->costs != NULL) {
+        if (sweep_sql_is_file(arguments->costs)) {
+            cli_bad_usage(command, "--costs: `%s' is SQL, not a config", arguments->costs);
+        }
+        file = shipped_resolve(command, SHIPPED_EXPERIMENT, arguments->costs);
+        text_add(&config->sentence, "The costs are those of %s.", arguments->costs);
+    } else {
+        text_add(&defaults, "%salgorithm = %s\n[workload]\nname = idle\n", sweep_sql_default_config(), algorithm->name);
+        text_add(&config->sentence, "Assumed costs: %s. --costs CONFIG uses your own.", sweep_sql_default_costs());
+    }
+    struct experiment *experiment =
+        experiment_load(&(struct experiment_request){.files = &file, .file_count = 1, .text = defaults.bytes}, &error);
+    if (experiment == NULL) {
+        fputs(text_string(&error), stderr);
+    } else {
+        take_costs(config, experiment, algorithm, &error);
+        experiment_free(experiment);
+        if (error.length > 0) {
+            fprintf(stderr, "%s: --costs: %s %s\n", command, file, error.bytes);
+        }
+    }
+    bool good = error.length == 0;
+    text_free(&defaults);
+    text_free(&error);
+    return good;
+}
+
+void explore_config_free(struct explore_config *config) {
+    mem_free(config->options);
+    text_free(&config->sentence);
+    text_free(&config->costs.sql);
+}

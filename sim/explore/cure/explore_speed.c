@@ -1,0 +1,301 @@
+#include "sim/explore/cure/explore_speed.h"
+
+#include <string.h>
+
+#include "sim/exec/run.h"
+#include "sim/exec/world.h"
+#include "sim/explore/cure/explore_tariff.h"
+#include "sim/play/sql/sql_ground.h"
+#include "sim/play/sql/sql_level.h"
+#include "sim/play/sql/sql_play.h"
+#include "sim/play/sql_load/sql_bundle.h"
+#include "sim/play/sql_load/sql_terminal.h"
+
+/* A file with long scans gets fewer rounds: no round starts after EVENTS_MOST events. */
+enum { TYPE_CLIENTS = 8, ROUNDS_MOST = 200, EVENTS_MOST = 200000, ATTEMPTS_MOST = 1000 };
+#define ROUND_MOST_NS INT64_C(3600000000000)
+
+struct explore_client {
+    struct sql_terminal terminal;
+    struct actor *actor;
+    int session; /* -1: it draws a type */
+};
+
+struct explore_rounds {
+    struct sql_script script;
+    struct sql_mistake mistake;
+    struct sql_modes modes;
+    struct sql_ground *ground;
+    struct sql_statements statements[SQL_SESSIONS_MAX];
+    const struct sql_cost *costs;
+    uint64_t weight_sum;
+    VECTOR(struct explore_client) clients;
+    uint64_t failures;
+    /* Of the current round. */
+    struct world *world;
+    struct sql_server server;
+};
+
+/* ---- The workload of a round ---- */
+
+static struct explore_rounds *rounds_of(const void *state) { return *(struct explore_rounds *const *)state; }
+static struct explore_client *client_of(const void *arguments) { return *(struct explore_client *const *)arguments; }
+
+static void load(void *state, const void *options, struct store *store, struct stream *stream) {
+    (void)stream;
+    struct explore_rounds *rounds = *(struct explore_rounds **)state = rounds_of(options);
+    rounds->world = store->harness->world;
+    rounds->server = (struct sql_server){.script = &rounds->script,
+                                         .schema = &rounds->ground->schema,
+                                         .mistake = &rounds->mistake,
+                                         .modes = rounds->modes};
+    sql_level_offer(rounds->world->ops, rounds->world->cc.options, &rounds->server);
+    sql_ground_load(rounds->ground, &rounds->server, store);
+    for (size_t i = 0; i < rounds->clients.count; i++) {
+        struct sql_terminal *terminal = &rounds->clients.items[i].terminal;
+        sql_terminal_init(terminal, &rounds->server, (int)i, &rounds->world->spec->cost.round_trip);
+        terminal->holds_waits = true;
+        terminal->bill.costs = rounds->costs;
+    }
+}
+
+static void unload(void *state) {
+    struct explore_rounds *rounds = rounds_of(state);
+    for (size_t i = 0; i < rounds->clients.count; i++) {
+        sql_terminal_free(&rounds->clients.items[i].terminal);
+    }
+    sql_metadata_free(&rounds->server.metadata);
+}
+
+static int draw_type(const struct explore_rounds *rounds, struct stream *stream) {
+    int64_t rest = (int64_t)stream_below(stream, rounds->weight_sum);
+    int type = -1;
+    while (rest >= 0) {
+        const struct sql_script_session *session = &rounds->script.sessions.items[++type];
+        rest -= session->is_type ? session->weight : 0;
+    }
+    return type;
+}
+
+static void draw(void *state, const struct draw *draw, void *arguments) {
+    struct explore_rounds *rounds = rounds_of(state);
+    struct explore_client *client = *(struct explore_client **)arguments = &rounds->clients.items[draw->terminal - 1];
+    int session = client->session >= 0 ? client->session : draw_type(rounds, draw->stream);
+    client->actor = rounds->world->actors.items[draw->terminal - 1];
+    sql_terminal_start(&client->terminal, &rounds->statements[session], draw->stream, true);
+}
+
+/* Call it after a session has run. Applies its lock timeout, and wakes the clients that have got a metadata lock. */
+static void follow_session(struct explore_rounds *rounds, struct explore_client *client) {
+    struct sql_settings *settings = &client->terminal.session.settings;
+    if (settings->statement_timeout_ns > 0 || settings->metadata_timeout_ns < INT64_MAX) {
+        sql_refuse(&rounds->mistake, (struct sql_place){0}, "a timed run does not model %s",
+                   settings->statement_timeout_ns > 0 ? "statement timeouts" : "lock_wait_timeout");
+    }
+    settings->lock_timeout_ns = settings->lock_timeout_ns < ROUND_MOST_NS ? settings->lock_timeout_ns : ROUND_MOST_NS;
+    client->actor->txn.lock_timeout_ns = settings->lock_timeout_ns >= 0 ? &settings->lock_timeout_ns : NULL;
+    struct sql_metadata *metadata = &rounds->server.metadata;
+    size_t kept = 0;
+    for (size_t i = 0; i < metadata->ready.count; i++) {
+        struct explore_client *ready = &rounds->clients.items[metadata->ready.items[i]->number];
+        if (ready->terminal.is_held && !ready->terminal.bill.holds) {
+            agenda_schedule_now(&rounds->world->agenda, ready->actor->txn.slot);
+        } else { /* it still pays a cost */
+            metadata->ready.items[kept++] = metadata->ready.items[i];
+        }
+    }
+    metadata->ready.count = kept;
+}
+
+static enum declaration declares(const void *state, const void *arguments) {
+    struct explore_client *client = client_of(arguments);
+    sql_terminal_begin(&client->terminal);
+    follow_session(rounds_of(state), client);
+    return client->terminal.declares;
+}
+
+static int isolation(const void *state, const void *arguments) {
+    const struct explore_rounds *rounds = rounds_of(state);
+    return (int)sql_level_asked(rounds->world->ops, rounds->world->cc.options, rounds->script.values.dialect,
+                                client_of(arguments)->terminal.asks);
+}
+
+static void next(void *state, const void *arguments, void *registers, const struct reply *reply, struct step *step) {
+    (void)registers;
+    struct explore_rounds *rounds = rounds_of(state);
+    if (!rounds->mistake.found) {
+        sql_terminal_next(&client_of(arguments)->terminal, reply, step);
+        follow_session(rounds, client_of(arguments));
+    }
+    if (rounds->mistake.found) {
+        world_stop(rounds->world, RUN_NO_SUCH_LEVEL, "");
+        *step = (struct step){.kind = STEP_HOLD};
+    }
+}
+
+static void committed(void *state, const void *arguments, const void *registers) {
+    (void)state, (void)registers;
+    client_of(arguments)->terminal.state = SQL_TERMINAL_ENDED;
+}
+
+/* The client disconnects, which releases its metadata locks. */
+static const struct distribution *ended(void *state, const void *arguments, const void *registers, bool has_committed) {
+    (void)registers;
+    struct explore_rounds *rounds = rounds_of(state);
+    struct sql_session *session = &client_of(arguments)->terminal.session;
+    rounds->failures += !has_committed && session->result.code != NULL;
+    sql_metadata_release(&rounds->server.metadata, session, 0, SIZE_MAX, true);
+    follow_session(rounds, client_of(arguments));
+    return NULL;
+}
+
+/* The search has tested the invariants. */
+static void audit(const void *state, const struct store *store, struct workload_audit *result) {
+    (void)state, (void)store;
+    result->verdict = AUDIT_NONE;
+}
+
+static const struct workload_ops workload = {
+    .name = "sql",
+    .summary = "one round of the sessions of an SQL file",
+    .state_size = sizeof(struct explore_rounds *),
+    .arguments_size = sizeof(struct explore_client *),
+    .registers_size = 1,
+    .load = load,
+    .draw = draw,
+    .next = next,
+    .audit = audit,
+    .unload = unload,
+    .events = {.committed = committed, .ended = ended},
+    .requests = {.handles_errors = true, .declares = declares, .isolation = isolation},
+};
+
+/* ---- The file ---- */
+
+static void add_statements(struct explore_rounds *rounds, const struct sql_statements *statements) {
+    for (size_t i = 0; i < statements->count; i++) {
+        struct sql_statement *statement = statements->items[i];
+        const char *unmodelled = sql_bundle_unmodelled(&rounds->script, statement);
+        if (unmodelled != NULL && statement->command != SQL_LOCK_TABLES && statement->command != SQL_UNLOCK_TABLES) {
+            sql_refuse(&rounds->mistake, statement->place, "a timed run does not model %s", unmodelled);
+        }
+        sql_push(&rounds->script.arena, &rounds->statements[statement->session], statement);
+    }
+}
+
+static void add_clients(struct explore_rounds *rounds) {
+    const struct sql_script *script = &rounds->script;
+    for (size_t i = 0; i < script->sessions.count; i++) {
+        const struct sql_script_session *session = &script->sessions.items[i];
+        add_statements(rounds, &session->setup);
+        if (session->is_type) {
+            rounds->weight_sum += (uint64_t)session->weight;
+        } else {
+            vector_push(&rounds->clients, ((struct explore_client){.session = (int)i}));
+        }
+    }
+    add_statements(rounds, &script->steps);
+    for (int i = 0; i < TYPE_CLIENTS && rounds->weight_sum > 0; i++) {
+        vector_push(&rounds->clients, ((struct explore_client){.session = -1}));
+    }
+    if (rounds->clients.count == 0) {
+        sql_refuse(&rounds->mistake, (struct sql_place){0}, "all weights are 0");
+    }
+    for (size_t i = 0; i < script->spec_steps.count; i++) {
+        const struct sql_statements *statements = &script->spec_steps.items[i].statements;
+        if (statements->count > 1) {
+            sql_refuse(&rounds->mistake, statements->items[1]->place,
+                       "a timed run does not model several statements in one step");
+        }
+    }
+}
+
+/* ---- The rounds ---- */
+
+static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, struct explore_speed *speed) {
+    uint64_t events = 0, retries = 0, ends = 0;
+    double seconds = 0;
+    int count = 0;
+    while (count < ROUNDS_MOST && events < EVENTS_MOST &&
+           sql_ground_enter(rounds->ground, &rounds->script, &rounds->mistake)) {
+        struct run_result result;
+        spec->replication = (uint64_t)++count;
+        run_simulate(spec, &result);
+        if (result.status != RUN_OK || !result.burst_ended || result.gave_up > 0) {
+            sql_refuse(&rounds->mistake, (struct sql_place){0}, "a session waits or retries without end");
+        }
+        for (int reason = 0; reason < REASON_COUNT; reason++) {
+            retries += result.aborts_by_reason[reason];
+        }
+        ends += rounds->clients.count;
+        events += result.events;
+        seconds += result.sim_seconds;
+        run_result_free(&result);
+        if (rounds->mistake.found) {
+            return;
+        }
+    }
+    if (seconds <= 0 || ends == rounds->failures) {
+        sql_refuse(&rounds->mistake, (struct sql_place){0}, "%s",
+                   ends == rounds->failures ? "every session fails" : "the statements cost no time");
+        return;
+    }
+    *speed = (struct explore_speed){.rounds = count,
+                                    .clients = (int)rounds->clients.count,
+                                    .per_second = (double)(ends - rounds->failures) / seconds,
+                                    .retry_share = (double)retries / (double)(retries + ends),
+                                    .failure_share = (double)rounds->failures / (double)ends};
+}
+
+static void measure(struct explore_rounds *rounds, const struct explore_input *input, const struct explore_costs *costs,
+                    struct explore_speed *speed) {
+    const struct option_table *table = input->algorithm->options;
+    void *options = table != NULL ? mem_new(1, table->size) : NULL;
+    if (options != NULL && input->options != NULL) {
+        memcpy(options, input->options, table->size);
+    } else if (options != NULL) {
+        options_default(table, options);
+    }
+    sql_level_take_modes(input->algorithm, &rounds->modes, options);
+    struct run_spec spec = {.algorithm = input->algorithm,
+                            .algorithm_options = options,
+                            .workload = &workload,
+                            .workload_options = &rounds,
+                            .system = costs->spec.system,
+                            .cost = costs->spec.cost,
+                            .restart = costs->spec.restart,
+                            .sites = costs->spec.sites,
+                            .seed = 1,
+                            .duration_ns = ROUND_MOST_NS};
+    spec.system.terminals = (int64_t)rounds->clients.count;
+    spec.system.arrival_rate.count = 0;
+    spec.system.burst = true;
+    spec.system.start_within_ns = costs->spec.cost.round_trip.mean_ns;
+    spec.system.mpl = OPTION_UNLIMITED;
+    spec.restart.max_attempts = ATTEMPTS_MOST;
+    run_rounds(rounds, &spec, speed);
+    mem_free(options);
+}
+
+void explore_speed_measure(const struct explore_input *input, const struct explore_costs *costs,
+                           struct explore_speed *speed) {
+    struct explore_rounds *rounds = mem_new(1, sizeof *rounds);
+    struct sql_mistake *mistake = &rounds->mistake;
+    *speed = (struct explore_speed){0};
+    rounds->ground = sql_ground_new();
+    if (sql_script_read(&rounds->script, input->bytes, input->length,
+                        sql_play_dialect(input->algorithm, input->options), mistake)) {
+        rounds->modes = sql_modes_of(&rounds->script, mistake);
+        add_clients(rounds);
+        rounds->costs = explore_tariff_read(&rounds->script, input, &costs->sql, mistake);
+    }
+    if (!mistake->found) {
+        measure(rounds, input, costs, speed);
+    }
+    text_add(&speed->missing, "%s", text_string(&mistake->message));
+    sql_ground_free(rounds->ground);
+    sql_script_free(&rounds->script);
+    text_free(&mistake->message);
+    vector_free(&rounds->clients);
+    mem_free(rounds);
+}
