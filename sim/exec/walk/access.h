@@ -119,6 +119,11 @@ ALWAYS_INLINE bool is_plain(const struct step *step) {
     return !narrowed && step->kind == STEP_SELECT && step->locking == LOCKING_NONE;
 }
 
+/* Whether the step names one row by key. A part has neither a list of keys nor a source row. */
+ALWAYS_INLINE bool is_one_row(const struct step *step) {
+    return !step->scan && (step->extra == NULL || step_is_part(step));
+}
+
 /* Makes the row with this key the actor's current row. */
 ALWAYS_INLINE struct row *meet_row(struct world *world, struct actor *actor, struct table *table, int64_t key) {
     struct row *row = txn_row(&actor->txn, &world->store, table, key);
@@ -355,7 +360,7 @@ ALWAYS_INLINE bool begin_statement(struct world *world, struct actor *actor, enu
         }
     }
     certify_statement(world, actor, known != KNOWN_NOTHING);
-    bool one_row = known != KNOWN_NOTHING || (step->extra == NULL && !step->scan);
+    bool one_row = known != KNOWN_NOTHING || is_one_row(step);
     return one_row ? begin_row(world, actor, known) : statement_begin_several(world, actor);
 }
 

@@ -256,7 +256,7 @@ bool statement_index(struct world *world, struct actor *actor) {
 bool statement_change_in_engine(struct world *world, struct actor *actor, struct version *base) {
     struct row *row = row_of(actor);
     const struct step *step = &actor->step;
-    if (step->extra != NULL && actor->source_is_due) {
+    if (actor->source_is_due && step->extra != NULL && step->extra->reads_source) {
         actor->source_is_due = false;
         actor->changing = actor->row + 1;
         return turn_to_source(world, actor);
@@ -454,8 +454,7 @@ __attribute__((noinline)) bool statement_any_row_done(struct world *world, struc
         actor->phase = PHASE_NEXT;
         return true;
     }
-    bool one_row = actor->step.extra == NULL && !actor->step.scan;
-    return one_row ? end_statement(world, actor, KNOWN_NOTHING) : go_on_to_next_row(world, actor);
+    return is_one_row(&actor->step) ? end_statement(world, actor, KNOWN_NOTHING) : go_on_to_next_row(world, actor);
 }
 
 bool statement_row_done(struct world *world, struct actor *actor) { return row_done(world, actor); }

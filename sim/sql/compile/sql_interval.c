@@ -4,7 +4,10 @@
 
 /* In these instructions, a is the cursor, and the c values begin at register b. */
 static bool run_prefix(struct sql_frame *frame, const struct sql_op *op) {
-    struct sql_range range = sql_key_prefix(frame->values, op->subject, frame->registers + op->b, (size_t)op->c);
+    const int64_t *prefix = frame->registers + op->b;
+    bool is_key = op->d != 0 && sql_is_integer(*prefix) && *prefix != INT64_MAX; /* d: integers are their own keys */
+    struct sql_range range = is_key ? (struct sql_range){*prefix, *prefix, true, true}
+                                    : sql_key_prefix(frame->values, op->subject, prefix, (size_t)op->c);
     int64_t *cursor = frame->registers + op->a;
     cursor[SQL_FIRST] = range.first;
     cursor[SQL_LAST] = range.last;
@@ -44,9 +47,13 @@ static void narrow(struct sql_unit *unit, struct sql_index *index, const struct 
 
 int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, int width, bool skips_null) {
     int cursor = sql_registers(unit, SQL_CURSOR_WIDTH);
-    sql_emit(unit,
-             (struct sql_op){
-                 .code = SQL_OP_FUNCTION, .run = run_prefix, .a = cursor, .b = prefix, .c = width, .subject = index});
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
+                                   .run = run_prefix,
+                                   .a = cursor,
+                                   .b = prefix,
+                                   .c = width,
+                                   .d = width > 0 && sql_key_is_integer(unit->values, index),
+                                   .subject = index});
     if (skips_null) {
         struct sql_interval interval = {.cursor = cursor, .prefix = sql_registers(unit, width + 1), .width = width};
         sql_copy(unit, interval.prefix, prefix, width);

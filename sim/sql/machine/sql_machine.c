@@ -15,10 +15,6 @@ void sql_buffer_add(struct sql_buffer *buffer, const int64_t *items, size_t coun
 
 /* ---- Frames ---- */
 
-static struct sql_frame *top_of(const struct sql_machine *machine) {
-    return &machine->frames.items[machine->depth - 1];
-}
-
 static void *with_room(void *items, int *room, int count, size_t size) {
     if (count > *room) {
         mem_free(items);
@@ -32,7 +28,7 @@ static struct sql_frame *push_frame(struct sql_machine *machine, const struct sq
     if (machine->depth++ == machine->frames.count) {
         vector_push(&machine->frames, ((struct sql_frame){.values = machine->values}));
     }
-    struct sql_frame *frame = top_of(machine);
+    struct sql_frame *frame = machine->top = &machine->frames.items[machine->depth - 1];
     frame->program = program;
     frame->pc = 0;
     frame->registers = with_room(frame->registers, &frame->register_room, program->registers, sizeof(int64_t));
@@ -42,12 +38,12 @@ static struct sql_frame *push_frame(struct sql_machine *machine, const struct sq
 }
 
 static void pop_frame(struct sql_machine *machine) {
-    struct sql_frame *frame = top_of(machine);
+    struct sql_frame *frame = machine->top;
     for (int i = 1; i < frame->program->buffers; i++) {
         mem_free(frame->buffers[i].items);
         frame->buffers[i] = (struct sql_buffer){0};
     }
-    machine->depth--;
+    machine->top = --machine->depth > 0 ? frame - 1 : NULL;
 }
 
 static void enter_routine(struct sql_machine *machine, struct sql_call call) {
@@ -72,10 +68,21 @@ static void reset(struct sql_machine *machine) {
     machine->result.count = 0;
     machine->count = 0;
     machine->failure = (struct sql_failure){0};
+    machine->strictness = SQL_LAX;
+}
+
+/* Strict mode applies to the changes of MySQL and MariaDB, except to MariaDB's DELETE. */
+static enum sql_strictness strictness_of(enum sql_dialect dialect, const struct sql_query *query) {
+    if (!sql_is_innodb(dialect) || !(query->verb == SQL_INSERT || query->verb == SQL_UPDATE ||
+                                     (query->verb == SQL_DELETE && dialect == SQL_MYSQL))) {
+        return SQL_LAX;
+    }
+    return query->is_lenient ? SQL_ADJUSTS : SQL_STRICT;
 }
 
 void sql_machine_start(struct sql_machine *machine, const struct sql_program *program, const int64_t *variables) {
     reset(machine);
+    machine->strictness = strictness_of(machine->values->dialect, program->query);
     int64_t *registers = push_frame(machine, program)->registers;
     for (size_t i = 0; i < program->inputs.count; i++) {
         registers[program->inputs.items[i].into] = variables[program->inputs.items[i].variable];
@@ -106,7 +113,7 @@ const struct sql_access *sql_machine_access(const struct sql_machine *machine, c
     if (!machine->awaits) {
         return NULL;
     }
-    const struct sql_frame *frame = top_of(machine);
+    const struct sql_frame *frame = machine->top;
     const struct sql_op *op = &frame->program->code.items[frame->pc];
     if (registers != NULL) {
         *registers = frame->registers;
@@ -142,7 +149,7 @@ static struct condition condition_of(struct sql_filter *filter, const int64_t *r
 }
 
 static void fill_step(struct sql_machine *machine, const struct sql_access *access, struct step *step) {
-    const int64_t *registers = top_of(machine)->registers, *cursor = registers + access->cursor;
+    const int64_t *registers = machine->top->registers, *cursor = registers + access->cursor;
     const struct sql_relation *relation = access->index->relation;
     machine->part = access->part;
     machine->part.emptied_at = access->index->emptied_at;
@@ -201,7 +208,7 @@ static void take_row(struct sql_frame *frame, const struct sql_access *access, s
 }
 
 static void take_reply(struct sql_machine *machine, const struct sql_access *access, const struct reply *reply) {
-    struct sql_frame *frame = top_of(machine);
+    struct sql_frame *frame = machine->top;
     const struct sql_relation *relation = access->index->relation;
     if (access->answer != 0) {
         frame->registers[access->answer] = machine->part.answer;
@@ -218,7 +225,7 @@ static void take_reply(struct sql_machine *machine, const struct sql_access *acc
 
 /* Ends the instruction that has waited. Returns false if the statement cannot go on. */
 static bool resume(struct sql_machine *machine, const struct reply *reply) {
-    struct sql_frame *frame = top_of(machine);
+    struct sql_frame *frame = machine->top;
     const struct sql_op *op = &frame->program->code.items[frame->pc];
     frame->pc = op->next;
     machine->awaits = false;
@@ -243,8 +250,7 @@ static bool resume(struct sql_machine *machine, const struct reply *reply) {
 /* ---- Instructions ---- */
 
 static void call(struct sql_machine *machine, const struct sql_op *op) {
-    struct sql_call routine = {op->subject,
-                               sql_tuple(machine->values, top_of(machine)->registers + op->b, (size_t)op->c)};
+    struct sql_call routine = {op->subject, sql_tuple(machine->values, machine->top->registers + op->b, (size_t)op->c)};
     if (op->a == SQL_AT_END) {
         vector_push(&machine->due, routine);
     } else if (op->a == SQL_AT_COMMIT) {
@@ -293,7 +299,7 @@ static enum sql_status control(const struct sql_op *op, struct step *step) {
 
 /* Runs the top frame until it needs the caller. Returns SQL_DONE if it has ended, called a routine or failed. */
 static enum sql_status advance(struct sql_machine *machine, struct step *step) {
-    struct sql_frame *frame = top_of(machine);
+    struct sql_frame *frame = machine->top;
     struct sql_values *values = frame->values;
     const struct sql_op *code = frame->program->code.items;
     int64_t *r = frame->registers;
@@ -356,20 +362,8 @@ static enum sql_status proceed(struct sql_machine *machine, const struct reply *
     return SQL_DONE;
 }
 
-/* Strict mode applies to the changes of MySQL and MariaDB, except to MariaDB's DELETE. */
-static enum sql_strictness strictness_of(const struct sql_machine *machine) {
-    enum sql_dialect dialect = machine->values->dialect;
-    const struct sql_query *query =
-        sql_is_innodb(dialect) && machine->depth > 0 ? machine->frames.items[0].program->query : NULL;
-    if (query == NULL || !(query->verb == SQL_INSERT || query->verb == SQL_UPDATE ||
-                           (query->verb == SQL_DELETE && dialect == SQL_MYSQL))) {
-        return SQL_LAX;
-    }
-    return query->is_lenient ? SQL_ADJUSTS : SQL_STRICT;
-}
-
 enum sql_status sql_machine_next(struct sql_machine *machine, const struct reply *reply, struct step *step) {
-    machine->values->strictness = strictness_of(machine);
+    machine->values->strictness = machine->strictness;
     enum sql_status status = proceed(machine, reply, step);
     machine->values->strictness = SQL_LAX;
     return status;

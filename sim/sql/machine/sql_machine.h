@@ -35,6 +35,8 @@ struct sql_machine {
     /* Private. */
     VECTOR(struct sql_frame) frames; /* the first `depth` of them are in use */
     size_t depth;
+    struct sql_frame *top; /* the last one in use, or NULL */
+    enum sql_strictness strictness;
     VECTOR(struct sql_call) due;
     size_t next_due;
     bool awaits;

@@ -104,6 +104,7 @@ static void check_statement(struct sql_session *session, const struct sql_statem
     } else if (statement->command == SQL_USE) {
         session->settings.database = statement->name;
     } else if (statement->command >= SQL_LOCK_TABLES && statement->command <= SQL_DEFINE) {
+        server->has_table_commands = true;
         sql_tables_check(server, statement);
     } else if (statement->command == SQL_BEGIN || statement->command == SQL_SET_TRANSACTION ||
                statement->command == SQL_SET_SESSION) {
@@ -160,6 +161,7 @@ void sql_server_load(struct sql_server *server, struct store *store) {
 void sql_server_follow(struct sql_server *server, const struct sql_server *loaded, struct store *store) {
     use_store(server, store);
     server->programs = loaded->programs;
+    server->has_table_commands = loaded->has_table_commands;
     server->settings = loaded->settings;
     server->variables = loaded->variables;
 }

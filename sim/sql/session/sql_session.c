@@ -317,12 +317,13 @@ void sql_session_start(struct sql_session *session, const struct sql_statement *
     session->uses.count = result->rows.count = 0;
     text_clear(&result->message);
     text_clear(&result->detail);
-    *result =
-        (struct sql_result){.message = result->message,
-                            .detail = result->detail,
-                            .rows = result->rows,
-                            .level = (enum level)(session->transaction.has_traits ? session->transaction.traits.level
-                                                                                  : (int)session->server->level)};
+    result->skipped = result->rolls_back = false; /* member by member, because the compiler clears a struct slowly */
+    result->code = result->warning = NULL;
+    result->failure = (struct sql_failure){0};
+    result->program = NULL;
+    result->count = 0;
+    result->level =
+        session->transaction.has_traits ? (enum level)session->transaction.traits.level : session->server->level;
 }
 
 enum sql_turn sql_session_next(struct sql_session *session, const struct reply *reply, struct step *step) {

@@ -51,6 +51,7 @@ struct sql_server {
     struct sql_settings settings; /* of a new session */
     int64_t *variables;           /* of a new session */
     struct key_order *programs;   /* sql_query.c: the compiled forms of each statement */
+    bool has_table_commands;      /* a session runs LOCK TABLES, TRUNCATE or DDL */
     /* The sessions change these. */
     uint64_t shape; /* a digest of the DDL that they have run and undone */
     struct sql_metadata metadata;

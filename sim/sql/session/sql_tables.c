@@ -42,7 +42,9 @@ enum sql_turn sql_tables_lock(struct sql_session *session) {
         return sql_touch(session, sql_query_changes(session->statement->query) ? LOCKING_UPDATE : LOCKING_NONE,
                          sql_query_run);
     }
-    return sql_is_innodb(dialect) ? sql_guard_query(session, begin_query) : begin_query(session);
+    /* The metadata locks of queries conflict only with those of other commands. */
+    return sql_is_innodb(dialect) && session->server->has_table_commands ? sql_guard_query(session, begin_query)
+                                                                         : begin_query(session);
 }
 
 /* ---- LOCK TABLE and DDL ---- */
