@@ -88,6 +88,9 @@ struct workload_requests {
     unsigned (*levels)(const void *options);
     /* Returns the transaction's restart settings. If the function or its result is NULL, [restart] applies. */
     const struct retry *(*retry)(const void *state, const void *arguments);
+    /* Returns txn.lock_timeout_ns. The program may change the number between its steps. Called only if `declares` is
+     * set. */
+    const int64_t *(*lock_timeout)(const void *state, const void *arguments);
     /* Asked when an engine with errors_abort is about to abort the attempt during a statement. If it returns true, the
      * step only fails. The program must then roll back to a savepoint, or end the attempt. NULL: false. */
     bool (*recovers)(const void *state, const void *arguments, const void *registers);

@@ -128,5 +128,50 @@ SELECT tags[1] FROM c;|elements of arrays
 \set T 2|differ only in case
 SELECT 1 \; SELECT 2;|several statements in one message
 \setshell x echo 1|\setshell
+\setrandom x 1 5|write \set NAME random
+\startpipeline|\startpipeline
+SET synchronous_commit = off;|synchronous_commit
+SET deadlock_timeout = '10ms';|postgres.detect
+VACUUM c;|VACUUM
+\set x 1 / 0|division by zero
+UPDATE c SET n = 'one';|invalid input
+UPDATE log SET k = 1;|log never has a row
 CASES
+}
+
+@test "a schema without rows, a file of data and an empty script are refused" {
+    echo 'CREATE TABLE c (id int PRIMARY KEY, n int);' >schema.sql
+    script 'SELECT n FROM c WHERE id = 1;'
+    refused "script.sql:1:15: c never has a row"
+    script 'INSERT INTO c SELECT generate_series(1, 10), 0;'
+    refused "script.sql looks like data"
+    script '-- nothing'
+    refused "script.sql:1:1: the script has no statement"
+}
+
+@test "a set-up may end with upkeep, and a script may have any name and the weight 0" {
+    schema 'SELECT setseed(0.5); VACUUM ANALYZE; CHECKPOINT;' '-- invariant wide: SELECT max(k) > 1e18 AND min(v) = max(v) FROM log'
+    script '\set k random(1, 9223372036854775807)' "INSERT INTO log VALUES (:k, 'used');"
+    echo "INSERT INTO log VALUES (0, 'unused');" >table.txt
+    holds table.txt@0
+}
+
+# Client 0 holds the row for 50 ms at a time.
+@test "a lock timeout lasts for its session, or with LOCAL for its transaction" {
+    waiter() {
+        script '\if :client_id = 0' 'BEGIN;' 'UPDATE c SET n = 1 WHERE id = 1;' '\sleep 50 ms' 'END;' '\else' "$1" \
+            'UPDATE c SET n = 2 WHERE id = 1;' "${2:-}" '\endif'
+        clients=2 bench "${@:3}"
+        cell aborts_timeout
+    }
+    schema
+    [ "$(waiter "SET lock_timeout = '10ms';")" -ge 12 ]
+    [ "$(waiter "BEGIN; SET LOCAL lock_timeout = '10ms';" 'END;')" -ge 12 ]
+    [ "$(waiter "BEGIN; SET LOCAL lock_timeout = '10ms'; END;")" = 0 ]
+    [ "$(waiter "SET lock_timeout = 0;" '' --set postgres.lock_timeout=10ms)" = 0 ]
+    schema 'SET lock_timeout = 0;'
+    [ "$(waiter '' '' --set postgres.lock_timeout=10ms)" -ge 12 ]
+    schema 'SET lock_timeout = 10;'
+    [ "$(waiter '')" -ge 12 ]
+    refused "occ has no lock timeout" --set algorithm=occ
 }

@@ -139,7 +139,7 @@ refused() {
     done <<'CASES'
 ALTER TABLE c ADD COLUMN x int;|DDL
 TRUNCATE c;|TRUNCATE
-SET lock_timeout = '1s';|lock_timeout
+SET statement_timeout = '1s';|statement_timeout
 SELECT pg_advisory_lock(1);|advisory locks
 SELECT nothing FROM c;|nothing
 SELECT n FROM c WHERE id = :unset;|has no value

@@ -140,6 +140,9 @@ static void declare(const struct world *world, struct actor *actor) {
                                                 .deferrable = said & DECLARES_DEFERRABLE,
                                                 .immediate = said & DECLARES_IMMEDIATE,
                                                 .snapshot = said & DECLARES_SNAPSHOT};
+    if (workload->requests.lock_timeout != NULL) {
+        actor->txn.lock_timeout_ns = workload->requests.lock_timeout(world->workload_state, actor->arguments);
+    }
     if (workload->requests.staleness != NULL) {
         actor->txn.declared.staleness_ns = workload->requests.staleness(world->workload_state, actor->arguments);
     }

@@ -21,7 +21,7 @@ const char *sweep_sql_default_config(void) { return default_config; }
 const char *sweep_sql_default_costs(void) { return DEFAULT_COSTS; }
 
 bool sweep_sql_is_file(const char *name) {
-    static const char *const endings[] = {".sql", ".pgbench", ".bench"};
+    static const char *const endings[] = {".sql", ".pgbench", ".pgb", ".bench"};
     size_t length = sql_bundle_path_length(name);
     for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
         size_t ending = strlen(endings[i]);
@@ -29,7 +29,7 @@ bool sweep_sql_is_file(const char *name) {
             return true;
         }
     }
-    return false;
+    return name[length] == '@';
 }
 
 bool sweep_sql_is_alone(const struct experiment_request *request) {

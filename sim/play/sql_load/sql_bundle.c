@@ -53,6 +53,12 @@ static bool marks_types(const char *text) {
     return false;
 }
 
+/* A schema often comes with a second file that fills its tables. */
+static bool looks_like_data(const char *text) {
+    return strcasestr(text, "insert into") != NULL && strcasestr(text, "generate_series") != NULL &&
+           strstr(text, "\\set") == NULL;
+}
+
 static void add_mark(struct sql_bundle *bundle, const char *path, const char *weight) {
     const char *stem = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
     text_add(&bundle->text, "-- transaction %s", isalpha((unsigned char)stem[0]) ? "" : "script_");
@@ -72,6 +78,11 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     bool is_script = bundle->files.count > 0 && !marks_types(text);
     if (good && weight[0] != '\0' && !is_script) {
         text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
+        good = false;
+    }
+    if (good && is_script && weight[0] == '\0' && looks_like_data(text)) {
+        text_add(error, "%s looks like data. Append it to the first file, or write %s@1 to run it as a script", word,
+                 word);
         good = false;
     }
     if (is_script) {
@@ -129,24 +140,34 @@ static bool calls(const struct sql_statement *statement, const char *prefix) {
     return at != NULL && at[strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_ ")] == '(';
 }
 
-/* pg_dump switches the timeouts off. */
-static void check_timeout(const struct sql_script *script, const struct sql_statement *statement,
+bool sql_bundle_is_lock_timeout(const struct sql_statement *statement) {
+    return statement->command == SQL_SETTING &&
+           (strcmp(statement->name, "lock_timeout") == 0 || strcmp(statement->name, "busy_timeout") == 0 ||
+            strcmp(statement->name, "innodb_lock_wait_timeout") == 0);
+}
+
+/* These settings do not matter to a play, but change a rate. pg_dump switches the timeouts off, and a set-up may
+ * switch the log force off to load faster. */
+static void check_setting(const struct sql_script *script, const struct sql_statement *statement,
                           struct sql_mistake *mistake) {
-    enum sql_dialect dialect = script->values.dialect;
-    if (statement->command != SQL_SETTING || strstr(statement->name, "timeout") == NULL) {
+    if (statement->command != SQL_SETTING || sql_bundle_is_lock_timeout(statement)) {
         return;
     }
-    bool is_zero = statement->setting != NULL && strcmp(statement->setting, "0") == 0;
-    if (!is_zero || (dialect != SQL_POSTGRES && dialect != SQL_STANDARD)) {
+    const char *value = statement->setting != NULL ? statement->setting : "";
+    bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
+    if (strstr(statement->name, "timeout") != NULL && !is_off) {
+        sql_refuse(mistake, statement->place, "a timed run does not model the setting %s. %s", statement->name,
+                   statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
+    } else if (strcmp(statement->name, "synchronous_commit") == 0 && statement->session >= 0 &&
+               strcmp(value, "on") != 0) {
         sql_refuse(mistake, statement->place,
-                   "a timed run does not model a session's own %s. Set the algorithm's option in the config",
-                   statement->name);
+                   "a timed run does not model the setting synchronous_commit. Set cost.log_force in the config");
     }
 }
 
 const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement) {
     switch (statement->command) {
-    case SQL_DEFINE: return "DDL in a transaction type";
+    case SQL_DEFINE: return "DDL in a transaction type. The set-up belongs in the first file";
     case SQL_TRUNCATE: return "TRUNCATE in a transaction type";
     case SQL_LOCK_TABLES:
     case SQL_UNLOCK_TABLES: return sql_is_innodb(script->values.dialect) ? "LOCK TABLES and its metadata locks" : NULL;
@@ -179,10 +200,61 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
             sql_refuse(mistake, statement->place, "a timed run does not model %s",
                        sql_bundle_unmodelled(script, statement));
         }
-        check_timeout(script, statement, mistake);
+        check_setting(script, statement, mistake);
     }
     for (size_t i = 0; i < script->setup.count; i++) {
-        check_timeout(script, script->setup.items[i], mistake);
+        check_setting(script, script->setup.items[i], mistake);
+    }
+}
+
+static void check_scripts(const struct sql_bundle *bundle, const struct sql_script *script,
+                          struct sql_mistake *mistake) {
+    for (size_t i = 0; i < bundle->files.count; i++) {
+        const struct sql_bundle_file *file = &bundle->files.items[i];
+        bool is_empty = file->is_script;
+        for (size_t k = 0; k < script->steps.count && is_empty; k++) {
+            is_empty = file_at(bundle, script->steps.items[k]->place.line) != file;
+        }
+        if (is_empty) {
+            sql_refuse(mistake, (struct sql_place){file->lines_before + 1, 1}, "the script has no statement");
+        }
+    }
+}
+
+static bool inserts(const struct sql_query *query) {
+    bool found = query != NULL && query->verb == SQL_INSERT;
+    for (size_t i = 0; query != NULL && i < query->with.count; i++) {
+        found |= inserts(query->with.items[i].query);
+    }
+    return found;
+}
+
+/* Whether a statement has the name in its text, and inserts (SQL_QUERY) or defines (SQL_DEFINE). */
+static bool may_name(const struct sql_statements *statements, const char *table, enum sql_command command) {
+    bool found = false;
+    for (size_t i = 0; i < statements->count && !found; i++) {
+        const struct sql_statement *statement = statements->items[i];
+        found = statement->command == command && (command == SQL_DEFINE || inserts(statement->query)) &&
+                strcasestr(statement->text, table) != NULL;
+    }
+    return found;
+}
+
+/* The output of pg_dump -s has no rows, and a statement without rows meets no conflict. Beside tables with
+ * rows, an empty one may be read. */
+static void check_rows(const struct sql_script *script, struct sql_mistake *mistake) {
+    for (size_t i = 0; i < script->steps.count; i++) {
+        const struct sql_query *query = script->steps.items[i]->query;
+        const struct sql_source *table = query != NULL && query->sources.count > 0 ? query->sources.items[0] : NULL;
+        bool is_table = table != NULL && table->query == NULL && query->with.count == 0 &&
+                        may_name(&script->setup, table->name, SQL_DEFINE);
+        if (is_table && !may_name(&script->steps, table->name, SQL_QUERY) &&
+            !may_name(&script->setup, query->verb == SQL_UPDATE ? table->name : "", SQL_QUERY)) {
+            sql_refuse(mistake, table->place,
+                       "%s never has a row. Add rows to the set-up, for example with INSERT .. SELECT .. FROM "
+                       "generate_series(1, 1000)",
+                       table->name);
+        }
     }
 }
 
@@ -283,7 +355,9 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
                                  mistake)) {
         return;
     }
+    check_scripts(bundle, script, mistake);
     check_steps(bundle, script, mistake);
+    check_rows(script, mistake);
     for (size_t i = 0; i < variables->count; i++) {
         const struct sql_given *given = &variables->items[i];
         size_t variable = sql_bundle_variable(script, given->name);

@@ -44,6 +44,7 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
                      struct sql_script *script, struct sql_mistake *mistake);
 /* Names what a timed run does not model of the statement, or returns NULL. */
 const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement);
+bool sql_bundle_is_lock_timeout(const struct sql_statement *statement);
 /* The number of the variable, or SIZE_MAX. */
 size_t sql_bundle_variable(const struct sql_script *script, const char *name);
 /* Adds FILE:LINE:COLUMN: MESSAGE. A mistake in line 0 has only its message. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/exec/spec/geography.h"
+#include "sim/exec/spec/spec.h"
 #include "sim/exec/world.h"
 #include "sim/play/sql/sql_level.h"
 #include "sim/play/sql/sql_play.h"
@@ -135,6 +136,7 @@ struct sql_load {
     struct sql_statements types[SQL_SESSIONS_MAX];
     const struct sql_cost *costs;
     uint64_t weight_sum;
+    const int64_t *timeout_ns;  /* the algorithm's lock timeout, if the SQL sets its own; otherwise NULL */
     size_t client_id;           /* the number of pgbench's variable; SIZE_MAX if it is unused, or the set-up sets it */
     struct key_order *by_actor; /* the terminal for the address of an actor's arguments */
     VECTOR(struct sql_terminal *) terminals;
@@ -182,6 +184,30 @@ static void check_world(struct sql_load *load) {
     }
 }
 
+/* pg_dump sets lock_timeout to 0 for its own session. The config's timeout applies then. */
+static void find_timeouts(struct sql_load *load, const struct sql_statements *statements) {
+    const struct run_spec *spec = load->world->spec;
+    for (size_t i = 0; i < statements->count; i++) {
+        const struct sql_statement *statement = statements->items[i];
+        if (!sql_bundle_is_lock_timeout(statement)) {
+            continue;
+        }
+        if (statement->session < 0 && load->server.settings.lock_timeout_ns == INT64_MAX) {
+            load->server.settings.lock_timeout_ns = -1;
+        }
+        if (statement->session < 0 && load->server.settings.lock_timeout_ns < 0) {
+            continue;
+        }
+        if (!spec_has_lock_timeout(spec->algorithm)) {
+            sql_refuse(&load->mistake, statement->place, "%s has no lock timeout", spec->algorithm->name);
+            return;
+        }
+        const struct option *option = option_find(spec->algorithm->options, "lock_timeout");
+        option = option != NULL ? option : option_find(spec->algorithm->options, "busy_timeout");
+        load->timeout_ns = (const void *)((const char *)spec->algorithm_options + option->offset);
+    }
+}
+
 static void open_load(void *state, const void *options, struct store *store, struct stream *stream) {
     (void)stream;
     struct sql_load *load = *(struct sql_load **)state = mem_new(1, sizeof *load);
@@ -200,6 +226,8 @@ static void open_load(void *state, const void *options, struct store *store, str
     check_world(load);
     if (!load->mistake.found && sql_define(&load->schema, script, &load->mistake)) {
         sql_server_load(&load->server, store);
+        find_timeouts(load, &script->setup);
+        find_timeouts(load, &script->steps);
     }
     for (size_t i = 0; i < script->steps.count; i++) {
         sql_push(&script->arena, &load->types[script->steps.items[i]->session], script->steps.items[i]);
@@ -287,11 +315,24 @@ static int isolation(const void *state, const void *arguments) {
                                                       load->script.values.dialect, terminal_of(arguments)->asks);
 }
 
+static const int64_t *lock_timeout(const void *state, const void *arguments) {
+    const struct sql_load *load = load_of(state);
+    if (load->timeout_ns == NULL || load->mistake.found) {
+        return NULL;
+    }
+    const int64_t year_ns = INT64_C(365) * 86400 * 1000000000; /* stands for no limit */
+    struct sql_terminal *terminal = terminal_of(arguments);
+    int64_t own_ns = terminal->session.settings.lock_timeout_ns;
+    terminal->timeout_ns = own_ns < 0 ? *load->timeout_ns : own_ns < year_ns ? own_ns : year_ns;
+    return &terminal->timeout_ns;
+}
+
 static void next(void *state, const void *arguments, void *registers, const struct reply *reply, struct step *step) {
     (void)registers;
     struct sql_load *load = load_of(state);
     if (!load->mistake.found) {
         sql_terminal_next(terminal_of(arguments), reply, step);
+        lock_timeout(state, arguments); /* a SET may have run */
     }
     if (load->mistake.found) {
         stop(load);
@@ -343,7 +384,7 @@ const struct workload_ops workload_sql = {
     .unload = unload,
     .events = {.committed = committed},
     .types = {.count = type_count, .name = type_name, .of = type_of},
-    .requests = {.handles_errors = true, .declares = declares, .isolation = isolation},
+    .requests = {.handles_errors = true, .declares = declares, .isolation = isolation, .lock_timeout = lock_timeout},
     .config = {sections, section_option, compile, discard},
 };
 

@@ -213,12 +213,12 @@ void sql_terminal_begin(struct sql_terminal *terminal) {
 
 /* ---- Steps ---- */
 
-/* A conflict is retried. Any other error of the server rolls the transaction back and ends the type. An error of the
- * script itself is a mistake. */
+/* A conflict is retried. A violated constraint rolls the transaction back and ends the type. Any other error is a
+ * mistake, because it would hide in the count of rollbacks. */
 static void give_up(struct sql_terminal *terminal, struct step *step) {
     const struct sql_result *result = &terminal->session.result;
     int reason = result->failure.reason;
-    if (result->failure.kind == SQL_NO_FAILURE) {
+    if (result->failure.kind == SQL_NO_FAILURE || result->failure.kind > SQL_FAILS_RESTRICTED) {
         sql_refuse(terminal->session.server->mistake, latest(terminal)->place, "this statement fails: %s",
                    text_string(&result->message));
     }

@@ -47,6 +47,7 @@ struct sql_terminal {
     int trips_owed;   /* by statements that sent no step */
     struct distribution sleep;
     struct sql_bill bill;
+    int64_t timeout_ns;        /* for txn.lock_timeout_ns */
     enum declaration declares; /* of the attempt */
     enum level asks;
 };

@@ -160,6 +160,9 @@ struct sql_statement *sql_client_command(struct sql_reader *reader, const struct
         sql_lexer_skip(&reader->lexer, sql_line_end(reader->lexer.at, reader->lexer.end));
     } else if (sql_token_is(command, "\\gset") || sql_token_is(command, "\\aset")) {
         sql_refuse(reader->mistake, command->place, "%.5s stands in place of a query's semicolon", command->start);
+    } else if (sql_token_is(command, "\\setrandom")) {
+        sql_refuse(reader->mistake, command->place,
+                   "pgbench 9.6 removed \\setrandom; write \\set NAME random(LOW, HIGH)");
     } else {
         sql_refuse(
             reader->mistake, command->place,

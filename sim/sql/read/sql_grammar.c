@@ -371,10 +371,9 @@ static void read_comment(struct sql_parser *parser, const struct sql_token *comm
 
 /* pgbench replaces a variable in the text of a statement, so sbtest:n names a table. */
 static void refuse_splice(struct sql_parse *file, const struct sql_token *token) {
-    bool may_splice = token->kind == SQL_TOKEN_NAME || sql_token_is(token, ":");
+    bool may_splice = file->splices && (token->kind == SQL_TOKEN_NAME || sql_token_is(token, ":"));
     const char *colon = may_splice ? memchr(token->start, ':', token->length) : NULL;
-    size_t length =
-        colon != NULL && sql_parse_is_pgbench(file, token->place) ? sql_parse_known_variable(file, colon + 1) : 0;
+    size_t length = colon != NULL ? sql_parse_known_variable(file, colon + 1) : 0;
     if (length > 0) {
         sql_refuse(file->mistake, token->place,
                    "ccsim does not model the variable %.*s as a part of a name or a number", (int)length + 1, colon);

@@ -62,7 +62,8 @@ static const char *read_title(struct sql_reader *reader, const char *at, struct 
     if (length == 0 ||
         !(is_among(at, title, "session transaction ") ||
           ((is_number || length == 1) && is_among(at, title, "connection terminal client tx trx txn "))) ||
-        is_among(name, length, "begins starts ends commits committed aborts isolation variables settings table ")) {
+        (is_among(name, length, "begins starts ends commits committed aborts isolation variables settings table ") &&
+         strncmp(name + length, ", weight ", strlen(", weight ")) != 0)) {
         return NULL;
     }
     char *copy = sql_arena_new(reader->arena, length + 2, 1);
@@ -85,10 +86,11 @@ static const char *read_weight(struct sql_reader *reader, const char *at, struct
     for (size_t i = 0; i < digits && digits <= WEIGHT_DIGITS_MAX; i++) {
         mark->weight = mark->weight * 10 + (at[i] - '0');
     }
-    if (mark->weight == 0 || name_length(at) != digits || (at[digits] == '.' && strspn(at + digits + 1, DIGITS) > 0)) {
-        sql_refuse(reader->mistake, mark->place, "a weight is a whole number from 1 to 999999999");
+    if (digits == 0 || digits > WEIGHT_DIGITS_MAX || name_length(at) != digits ||
+        (at[digits] == '.' && strspn(at + digits + 1, DIGITS) > 0)) {
+        sql_refuse(reader->mistake, mark->place, "a weight is a whole number from 0 to 999999999");
     }
-    mark->is_type = true;
+    mark->is_type = mark->has_weight = true;
     return at + digits;
 }
 

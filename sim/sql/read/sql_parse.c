@@ -386,6 +386,7 @@ static const struct {
                {"delimiter", "DELIMITER, which precedes triggers and procedures"},
                {"rename", "the renaming of tables"},
                {"vacuum", "VACUUM"},
+               {"checkpoint", "CHECKPOINT"},
                {"reindex", "REINDEX"},
                {"cluster", "CLUSTER"},
                {"optimize", "OPTIMIZE"},

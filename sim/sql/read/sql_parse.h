@@ -21,6 +21,7 @@ struct sql_parse {
     struct sql_names *variables;
     struct sql_mistake *mistake;
     const struct sql_pgbench *pgbench; /* may be NULL (sql_script.h) */
+    bool splices;                      /* as in pgbench, a variable is also replaced inside quotes */
     struct {
         SQL_LIST(struct sql_enum);
     } enums;                       /* from CREATE TYPE, which becomes SQL_NOTHING */

@@ -67,8 +67,7 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
         return bytes_value(parser, token->place, text);
     }
     if (*token->start != 'b' && *token->start != 'B') {
-        return (sql_parse_is_pgbench(parser->file, token->place) ? splice_variables
-                                                                 : sql_node_text)(parser, token->place, text);
+        return (parser->file->splices ? splice_variables : sql_node_text)(parser, token->place, text);
     }
     size_t length = strspn(text, "01");
     int64_t bits = 0;

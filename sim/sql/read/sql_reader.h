@@ -59,8 +59,8 @@ enum sql_mark_form {
 struct sql_mark {
     enum sql_mark_form form;
     const char *name;
-    bool is_type;
-    int64_t weight; /* 0 if it is not written */
+    bool is_type, has_weight;
+    int64_t weight;
     struct sql_place place;
 };
 struct sql_mark sql_mark_in_comment(struct sql_reader *reader, const struct sql_token *comment);

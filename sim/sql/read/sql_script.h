@@ -89,8 +89,8 @@ enum sql_dialect sql_script_dialect(const char *bytes, size_t length);
 /* Reads a file that will run under `dialect`. Returns false after a mistake. Free the script in either case. */
 bool sql_script_read(struct sql_script *script, const char *bytes, size_t length, enum sql_dialect dialect,
                      struct sql_mistake *mistake);
-/* What the reader must know about a text that has pgbench scripts in it. There, a comment names no session, and a
- * variable is also replaced inside quotes. */
+/* What the reader must know about a text that has pgbench scripts in it. There, a comment names no session. In all
+ * types of such a text, a variable is also replaced inside quotes. */
 struct sql_pgbench {
     bool (*has_line)(const struct sql_pgbench *pgbench, uint32_t line);
     bool (*defines)(const struct sql_pgbench *pgbench, const char *variable); /* before any \set */

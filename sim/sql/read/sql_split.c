@@ -72,7 +72,7 @@ static int session_of(struct sql_reader *reader, struct sql_mark mark) {
     int number = sql_reader_session(reader, mark.name, mark.place);
     struct sql_script_session *session = &reader->script->sessions.items[number];
     session->is_type |= mark.is_type;
-    session->weight = mark.weight > 0 ? mark.weight : session->weight;
+    session->weight = mark.has_weight ? mark.weight : session->weight;
     return number;
 }
 
@@ -147,6 +147,7 @@ static void set_heading(struct splitter *splitter, struct sql_mark mark) {
     splitter->heading = mark;
     splitter->doubt = (struct sql_mark){0};
     splitter->has_prompt = false;
+    splitter->reader->parse.splices = mark.is_type && splitter->reader->parse.pgbench != NULL;
 }
 
 /* ---- Comments on lines of their own ---- */
@@ -293,11 +294,38 @@ static const char *find_end(struct splitter *splitter) {
     }
 }
 
+/* These end many set-ups, and change no row. */
+static bool is_upkeep(struct sql_lexer lexer) {
+    struct sql_token first = sql_token_next(&lexer);
+    if (sql_token_is(&first, "select")) {
+        struct sql_token name = sql_token_next(&lexer);
+        return sql_token_is(&name, "setseed") || sql_token_is(&name, "pg_stat_reset") ||
+               sql_token_is(&name, "pg_stat_statements_reset") || sql_token_is(&name, "pg_prewarm");
+    }
+    return sql_token_is(&first, "vacuum") || sql_token_is(&first, "checkpoint");
+}
+
+/* Whether a comment on the rest of the line names a session. */
+static bool is_tagged(struct sql_reader *reader) {
+    struct sql_lexer rest = reader->lexer;
+    rest.end = sql_line_end(rest.at, rest.end);
+    for (struct sql_token token; (token = sql_token_next(&rest)).kind != SQL_TOKEN_END;) {
+        if (token.kind == SQL_TOKEN_COMMENT && is_set(sql_mark_in_comment(reader, &token))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct sql_statement *read_statement(struct splitter *splitter) {
     struct sql_reader *reader = splitter->reader;
     struct sql_lexer start = reader->lexer;
     const char *end = find_end(splitter);
     if (end == start.at) { /* only a hint */
+        return NULL;
+    }
+    bool is_setup = reader->script->steps.count == 0 && !is_set(splitter->heading) && !is_set(splitter->own);
+    if (is_setup && is_upkeep(start) && !is_tagged(reader)) {
         return NULL;
     }
     struct sql_statement *statement = sql_reader_parse(reader, start, end);

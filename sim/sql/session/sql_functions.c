@@ -92,14 +92,16 @@ static enum sql_turn draw_between(struct sql_session *session) {
     const int64_t *arguments = session->machine.arguments;
     int64_t low = scaled(session, arguments[0], 1), high = scaled(session, arguments[1], 1);
     uint64_t count = (uint64_t)high - (uint64_t)low + 1, rank;
-    if (low == SQL_NULL || high < low || count > UINT64_C(1) << 52) {
-        return refuse(session, "two integers, the lower one first, that are less than 2^52 apart");
+    bool is_uniform = session->machine.question->args.count == 2 && session->draws == NULL;
+    if (low == SQL_NULL || high < low || (count > UINT64_C(1) << 52 && !is_uniform)) {
+        return refuse(session, is_uniform ? "two integers, the lower one first"
+                                          : "two integers, the lower one first, that are less than 2^52 apart");
     }
     if (session->draws != NULL) {
         return sql_answer(session, session->draws(session, low, high));
     }
     if (session->machine.question->args.count == 2) {
-        return sql_answer(session, low + (int64_t)stream_below(&session->stream, count));
+        return sql_answer(session, (int64_t)((uint64_t)low + stream_below(&session->stream, count)));
     }
     double parameter = (double)scaled(session, arguments[2], 1000000) / 1e6;
     bool is_gaussian = strcmp(name, "random_gaussian") == 0;
