@@ -82,6 +82,8 @@ struct engine {
     const struct version *(*second_row)(struct cc *cc, struct txn *txn, const struct row *row);
     /* Lists the transaction's locks that are not in the lock table of sim/kit/lock/lock.h. */
     void (*each_lock)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
+    /* Like each_lock, but it may omit the granted locks. NULL: a transaction waits for the row or table of its step. */
+    void (*each_request)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
 };
 
 #endif

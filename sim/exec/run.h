@@ -11,6 +11,7 @@
 #include "sim/base/histogram.h"
 #include "sim/base/text/text.h"
 #include "sim/check/certifier/flaw.h"
+#include "sim/exec/measure/blame.h"
 #include "sim/exec/measure/tally_account.h"
 #include "sim/exec/measure/toll.h"
 #include "sim/exec/spec/run_spec.h"
@@ -106,6 +107,7 @@ struct run_result {
     size_t type_count;
     struct run_samples samples, batches; /* as requested by run_spec.series_ns and run_spec.batches */
     struct toll *toll;                   /* where time was lost, if the specification asks for it; else NULL */
+    struct blames blames;                /* empty unless the workload watches the run */
     int64_t live_change;                 /* live_after - live_before */
     bool quiescent;                      /* every transaction has ended and left nothing behind (transactions_max) */
 };

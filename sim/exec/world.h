@@ -65,9 +65,10 @@ struct world {
     uint64_t serial, age; /* numbers of attempts and of transactions started so far */
 
     /* observers: they do not change the course of the run */
-    struct certifier *certifier; /* NULL: the run is not certified */
-    struct trace *trace;         /* NULL: the run is not traced, or not yet */
-    struct toll *toll;           /* NULL unless spec->asks_toll */
+    struct certifier *certifier;     /* NULL: the run is not certified */
+    struct trace *trace;             /* NULL: the run is not traced, or not yet */
+    struct toll *toll;               /* NULL unless spec->asks_toll */
+    const struct blame_watch *watch; /* the workload may set it in `load` */
     struct certifier_counts before_window;
     uint64_t reported_stamp; /* store.stamp as it follows from the reported commits */
     struct tally tally;

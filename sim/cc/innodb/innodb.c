@@ -426,7 +426,7 @@ static const struct engine_error errors[] = {
     .deletes_stepwise = true, .has_replica = true, .next_row = innodb_scan_next_row,                               \
     .reads_source_late = innodb_is_mysql, .searches_index = innodb_searches_index,                                 \
     .update_index = innodb_value_update, .idle = innodb_purge, .each_lock = innodb_each_lock, .wake = "exp(16us)", \
-    .deadlock = "lognormal(900us, 0.5)", .deadlock_waiters = 20
+    .each_request = innodb_each_request, .deadlock = "lognormal(900us, 0.5)", .deadlock_waiters = 20
 
 static const struct engine engine = {INNODB_ENGINE, .product = name_flavour};
 static const struct engine rr_engine = {INNODB_ENGINE, .late_snapshot = true, .promise = rr_promise,

@@ -181,6 +181,7 @@ void innodb_blockers(struct cc *cc, const struct txn *waiting, struct txn_list *
 /* ---- innodb_show.c ---- */
 
 void innodb_each_lock(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
+void innodb_each_request(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
 
 /* ---- innodb_value.c ---- */
 

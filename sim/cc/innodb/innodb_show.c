@@ -33,7 +33,12 @@ void innodb_each_lock(struct cc *cc, const struct txn *txn, engine_show *show, v
     for (const struct innodb_lock *lock = owner->held; lock != NULL; lock = lock->held_next) {
         show_lock(lock, false, show, context);
     }
-    if (owner->request != NULL) {
-        show_lock(owner->request, true, show, context);
+    innodb_each_request(cc, txn, show, context);
+}
+
+void innodb_each_request(struct cc *cc, const struct txn *txn, engine_show *show, void *context) {
+    (void)cc;
+    if (innodb_owner(txn)->request != NULL) {
+        show_lock(innodb_owner(txn)->request, true, show, context);
     }
 }

@@ -316,7 +316,8 @@ static const struct engine engine = {.name = "SQLite",
                                      .errors = errors,
                                      .read_only_locks = READ_ONLY_SHARE_LOCKS,
                                      .polls = true,
-                                     .each_lock = sqlite_each_lock};
+                                     .each_lock = sqlite_each_lock,
+                                     .each_request = sqlite_each_lock};
 
 /* Both modes count as multiversion: a reader sees the committed version of a row that the writer has changed. */
 #define SQLITE_OPS                                                                                                    \

@@ -338,8 +338,11 @@ static const struct engine_error errors[] = {
     {REASON_WRITE_CONFLICT, "3960", "Snapshot isolation transaction aborted due to update conflict"},
     {REASON_NONE, NULL, NULL}};
 
-static const struct engine engine = {
-    .name = "SQL Server", .errors = errors, .lock_table = sqlserver_lock_table, .each_lock = sqlserver_each_lock};
+static const struct engine engine = {.name = "SQL Server",
+                                     .errors = errors,
+                                     .lock_table = sqlserver_lock_table,
+                                     .each_lock = sqlserver_each_lock,
+                                     .each_request = sqlserver_each_lock};
 
 #define SQLSERVER_OPS(promised) .levels = 1u << (promised), .level = (promised), SQLSERVER_COMMON
 #define SQLSERVER_COMMON                                                                                        \

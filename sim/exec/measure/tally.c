@@ -73,6 +73,9 @@ void tally_start(struct world *world) {
     tally_sites_start(world);
     tally_time_start(world);
     tally_toll_start(world);
+    if (world->watch != NULL) {
+        world->watch->starts(world->workload_state);
+    }
     histogram_clear(&world->result->wait);
     histogram_clear(&world->result->response);
     histogram_clear(&world->result->rollback_response);
@@ -106,6 +109,9 @@ void tally_wait(struct world *world, const struct actor *actor) {
     world->tally.waits++;
     if (actor->type != NULL) {
         actor->type->waits++;
+    }
+    if (world->watch != NULL) {
+        world->watch->waits(world->workload_state, actor);
     }
 }
 
@@ -182,6 +188,9 @@ void tally_abort(struct world *world, struct actor *actor, enum reason reason) {
     if (actor->type != NULL) {
         actor->type->aborts_by_reason[reason]++;
     }
+    if (world->watch != NULL) {
+        world->watch->aborts(world->workload_state, actor, (int)reason);
+    }
     tally_time_abort(world, actor);
     tally_outcome(world, actor, (uint64_t)reason + ((int)reason < (int)OUTCOME_COMMIT ? 0 : 2));
 }
@@ -249,6 +258,13 @@ static void finish_fairness(struct world *world) {
     }
 }
 
+static void finish_blames(struct world *world) {
+    for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
+        world->watch->has_waited(world->workload_state, actor_seen(txn));
+    }
+    blames_finish(&world->result->blames);
+}
+
 void tally_finish(struct world *world) {
     struct run_result *result = world->result;
     const struct tally *tally = &world->tally;
@@ -278,6 +294,9 @@ void tally_finish(struct world *world) {
     tally_versions_finish(world);
     tally_sites_finish(world);
     tally_toll_finish(world);
+    if (world->watch != NULL) {
+        finish_blames(world);
+    }
     result->live_change = tally->live - tally->live_before;
     result->cpus_limited = world->spec->system.cpus != OPTION_UNLIMITED;
     result->cpu_busy_ns = wide_to_double(settle_cpus(world));

@@ -111,9 +111,21 @@ static enum trace_what state_of(const struct world *world, const struct actor *a
     return actor->job.at == NULL ? TRACE_CLIENT : station_serves(&actor->job) ? TRACE_RUN : TRACE_QUEUE;
 }
 
+/* Returns the name of the table, or NULL. */
+static const char *name_awaited(struct world *world, const struct actor *actor, int64_t *key) {
+    const struct row *row = actor_awaited_row(actor);
+    struct trace *trace = world->trace;
+    if (world->watch != NULL && !trace->full) {
+        *key = TRACE_NO_KEY;
+        vector_push(&trace->tables, mem_string(world->watch->awaited(world->workload_state, actor)));
+        return trace->tables.items[trace->tables.count - 1];
+    }
+    *key = row != NULL ? row->key : 0;
+    return row != NULL && world->watch == NULL ? table_name(trace, row->table->name) : NULL;
+}
+
 static void add_wait(struct world *world, const struct actor *actor, struct trace_span *span) {
     struct trace *trace = world->trace;
-    const struct row *row = actor_awaited_row(actor);
     const struct txn_list *list = blockers_of(world, actor);
     span->first = trace->names.count;
     span->count = list->count;
@@ -121,10 +133,7 @@ static void add_wait(struct world *world, const struct actor *actor, struct trac
         vector_push(&trace->names, name_of(actor_of(list->items[i])));
     }
     world->cc.search.count = 0;
-    if (row != NULL) {
-        span->table = table_name(trace, row->table->name);
-        span->key = row->key;
-    }
+    span->table = name_awaited(world, actor, &span->key);
 }
 
 void trace_start(struct world *world) {
@@ -194,14 +203,10 @@ void trace_graph(struct world *world) {
     struct trace *trace = world->trace;
     for (const struct txn *txn = world->cc.waiting_first; txn != NULL; txn = txn->wait_next) {
         const struct actor *actor = actor_seen(txn);
-        const struct row *row = actor_awaited_row(actor);
         const struct txn_list *list = blockers_of(world, actor);
         for (size_t i = 0; i < list->count; i++) {
             struct trace_edge edge = {.from = node_of(txn), .to = node_of(list->items[i])};
-            if (row != NULL) {
-                edge.table = table_name(trace, row->table->name);
-                edge.key = row->key;
-            }
+            edge.table = name_awaited(world, actor, &edge.key);
             vector_push(&trace->edges, edge);
         }
     }

@@ -45,6 +45,9 @@ enum trace_what {
 /* The largest number of blockers that is recorded for one wait. */
 enum { TRACE_BLOCKERS_MOST = 64 };
 
+/* With this key, the member `table` is the workload's whole name for what a transaction waits for. */
+#define TRACE_NO_KEY INT64_MIN
+
 /* The names of the states in output files. */
 extern const char *const trace_words[TRACE_WHAT_COUNT];
 

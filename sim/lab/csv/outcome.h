@@ -11,7 +11,15 @@
 #include "sim/base/text/text.h"
 
 /* The result files with rows of single runs. Journals store the tables in this order: append new ones. */
-enum outcome_table { OUTCOME_RUNS, OUTCOME_TYPES, OUTCOME_SERIES, OUTCOME_HISTOGRAMS, OUTCOME_BATCHES, OUTCOME_TABLES };
+enum outcome_table {
+    OUTCOME_RUNS,
+    OUTCOME_TYPES,
+    OUTCOME_SERIES,
+    OUTCOME_HISTOGRAMS,
+    OUTCOME_BATCHES,
+    OUTCOME_WAITS,
+    OUTCOME_TABLES
+};
 
 struct outcome_part {
     const char *bytes;

@@ -4,6 +4,7 @@
  * - types.csv: like runs.csv up to sim_seconds, then type and the metrics by type. A run has one row for each
  *   transaction type, if its workload has several.
  * - series.csv and histograms.csv: like runs.csv up to seed, then the columns of rows_series.c.
+ * - waits.csv: like runs.csv up to seed, then the columns of rows_waits.c.
  * - summary.csv: like runs.csv, with `replications` instead of `replication` and a _ci95 column after each metric.
  *
  * A summary row is computed from the text of the runs' rows, so stored runs and new runs give identical summaries. */
@@ -51,6 +52,11 @@ void rows_series_header(const char *const *axes, size_t axis_count, struct text 
 void rows_series_cells(const struct run_samples *samples, struct text *lines);
 void rows_histograms_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_histograms_cells(const struct run_result *result, struct text *lines);
+
+/* waits.csv has one line for each entry of the list. rows_waits_words names the columns of its words. */
+extern const char *const rows_waits_words[BLAME_WORDS];
+void rows_waits_header(const char *const *axes, size_t axis_count, struct text *row);
+void rows_waits_cells(const struct blames *blames, struct text *lines);
 
 const char *rows_series_column(size_t number); /* column 0 is time_s; NULL after the last */
 

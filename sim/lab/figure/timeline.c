@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "sim/lab/csv/rows.h"
+#include "sim/play/sql_show/sql_show.h"
 
 static void add_name(const struct trace_name *name, struct text *out) {
     if (name->terminal > 0) {
@@ -15,7 +16,9 @@ static void add_name(const struct trace_name *name, struct text *out) {
 }
 
 static void add_row(const char *table, int64_t key, struct text *out) {
-    if (table != NULL) {
+    if (table != NULL && key == TRACE_NO_KEY) {
+        sql_show_add_plain(table, out);
+    } else if (table != NULL) {
         text_add(out, "%s %" PRId64, table, key);
     }
 }
@@ -134,8 +137,9 @@ static void add_edge(const struct trace *trace, const struct trace_edge *edge, u
     add_name(&edge->from, &from);
     add_name(&edge->to, &to);
     add_row(edge->table, edge->key, &row);
-    text_add(out, "  \"%s\" -> \"%s\" [label=\"%s\"%s];\n", text_string(&from), text_string(&to), text_string(&row),
-             on_cycle(trace, edge, lanes) ? ", style=bold, color=\"#D55E00\", penwidth=4" : "");
+    text_add(out, "  \"%s\" -> \"%s\" [label=", text_string(&from), text_string(&to));
+    sql_show_add_label(text_string(&row), out);
+    text_add(out, "%s];\n", on_cycle(trace, edge, lanes) ? ", style=bold, color=\"#D55E00\", penwidth=4" : "");
     text_free(&from);
     text_free(&to);
     text_free(&row);
@@ -151,23 +155,23 @@ void timeline_graph(const struct trace *trace, struct text *out) {
 
 /* ---- The busiest instant ---- */
 
-struct change {
+struct timeline_change {
     int64_t at_ns;
     int by;
 };
 
 static int compare(const void *left, const void *right) {
-    const struct change *a = left, *b = right;
+    const struct timeline_change *a = left, *b = right;
     return a->at_ns != b->at_ns ? (a->at_ns < b->at_ns ? -1 : 1) : a->by - b->by;
 }
 
 int64_t timeline_busiest_ns(const struct trace *trace) {
-    VECTOR(struct change) changes = {0};
+    VECTOR(struct timeline_change) changes = {0};
     for (size_t i = 0; i < trace->spans.count; i++) {
         const struct trace_span *span = &trace->spans.items[i];
         if (span->what == TRACE_WAIT) {
-            vector_push(&changes, ((struct change){span->from_ns, 1}));
-            vector_push(&changes, ((struct change){span->to_ns, -1}));
+            vector_push(&changes, ((struct timeline_change){span->from_ns, 1}));
+            vector_push(&changes, ((struct timeline_change){span->to_ns, -1}));
         }
     }
     if (changes.count > 0) {

@@ -7,6 +7,7 @@
 #include "sim/lab/report/markup.h"
 #include "sim/lab/report/report_folder.h"
 #include "sim/lab/report/report_json.h"
+#include "sim/lab/report/report_waits.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
 
@@ -91,6 +92,7 @@ static void print_table(const struct report_folder *folder, const struct summary
     add_caption(folder, &table, &caption);
     if (format == EXPORT_TEXT) {
         summary_add(text_string(&folder->table), &out);
+        report_waits_add_lines(&folder->summary.parts, &folder->waits.parts, summary_width(), &out);
     } else if (format == EXPORT_CSV) {
         text_add(&out, "%s", text_string(&table.csv));
     } else if (format == EXPORT_LATEX) {

@@ -120,6 +120,7 @@ enum lab_exit report_folder_open(struct report_folder *folder, const char *path)
     enum lab_exit end = reload_table(&folder->summary, &source, "summary");
     end = end == LAB_DONE ? reload_optional(&runs, &source, "runs") : end;
     end = end == LAB_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
+    end = end == LAB_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
     if (end == LAB_DONE) {
         command_read(folder);
         table_make(folder, &runs.parts);
@@ -139,6 +140,7 @@ void report_folder_close(struct report_folder *folder) {
     text_free(&folder->changes);
     csv_free(&folder->summary);
     csv_free(&folder->compare);
+    csv_free(&folder->waits);
     experiment_free(folder->experiment);
     manifest_figures_free(&folder->manifest);
 }

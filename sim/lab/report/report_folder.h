@@ -9,12 +9,12 @@
 struct report_folder {
     const char *path;
     struct manifest_figures manifest;
-    struct experiment *experiment; /* NULL if this build cannot load the stored config */
-    struct csv summary, compare;   /* `compare` may have 0 rows */
-    VECTOR(char *) command;        /* the words of the stored command */
-    struct text table;             /* summary.csv with the extra columns of summary_table.h */
-    struct text method;            /* a sentence about replications, times and seed, and one about missing runs */
-    struct text changes;           /* the run's --set arguments */
+    struct experiment *experiment;      /* NULL if this build cannot load the stored config */
+    struct csv summary, compare, waits; /* the last two may have 0 rows */
+    VECTOR(char *) command;             /* the words of the stored command */
+    struct text table;                  /* summary.csv with the extra columns of summary_table.h */
+    struct text method;                 /* a sentence about replications, times and seed, and one about missing runs */
+    struct text changes;                /* the run's --set arguments */
 };
 
 /* Returns the exit code, after a message on stderr. Close the folder in all cases. */

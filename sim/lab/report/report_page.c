@@ -11,6 +11,7 @@
 #include "sim/lab/figure/plot.h"
 #include "sim/lab/report/markup.h"
 #include "sim/lab/report/report_folder.h"
+#include "sim/lab/report/report_waits.h"
 #include "sim/lab/system/outfile.h"
 
 enum { FIRST_CONFIG = 2 }; /* the configs follow the words `ccsim run` */
@@ -28,6 +29,7 @@ static const char style[] =
     "th, td { padding: .05em .6em; text-align: right; vertical-align: bottom } td { white-space: nowrap }\n"
     "thead { border-block: 1px solid } tbody { border-bottom: 1px solid #aaa } tr { break-inside: avoid }\n"
     ".words { text-align: left } .mark { display: inline-block; width: 0 }\n"
+    "td.sql { text-align: left; white-space: normal; width: 80% }\n"
     ".note { font-size: .8em; margin: .2em 0 } .warning { border-left: 3px solid #b45309; padding-left: .7em }\n"
     "@page { margin: 16mm }\n"
     "@media print { body { font-size: 10pt; margin: 0; padding: 0; max-width: none } img { width: 88% }\n"
@@ -251,6 +253,7 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
     }
     if (end == LAB_DONE) {
         add_table(&folder, out);
+        report_waits_add_html(&folder.summary.parts, &folder.waits.parts, out);
         add_repetition(&folder, out);
         text_add(out, "</main>\n</body>\n</html>\n");
     }

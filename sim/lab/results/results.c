@@ -24,11 +24,10 @@ struct results_slot {
     } at;
 };
 
-const char *const results_table_names[OUTCOME_TABLES] = {[OUTCOME_RUNS] = "runs.csv",
-                                                         [OUTCOME_TYPES] = "types.csv",
-                                                         [OUTCOME_SERIES] = "series.csv",
-                                                         [OUTCOME_HISTOGRAMS] = "histograms.csv",
-                                                         [OUTCOME_BATCHES] = "batches.csv"};
+const char *const results_table_names[OUTCOME_TABLES] = {
+    [OUTCOME_RUNS] = "runs.csv",       [OUTCOME_TYPES] = "types.csv",
+    [OUTCOME_SERIES] = "series.csv",   [OUTCOME_HISTOGRAMS] = "histograms.csv",
+    [OUTCOME_BATCHES] = "batches.csv", [OUTCOME_WAITS] = "waits.csv"};
 
 static bool explain(const char *path, int failure, struct text *error) {
     text_add(error, "%s: %s", path, strerror(failure));
@@ -60,11 +59,10 @@ bool results_all_well(struct results *results, struct text *error) {
     return true;
 }
 
-results_header *const results_table_headers[OUTCOME_TABLES] = {[OUTCOME_RUNS] = rows_runs_header,
-                                                               [OUTCOME_TYPES] = rows_types_header,
-                                                               [OUTCOME_SERIES] = rows_series_header,
-                                                               [OUTCOME_HISTOGRAMS] = rows_histograms_header,
-                                                               [OUTCOME_BATCHES] = rows_series_header};
+results_header *const results_table_headers[OUTCOME_TABLES] = {
+    [OUTCOME_RUNS] = rows_runs_header,      [OUTCOME_TYPES] = rows_types_header,
+    [OUTCOME_SERIES] = rows_series_header,  [OUTCOME_HISTOGRAMS] = rows_histograms_header,
+    [OUTCOME_BATCHES] = rows_series_header, [OUTCOME_WAITS] = rows_waits_header};
 
 void results_add_header(const struct experiment *experiment, results_header *writer, struct text *row) {
     size_t count = experiment_facts(experiment)->axes;

@@ -13,13 +13,16 @@
 #include "sim/base/assertion.h"
 #include "sim/base/text/terminal.h"
 #include "sim/cc/product.h"
+#include "sim/lab/csv/csv.h"
 #include "sim/lab/figure/plot.h"
+#include "sim/lab/report/report_waits.h"
 #include "sim/lab/results/folder.h"
 #include "sim/lab/results/manifest.h"
 #include "sim/lab/run/lab_history.h"
 #include "sim/lab/run/lab_parts.h"
 #include "sim/lab/system/jsonout.h"
 #include "sim/lab/terminal/summary_table.h"
+#include "sim/play/sql_load/sql_load.h"
 #include "workloads/workload.h"
 
 static enum lab_exit cannot_write(const struct lab *lab) {
@@ -47,6 +50,7 @@ static void tables_plan(const struct lab *lab, bool tables[OUTCOME_TABLES]) {
         struct point point;
         experiment_point(lab->experiment, i, &point);
         tables[OUTCOME_SERIES] = point.spec.series_ns > 0;
+        tables[OUTCOME_WAITS] = point.spec.workload == &workload_sql;
         const struct workload_types *types = &point.spec.workload->types;
         tables[OUTCOME_TYPES] = types->count != NULL && types->count(point.workload_options) > 1;
         point_free(&point);
@@ -180,6 +184,23 @@ static void print_narrower(struct lab *lab) {
     }
 }
 
+static void print_waits(const struct lab *lab) {
+    struct text path = {0}, out = {0};
+    struct csv summary = {0}, waits = {0};
+    text_add(&path, "%s/%s", lab->folder, results_table_names[OUTCOME_WAITS]);
+    char *content = results_have(&lab->results, OUTCOME_WAITS) ? outfile_load(path.bytes) : NULL;
+    if (content != NULL && csv_parse(&waits, content, path.bytes) &&
+        csv_parse(&summary, lab->results.report.bytes, "the summary")) {
+        report_waits_add_lines(&summary.parts, &waits.parts, summary_width(), &out);
+    }
+    fputs(text_string(&out), stdout);
+    csv_free(&summary);
+    csv_free(&waits);
+    mem_free(content);
+    text_free(&path);
+    text_free(&out);
+}
+
 static void print_files(const struct lab *lab) {
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         if (results_have(&lab->results, (enum outcome_table)i)) {
@@ -201,6 +222,7 @@ static void print_summary(struct lab *lab) {
     if (lab->facts->points > RESULTS_REPORT_POINTS) {
         printf("... and %zu points more\n", lab->facts->points - RESULTS_REPORT_POINTS);
     }
+    print_waits(lab);
     printf("\n");
     print_narrower(lab);
     print_files(lab);

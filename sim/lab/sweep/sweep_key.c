@@ -19,6 +19,11 @@ uint64_t experiment_run_key(const struct experiment *experiment, size_t number, 
     key = option_digest(spec->algorithm->options, spec->algorithm_options, key);
     key = sweep_sql_is_used(experiment) ? text_digest(key, text_string(&experiment->sql->text))
                                         : option_digest(spec->workload->options, spec->workload_options, key);
+    for (size_t i = 0; sweep_sql_is_used(experiment) && i < experiment->sql->files.count; i++) {
+        uint32_t line = experiment->sql->files.items[i].lines_before + 1; /* waits.csv names the files */
+        key = digest_add(key, line);
+        key = text_digest(key, sql_bundle_locate(experiment->sql, &line));
+    }
     if (sweep_has_program(experiment)) {
         size_t *positions = mem_new(experiment->axes.count, sizeof *positions);
         sweep_positions(experiment, number, positions);

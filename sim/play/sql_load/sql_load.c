@@ -7,6 +7,7 @@
 #include "sim/exec/world.h"
 #include "sim/play/sql/sql_level.h"
 #include "sim/play/sql/sql_play.h"
+#include "sim/play/sql_load/sql_blame.h"
 #include "sim/play/sql_load/sql_terminal.h"
 #include "sim/sql/define/sql_define.h"
 #include "sim/sql/session/sql_audit.h"
@@ -127,6 +128,7 @@ static const char *type_name(const void *options, size_t type) {
 /* ---- A run ---- */
 
 struct sql_load {
+    struct sql_blame blame; /* must come first */
     const struct sql_load_options *options;
     struct world *world;
     struct sql_script script;
@@ -152,6 +154,8 @@ static struct sql_load *load_of(const void *state) { return *(struct sql_load *c
 static struct sql_terminal *terminal_of(const void *arguments) {
     return ((const struct sql_load_arguments *)arguments)->terminal;
 }
+
+static const struct sql_terminal *terminal_of_actor(const struct actor *actor) { return terminal_of(actor->arguments); }
 
 static void stop(struct sql_load *load) {
     struct text sentence = {0};
@@ -224,6 +228,9 @@ static void open_load(void *state, const void *options, struct store *store, str
                                        .modes = sql_modes_of(script, &load->mistake)};
     sql_level_offer(world->ops, world->cc.options, &load->server);
     check_world(load);
+    load->blame = (struct sql_blame){
+        .world = world, .bundle = load->options->bundle, .schema = &load->schema, .terminal_of = terminal_of_actor};
+    sql_blame_open(&load->blame);
     if (!load->mistake.found && sql_define(&load->schema, script, &load->mistake)) {
         sql_server_load(&load->server, store);
         find_timeouts(load, &script->setup);
@@ -251,6 +258,7 @@ static void unload(void *state) {
         mem_free(load->terminals.items[i]);
     }
     vector_free(&load->terminals);
+    sql_blame_free(&load->blame);
     key_order_free(load->by_actor);
     sql_server_free(&load->server);
     sql_define_free(&load->schema);

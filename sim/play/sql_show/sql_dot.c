@@ -5,7 +5,7 @@
 #include "sim/cc/cc.h"
 #include "sim/play/sql_show/sql_words.h"
 
-static void add_quoted(const char *words, struct text *out) {
+void sql_show_add_label(const char *words, struct text *out) {
     struct text plain = {0};
     sql_show_add_plain(words, &plain);
     text_add(out, "\"");
@@ -29,7 +29,7 @@ static void add_edge(const struct sql_play *play, const struct sql_play_wait *wa
         sql_words_add_target(play, &wait->lock.target, wait->lock.gap, &label);
     }
     text_add(out, "  s%d -> s%d [label=", wait->session, to);
-    add_quoted(text_string(&label), out);
+    sql_show_add_label(text_string(&label), out);
     text_add(out, "%s];\n", is_deadlock ? ", style=bold" : "");
     text_free(&label);
 }
@@ -38,7 +38,7 @@ void sql_show_dot(const struct sql_play *play, struct text *out) {
     text_add(out, "digraph \"%s\" {\n  label=\"%s: wait-for graph\";\n", play->algorithm->name, play->algorithm->name);
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         text_add(out, "  s%zu [label=", i);
-        add_quoted(sql_words_session(play, (int)i), out);
+        sql_show_add_label(sql_words_session(play, (int)i), out);
         text_add(out, "];\n");
     }
     for (size_t i = 0; i < play->events.count; i++) {

@@ -71,33 +71,52 @@ void sql_words_add_step(uint32_t statement, struct text *out) {
     }
 }
 
-static void add_value(const struct sql_play *play, const char *name, int64_t value, enum sql_kind kind,
+static void add_value(const struct sql_values *values, const char *name, int64_t value, enum sql_kind kind,
                       struct text *out) {
     text_add(out, "%s = ", name);
-    sql_literal_add(&play->script->values, value, kind, out);
+    sql_literal_add(values, value, kind, out);
 }
 
 void sql_words_add_row(const struct sql_play *play, const struct sql_play_rows *rows, size_t row, struct text *out) {
     for (size_t i = 0; i < rows->columns.count; i++) {
         const struct sql_play_column *column = &rows->columns.items[i];
         text_add(out, "%s", i > 0 ? ", " : "");
-        add_value(play, column->name, rows->values[row * rows->columns.count + i], column->type.kind, out);
+        add_value(&play->script->values, column->name, rows->values[row * rows->columns.count + i], column->type.kind,
+                  out);
     }
+}
+
+/* The columns of a row. The width is 0 if they are unknown. */
+struct sql_cells {
+    const struct sql_values *values;
+    const int64_t *items;
+    size_t width;
+};
+
+static struct sql_cells cells_of(const struct sql_play *play, int64_t tuple) {
+    struct sql_cells row = {.values = &play->script->values};
+    if (sql_kind_of(row.values, tuple) == SQL_TUPLE) {
+        row.items = sql_tuple_of(row.values, tuple, &row.width);
+    }
+    return row;
+}
+
+static void add_columns(const struct sql_relation *relation, const int *numbers, size_t count, struct sql_cells row,
+                        struct text *out) {
+    size_t start = out->length;
+    for (size_t i = 0; i < count; i++) {
+        const struct sql_column *column = &relation->columns.items[numbers[i]];
+        if ((size_t)numbers[i] < row.width && numbers[i] != relation->row_id) {
+            text_add(out, "%s", out->length > start ? ", " : "");
+            add_value(row.values, column->name, row.items[numbers[i]], column->type.kind, out);
+        }
+    }
+    text_add(out, "%s", out->length == start ? "a row" : "");
 }
 
 void sql_words_add_columns(const struct sql_play *play, const struct sql_relation *relation, const int *numbers,
                            size_t count, int64_t row, struct text *out) {
-    size_t width = 0, start = out->length;
-    bool is_tuple = sql_kind_of(&play->script->values, row) == SQL_TUPLE;
-    const int64_t *values = is_tuple ? sql_tuple_of(&play->script->values, row, &width) : NULL;
-    for (size_t i = 0; i < count; i++) {
-        const struct sql_column *column = &relation->columns.items[numbers[i]];
-        if (values != NULL && (size_t)numbers[i] < width && numbers[i] != relation->row_id) {
-            text_add(out, "%s", out->length > start ? ", " : "");
-            add_value(play, column->name, values[numbers[i]], column->type.kind, out);
-        }
-    }
-    text_add(out, "%s", out->length == start ? "a row" : "");
+    add_columns(relation, numbers, count, cells_of(play, row), out);
 }
 
 /* The index by which the user knows a row. */
@@ -110,16 +129,20 @@ static const struct sql_index *known_by(const struct sql_index *index) {
     return index;
 }
 
-void sql_words_add_key(const struct sql_play *play, const struct sql_index *index, int64_t row, struct text *out) {
+static void add_key(const struct sql_index *index, struct sql_cells row, struct text *out) {
     enum { COLUMNS_SHOWN = 3 }; /* of a row without a key */
     const struct sql_numbers *shown = &index->relation->shown;
     index = known_by(index);
     if (index->is_internal) {
-        sql_words_add_columns(play, index->relation, shown->items,
-                              shown->count < COLUMNS_SHOWN ? shown->count : COLUMNS_SHOWN, row, out);
+        add_columns(index->relation, shown->items, shown->count < COLUMNS_SHOWN ? shown->count : COLUMNS_SHOWN, row,
+                    out);
     } else {
-        sql_words_add_columns(play, index->relation, index->columns.items, index->declared, row, out);
+        add_columns(index->relation, index->columns.items, index->declared, row, out);
     }
+}
+
+void sql_words_add_key(const struct sql_play *play, const struct sql_index *index, int64_t row, struct text *out) {
+    add_key(index, cells_of(play, row), out);
 }
 
 void sql_words_add_index(const struct sql_index *index, struct text *out) {
@@ -133,43 +156,45 @@ void sql_words_add_index(const struct sql_index *index, struct text *out) {
 }
 
 /* The record has no values for a row that is not stored yet, unless they are part of its key. */
-static bool is_known(const struct sql_play *play, const struct sql_play_target *target) {
-    const struct sql_index *index = known_by(target->index);
-    size_t width;
-    return target->row != SQL_NULL && (!index->primary || sql_tuple_of(&play->script->values, target->row,
-                                                                       &width)[index->columns.items[0]] != SQL_NULL);
+static bool is_known(const struct sql_index *index, struct sql_cells row) {
+    index = known_by(index);
+    return row.width > 0 && (!index->primary || row.items[index->columns.items[0]] != SQL_NULL);
 }
 
-static void add_key_target(const struct sql_play *play, const struct sql_play_target *target, bool gap,
-                           struct text *out) {
-    const struct sql_index *index = target->index;
+static void add_place(const struct sql_index *index, int64_t key, struct sql_cells row, bool gap, struct text *out) {
     bool is_row = index == index->relation->indexes.items[0] || index->primary;
-    if (target->key == INT64_MAX) {
+    if (key == INT64_MAX) {
         text_add(out, "the gap at the end of ");
-    } else if (!is_known(play, target)) {
+    } else if (!is_known(index, row)) {
         text_add(out, "%s of ", gap ? "a gap" : is_row ? "a row" : "an entry");
     } else {
         text_add(out, "the %s ", gap ? "gap before" : is_row ? "row" : "entry");
         if (is_row || index->unique) {
-            sql_words_add_key(play, index, target->row, out);
+            add_key(index, row, out);
         } else {
             size_t count = index->columns.count;
             while (count > index->declared &&
                    index->relation->columns.items[index->columns.items[count - 1]].is_internal) {
                 count--;
             }
-            sql_words_add_columns(play, index->relation, index->columns.items, count, target->row, out);
+            add_columns(index->relation, index->columns.items, count, row, out);
         }
         text_add(out, gap ? " in " : " of ");
     }
     text_add(out, "%s%s", is_row ? "" : "the index ", is_row ? index->relation->name : index->name);
 }
 
+void sql_words_add_place(const struct sql_values *values, const struct sql_index *index, int64_t key,
+                         const int64_t *row, bool gap, struct text *out) {
+    size_t width = known_by(index)->is_internal ? 1 : index->relation->columns.count;
+    add_place(index, key, (struct sql_cells){values, row, width}, gap, out);
+}
+
 void sql_words_add_target(const struct sql_play *play, const struct sql_play_target *target, bool gap,
                           struct text *out) {
     const struct sql_index *index = target->index;
     switch (target->scope) {
-    case SQL_PLAY_ON_KEY: add_key_target(play, target, gap, out); break;
+    case SQL_PLAY_ON_KEY: add_place(index, target->key, cells_of(play, target->row), gap, out); break;
     case SQL_PLAY_ON_PAGE:
     case SQL_PLAY_ON_TABLE:
         text_add(out, "%s", target->scope == SQL_PLAY_ON_PAGE ? "a page of " : "");

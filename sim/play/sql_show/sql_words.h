@@ -31,6 +31,10 @@ void sql_words_add_index(const struct sql_index *index, struct text *out);
 /* "the row id = 3 of orders", "the gap before num = 40 in the index by_num", "the table orders" */
 void sql_words_add_target(const struct sql_play *play, const struct sql_play_target *target, bool gap,
                           struct text *out);
+/* Like sql_words_add_target, for a key of an index. `row` has a value for each column of the relation. A row without
+ * a key is named by its first column, so that its name outlasts most updates. */
+void sql_words_add_place(const struct sql_values *values, const struct sql_index *index, int64_t key,
+                         const int64_t *row, bool gap, struct text *out);
 /* "a shared lock" */
 void sql_words_add_mode(const struct sql_play *play, const struct sql_play_lock *lock, struct text *out);
 /* "T1, T3" */
