@@ -126,7 +126,7 @@ refused() {
     app '-- transaction add' 'BEGIN;' 'UPDATE c SET n = n + 1 WHERE id = 1;' '\sleep 20 ms' 'COMMIT;'
     run "$ccsim" plan app.sql --slo 'response_p99_ms < 200' --to 200 -q
     [ "$status" -eq 0 ]
-    [[ "$output" == *"wait for row 1 of c"* ]]
+    [[ "$output" == *"wait for the row id = 1 of c"* ]]
     "$ccsim" trace app.sql --no-plot -o out
     [ -s out/trace.csv ]
 }

@@ -50,6 +50,13 @@ first() {
     grep -q '100%  the row id = 12 of a$' said
 }
 
+@test "an advisory lock is named by its key" {
+    app '-- transaction t' 'BEGIN;' 'SELECT pg_advisory_xact_lock(42);' '\sleep 1 ms' 'COMMIT;'
+    under postgres -q -o out
+    [ "$(first row cause)" = 'the advisory lock 42' ]
+    [ "$(first table cause)" = 'advisory locks' ]
+}
+
 @test "opposite transfers: the second statements deadlock" {
     opposite
     under postgres,mysql,2pl --set postgres.detect=wait --only system.terminals=2 -o out >said
@@ -93,6 +100,14 @@ first() {
     mv app.sql =new.sql
     "$ccsim" run =new.sql "${short[@]}" --set experiment.algorithm=mysql -q -o out
     [ "$(first deadlock place | cut -d: -f1 | sort -u)" = ./=new.sql ]
+}
+
+@test "SQL in a config is named by its line in the section, also after a merge" {
+    opposite
+    printf '%s\n' '; A comment.' '[experiment]' 'algorithm = mysql' '[workload]' 'name = sql' '[sql]' | cat - app.sql >app.ini
+    "$ccsim" run app.ini "${short[@]}" --set cost.round_trip=1ms -q --shard 1/1 -o parts
+    "$ccsim" merge parts -q --no-plot -o out
+    first deadlock place,other_place | grep -qxF '[sql]:7|[sql]:12'
 }
 
 @test "keys and statements stay text in the file, the report, the terminal and a trace" {

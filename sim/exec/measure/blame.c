@@ -120,6 +120,14 @@ const struct blame_entry *blames_next(const struct blames *blames, const struct 
     return node != NULL ? &node->blame : NULL;
 }
 
+const struct blame_entry *blames_next_of(const struct blames *blames, const struct blame_entry *blame,
+                                         enum blame_kind kind) {
+    do {
+        blame = blames_next(blames, blame);
+    } while (blame != NULL && blame->kind != kind);
+    return blame;
+}
+
 static double size_of(const struct blame_entry *blame) {
     return blame_is_wait(blame->kind) ? blame->wait_ns : blame->count;
 }

@@ -47,6 +47,8 @@ void blames_add(struct blames *blames, enum blame_kind kind, const char *const w
 void blames_finish(struct blames *blames);
 /* The entry behind `previous`, or with NULL the first. Returns NULL at the end. */
 const struct blame_entry *blames_next(const struct blames *blames, const struct blame_entry *previous);
+const struct blame_entry *blames_next_of(const struct blames *blames, const struct blame_entry *blame,
+                                         enum blame_kind kind);
 /* The entry's part of the waiting time of its kind, or else of its count. */
 double blames_share(const struct blames *blames, const struct blame_entry *blame);
 void blames_free(struct blames *blames); /* leaves the empty list */

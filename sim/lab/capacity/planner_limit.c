@@ -19,6 +19,8 @@
 /* The lost time at the answer's value, summed over the replications. */
 struct losses {
     struct toll toll;
+    const char *hot_row; /* of the first probe that names one */
+    double hot_row_ns;
     double commits, response_ms;
 };
 
@@ -32,6 +34,11 @@ static double defined(double value) { return isnan(value) ? 0 : value; }
 
 static void add_up(struct losses *losses, const struct probe *probe) {
     toll_merge(&losses->toll, &probe->outcome.toll);
+    const char *hot_row = probe->outcome.hot_row;
+    if (hot_row[0] != '\0' && (losses->hot_row == NULL || strcmp(hot_row, losses->hot_row) == 0)) {
+        losses->hot_row = hot_row;
+        losses->hot_row_ns += probe->outcome.hot_row_ns;
+    }
     double commits = metric_at(probe, "commits");
     losses->commits += commits;
     losses->response_ms += defined(metric_at(probe, "response_mean_ms")) * commits;
@@ -71,7 +78,11 @@ static void add_lock_waits(const struct losses *losses, struct answer *answer) {
         return;
     }
     double share = (double)(row->waited_ns - row->error_ns) / rows_ns;
-    if (share >= NAMED_FROM) {
+    double sql_share = losses->hot_row_ns / (rows_ns + (double)losses->toll.elsewhere_ns);
+    if (sql_share >= NAMED_FROM) {
+        snprintf(limit->name, sizeof limit->name, "wait for %s (%.0f%% of all waits)", losses->hot_row,
+                 100 * fmin(sql_share, 1));
+    } else if (share >= NAMED_FROM && losses->hot_row == NULL) {
         snprintf(limit->name, sizeof limit->name, "wait for row %lld of %s (%.0f%% of all waits for rows)",
                  (long long)row->key, row->table, 100 * share);
     } else {

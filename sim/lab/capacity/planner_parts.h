@@ -37,6 +37,8 @@ struct probe_outcome {
     bool keeps_up;                       /* the backlog did not grow, and few transactions gave up */
     double metrics[PLANNER_METRICS_MAX]; /* in the order of metrics_all */
     struct toll toll;
+    char hot_row[56]; /* SQL's name of the row with the most waiting time, or empty */
+    double hot_row_ns;
 };
 
 struct probe {

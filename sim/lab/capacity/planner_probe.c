@@ -8,6 +8,7 @@
 
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
+#include "sim/base/text/encoding.h"
 #include "sim/lab/capacity/planner_parts.h"
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/pilot.h"
@@ -154,6 +155,17 @@ static void add_replay(const struct planner *planner, const struct probe *probe,
     }
 }
 
+static void name_hot_row(const struct blames *blames, struct probe_outcome *outcome) {
+    const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
+    if (row != NULL) {
+        const char *name = row->words[BLAME_CAUSE];
+        size_t length = encoding_prefix_length(name, strlen(name), sizeof outcome->hot_row - sizeof "...");
+        snprintf(outcome->hot_row, sizeof outcome->hot_row, "%.*s%s", (int)length, name,
+                 name[length] != '\0' ? "..." : "");
+        outcome->hot_row_ns = row->wait_ns;
+    }
+}
+
 static void summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
                       struct probe_outcome *outcome) {
     size_t count;
@@ -194,6 +206,7 @@ static void simulate(void *context, size_t job, struct text *out) {
     struct run_result result;
     run_simulate(&point.spec, &result);
     summarize(planner, &point.spec, &result, &outcome);
+    name_hot_row(&result.blames, &outcome);
     if (probe->raised > 0 && outcome.end == PROBE_REFUSED) {
         outcome.end = PROBE_SATURATED; /* the user did not ask for this price, so the answer stands */
     }

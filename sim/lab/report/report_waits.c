@@ -98,21 +98,13 @@ static const enum blame_kind *order_of(const struct cells *summary, size_t point
     return orders[aborted_ms(summary, point) > value_named(summary, point, "time_lock_wait_ms")];
 }
 
-static const struct blame_entry *next_of_kind(const struct blames *blames, const struct blame_entry *blame,
-                                              enum blame_kind kind) {
-    do {
-        blame = blames_next(blames, blame);
-    } while (blame != NULL && blame->kind != kind);
-    return blame;
-}
-
 static const char *word_of(const struct blame_entry *blame, enum blame_word word) {
     return blame->words[word] != NULL ? blame->words[word] : "";
 }
 
 static void add_title(const struct blames *blames, enum blame_kind kind, struct text *out) {
     double count = 0;
-    for (const struct blame_entry *blame = NULL; (blame = next_of_kind(blames, blame, kind)) != NULL;) {
+    for (const struct blame_entry *blame = NULL; (blame = blames_next_of(blames, blame, kind)) != NULL;) {
         count += blame->count;
     }
     text_add(out, "%s", titles[kind]);
@@ -159,7 +151,7 @@ static void add_entry(const struct blame_entry *blame, double share, size_t widt
 
 /* A hot row says more than its table, and a pair more than the victim of a deadlock. */
 static bool is_telling(const struct blames *blames, const struct blame_entry *blame) {
-    const struct blame_entry *row = next_of_kind(blames, NULL, BLAME_ROW);
+    const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
     bool has_hot_row = row != NULL && blames_share(blames, row) >= HOT_FROM;
     const char *cause = word_of(blame, BLAME_CAUSE);
     return blame->kind == BLAME_TABLE     ? !has_hot_row
@@ -170,7 +162,7 @@ static bool is_telling(const struct blames *blames, const struct blame_entry *bl
 static void add_kind(const struct blames *blames, enum blame_kind kind, size_t width, struct text *out) {
     int shown = 0;
     for (const struct blame_entry *blame = NULL;
-         shown < LINES_MOST && (blame = next_of_kind(blames, blame, kind)) != NULL;) {
+         shown < LINES_MOST && (blame = blames_next_of(blames, blame, kind)) != NULL;) {
         double share = blames_share(blames, blame);
         if (is_telling(blames, blame) && (shown == 0 || share >= SHOWN_FROM)) {
             if (shown++ == 0) {
@@ -222,12 +214,12 @@ static void add_html_point(const struct cells *summary, size_t point, const stru
     markup_add_lines(MARKUP_HTML, "<p class=\"caption\"><b>", text_string(&heading), "</b></p>\n", out);
     for (int i = 0; i < BLAME_KINDS; i++) {
         enum blame_kind kind = order_of(summary, point)[i];
-        const struct blame_entry *blame = next_of_kind(&blames, NULL, kind);
+        const struct blame_entry *blame = blames_next_of(&blames, NULL, kind);
         if (blame != NULL) {
             text_add(out, "<div class=\"table\"><table>\n<thead><tr><th class=\"words\" colspan=\"3\">");
             add_title(&blames, kind, out);
             text_add(out, "</th></tr></thead><tbody>\n");
-            for (; blame != NULL; blame = next_of_kind(&blames, blame, kind)) {
+            for (; blame != NULL; blame = blames_next_of(&blames, blame, kind)) {
                 add_html_row(&blames, blame, out);
             }
             text_add(out, "</tbody></table></div>\n");

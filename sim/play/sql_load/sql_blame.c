@@ -3,12 +3,14 @@
 #include <string.h>
 
 #include "sim/base/digest.h"
+#include "sim/exec/walk/part_walk.h"
 #include "sim/kit/lock/lock.h"
 #include "sim/play/sql/sql_player.h"
 #include "sim/play/sql_show/sql_words.h"
 #include "sim/sql/compile/sql_plan.h"
 
 enum { WORDS_BYTES_MAX = 400 };
+#define ADVISORY "the advisory lock"
 
 /* An actor's latest wait, and its latest deadlock. */
 struct sql_waiter {
@@ -110,8 +112,12 @@ static void name_awaited(struct sql_blame *blame, const struct actor *actor, str
     struct engine_lock request = request_of(blame->world, actor);
     const struct sql_index *index = waiter->index = sql_index_of(blame->schema, request.table);
     struct text *out = &waiter->awaited;
+    const struct part *part = actor->phase == PHASE_LOCK_TABLE ? step_part(&actor->step) : NULL;
     text_clear(out);
-    if (index == NULL) {
+    if (part != NULL && part->advisory != PART_NO_ADVISORY) {
+        text_add(out, ADVISORY " ");
+        sql_literal_add(blame->schema->values, part->name, SQL_UNKNOWN, out);
+    } else if (index == NULL) {
         text_add(out, "%s",
                  request.table != NULL           ? "a lock that covers many rows"
                  : request.waits                 ? "the database"
@@ -183,9 +189,12 @@ static void on_wait_end(void *state, const struct actor *actor) {
     }
     const struct sql_index *index = waiter->index;
     index = index != NULL && index->primary ? index->relation->indexes.items[0] : index;
-    entry = charge(blame->world, actor, waiter, BLAME_TABLE, index != NULL ? (uint64_t)index->table->index : id);
+    const char *group = text_string(&waiter->awaited);
+    group = strncmp(group, ADVISORY, strlen(ADVISORY)) == 0 ? "advisory locks" : group;
+    id = index != NULL ? (uint64_t)index->table->index : text_digest(0, group);
+    entry = charge(blame->world, actor, waiter, BLAME_TABLE, id);
     if (entry->words[BLAME_CAUSE] == NULL) {
-        index != NULL ? add_table(index, &cause) : text_add(&cause, "%s", text_string(&waiter->awaited));
+        index != NULL ? add_table(index, &cause) : text_add(&cause, "%s", group);
         take_cause(entry, &cause);
     }
 }

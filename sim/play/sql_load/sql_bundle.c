@@ -127,7 +127,8 @@ static const struct sql_bundle_file *file_at(const struct sql_bundle *bundle, ui
 const char *sql_bundle_locate(const struct sql_bundle *bundle, uint32_t *line) {
     const struct sql_bundle_file *file = file_at(bundle, *line);
     *line -= file->lines_before;
-    return strrchr(file->path, '/') != NULL ? strrchr(file->path, '/') + 1 : file->path;
+    const char *slash = strrchr(file->path, '/');
+    return file->lines_above > 0 ? "[sql]" : slash != NULL ? slash + 1 : file->path;
 }
 
 void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *mistake, struct text *out) {

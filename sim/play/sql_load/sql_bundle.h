@@ -47,7 +47,8 @@ const char *sql_bundle_unmodelled(const struct sql_script *script, const struct 
 bool sql_bundle_is_lock_timeout(const struct sql_statement *statement);
 /* The number of the variable, or SIZE_MAX. */
 size_t sql_bundle_variable(const struct sql_script *script, const char *name);
-/* Turns a line of the joined text into the line of its file. Returns that file's name, without its folder. */
+/* Turns a line of the joined text into the line of its file. Returns that file's name, without its folder. The
+ * section of a config counts as a file named [sql], because a stored copy of the config has another name and layout. */
 const char *sql_bundle_locate(const struct sql_bundle *bundle, uint32_t *line);
 /* Adds FILE:LINE:COLUMN: MESSAGE. A mistake in line 0 has only its message. */
 void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *mistake, struct text *out);

@@ -71,9 +71,13 @@ void sql_words_add_step(uint32_t statement, struct text *out) {
     }
 }
 
+/* A timed run names a row for each wait, and formatting would take most of that time. */
+static void add_words(const char *words, struct text *out) { text_add_bytes(out, words, strlen(words)); }
+
 static void add_value(const struct sql_values *values, const char *name, int64_t value, enum sql_kind kind,
                       struct text *out) {
-    text_add(out, "%s = ", name);
+    add_words(name, out);
+    add_words(" = ", out);
     sql_literal_add(values, value, kind, out);
 }
 
@@ -107,11 +111,11 @@ static void add_columns(const struct sql_relation *relation, const int *numbers,
     for (size_t i = 0; i < count; i++) {
         const struct sql_column *column = &relation->columns.items[numbers[i]];
         if ((size_t)numbers[i] < row.width && numbers[i] != relation->row_id) {
-            text_add(out, "%s", out->length > start ? ", " : "");
+            add_words(out->length > start ? ", " : "", out);
             add_value(row.values, column->name, row.items[numbers[i]], column->type.kind, out);
         }
     }
-    text_add(out, "%s", out->length == start ? "a row" : "");
+    add_words(out->length == start ? "a row" : "", out);
 }
 
 void sql_words_add_columns(const struct sql_play *play, const struct sql_relation *relation, const int *numbers,
@@ -168,7 +172,7 @@ static void add_place(const struct sql_index *index, int64_t key, struct sql_cel
     } else if (!is_known(index, row)) {
         text_add(out, "%s of ", gap ? "a gap" : is_row ? "a row" : "an entry");
     } else {
-        text_add(out, "the %s ", gap ? "gap before" : is_row ? "row" : "entry");
+        add_words(gap ? "the gap before " : is_row ? "the row " : "the entry ", out);
         if (is_row || index->unique) {
             add_key(index, row, out);
         } else {
@@ -179,9 +183,10 @@ static void add_place(const struct sql_index *index, int64_t key, struct sql_cel
             }
             add_columns(index->relation, index->columns.items, count, row, out);
         }
-        text_add(out, gap ? " in " : " of ");
+        add_words(gap ? " in " : " of ", out);
     }
-    text_add(out, "%s%s", is_row ? "" : "the index ", is_row ? index->relation->name : index->name);
+    add_words(is_row ? "" : "the index ", out);
+    add_words(is_row ? index->relation->name : index->name, out);
 }
 
 void sql_words_add_place(const struct sql_values *values, const struct sql_index *index, int64_t key,
