@@ -1,28 +1,35 @@
 #!/bin/bash
 # check_postgres.sh BUILD [SCRIPT...]: calibrates on a real PostgreSQL server, and compares the predictions for 2 to 16
 # clients with new measurements. The server is temporary and listens only on a socket in its own folder.
-# POSTGRES_SECONDS is the length of a measurement. Other load on the machine can make the check fail.
+# Without a SCRIPT, it then calibrates tpcb-like at scale 10 with --cpus, and predicts scale 1 for 1 to 64 clients.
+# POSTGRES_SECONDS is the length of a measurement, and POSTGRES_REPEATS the number of repeats at scale 1.
+# CCSIM_POSTGRES_PREFIX names another installation. Other load on the machine can make the check fail.
 set -euo pipefail
 
 ccsim=$(realpath "${1:?usage: scripts/check_postgres.sh BUILD [SCRIPT...]}")/ccsim
 shift
+given=$#
 [ $# -gt 0 ] || set -- "$(dirname "$0")"/../tests/cli/pgbench/{hot,warm,pause}.sql
-seconds=${POSTGRES_SECONDS:-8}
-initdb=$(compgen -G '/usr/lib/postgresql/*/bin/initdb' | sort -V | tail -n 1 || command -v initdb) ||
+seconds=${POSTGRES_SECONDS:-4}
+repeats=${POSTGRES_REPEATS:-5}
+initdb=$(compgen -G "${CCSIM_POSTGRES_PREFIX:-/usr/lib/postgresql/*}/bin/initdb" | sort -V | tail -n 1 || command -v initdb) ||
     { echo "PostgreSQL is not installed; run scripts/setup.sh postgres" >&2 && exit 3; }
 bin=$(dirname "$initdb")
 # The user's environment must not lead to another server.
 unset "${!PG@}"
 export LC_ALL=C
 folder=$(mktemp -d /tmp/ccsim-postgres-XXXXXX)
+spinners=()
+pin=()
 pgbench=("$bin/pgbench" -h "$folder" -U ccsim)
 
 # PostgreSQL refuses to run as root.
 owner=()
 [ "$(id -u)" -ne 0 ] || owner=(runuser -u postgres --)
-server() { (cd "$folder" && "${owner[@]}" "$bin/$1" -D "$folder/data" "${@:2}" >/dev/null); }
+server() { (cd "$folder" && "${owner[@]}" "${pin[@]}" "$bin/$1" -D "$folder/data" "${@:2}" >/dev/null); }
 
 stop() {
+    [ ${#spinners[@]} -eq 0 ] || kill "${spinners[@]}"
     [ ! -e "$folder/data/postmaster.pid" ] || server pg_ctl stop -m immediate
     rm -rf "$folder"
 }
@@ -31,7 +38,8 @@ trap 'exit 130' INT TERM
 
 [ ${#owner[@]} -eq 0 ] || chown postgres "$folder"
 server initdb --no-sync --auth=trust --username=ccsim
-server pg_ctl start -l "$folder/log" -o "-c listen_addresses='' -k $folder" || { cat "$folder/log" >&2 && exit 3; }
+start() { server pg_ctl start -l "$folder/log" -o "-c listen_addresses='' -k $folder $*" || { cat "$folder/log" >&2 && exit 3; }; }
+start
 "${pgbench[@]}" --initialize --quiet postgres
 "$bin/psql" -qX -h "$folder" -U ccsim postgres -c "CREATE TABLE jobs (id int PRIMARY KEY, status text);
     INSERT INTO jobs SELECT generate_series(1, 30000), 'queued';
@@ -61,4 +69,50 @@ for script in "$@"; do
     done
 done
 echo "$misses of $((4 * $#)) predictions are off by more than 10%."
+[ "$given" -eq 0 ] || exit $((misses > 0))
+
+# ---- CPUs as the limit ----
+
+read -r server_cpu client_cpu _ < <(taskset -pc $$ | sed 's/.*: //' | tr , '\n' | while IFS=- read -r low high; do seq "$low" "${high:-$low}"; done | xargs)
+[ -n "$client_cpu" ] || { echo "The check of --cpus needs two CPUs." >&2 && exit 3; }
+server pg_ctl stop -m fast
+pin=(taskset -c "$server_cpu")
+# The log forces take no time, and no background work disturbs a run.
+start -c fsync=off -c full_page_writes=off -c autovacuum=off -c jit=off -c shared_buffers=256MB -c max_wal_size=4GB
+# An idle CPU wakes slowly. A spinner of the lowest priority keeps it awake.
+for cpu in "$server_cpu" "$client_cpu"; do
+    taskset -c "$cpu" chrt --idle 0 bash -c "while kill -0 $$; do for ((i = 0; i < 100000; i++)); do :; done; done" &
+    spinners+=($!)
+done
+fill() { "${pgbench[@]}" --initialize --scale="$1" --quiet postgres 2>/dev/null; }
+
+fill 10
+taskset -c "$client_cpu" "$ccsim" calibrate tpcb-like --cpus 1 -o "$folder/tpcb.ini" --seconds $((2 * seconds)) -- "${pgbench[@]}" -j 1 -d postgres
+counts=(1 2 4 8 16 32 64)
+for ((repeat = 0; repeat < repeats; repeat++)); do
+    for clients in $(shuf -e "${counts[@]}"); do
+        fill 1
+        taskset -c "$client_cpu" "${pgbench[@]}" -n -M prepared -b tpcb-like -c "$clients" -T $(((seconds + 1) / 2)) postgres |
+            awk -v clients="$clients" '/^tps = / { print "clients=" clients ",tps=" $3 }'
+    done
+done >"$folder/measured"
+kill "${spinners[@]}"
+spinners=()
+"$ccsim" run "$folder/tpcb.ini" -o "$folder/tpcb" --quiet --no-plot --set variables.scale=1 \
+    --set "system.terminals=${counts[*]}" --set experiment.replications=3
+
+echo "tpcb-like at scale 1, calibrated at scale 10. Measured: the median of $repeats repeats, and their range."
+mlr --onidx stats1 -a p50,min,max -f tps -g clients 'then' sort -n clients "$folder/measured" |
+    paste -d ' ' - <(mlr --icsv --onidx stats1 -a mean -f throughput_tps -g system.terminals "$folder/tpcb/runs.csv") |
+    awk '{
+        error = 100 * ($6 / $2 - 1)
+        printf "%2d clients: predicted %6.0f, measured %6.0f (%+.0f%% to %+.0f%%), error %+5.1f%%\n", $1, $6, $2, 100 * ($3 / $2 - 1), 100 * ($4 / $2 - 1), error
+        far = error > 15 || error < -15
+        misses += far
+        fails += far && $1 <= 8
+    }
+    END {
+        printf "%d of %d predictions are off by more than 15%%. Only those for up to 8 clients fail the check.\n", misses, NR
+        exit fails > 0
+    }'
 [ "$misses" -eq 0 ]

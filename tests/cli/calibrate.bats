@@ -102,15 +102,15 @@ SH
 
 @test "the spread comes from the log without its slowest 1%" {
     awk 'BEGIN { for (i = 1; i <= 1000; i++) print 0, i, (i > 990 ? 9000000 : i % 2 ? 16000 : 24000), 0, 1, 1 }' >hot.1.77
-    "$ccsim" calibrate --one hot.1.txt --log hot.1.* hot.sql | grep -F 'think(lognormal(20.712ms, 0.200))'
+    "$ccsim" calibrate --one hot.1.txt --log hot.1.* hot.sql | grep -F 'WHERE aid = 1; -- cost: lognormal(448us, 0.200)'
 }
 
 @test "scripts are weighted, and keep their isolation levels" {
     sed -i 's/BEGIN/BEGIN ISOLATION LEVEL SERIALIZABLE/' net.sql net.1.txt
     "$ccsim" calibrate net.sql@3 pause.sql -o out.ini --one net.1.txt --one pause.1.txt --isolation rr
-    grep 'algorithm *= postgres-ser' out.ini
-    grep 'isolation = si' out.ini
-    gives 1 57.97 1 # 4000 / (3 * 15.974 + 21.079)
+    grep 'algorithm *= postgres-rr' out.ini
+    grep '^BEGIN ISOLATION LEVEL SERIALIZABLE;' out.ini
+    gives 1 57.97 2 # 4000 / (3 * 15.974 + 21.079)
 }
 
 @test "files saved on Windows give the same config" {
@@ -178,7 +178,7 @@ SH
     fails 2 ':4: the query mode' hot.sql --one hot.1.txt --many <(sed s/prepared/simple/ hot.16.txt)
     "$ccsim" calibrate hot.sql --one hot.1.txt --log warm.log | grep '275 transactions, but its log has 268'
     "$ccsim" calibrate hot.sql --one hot.1.txt --isolation rr --test hot.8.txt | grep 'fail, but 0%'
-    [ "$("$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log --test hot.8.txt | grep -c Check)" -eq 0 ]
+    [ "$("$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log --test hot.8.txt | grep -c '^;.*Check the')" -eq 0 ]
 }
 
 @test "the command announces its runs, makes them in order and removes their files" {

@@ -25,7 +25,8 @@ enum {
     KEY_LOADED,
     KEY_PING,
     KEY_BUSY,
-    KEY_TPS
+    KEY_TPS,
+    KEY_SCHEMA
 };
 enum { SECONDS_DEFAULT = 30, SECONDS_MOST = 3600, CPUS_MOST = 4096 };
 
@@ -46,8 +47,10 @@ static const struct argp_option options[] = {
      "with --cpus: a run of SELECT 1; give one with several clients and one with one client", 0},
     {"busy", KEY_BUSY, "SHARE", 0, "the server's CPU utilization during the preceding report, such as 65%", 0},
     {"tps", KEY_TPS, "N", 0, "the throughput while --busy was measured (default: that of the report)", 0},
+    {"schema", KEY_SCHEMA, "FILE", 0, "the tables as SQL, such as the output of pg_dump -s; it may also insert rows",
+     0},
     {"rows", KEY_ROWS, "TABLE=N", 0, "the number of rows of a table", 0},
-    {"define", 'D', "NAME=N", 0, "a variable of the scripts, as in pgbench", 0},
+    {"define", 'D', "NAME=VALUE", 0, "a variable of the scripts, as in pgbench", 0},
     {"isolation", KEY_ISOLATION, "rc|rr|ser", 0, "with --one: the database's default level, rc (default), rr or ser",
      0},
     {"seconds", KEY_SECONDS, "N", 0,
@@ -156,6 +159,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         take_report(arguments, key, "--many: the file's", text);
         break;
     case KEY_TEST: take_report(arguments, key, "--test: the file's", text); break;
+    case KEY_SCHEMA: arguments->calibration.schema_path = cli_named(command, "--schema: the file's", text); break;
     case KEY_JSON: arguments->json = true; break;
     case KEY_ROWS: vector_push(&arguments->calibration.rows, text); break;
     case KEY_ISOLATION: arguments->calibration.level = parse_level(command, text); break;
@@ -202,7 +206,7 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
         cli_bad_usage(argv[0], "%s", text_string(&calibration->errors));
     }
     for (size_t i = 0; i < arguments->process.defines.count; i++) {
-        vector_push(&calibration->defines, arguments->process.defines.items[i]);
+        sql_push(&calibration->arena, &calibration->defines, arguments->process.defines.items[i]);
     }
 }
 
@@ -217,12 +221,13 @@ static bool is_report(const struct calibrate_arguments *arguments, const char *p
 }
 
 static bool is_input(const struct calibrate_arguments *arguments, const char *path) {
-    bool found = is_report(arguments, path);
+    const char *schema = arguments->calibration.schema_path;
+    bool found = is_report(arguments, path) || (schema != NULL && ownership_same_file(path, schema));
     for (size_t i = 0; i < arguments->logs.count; i++) {
         found = found || ownership_same_file(path, arguments->logs.items[i].path);
     }
-    for (size_t i = 0; i < arguments->calibration.mix.scripts.count; i++) {
-        found = found || ownership_same_file(path, arguments->calibration.mix.scripts.items[i].path);
+    for (size_t i = 0; i < arguments->calibration.sources.count; i++) {
+        found = found || ownership_same_file(path, arguments->calibration.sources.items[i].path);
     }
     return found;
 }
@@ -269,7 +274,8 @@ static bool read_files(struct calibrate_arguments *arguments) {
     read_reports(arguments, KEY_TEST);
     read_reports(arguments, KEY_LOADED);
     read_reports(arguments, KEY_PING);
-    return calibration_translate(calibration, calibration->ones.items[0].scale) && calibration_match(calibration);
+    return calibration_read(calibration) && calibration_match(calibration) &&
+           calibration_set_up(calibration, calibration->ones.items[0].scale);
 }
 
 /* Replaces the file atomically. If `content` is NULL, only checks that the file can be created. */
@@ -319,7 +325,7 @@ static bool check_output(struct calibrate_arguments *arguments) {
 static enum lab_exit find_prices(struct calibrate_arguments *arguments) {
     struct calibration *calibration = &arguments->calibration;
     bool is_live = arguments->process.program != NULL;
-    bool valid = is_live ? calibration_translate(calibration, arguments->process.scale) : read_files(arguments);
+    bool valid = is_live ? calibration_read(calibration) : read_files(arguments);
     if (!valid || !check_output(arguments)) {
         return LAB_USAGE;
     }
@@ -343,7 +349,7 @@ static enum lab_exit deliver(struct calibration *calibration, const char *output
     struct text config = {0}, sentence = {0};
     struct calibration_part all = calibration_part(calibration, 0, calibration->scripts.count);
     calibration_write(calibration, &all, &config);
-    seal_add(&config, "ini");
+    seal_add(&config, "sql");
     bool saved = output != NULL && save(output, &config, &calibration->errors);
     if (!saved && !as_json) {
         fputs(config.bytes, stdout); /* also after a failure, so that the measurement is not lost */

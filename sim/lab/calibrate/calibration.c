@@ -1,4 +1,4 @@
-/* calibration.c - translates the scripts and pairs them with their measurements. */
+/* calibration.c - reads the scripts and pairs them with their measurements. */
 #include "sim/lab/calibrate/calibration.h"
 
 #include <inttypes.h>
@@ -6,72 +6,48 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/base/text/spelling.h"
+#include "sim/sql/define/sql_define.h"
 
 /* With constant times, the same client would win every race. */
 static const double least_spread = .03;
 /* The spread with which the constants of cpu_fit.c were fitted. */
 static const double cpu_spread = .3;
 
-/* Splits NAME=NUMBER. Free `name` also after a failure. */
-static bool split(const char *setting, struct text *name, int64_t *value) {
-    size_t length = strcspn(setting, "=");
-    text_add_bytes(name, setting, length);
-    char *number = spelling_standard(setting + length + (setting[length] == '='));
-    bool valid = text_parse_integer(number, value);
-    mem_free(number);
-    return valid;
-}
-
-static struct pgbench_table *find_table(const struct pgbench_mix *mix, const char *name) {
-    for (size_t i = 0; i < mix->tables.count; i++) {
-        struct pgbench_table *table = &mix->tables.items[i];
-        if (strcasecmp(table->name, name) == 0 || strcasecmp(table->sql_name, name) == 0) {
-            return table;
-        }
-    }
-    return NULL;
-}
-
-static void set_rows(struct calibration *calibration, const char *setting) {
-    struct text name = {0};
-    int64_t rows;
-    bool valid = split(setting, &name, &rows) && rows >= 0;
-    struct pgbench_table *table = find_table(&calibration->mix, text_trim(name.bytes));
-    if (valid && table != NULL) {
-        table->rows = rows;
-        table->searched = false;
-    } else {
-        text_add(&calibration->errors, "--rows %s: expected TABLE=NUMBER with one of the tables", setting);
-        for (size_t i = 0; i < calibration->mix.tables.count; i++) {
-            text_add(&calibration->errors, " %s", calibration->mix.tables.items[i].name);
-        }
-        text_add(&calibration->errors, "\n");
-    }
-    text_free(&name);
-}
-
-bool calibration_translate(struct calibration *calibration, int64_t scale) {
-    struct pgbench_mix *mix = &calibration->mix;
-    pgbench_mix_free(mix);
-    *mix = (struct pgbench_mix){0};
-    pgbench_mix_define(mix, "scale", scale);
-    for (size_t i = 0; i < calibration->defines.count; i++) {
-        struct text name = {0};
-        int64_t value;
-        /* Other values matter only to pgbench. The translation reports a variable that it needs and lacks. */
-        if (split(calibration->defines.items[i], &name, &value)) {
-            pgbench_mix_define(mix, text_trim(name.bytes), value);
-        }
-        text_free(&name);
-    }
+bool calibration_read(struct calibration *calibration) {
+    struct text *errors = &calibration->errors;
     for (size_t i = 0; i < calibration->arguments.count; i++) {
-        pgbench_mix_add(mix, calibration->arguments.items[i], &calibration->errors);
+        pgbench_file_add(&calibration->sources, calibration->arguments.items[i], &calibration->defines, errors);
     }
-    for (size_t i = 0; i < calibration->rows.count && calibration->errors.length == 0; i++) {
-        set_rows(calibration, calibration->rows.items[i]);
+    if (calibration->schema_path != NULL && pgbench_file_load(calibration->schema_path, &calibration->ddl, errors)) {
+        text_add(&calibration->ddl, "\n;\n"); /* the last statement may lack its semicolon */
     }
-    return calibration->errors.length == 0;
+    if (errors->length > 0) {
+        return false;
+    }
+    script_use_find(&calibration->uses, &calibration->sources, &calibration->defines, NULL, NULL);
+    for (size_t s = 0; s < calibration->sources.count; s++) {
+        const struct pgbench_script *script = &calibration->sources.items[s];
+        bool has_table = false;
+        for (size_t i = 0; i < script->commands.count; i++) {
+            has_table |= script->commands.items[i].has_table;
+        }
+        if (!has_table) {
+            text_add(errors, "%s:1: the script accesses no table; write a SELECT, UPDATE, DELETE or INSERT\n",
+                     script->path);
+        }
+    }
+    return errors->length == 0;
+}
+
+bool calibration_has_nowait(const struct calibration *calibration, const char *advice, struct text *out) {
+    const struct pgbench_script *script = calibration->uses.nowait_script;
+    if (script != NULL) {
+        text_add(
+            out,
+            "%s:%zu: pgbench cannot run NOWAIT under contention, because it ends each client that finds the row locked. %s\n",
+            script->path, calibration->uses.nowait_line, advice);
+    }
+    return script != NULL;
 }
 
 bool calibration_check_one(struct calibration *calibration, const struct pgbench_report *report) {
@@ -105,13 +81,13 @@ static void compare_log(struct calibration *calibration, const struct pgbench_re
 }
 
 static void match_ones(struct calibration *calibration) {
-    size_t count = 0, wanted = calibration->mix.scripts.count;
+    size_t count = 0, wanted = calibration->sources.count;
     for (size_t r = 0; r < calibration->ones.count; r++) {
         struct pgbench_report *report = &calibration->ones.items[r];
         compare_log(calibration, report, r + 1);
         for (size_t t = 0; t < report->timings.count; t++, count++) {
             if (count < wanted) {
-                pgbench_report_matches(report, t, &calibration->mix.scripts.items[count], &calibration->errors);
+                pgbench_report_matches(report, t, &calibration->sources.items[count], &calibration->errors);
                 struct calibration_script script = {.timing = &report->timings.items[t]};
                 script.spread =
                     calibration->cpus > 0 ? cpu_spread : fmax(least_spread, pgbench_timing_spread(script.timing));
@@ -127,6 +103,21 @@ static void match_ones(struct calibration *calibration) {
     }
 }
 
+static void match_weights(struct calibration *calibration, const struct pgbench_report *report) {
+    const struct pgbench_scripts *scripts = &calibration->sources;
+    for (size_t i = 1; i < report->weights.count && i < scripts->count; i++) {
+        const struct pgbench_weight *first = report->weights.items, *own = &report->weights.items[i];
+        if (own->weight * scripts->items[0].weight != first->weight * scripts->items[i].weight) {
+            text_add(&calibration->errors,
+                     "%s:%zu: this run weighs %s and %s as %" PRId64 " to %" PRId64 ", but the arguments as %" PRId64
+                     " to %" PRId64 "; give the same weights, as in a.sql@3\n",
+                     report->name, own->line, scripts->items[0].path, scripts->items[i].path, first->weight,
+                     own->weight, scripts->items[0].weight, scripts->items[i].weight);
+            return;
+        }
+    }
+}
+
 static void match_concurrent(struct calibration *calibration, const struct pgbench_report *report) {
     if (report->clients == 1) {
         text_add(&calibration->errors, "%s:%zu: one client never waits; measure with several, such as -c 16\n",
@@ -135,12 +126,13 @@ static void match_concurrent(struct calibration *calibration, const struct pgben
         text_add(&calibration->errors,
                  "%s:%zu: the query mode differs from the run with one client; measure with -M %s\n", report->name,
                  report->mode_line, calibration->ones.items[0].mode);
-    } else if (report->timings.count > 0 && report->timings.count != calibration->mix.scripts.count) {
+    } else if (report->timings.count > 0 && report->timings.count != calibration->sources.count) {
         text_add(&calibration->errors, "%s:%zu: the run had another number of scripts; measure all scripts together\n",
                  report->name, report->timings.items[0].line);
     } else {
+        match_weights(calibration, report);
         for (size_t i = 0; i < report->timings.count; i++) {
-            pgbench_report_matches(report, i, &calibration->mix.scripts.items[i], &calibration->errors);
+            pgbench_report_matches(report, i, &calibration->sources.items[i], &calibration->errors);
         }
     }
 }
@@ -177,7 +169,7 @@ static void match_loaded(struct calibration *calibration, size_t index) {
         text_add(errors, "%s:%zu: --loaded needs a run of one script with several clients and with -M %s\n",
                  loaded->name, loaded->clients_line, mode);
     } else if (loaded->timings.count == 1) {
-        pgbench_report_matches(loaded, 0, &calibration->mix.scripts.items[index], errors);
+        pgbench_report_matches(loaded, 0, &calibration->sources.items[index], errors);
     }
     if (calibration->many.clients > 0 && calibration->many.clients < 2 * loaded->clients) {
         text_add(errors, "%s:%zu: --many needs at least twice the clients of --loaded\n", calibration->many.name,
@@ -186,7 +178,7 @@ static void match_loaded(struct calibration *calibration, size_t index) {
 }
 
 static void match_cpu_runs(struct calibration *calibration) {
-    size_t count = calibration->mix.scripts.count;
+    size_t count = calibration->sources.count;
     if (calibration->ones.count != count || calibration->loaded.count != count) {
         text_add(&calibration->errors, "--cpus: give one --one and one --loaded for each script, in the same order\n");
         return;
@@ -230,13 +222,8 @@ bool calibration_match(struct calibration *calibration) {
                      test->clients_line);
         }
     }
-    for (size_t i = 0; i < calibration->mix.tables.count; i++) {
-        const struct pgbench_table *table = &calibration->mix.tables.items[i];
-        if (table->searched) {
-            text_add(&calibration->errors,
-                     "ccsim: the scripts do not show the size of the table %s; add --rows %s=NUMBER\n", table->sql_name,
-                     table->name);
-        }
+    if (calibration->many.clients > 0 || calibration->tests.count + calibration->loaded.count > 0) {
+        calibration_has_nowait(calibration, "Give only reports of one client.", &calibration->errors);
     }
     return calibration->errors.length == 0;
 }
@@ -257,9 +244,17 @@ void calibration_free(struct calibration *calibration) {
     vector_free(&calibration->loaded);
     vector_free(&calibration->pings);
     pgbench_report_free(&calibration->many);
-    pgbench_mix_free(&calibration->mix);
+    script_use_free(&calibration->uses);
+    pgbench_file_free(&calibration->sources);
+    sql_define_free(&calibration->schema);
+    if (calibration->definition.values.objects != NULL) {
+        sql_script_free(&calibration->definition);
+    }
+    sql_arena_free(&calibration->arena);
+    text_free(&calibration->ddl);
+    text_free(&calibration->setup);
+    vector_free(&calibration->server_tables);
     vector_free(&calibration->arguments);
-    vector_free(&calibration->defines);
     vector_free(&calibration->rows);
     vector_free(&calibration->ones);
     vector_free(&calibration->tests);

@@ -1,15 +1,24 @@
 /* calibration.h - makes a config from pgbench's measurements (docs/how-to/calibrate.md).
  *
- * Runs with one client give all prices except that of a waiter, which is fitted to one run with many clients. Further
+ * The config holds the scripts as SQL, behind a schema and generated rows. Runs with one client give all costs except that of a waiter, which is fitted to one run with many clients. Further
  * runs only test the prediction. If the number of CPUs is known, cpu_fit.h gives the costs instead.
  * A function that fails adds its message to `errors`. */
 #ifndef CCSIM_LAB_CALIBRATE_CALIBRATION_H
 #define CCSIM_LAB_CALIBRATE_CALIBRATION_H
 
 #include "sim/lab/calibrate/cpu_fit.h"
+#include "sim/lab/calibrate/script_use.h"
 #include "sim/lab/pgbench/pgbench_process.h"
 #include "sim/lab/run/lab.h"
 #include "sim/store/level.h"
+
+#define CALIBRATION_CONFIG   "the config" /* its name in messages */
+#define CALIBRATION_TRIGGERS "ccsim does not model the triggers of"
+
+struct server_table {
+    const char *schema, *name, *sql_name;
+    int64_t rows;
+};
 
 struct calibration_script {
     struct pgbench_timing *timing; /* in a report of `ones` */
@@ -18,13 +27,26 @@ struct calibration_script {
 
 struct calibration {
     /* The request. */
-    VECTOR(const char *) arguments;     /* the scripts, with their weights */
-    VECTOR(const char *) defines, rows; /* NAME=VALUE */
-    int level;                          /* the database's default; LEVEL_OWN: unknown */
-    int64_t cpus;                       /* of the server; 0: the config gets no CPU time */
+    VECTOR(const char *) arguments; /* the scripts, with their weights */
+    VECTOR(const char *) rows;      /* NAME=VALUE */
+    struct sql_names defines;       /* NAME=VALUE, in `arena` */
+    const char *schema_path;        /* or NULL */
+    int level;                      /* the database's default; LEVEL_OWN: unknown */
+    int64_t cpus;                   /* of the server; 0: the config gets no CPU time */
+
+    /* The SQL. */
+    struct sql_arena arena;
+    struct pgbench_scripts sources;
+    struct script_uses uses;
+    struct text ddl, setup;
+    size_t ddl_offset, ddl_line;  /* in `setup`, and in the latest config */
+    struct sql_script definition; /* of `ddl` */
+    struct sql_schema schema;
 
     /* The measurements. */
-    struct pgbench_mix mix;
+    VECTOR(struct server_table) server_tables;
+    bool has_server_schema;
+    int64_t deadlock_ms; /* 0: unknown */
     VECTOR(struct pgbench_report) ones, tests;
     VECTOR(struct pgbench_report) loaded, pings; /* only with `cpus`: each script alone under load, and SELECT 1 */
     int64_t server;                              /* the process whose CPU time is measured, or 0 */
@@ -35,7 +57,7 @@ struct calibration {
     double commit_gain;    /* the commits of 8 clients on their own rows, divided by those of one; 0: not measured */
 
     /* The results. */
-    VECTOR(struct calibration_script) scripts; /* parallel to mix.scripts */
+    VECTOR(struct calibration_script) scripts; /* parallel to `sources` */
     double trip_ms, force_ms, waiter_ms;
     bool waiter_fitted;
     struct cpu_costs costs; /* only with `cpus` */
@@ -47,8 +69,10 @@ struct calibration {
 
 /* --- calibration.c: the input --- */
 
-/* Translates the scripts, replacing an earlier translation. Tables of unknown size stay `searched`. */
-bool calibration_translate(struct calibration *calibration, int64_t scale);
+/* Reads the scripts and the file of the schema. */
+bool calibration_read(struct calibration *calibration);
+/* pgbench ends a client whose NOWAIT fails. Adds a message that ends with `advice` if a script has NOWAIT. */
+bool calibration_has_nowait(const struct calibration *calibration, const char *advice, struct text *out);
 /* Checks that a report can give prices. */
 bool calibration_check_one(struct calibration *calibration, const struct pgbench_report *report);
 /* Checks all reports against the scripts, and fills in `scripts`. */
@@ -57,9 +81,26 @@ bool calibration_match(struct calibration *calibration);
 const struct pgbench_report *calibration_loaded_ping(const struct calibration *calibration);
 void calibration_free(struct calibration *calibration);
 
-/* --- calibration_measure.c --- */
+/* --- calibration_setup.c --- */
 
-/* Measures the translated scripts and sets the prices. A run with one client lasts `seconds`. */
+/* Makes `setup`, with an assumed schema if `ddl` has none. */
+bool calibration_set_up(struct calibration *calibration, int64_t scale);
+void calibration_blame_setup(struct calibration *calibration, const char *line, const char *message);
+/* The start of a line of the text. */
+const char *calibration_line(const char *text, size_t number);
+
+/* --- calibration_sql.c --- */
+
+/* Adds [workload] and [sql] with a range of the scripts. Measured scripts get their costs. */
+void calibration_write_sql(struct calibration *calibration, size_t first, size_t count, struct text *out);
+/* Reports an error of the latest config at its place in the user's files. */
+void calibration_blame(struct calibration *calibration, const char *config, const char *error);
+
+/* --- calibration_server.c and calibration_measure.c --- */
+
+/* Sets the level, deadlock_ms, the tables and the scale of the process. */
+bool calibration_ask_server(struct calibration *calibration, struct pgbench_process *process);
+/* Sets up and measures the scripts, and sets the prices. A run with one client lasts `seconds`. */
 enum lab_exit calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds);
 
 /* --- calibration_config.c --- */
@@ -74,12 +115,15 @@ struct calibration_part calibration_part(const struct calibration *calibration, 
 void calibration_set_prices(struct calibration *calibration);
 /* The counts and times of a script that the fit of CPU time needs. */
 struct cpu_script calibration_cpu_script(const struct calibration *calibration, size_t index);
-/* Whether a script deletes rows or takes the first rows of a search. */
-bool calibration_has_queue(const struct calibration *calibration);
-void calibration_write(const struct calibration *calibration, const struct calibration_part *part, struct text *out);
+/* Adds the comment `-- cost:` if the command has a cost. */
+void calibration_add_cost(const struct calibration *calibration, size_t script, size_t command, struct text *out);
+const char *calibration_algorithm(const struct calibration *calibration);
+void calibration_write(struct calibration *calibration, const struct calibration_part *part, struct text *out);
 
 /* --- calibration_fit.c --- */
 
+/* Runs the set-up and each script once, so that a refusal comes before the measurement. */
+bool calibration_try(struct calibration *calibration);
 /* Fits the cost of a waiter or the CPU times, and sets the margin and the sentence. */
 enum lab_exit calibration_fit(struct calibration *calibration);
 

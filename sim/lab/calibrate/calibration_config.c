@@ -1,20 +1,19 @@
 /* calibration_config.c - divides the measured latencies into prices, and writes the config.
  *
  * The round trip and the log force are common to all scripts, so each is the smallest time that was measured for it.
- * The rest of a latency becomes the price of a step. The prices of a script therefore add up to its latencies. */
+ * The rest of a latency becomes the cost of its statement. The prices of a script therefore add up to its latencies. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "sim/lab/calibrate/calibration.h"
 
-enum { PRICE_BYTES = sizeof((struct pgbench_command *)NULL)->price };
+enum { PRICE_BYTES = 64 };
 
 /* pgbench's own work between commands is in no latency. It explains a gap up to this length. */
 static const double overhead_most_ms = .05;
-static const double sleep_spread = .03;
+static const double sleep_spread = .03, overrun_spread_most = 2;
 
 static char *format_price(char *buffer, double mean_ms, double spread) {
     if (mean_ms < 1e-4) {
@@ -26,49 +25,42 @@ static char *format_price(char *buffer, double mean_ms, double spread) {
     return buffer;
 }
 
-static bool is_sql(const struct pgbench_command *command) {
-    return command->kind != PGBENCH_SET && command->kind != PGBENCH_SLEEP;
-}
-
-static bool changes_rows(const struct pgbench_command *command) {
-    const char *text = command->text;
-    for (const char *end; strncmp(text, "/*", 2) == 0 && (end = strstr(text, "*/")) != NULL;) {
-        text = end + 2 + strspn(end + 2, " \t");
-    }
-    return command->kind == PGBENCH_WRITE && strncasecmp(text, "select", 6) != 0;
-}
-
 /* Whether the simulator forces the log at this command. It does not after mere row locks. */
 static bool forces_log(const struct pgbench_script *script, size_t index) {
     const struct pgbench_command *commands = script->commands.items;
-    if (commands[index].kind != PGBENCH_COMMIT) {
-        return !commands[index].inside && changes_rows(&commands[index]);
+    if (commands[index].statement->command != SQL_COMMIT) {
+        return !commands[index].inside && commands[index].changes_rows;
     }
-    while (index > 0 && commands[index].kind != PGBENCH_BEGIN && !changes_rows(&commands[index])) {
+    while (index > 0 && commands[index].statement->command != SQL_BEGIN && !commands[index].changes_rows) {
         index--;
     }
-    return changes_rows(&commands[index]);
+    return commands[index].changes_rows;
 }
 
-static bool pays_trip(const struct pgbench_script *script, const struct pgbench_command *command) {
-    if (command->kind == PGBENCH_BEGIN || command->kind == PGBENCH_COMMIT) {
-        return script->begin == PGBENCH_BEGIN_MESSAGE;
-    }
-    return command->kind == PGBENCH_READ || command->kind == PGBENCH_WRITE;
+/* Whether the simulator charges CPU time for the command. */
+static bool is_message(const struct pgbench_command *command) {
+    enum sql_command kind = command->statement->command;
+    return command->has_table || kind == SQL_BEGIN || kind == SQL_COMMIT || kind == SQL_ROLLBACK;
 }
 
-static bool is_pause(const struct pgbench_script *script, const struct pgbench_command *command) {
-    return command->kind != PGBENCH_SET && command->kind != PGBENCH_COMMIT && !pays_trip(script, command);
+/* pgbench reports 0 for a command in a branch that never ran. */
+static bool was_sent(const struct pgbench_command *command, double latency_ms) {
+    return pgbench_is_sql(command) && latency_ms > 0;
+}
+
+static double asleep_ms(const struct pgbench_command *command, double latency_ms) {
+    return isnan(command->sleep_ms) ? latency_ms : command->sleep_ms;
 }
 
 static void set_common_prices(struct calibration *calibration) {
     double plain_ms = calibration->ping_ms > 0 ? calibration->ping_ms : INFINITY, forcing_ms = INFINITY;
     for (size_t s = 0; s < calibration->scripts.count; s++) {
-        const struct pgbench_script *script = &calibration->mix.scripts.items[s];
+        const struct pgbench_script *script = &calibration->sources.items[s];
         for (size_t i = 0; i < script->commands.count; i++) {
-            if (is_sql(&script->commands.items[i])) {
+            double latency_ms = calibration->scripts.items[s].timing->latencies.items[i].mean_ms;
+            if (was_sent(&script->commands.items[i], latency_ms) && script->commands.items[i].sleep_ms == 0) {
                 double *least = forces_log(script, i) ? &forcing_ms : &plain_ms;
-                *least = fmin(*least, calibration->scripts.items[s].timing->latencies.items[i].mean_ms);
+                *least = fmin(*least, latency_ms);
             }
         }
     }
@@ -81,48 +73,49 @@ static void set_common_prices(struct calibration *calibration) {
     calibration->force_ms = isinf(forcing_ms) ? 0 : forcing_ms - calibration->trip_ms;
 }
 
-/* Goes backwards, because a command that takes no price passes its time to the command before it. */
-static void set_step_prices(const struct calibration *calibration, struct pgbench_script *script,
-                            struct calibration_script *measured) {
-    measured->think_ms = 0;
-    double owed_ms = 0, gap_ms = measured->timing->cycle_ms;
-    for (size_t i = script->commands.count; i-- > 0;) {
-        struct pgbench_command *command = &script->commands.items[i];
-        double latency_ms = measured->timing->latencies.items[i].mean_ms;
-        gap_ms -= latency_ms;
-        command->price[0] = '\0';
-        if (command->think_time) {
-            measured->think_ms += latency_ms;
-            continue;
-        }
-        owed_ms += latency_ms - (pays_trip(script, command) ? calibration->trip_ms : 0) -
-                   (forces_log(script, i) ? calibration->force_ms : 0);
-        if (command->kind != PGBENCH_SET && command->kind != PGBENCH_COMMIT && owed_ms >= 1e-4) {
-            format_price(command->price, owed_ms, measured->spread);
-            owed_ms = 0;
-        }
+/* With CPU time, a message gets its costs from [cost]. A sleep costs what it overran. */
+void calibration_add_cost(const struct calibration *calibration, size_t script, size_t index, struct text *out) {
+    const struct pgbench_script *source = &calibration->sources.items[script];
+    const struct pgbench_command *command = &source->commands.items[index];
+    const struct calibration_script *measured = &calibration->scripts.items[script];
+    bool has_cpus = calibration->cpus > 0, is_sleep = command->statement->command == SQL_SLEEP;
+    if (command->think_time || !(is_sleep || pgbench_is_sql(command)) || (has_cpus && is_message(command))) {
+        return;
     }
-    measured->think_ms =
-        fmax(0, measured->think_ms + owed_ms + fmax(-overhead_most_ms, fmin(gap_ms, overhead_most_ms)));
+    double latency_ms = measured->timing->latencies.items[index].mean_ms;
+    double cost_ms = latency_ms - asleep_ms(command, latency_ms);
+    if (!is_sleep) {
+        cost_ms -= has_cpus ? calibration->costs.trip_ms : calibration->trip_ms;
+        cost_ms -= forces_log(source, index) ? calibration->force_ms : 0;
+    }
+    if (cost_ms >= 1e-4) {
+        /* The sleep itself is constant, so its cost carries the whole variation. */
+        double spread = has_cpus && is_sleep ? sleep_spread : measured->spread;
+        char price[PRICE_BYTES];
+        spread = fmax(spread, fmin(overrun_spread_most, spread * (cost_ms + command->sleep_ms) / cost_ms));
+        text_add(out, " -- cost: %s", format_price(price, cost_ms, spread));
+    }
 }
 
-/* With CPU time, the messages get their costs from [cost]. Any other command is a pause of its measured length. */
-static void set_pauses(struct pgbench_script *script, struct calibration_script *measured) {
+static void set_think_time(const struct calibration *calibration, const struct pgbench_script *script,
+                           struct calibration_script *measured) {
+    double gap_ms = measured->timing->cycle_ms, client_ms = 0;
     measured->think_ms = 0;
     for (size_t i = 0; i < script->commands.count; i++) {
-        struct pgbench_command *command = &script->commands.items[i];
+        const struct pgbench_command *command = &script->commands.items[i];
         double latency_ms = measured->timing->latencies.items[i].mean_ms;
-        command->price[0] = '\0';
-        if (command->think_time) {
-            measured->think_ms += latency_ms;
-        } else if (is_pause(script, command)) {
-            format_price(command->price, latency_ms, command->kind == PGBENCH_SLEEP ? sleep_spread : measured->spread);
-        }
+        gap_ms -= latency_ms;
+        measured->think_ms += command->think_time ? latency_ms : 0;
+        client_ms += pgbench_is_sql(command) || command->statement->command == SQL_SLEEP ? 0 : latency_ms;
+    }
+    if (calibration->cpus == 0 && !script->branches) {
+        measured->think_ms =
+            fmax(0, measured->think_ms + client_ms + fmax(-overhead_most_ms, fmin(gap_ms, overhead_most_ms)));
     }
 }
 
 struct cpu_script calibration_cpu_script(const struct calibration *calibration, size_t index) {
-    const struct pgbench_script *script = &calibration->mix.scripts.items[index];
+    const struct pgbench_script *script = &calibration->sources.items[index];
     const struct pgbench_report *one = &calibration->ones.items[index], *loaded = &calibration->loaded.items[index];
     struct cpu_script result = {.weight = (double)script->weight,
                                 .one = {1, one->tps, one->busy},
@@ -133,42 +126,27 @@ struct cpu_script calibration_cpu_script(const struct calibration *calibration, 
     for (size_t i = 0; i < script->commands.count; i++) {
         const struct pgbench_command *command = &script->commands.items[i];
         double latency_ms = calibration->scripts.items[index].timing->latencies.items[i].mean_ms;
-        result.pause_ms += is_pause(script, command) ? latency_ms : 0;
-        result.forces += forces_log(script, i);
-        if (is_sql(command)) {
-            double *least = forces_log(script, i) ? &result.forcing_ms : &result.plain_ms;
-            *least = fmin(*least, latency_ms);
+        bool is_pause = command->statement->command == SQL_SLEEP || (pgbench_is_sql(command) && !is_message(command));
+        result.pause_ms += is_pause ? latency_ms : asleep_ms(command, latency_ms);
+        if (!was_sent(command, latency_ms)) {
+            continue;
         }
-        if (pays_trip(script, command)) {
+        double *least = forces_log(script, i) ? &result.forcing_ms : &result.plain_ms;
+        *least = fmin(*least, latency_ms);
+        result.forces += forces_log(script, i);
+        if (is_message(command)) {
             result.messages++;
-            result.statements += command->kind == PGBENCH_READ || command->kind == PGBENCH_WRITE;
+            result.statements += command->has_table;
             result.fastest_ms = fmin(result.fastest_ms, latency_ms);
         }
     }
     return result;
 }
 
-bool calibration_has_queue(const struct calibration *calibration) {
-    bool found = false;
-    for (size_t s = 0; s < calibration->mix.scripts.count; s++) {
-        const struct pgbench_script *script = &calibration->mix.scripts.items[s];
-        for (size_t i = 0; i < script->commands.count; i++) {
-            const struct pgbench_command *command = &script->commands.items[i];
-            found = found || (command->kind == PGBENCH_WRITE && (strncasecmp(command->text, "delete", 6) == 0 ||
-                                                                 strcasestr(command->text, " limit ") != NULL));
-        }
-    }
-    return found;
-}
-
 void calibration_set_prices(struct calibration *calibration) {
     set_common_prices(calibration);
     for (size_t i = 0; i < calibration->scripts.count; i++) {
-        if (calibration->cpus > 0) {
-            set_pauses(&calibration->mix.scripts.items[i], &calibration->scripts.items[i]);
-        } else {
-            set_step_prices(calibration, &calibration->mix.scripts.items[i], &calibration->scripts.items[i]);
-        }
+        set_think_time(calibration, &calibration->sources.items[i], &calibration->scripts.items[i]);
     }
 }
 
@@ -176,11 +154,11 @@ struct calibration_part calibration_part(const struct calibration *calibration, 
     struct calibration_part part = {.first = first, .count = count};
     double total = 0;
     for (size_t i = first; i < first + count; i++) {
-        total += (double)calibration->mix.scripts.items[i].weight;
+        total += (double)calibration->sources.items[i].weight;
     }
     for (size_t i = first; i < first + count; i++) {
         const struct calibration_script *script = &calibration->scripts.items[i];
-        double share = total > 0 ? (double)calibration->mix.scripts.items[i].weight / total : 1;
+        double share = total > 0 ? (double)calibration->sources.items[i].weight / total : 1;
         part.cycle_ms += share * script->timing->cycle_ms;
         part.think_ms += share * script->think_ms;
         part.spread += share * script->spread;
@@ -190,14 +168,10 @@ struct calibration_part calibration_part(const struct calibration *calibration, 
 
 /* --- the config --- */
 
-static const struct {
-    const char *algorithm, *isolation;
-} levels[] = {{"postgres-rc", "rc"}, {"postgres-rr", "si"}, {"postgres-ser", "ser"}};
-
-/* Returns an index in `levels`. */
-static int level_of(const struct calibration *calibration, const struct pgbench_script *script) {
-    int level = script->level != LEVEL_OWN ? script->level : calibration->level;
-    return level == LEVEL_SER ? 2 : level == LEVEL_RR ? 1 : 0;
+const char *calibration_algorithm(const struct calibration *calibration) {
+    return calibration->level == LEVEL_SER  ? "postgres-ser"
+           : calibration->level == LEVEL_RR ? "postgres-rr"
+                                            : "postgres-rc";
 }
 
 static void write_comments(const struct calibration *calibration, const struct calibration_part *part,
@@ -279,32 +253,21 @@ static void write_system(const struct calibration *calibration, const struct cal
     }
 }
 
-void calibration_write(const struct calibration *calibration, const struct calibration_part *part, struct text *out) {
-    struct pgbench_mix mix = calibration->mix;
-    mix.scripts.items += part->first;
-    mix.scripts.count = part->count;
-    int strongest = 0;
-    for (size_t i = 0; i < part->count; i++) {
-        int level = level_of(calibration, &mix.scripts.items[i]);
-        strongest = level > strongest ? level : strongest;
-    }
+void calibration_write(struct calibration *calibration, const struct calibration_part *part, struct text *out) {
     /* A run lasts 20 s if a client then makes 200 to 5000 transactions. */
     double seconds = ceil(fmax(.2 * part->cycle_ms, fmin(20, 5 * part->cycle_ms)));
     write_comments(calibration, part, out);
     text_add(out, "\n[experiment]\nalgorithm    = %s\nwarmup       = %gs\nduration     = %.0fs\ncertify      = no\n",
-             levels[strongest].algorithm, seconds / 10, seconds);
+             calibration_algorithm(calibration), seconds / 10, seconds);
     text_add(out, "price_error  = %d%%\n", calibration->margin_percent);
     text_add(out, "measured_clients = %" PRId64 "\n", most_clients(calibration));
     write_system(calibration, part, out);
-    text_add(out, "\n[workload]\nname         = mix\n");
-    pgbench_mix_write(&mix, out);
-    for (size_t i = 0; i < part->count; i++) {
-        int level = level_of(calibration, &mix.scripts.items[i]);
-        if (level != strongest) {
-            text_add(out, "\n[transaction %s]\nisolation = %s\n", mix.scripts.items[i].name, levels[level].isolation);
-        }
+    if (calibration->deadlock_ms > 0) {
+        text_add(out, "\n[%s]\ndetect       = after(%" PRId64 "ms) ; the server's deadlock_timeout\n",
+                 calibration_algorithm(calibration), calibration->deadlock_ms);
     }
     text_add(
         out,
         "\n[sweep]\nsystem.terminals = 1 2 4 8 16\n\n[figure throughput]\nx = system.terminals\ny = throughput_tps\n");
+    calibration_write_sql(calibration, part->first, part->count, out);
 }

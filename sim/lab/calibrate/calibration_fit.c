@@ -8,8 +8,42 @@
 enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MOST_PERCENT = 50 };
 static const double waiter_typical_ms = .025, waiter_most_ms = 1;
 
-/* Repeats the config's run until it has enough transactions. One longer run could empty a job queue. */
-static double mean_throughput(struct calibration *calibration, struct run_spec *spec, double wanted) {
+static struct experiment *load(struct calibration *calibration, const char *config) {
+    const char *name = CALIBRATION_CONFIG;
+    struct experiment_request request = {.files = &name, .file_count = 1, .text = config};
+    struct text errors = {0};
+    struct experiment *experiment = experiment_load(&request, &errors);
+    if (experiment == NULL) {
+        calibration_blame(calibration, config, text_string(&errors));
+    }
+    text_free(&errors);
+    return experiment;
+}
+
+bool calibration_try(struct calibration *calibration) {
+    struct text config = {0};
+    text_add(&config, "[experiment]\nalgorithm = %s\n[system]\nterminals = 1\n", calibration_algorithm(calibration));
+    calibration_write_sql(calibration, 0, calibration->sources.count, &config);
+    struct experiment *experiment = load(calibration, config.bytes);
+    if (experiment != NULL) {
+        experiment_free(experiment);
+    }
+    text_free(&config);
+    return experiment != NULL;
+}
+
+static bool rolls_back(const struct calibration *calibration) {
+    bool found = false;
+    for (size_t i = 0; i < calibration->sources.count; i++) {
+        found |= calibration->sources.items[i].rolls_back;
+    }
+    return found;
+}
+
+/* Repeats the config's run until it has enough transactions. One longer run could empty a job queue. pgbench counts a
+ * script that rolls back as a transaction. */
+static double mean_throughput(struct calibration *calibration, const char *config, struct run_spec *spec,
+                              double wanted) {
     enum { REPLICATIONS_MOST = 50 };
     double ended = 0, failed = 0, seconds = 0, busy_ns = 0;
     for (spec->replication = 1;
@@ -18,12 +52,12 @@ static double mean_throughput(struct calibration *calibration, struct run_spec *
         struct run_result result;
         run_simulate(spec, &result);
         if (result.status != RUN_OK) {
-            text_add(&calibration->errors, "ccsim: %s\n", text_string(&result.message));
-        } else if (result.rollbacks > result.commits) {
+            calibration_blame(calibration, config, text_string(&result.message));
+        } else if (result.rollbacks > result.commits / 20 && !rolls_back(calibration)) {
             text_add(&calibration->errors,
-                     "ccsim: most simulated transactions found no row; enlarge the table with --rows TABLE=NUMBER\n");
+                     "ccsim: many simulated transactions violate a constraint; give tables and rows with --schema\n");
         }
-        ended += (double)result.commits;
+        ended += (double)(result.commits + result.rollbacks);
         failed += (double)result.gave_up;
         busy_ns += result.cpu_busy_ns;
         seconds += result.sim_seconds;
@@ -41,16 +75,15 @@ static double simulate(struct calibration *calibration, const struct calibration
     }
     struct text config = {0};
     calibration_write(calibration, part, &config);
-    const char *name = "the translated scripts";
-    struct experiment_request request = {.files = &name, .file_count = 1, .text = config.bytes};
-    struct experiment *experiment = experiment_load(&request, &calibration->errors);
+    struct experiment *experiment = load(calibration, config.bytes);
     double tps = NAN;
     if (experiment != NULL) {
         struct point point;
         experiment_point(experiment, 0, &point);
         point.spec.system.terminals = clients;
         /* The check with one client needs a standard error of 0.4%. */
-        tps = mean_throughput(calibration, &point.spec, clients == 1 ? pow(part->spread / .004, 2) : 3000);
+        tps =
+            mean_throughput(calibration, config.bytes, &point.spec, clients == 1 ? pow(part->spread / .004, 2) : 3000);
         point_free(&point);
         experiment_free(experiment);
     }
@@ -58,22 +91,20 @@ static double simulate(struct calibration *calibration, const struct calibration
     return tps;
 }
 
-static enum lab_exit check_translation(struct calibration *calibration) {
+static enum lab_exit check_one_client(struct calibration *calibration) {
     for (size_t i = 0; i < calibration->scripts.count; i++) {
-        if (calibration->mix.scripts.items[i].weight == 0) {
-            continue;
-        }
         struct calibration_part part = calibration_part(calibration, i, 1);
         double simulated = simulate(calibration, &part, 1), measured = 1e3 / part.cycle_ms;
         if (calibration->errors.length > 0) {
             return LAB_USAGE;
         }
-        if (fabs(simulated / measured - 1) > .02) {
+        int most = calibration->sources.items[i].branches ? 10 : 2; /* the branches of a short run are a small sample */
+        if (100 * fabs(simulated / measured - 1) > most) {
             text_add(&calibration->errors,
                      "%s: one simulated client gets %.1f a second, but %.1f were measured. "
-                     "The difference exceeds 2%%, so no config was written. Check that every statement finds its row, "
+                     "The difference exceeds %d%%, so no config was written. Check that every statement finds its row, "
                      "and measure again on a quiet machine.\n",
-                     calibration->mix.scripts.items[i].path, simulated, measured);
+                     calibration->sources.items[i].path, simulated, measured, most);
             return LAB_BROKEN;
         }
     }
@@ -130,11 +161,8 @@ static struct cpu_run try_costs(void *context, const struct cpu_costs *costs, si
                                 int64_t clients) {
     struct calibration *calibration = context;
     struct calibration_part part = calibration_part(calibration, first, count);
-    int64_t *weight = &calibration->mix.scripts.items[first].weight, own = *weight;
-    *weight = count == 1 ? 1 : own; /* a script of weight 0 can run alone */
     calibration->costs = *costs;
     double tps = simulate(calibration, &part, clients);
-    *weight = own;
     return (struct cpu_run){clients, tps, calibration->busy_share};
 }
 
@@ -171,7 +199,7 @@ static double fit_cpu_time(struct calibration *calibration) {
     struct cpu_run unit = {ping->clients, ping->tps, ping->busy};
     struct cpu_fit fit = {.cpus = calibration->cpus,
                           .unit_ms = cpu_run_time_ms(&unit, calibration->cpus),
-                          .is_queue = calibration_has_queue(calibration),
+                          .is_queue = calibration->uses.has_queue,
                           .scripts = mem_new(calibration->scripts.count, sizeof *fit.scripts),
                           .count = calibration->scripts.count,
                           .crowded = {.clients = many->clients, .tps = many->tps},
@@ -180,7 +208,7 @@ static double fit_cpu_time(struct calibration *calibration) {
     bool valid = true;
     for (size_t i = 0; valid && i < fit.count; i++) {
         fit.scripts[i] = calibration_cpu_script(calibration, i);
-        valid = can_fit(calibration, &fit.scripts[i], calibration->mix.scripts.items[i].path);
+        valid = can_fit(calibration, &fit.scripts[i], calibration->sources.items[i].path);
     }
     if (valid) {
         calibration->costs = cpu_fit_costs(&fit);
@@ -239,7 +267,7 @@ static double describe_tests(struct calibration *calibration, const struct calib
 enum lab_exit calibration_fit(struct calibration *calibration) {
     calibration->waiter_ms = waiter_typical_ms;
     bool has_cpus = calibration->cpus > 0;
-    enum lab_exit end = has_cpus ? LAB_DONE : check_translation(calibration);
+    enum lab_exit end = has_cpus ? LAB_DONE : check_one_client(calibration);
     if (end != LAB_DONE) {
         return end;
     }

@@ -7,49 +7,6 @@
 
 enum { FIT_CLIENTS = 16, TEST_CLIENTS = 8 };
 
-static bool ask_level(struct calibration *calibration, struct pgbench_process *process) {
-    int64_t answer;
-    if (!pgbench_process_ask(process,
-                             "CASE current_setting('default_transaction_isolation') "
-                             "WHEN 'serializable' THEN 2 WHEN 'repeatable read' THEN 1 ELSE 0 END",
-                             &answer, &calibration->errors)) {
-        return false;
-    }
-    calibration->level = answer == 2 ? LEVEL_SER : answer == 1 ? LEVEL_RR : LEVEL_RC;
-    return true;
-}
-
-/* pgbench takes the scale of its standard scripts from the database. */
-static bool ask_scale(struct calibration *calibration, struct pgbench_process *process) {
-    for (size_t i = 0; i < calibration->mix.scripts.count; i++) {
-        if (pgbench_builtin(calibration->mix.scripts.items[i].path) != NULL) {
-            return pgbench_process_ask(process, "SELECT count(*) FROM pgbench_branches", &process->scale,
-                                       &calibration->errors) &&
-                   calibration_translate(calibration, process->scale);
-        }
-    }
-    return true;
-}
-
-/* A table that was never analysed has no estimate, so its rows are counted. */
-static bool ask_rows(struct calibration *calibration, struct pgbench_process *process) {
-    bool answered = true;
-    for (size_t i = 0; answered && i < calibration->mix.tables.count; i++) {
-        struct pgbench_table *table = &calibration->mix.tables.items[i];
-        if (table->searched) {
-            struct text query = {0};
-            text_add(&query,
-                     "SELECT coalesce((SELECT CAST(reltuples AS bigint) FROM pg_class WHERE reltuples > 0 "
-                     "AND reltype = pg_typeof(CAST(NULL AS %s))), (SELECT count(*) FROM %s))",
-                     table->sql_name, table->sql_name);
-            answered = pgbench_process_ask(process, query.bytes, &table->rows, &calibration->errors);
-            table->searched = false;
-            text_free(&query);
-        }
-    }
-    return answered;
-}
-
 /* The processes without a user run as long as the server does. */
 static bool find_server(struct calibration *calibration, struct pgbench_process *process) {
     int64_t member;
@@ -96,9 +53,11 @@ static double probe(struct pgbench_process *process, const struct pgbench_job *j
 
 /* Without a BEGIN, even the fastest statement may take much longer than a round trip. */
 static bool measure_ping(struct calibration *calibration, struct pgbench_process *process) {
-    for (size_t i = 0; calibration->cpus == 0 && i < calibration->mix.scripts.count; i++) {
-        if (calibration->mix.scripts.items[i].begin == PGBENCH_BEGIN_MESSAGE) {
-            return true;
+    for (size_t s = 0; calibration->cpus == 0 && s < calibration->sources.count; s++) {
+        for (size_t i = 0; i < calibration->sources.items[s].commands.count; i++) {
+            if (calibration->sources.items[s].commands.items[i].inside) {
+                return true;
+            }
         }
     }
     struct pgbench_job job = {.title = "the round trip", .clients = 1, .seconds = 1, .sql = "SELECT 1;\n"};
@@ -114,7 +73,7 @@ static void add_repeat(struct calibration *calibration, size_t script, const str
         text_add(&calibration->notes,
                  "One client of %s got %.1f a second at the start and %.1f at the end, a difference of %.0f%%. "
                  "Measure again when the machine is quiet.\n",
-                 calibration->mix.scripts.items[script].name, first->tps, repeat->tps, 100 * drift);
+                 calibration->sources.items[script].name, first->tps, repeat->tps, 100 * drift);
     }
     calibration->drift = fmax(calibration->drift, drift);
     first->busy = (first->busy + repeat->busy) / 2;
@@ -124,8 +83,8 @@ static void add_repeat(struct calibration *calibration, size_t script, const str
 /* Measures each script with one client. The second call averages its results with those of the first. */
 static bool measure_prices(struct calibration *calibration, struct pgbench_process *process, int seconds) {
     bool valid = true, is_repeat = calibration->ones.count > 0;
-    for (size_t i = 0; valid && i < calibration->mix.scripts.count; i++) {
-        const struct pgbench_script *script = &calibration->mix.scripts.items[i];
+    for (size_t i = 0; valid && i < calibration->sources.count; i++) {
+        const struct pgbench_script *script = &calibration->sources.items[i];
         struct text title = {0};
         text_add(&title, "the costs of %s%s", script->name, is_repeat ? ", again" : "");
         struct pgbench_job job = {
@@ -159,8 +118,8 @@ static bool measure_load(struct calibration *calibration, struct pgbench_process
     bool valid = measure(calibration, process, &job, vector_add(&calibration->pings));
     job = (struct pgbench_job){
         .title = "the CPU time of a script", .clients = job.clients, .seconds = (seconds + 1) / 2, .script_count = 1};
-    for (size_t i = 0; valid && i < calibration->mix.scripts.count; i++) {
-        job.scripts = &calibration->mix.scripts.items[i];
+    for (size_t i = 0; valid && i < calibration->sources.count; i++) {
+        job.scripts = &calibration->sources.items[i];
         valid = measure(calibration, process, &job, vector_add(&calibration->loaded));
     }
     return valid;
@@ -171,8 +130,8 @@ static bool measure_concurrency(struct calibration *calibration, struct pgbench_
     struct pgbench_job fit = {.title = "the cost of a waiter",
                               .clients = FIT_CLIENTS,
                               .seconds = (seconds + 1) / 2,
-                              .scripts = calibration->mix.scripts.items,
-                              .script_count = calibration->mix.scripts.count};
+                              .scripts = calibration->sources.items,
+                              .script_count = calibration->sources.count};
     struct pgbench_job test = fit;
     test.title = "the test";
     test.clients = TEST_CLIENTS;
@@ -189,12 +148,13 @@ static bool measure_concurrency(struct calibration *calibration, struct pgbench_
 
 /* Each client locks a row of its own. A row lock changes no data, but its commit forces the log. */
 static void measure_group_commit(struct calibration *calibration, struct pgbench_process *process, int seconds) {
-    const struct pgbench_table *tables = calibration->mix.tables.items, *largest = tables;
-    for (size_t i = 1; i < calibration->mix.tables.count; i++) {
+    const struct table_use *tables = calibration->uses.tables.items, *largest = tables;
+    for (size_t i = 1; i < calibration->uses.tables.count; i++) {
         largest = tables[i].rows > largest->rows ? &tables[i] : largest;
     }
     struct text sql = {0}, errors = {0};
-    text_add(&sql, "SELECT 1 FROM %s LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;\n", largest->sql_name);
+    text_add(&sql, "SELECT 1 FROM %s LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;\n",
+             largest->server_name != NULL ? largest->server_name : largest->name);
     struct pgbench_job job = {.title = "group commit", .clients = 1, .seconds = (seconds + 5) / 6, .sql = sql.bytes};
     double alone = probe(process, &job, &errors);
     job.clients = TEST_CLIENTS;
@@ -209,15 +169,17 @@ static void measure_group_commit(struct calibration *calibration, struct pgbench
     text_free(&errors);
 }
 
-enum lab_exit calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds) {
-    fprintf(stderr, "Running pgbench for about %zu s. The scripts' changes stay in the database.\n",
-            ((calibration->cpus > 0 ? 5 : 4) * calibration->mix.scripts.count + 2) * (size_t)seconds / 2);
-    bool measured = pgbench_process_open(process, &calibration->errors) && ask_level(calibration, process) &&
-                    (calibration->cpus == 0 || find_server(calibration, process)) && ask_scale(calibration, process) &&
-                    ask_rows(calibration, process) && measure_ping(calibration, process) &&
-                    measure_prices(calibration, process, seconds) &&
+static enum lab_exit measure_all(struct calibration *calibration, struct pgbench_process *process, int seconds) {
+    if (!pgbench_process_open(process, &calibration->errors) || !calibration_ask_server(calibration, process) ||
+        (calibration->cpus > 0 && !find_server(calibration, process))) {
+        return LAB_INCOMPLETE;
+    }
+    if (!calibration_set_up(calibration, process->scale) || !calibration_try(calibration)) {
+        return LAB_USAGE;
+    }
+    bool measured = measure_ping(calibration, process) && measure_prices(calibration, process, seconds) &&
                     (calibration->cpus == 0 || measure_load(calibration, process, seconds)) &&
-                    measure_concurrency(calibration, process, seconds) &&
+                    (calibration->uses.nowait_script != NULL || measure_concurrency(calibration, process, seconds)) &&
                     measure_prices(calibration, process, seconds) && calibration_match(calibration);
     if (measured) {
         calibration_set_prices(calibration);
@@ -226,10 +188,24 @@ enum lab_exit calibration_measure(struct calibration *calibration, struct pgbenc
             calibration_set_prices(calibration);
         }
     }
+    return measured ? LAB_DONE : LAB_INCOMPLETE;
+}
+
+enum lab_exit calibration_measure(struct calibration *calibration, struct pgbench_process *process, int seconds) {
+    if (calibration->cpus > 0 && calibration_has_nowait(calibration, "Omit --cpus.", &calibration->errors)) {
+        return LAB_USAGE;
+    }
+    struct text warning = {0};
+    size_t halves = (calibration->cpus > 0 ? 5 : 4) * calibration->sources.count + 2;
+    halves -= calibration_has_nowait(calibration, "Only one client is measured.", &warning) ? 2 : 0;
+    fprintf(stderr, "%sRunning pgbench for about %zu s. The scripts' changes stay in the database.\n",
+            text_string(&warning), halves * (size_t)seconds / 2);
+    text_free(&warning);
+    enum lab_exit end = measure_all(calibration, process, seconds);
     if (pgbench_process_interrupted()) {
         text_clear(&calibration->errors);
         text_add(&calibration->errors, "ccsim: interrupted; no config was written\n");
         return LAB_INTERRUPTED;
     }
-    return measured ? LAB_DONE : LAB_INCOMPLETE;
+    return end;
 }

@@ -4,8 +4,9 @@
 
 enum { ROUNDS = 2, BISECTIONS = 6 };
 
-/* Multiples of the unit. They were fitted to PostgreSQL 18 on one CPU (docs/explanation/accuracy.md). */
-static const double wake_units = .7, crowd_units = .028, hop_units = .023, abort_units = 2;
+/* Multiples of the unit. They were fitted to PostgreSQL 18 on one CPU (docs/explanation/accuracy.md).
+ * A change in SQL walks the versions of its row twice, to find it and to lock it, so each hop costs half. */
+static const double wake_units = .7, crowd_units = .028, hop_units = .023 / 2, abort_units = 2;
 static const double crowd_most_units = .16;
 static const double saturated = .9; /* from this busy share on, the CPUs limit the throughput */
 

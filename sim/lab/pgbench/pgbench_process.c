@@ -296,3 +296,22 @@ bool pgbench_process_ask(struct pgbench_process *process, const char *query, int
     mem_free(messages);
     return answered;
 }
+
+/* pgbench prints the server's messages of the level INFO, whatever client_min_messages says. */
+bool pgbench_process_ask_text(struct pgbench_process *process, const char *declarations, const char *body,
+                              struct text *answer, struct text *errors) {
+    static const char start[] = "<ccsim>", end[] = "</ccsim>";
+    struct text sql = {0};
+    text_add(&sql, "DO $ccsim$ DECLARE answer text = ''; %sBEGIN\n%sRAISE INFO '%s%%%s', answer; END $ccsim$;\n",
+             declarations, body, start, end);
+    bool ran =
+        run(process, &(struct pgbench_job){.title = "a query for the schema", .clients = 1, .sql = sql.bytes}, errors);
+    char *messages = ran ? outfile_load(process->messages.bytes) : NULL;
+    const char *from = messages != NULL ? strstr(messages, start) : NULL, *to = from != NULL ? strstr(from, end) : NULL;
+    if (to != NULL) {
+        text_add_bytes(answer, from + strlen(start), (size_t)(to - from) - strlen(start));
+    }
+    mem_free(messages);
+    text_free(&sql);
+    return ran;
+}

@@ -39,5 +39,8 @@ bool pgbench_process_measure(struct pgbench_process *process, const struct pgben
                              struct pgbench_report *report, struct text *errors);
 /* Runs a query whose result is one whole number. */
 bool pgbench_process_ask(struct pgbench_process *process, const char *query, int64_t *answer, struct text *errors);
+/* Runs PL/pgSQL that fills the text `answer`. The result stays empty if pgbench prints no answer. */
+bool pgbench_process_ask_text(struct pgbench_process *process, const char *declarations, const char *body,
+                              struct text *answer, struct text *errors);
 
 #endif

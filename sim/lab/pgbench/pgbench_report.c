@@ -101,7 +101,7 @@ static const char *take_latency(struct pgbench_report_reader *reader, char *at) 
 }
 
 static const char *unsuitable_run(char *at) {
-    if (strstr(at, "Run was aborted") != NULL) {
+    if (strstr(at, "Run was aborted") != NULL || strstr(at, "aborted in command") != NULL) {
         return "pgbench aborted this run; correct its error and measure again";
     }
     if (strstr(at, "including reconnection times") != NULL) {
@@ -139,6 +139,11 @@ static const char *take_report_line(struct pgbench_report_reader *reader, char *
         report->clients_line = reader->line;
         return report->clients > 0 ? "a second report begins here; save each run in a file of its own"
                                    : take_whole(at, CLIENTS_MOST, &report->clients);
+    }
+    if (take_label(&at, "weight:")) {
+        struct pgbench_weight weight = {strtoll(at, NULL, 10), reader->line};
+        vector_push(&report->weights, weight);
+        return weight.weight < 0 || weight.weight > NUMBER_MOST ? "the weight is invalid" : NULL;
     }
     if (take_label(&at, "scaling factor:")) {
         return take_whole(at, NUMBER_MOST, &report->scale);
@@ -239,7 +244,8 @@ bool pgbench_report_matches(const struct pgbench_report *report, size_t index, c
     }
     for (size_t i = 0; i < script->commands.count; i++) {
         const struct pgbench_latency *latency = &timing->latencies.items[i];
-        char *command = spelling_ascii(script->commands.items[i].text);
+        char *command = spelling_ascii(script->commands.items[i].statement->text);
+        command[strcspn(command, "\n")] = '\0';
         bool is_same = same_start(latency->text, command);
         mem_free(command);
         if (!is_same) {
@@ -284,6 +290,7 @@ void pgbench_report_free(struct pgbench_report *report) {
         vector_free(&report->timings.items[i].logged_us);
     }
     vector_free(&report->timings);
+    vector_free(&report->weights);
 }
 
 double pgbench_timing_spread(struct pgbench_timing *timing) {

@@ -4,7 +4,7 @@
 #ifndef CCSIM_LAB_PGBENCH_PGBENCH_REPORT_H
 #define CCSIM_LAB_PGBENCH_PGBENCH_REPORT_H
 
-#include "sim/lab/pgbench/pgbench_script.h"
+#include "sim/lab/pgbench/pgbench_file.h"
 
 struct pgbench_latency {
     double mean_ms;
@@ -20,6 +20,11 @@ struct pgbench_timing {
     VECTOR(double) logged_us;
 };
 
+struct pgbench_weight {
+    int64_t weight;
+    size_t line;
+};
+
 struct pgbench_report {
     const char *name; /* for messages */
     int64_t clients, scale;
@@ -30,6 +35,7 @@ struct pgbench_report {
     bool has_log;                          /* a log was given, even an empty one */
     char mode[16];                         /* pgbench -M */
     VECTOR(struct pgbench_timing) timings; /* empty without pgbench -r */
+    VECTOR(struct pgbench_weight) weights; /* empty for one script */
 };
 
 /* Free the report also after a failure. */

@@ -105,6 +105,12 @@ void sql_bundle_embed(struct sql_bundle *bundle, const char *path, size_t header
     vector_push(&bundle->files,
                 ((struct sql_bundle_file){.path = mem_string(path), .lines_above = (uint32_t)header_line}));
     text_add_bytes(&bundle->text, text_string(section), section->length);
+    for (const char *at = bundle->text.bytes; at != NULL; at = strchr(at, '\n')) {
+        at += bundle->lines++ > 0;
+        if (strncasecmp(at, "-- transaction ", strlen("-- transaction ")) == 0) {
+            vector_push(&bundle->marks, bundle->lines);
+        }
+    }
 }
 
 void sql_bundle_free(struct sql_bundle *bundle) {
@@ -112,6 +118,7 @@ void sql_bundle_free(struct sql_bundle *bundle) {
         mem_free(bundle->files.items[i].path);
     }
     vector_free(&bundle->files);
+    vector_free(&bundle->marks);
     text_free(&bundle->text);
 }
 
@@ -339,8 +346,13 @@ struct sql_bundle_scripts {
 };
 
 static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
-    const struct sql_bundle_file *file = file_at(((const struct sql_bundle_scripts *)pgbench)->bundle, line);
-    return file->is_script && line > file->lines_before;
+    const struct sql_bundle *bundle = ((const struct sql_bundle_scripts *)pgbench)->bundle;
+    const struct sql_bundle_file *file = file_at(bundle, line);
+    size_t above = 0;
+    while (above < bundle->marks.count && bundle->marks.items[above] <= line) {
+        above++;
+    }
+    return above > 0 ? line > bundle->marks.items[above - 1] : file->is_script && line > file->lines_before;
 }
 
 static bool defines(const struct sql_pgbench *pgbench, const char *name) {

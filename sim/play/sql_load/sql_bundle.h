@@ -19,6 +19,7 @@ struct sql_bundle {
     struct text text;
     uint32_t lines;
     VECTOR(struct sql_bundle_file) files;
+    VECTOR(uint32_t) marks; /* the lines `-- transaction` of a section [sql]. Its types are pgbench scripts */
 };
 
 /* A variable or a weight from the config. */

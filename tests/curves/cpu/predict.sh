@@ -44,9 +44,9 @@ predict() {
     ' "$here/measured.csv" "$1/runs.csv"
 }
 
-# range VARIABLE LOW HIGH, and pause STEP TIME: the commands for sed.
-range() { echo "/^let $1_? = /s/=.*/= uniform($2, $3)/;"; }
-pause() { echo "/ $1/s/\$/ think($2)/;"; }
+# range VARIABLE LOW HIGH, and pause STATEMENT MICROSECONDS: the commands for sed.
+range() { echo "/^.set $1 /s/random.*/random($2, $3)/;"; }
+pause() { printf '%s\n' "/^$1/s/\$/\\n\\\\sleep $2 us/;"; }
 
 for name in tpcb simple counter transfer queue; do
     calibrate "$name" "$name@1"
@@ -59,13 +59,13 @@ ten_branches=$(range bid 1 10)$(range tid 1 100)
 echo variant,clients,measured,predicted
 predict tpcb-b1 tpcb "$one_branch"
 predict tpcb-b10-rr tpcb "$ten_branches" "${repeatable[@]}"
-predict tpcb-b10-pause tpcb "$ten_branches$(pause 'i\(pgbench_history' 1ms)"
+predict tpcb-b10-pause tpcb "$ten_branches$(pause 'INSERT.*VALUES' 1000)"
 predict counter-r1 counter "$(range id 1 1)"
 predict counter-think counter '' system.think_time=1ms
 predict counter-r4-rr counter "$(range id 1 4)" "${repeatable[@]}"
 predict transfer-r4 transfer "$(range a 1 4)$(range b 5 8)"
 predict transfer-r1-think transfer "$(range a 1 1)$(range b 2 2)" system.think_time=2ms
 predict simple-think simple '' system.think_time=2ms
-predict simple-a10-pause-rr simple "$(range aid 1 10)$(pause 'i\(pgbench_history' 500us)" "${repeatable[@]}"
-predict queue-pause queue "$(pause 'u\(jobs' 1ms)"
+predict simple-a10-pause-rr simple "$(range aid 1 10)$(pause 'INSERT.*VALUES' 500)" "${repeatable[@]}"
+predict queue-pause queue "$(pause SELECT 1000)"
 predict mix-select-tpcb-b1 mix "$one_branch"
