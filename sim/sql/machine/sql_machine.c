@@ -46,13 +46,14 @@ static void pop_frame(struct sql_machine *machine) {
     machine->top = --machine->depth > 0 ? frame - 1 : NULL;
 }
 
-static void enter_routine(struct sql_machine *machine, struct sql_call call) {
-    size_t count;
-    const int64_t *arguments = sql_tuple_of(machine->values, call.arguments, &count);
-    int64_t *registers = push_frame(machine, call.program)->registers;
-    for (size_t i = 0; i < count; i++) {
-        registers[1 + i] = arguments[i];
+static void enter_due(struct sql_machine *machine) {
+    const union sql_call_word *words = machine->due.items + machine->next_due;
+    const struct sql_op *op = words[0].call;
+    int64_t *registers = push_frame(machine, op->subject)->registers;
+    for (int i = 1; i <= op->c; i++) {
+        registers[i] = words[i].argument;
     }
+    machine->next_due += 1 + (size_t)op->c;
 }
 
 static void stop(struct sql_machine *machine) {
@@ -250,15 +251,17 @@ static bool resume(struct sql_machine *machine, const struct reply *reply) {
 /* ---- Instructions ---- */
 
 static void call(struct sql_machine *machine, const struct sql_op *op) {
-    struct sql_call routine = {op->subject, sql_tuple(machine->values, machine->top->registers + op->b, (size_t)op->c)};
-    if (op->a == SQL_AT_END) {
-        vector_push(&machine->due, routine);
-    } else if (op->a == SQL_AT_COMMIT) {
-        vector_push(&machine->deferred, routine);
+    const int64_t *arguments = machine->top->registers + op->b;
+    if (op->a != SQL_NOW) {
+        struct sql_calls *calls = op->a == SQL_AT_END ? &machine->due : &machine->deferred;
+        vector_push(calls, (union sql_call_word){.call = op});
+        for (int i = 0; i < op->c; i++) {
+            vector_push(calls, (union sql_call_word){.argument = arguments[i]});
+        }
     } else if (machine->depth >= (machine->values->dialect == SQL_SQLITE ? FRAMES_MAX_SQLITE : FRAMES_MAX)) {
         machine->values->failure = (struct sql_failure){.kind = SQL_FAILS_TOO_DEEP};
     } else {
-        enter_routine(machine, routine);
+        memcpy(push_frame(machine, op->subject)->registers + 1, arguments, (size_t)op->c * sizeof *arguments);
     }
 }
 
@@ -345,7 +348,7 @@ static enum sql_status proceed(struct sql_machine *machine, const struct reply *
     }
     while (machine->depth > 0 || machine->next_due < machine->due.count) {
         if (machine->depth == 0) {
-            enter_routine(machine, machine->due.items[machine->next_due++]);
+            enter_due(machine);
         }
         enum sql_status status = advance(machine, step);
         if (failure->kind != SQL_NO_FAILURE) {

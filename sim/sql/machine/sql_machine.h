@@ -16,10 +16,14 @@ enum sql_status {
     SQL_AGAIN   /* the engine wants the statement undone and started again */
 };
 
-/* A routine that runs later. */
-struct sql_call {
-    const struct sql_program *program;
-    int64_t arguments; /* a tuple */
+/* Routines that run later. Each is the instruction that has called it, followed by its arguments. */
+union sql_call_word {
+    const struct sql_op *call;
+    int64_t argument;
+};
+struct sql_calls {
+    union sql_call_word *items;
+    size_t count, capacity;
 };
 
 /* {.values = ...} is a new machine. */
@@ -31,13 +35,13 @@ struct sql_machine {
     const struct sql_expr *question; /* an SQL_ASK */
     const int64_t *arguments;        /* of the question */
     int64_t answer;
-    VECTOR(struct sql_call) deferred; /* until the COMMIT. The caller shortens it after a rollback */
+    struct sql_calls deferred; /* until the COMMIT. The caller shortens it after a rollback */
     /* Private. */
     VECTOR(struct sql_frame) frames; /* the first `depth` of them are in use */
     size_t depth;
     struct sql_frame *top; /* the last one in use, or NULL */
     enum sql_strictness strictness;
-    VECTOR(struct sql_call) due;
+    struct sql_calls due;
     size_t next_due;
     bool awaits;
     int64_t written; /* the value of the step that it waits for */

@@ -99,7 +99,7 @@ struct sql_savepoint {
     int slot;        /* of the walker. -1: a later savepoint has taken it */
     bool is_early;   /* InnoDB: no statement preceded it, so a rollback to it ends the engine's transaction */
     bool begins;     /* SQLite: it began the transaction */
-    size_t deferred; /* the number of deferred checks before it */
+    size_t deferred; /* machine.deferred.count before it */
     size_t mark;     /* sql_tables.c */
 };
 
@@ -184,7 +184,7 @@ struct sql_session {
     struct sql_uses uses;          /* they belong to `prepared` */
     int64_t step_count;
     size_t next_use;                           /* the first use whose table is not locked yet */
-    size_t deferred;                           /* the number of deferred checks before the statement */
+    size_t deferred;                           /* machine.deferred.count before the statement */
     sql_stage *after_machine, *after_deferred; /* the stages behind the machine, and behind the deferred checks */
     sql_stage *stage;                          /* runs next */
     sql_stage *after_step, *after_end;         /* the stages behind sql_send and sql_end */
