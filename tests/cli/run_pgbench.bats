@@ -84,11 +84,11 @@ CASES
 }
 
 @test "variables are replaced inside quotes, and may be texts or fractions" {
-    schema "-- invariant text: SELECT count(*) > 0 AND min(v) = max(v) AND max(v) = 'ab c/4 at 12:30 ::id :none 1.5' FROM log" \
+    schema "-- invariant text: SELECT count(*) > 0 AND min(v) = max(v) AND max(v) = 'ab c/4 at 12:30 ::id :none 1.5 007' FROM log" \
         '-- invariant key: SELECT sum(n) > 0 FROM c WHERE id = 4'
-    script '\set id 4' "INSERT INTO log VALUES (':id', ':tag/:id at 12:30 ::id :none :skew');" \
+    script '\set id 4' "INSERT INTO log VALUES (':id', ':tag/:id at 12:30 ::id :none :skew :code');" \
         "UPDATE c SET n = n + 1 WHERE id = ':id' AND now() < now() + interval ':id seconds';"
-    holds --set 'variables.tag=ab c' --set variables.skew=1.5
+    holds --set 'variables.tag=ab c' --set variables.skew=1.5 --set variables.code=007
 }
 
 @test "the comments of a script name no type and no session" {
@@ -133,13 +133,14 @@ SELECT 1 \; SELECT 2;|several statements in one message
 SET synchronous_commit = off;|synchronous_commit
 SET deadlock_timeout = '10ms';|postgres.detect
 VACUUM c;|VACUUM
+SELECT make_interval(secs => 1);|named arguments
 \set x 1 / 0|division by zero
 UPDATE c SET n = 'one';|invalid input
 UPDATE log SET k = 1;|log never has a row
 CASES
 }
 
-@test "a schema without rows, a file of data and an empty script are refused" {
+@test "a schema without rows, a file of data, an empty script and a server without log forces are refused" {
     echo 'CREATE TABLE c (id int PRIMARY KEY, n int);' >schema.sql
     script 'SELECT n FROM c WHERE id = 1;'
     refused "script.sql:1:15: c never has a row"
@@ -147,6 +148,9 @@ CASES
     refused "script.sql looks like data"
     script '-- nothing'
     refused "script.sql:1:1: the script has no statement"
+    schema 'ALTER SYSTEM SET synchronous_commit = off;'
+    script 'SELECT 1;'
+    refused "schema.sql:4:1: a timed run does not model the setting synchronous_commit"
 }
 
 @test "a set-up may end with upkeep, and a script may have any name and the weight 0" {
@@ -174,4 +178,15 @@ CASES
     schema 'SET lock_timeout = 10;'
     [ "$(waiter '')" -ge 12 ]
     refused "occ has no lock timeout" --set algorithm=occ
+}
+
+@test "each kind of line end gives the same result" {
+    schema
+    script "\\set id random(1, \\" '10)' 'UPDATE c SET n = n + 1 WHERE id = :id; -- cost: 30ms'
+    for end in '\r' '\r\n'; do
+        mkdir copy
+        for file in schema.sql script.sql; do awk -v ORS="$end" 1 $file >copy/$file; done
+        [ "$(cd copy && bench && cell commits)" = 6 ]
+        rm -r copy
+    done
 }

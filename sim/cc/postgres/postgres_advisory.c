@@ -5,10 +5,16 @@
 #include "sim/cc/postgres/postgres_parts.h"
 #include "sim/store/part.h"
 
+/* The search frees the empty queues that it passes, so the list does not grow with the names that were ever used. */
 static struct postgres_queue *queue_of(struct postgres *state, int64_t name) {
-    struct postgres_queue *queue = state->names;
-    while (queue != NULL && queue->stamp != (uint64_t)name) {
-        queue = queue->next;
+    struct postgres_queue **link = &state->names, *queue;
+    while ((queue = *link) != NULL && queue->stamp != (uint64_t)name) {
+        if (queue->granted.first == NULL && queue->waiting.first == NULL) {
+            *link = queue->next;
+            pool_put(&state->queues, queue);
+        } else {
+            link = &queue->next;
+        }
     }
     if (queue == NULL) {
         queue = pool_get(&state->queues);

@@ -90,11 +90,14 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     }
     vector_push(&bundle->files,
                 ((struct sql_bundle_file){mem_string(text_string(&path)), bundle->lines, is_script, 0}));
+    for (size_t i = skipped; i < bytes.length; i++) {
+        if (bytes.bytes[i] == '\r' && bytes.bytes[i + 1] != '\n') {
+            bytes.bytes[i] = '\n';
+        }
+        bundle->lines += bytes.bytes[i] == '\n';
+    }
     text_add_bytes(&bundle->text, text, bytes.length - skipped);
     text_add(&bundle->text, "\n");
-    for (size_t i = 0; i < bytes.length - skipped; i++) {
-        bundle->lines += text[i] == '\n' || (text[i] == '\r' && text[i + 1] != '\n' && text[i + 1] != '\0');
-    }
     bundle->lines++;
     text_free(&path);
     text_free(&bytes);
@@ -169,11 +172,11 @@ static void check_setting(const struct sql_script *script, const struct sql_stat
     }
     const char *value = statement->setting != NULL ? statement->setting : "";
     bool is_off = strcmp(value, "0") == 0 && !sql_is_innodb(script->values.dialect);
+    bool is_for_clients = statement->session >= 0 || strncasecmp(statement->text, "alter", 5) == 0;
     if (strstr(statement->name, "timeout") != NULL && !is_off) {
         sql_refuse(mistake, statement->place, "a timed run does not model the setting %s. %s", statement->name,
                    statement->name[0] == 'd' ? "Set postgres.detect in the config" : "It models timeouts of row locks");
-    } else if (strcmp(statement->name, "synchronous_commit") == 0 && statement->session >= 0 &&
-               strcmp(value, "on") != 0) {
+    } else if (strcmp(statement->name, "synchronous_commit") == 0 && is_for_clients && strcmp(value, "on") != 0) {
         sql_refuse(mistake, statement->place,
                    "a timed run does not model the setting synchronous_commit. Set cost.log_force in the config");
     }
@@ -284,13 +287,14 @@ size_t sql_bundle_variable(const struct sql_script *script, const char *name) {
     return SIZE_MAX;
 }
 
-/* SELECT of the value, which is a number or else a text. */
+/* SELECT of the value, which is a number or else a text. 007 keeps its zeros. */
 static struct sql_query *query_of(struct sql_script *script, const char *value) {
     struct sql_expr *expr = sql_expr_new(&script->arena, SQL_VALUE, (struct sql_place){0});
     struct sql_query query = {.verb = SQL_SELECT};
     int64_t number = sql_number(&script->values, value, strlen(value));
     script->values.failure = (struct sql_failure){0};
-    expr->value = number != SQL_NULL ? number : sql_text(&script->values, value, strlen(value));
+    bool is_code = value[0] == '0' && isdigit((unsigned char)value[1]);
+    expr->value = number != SQL_NULL && !is_code ? number : sql_text(&script->values, value, strlen(value));
     sql_push(&script->arena, &query.items, ((struct sql_item){expr, NULL}));
     return sql_arena_copy(&script->arena, &query, sizeof query);
 }

@@ -168,6 +168,9 @@ static void read_arguments(struct sql_parser *parser, struct sql_expr *call) {
         return;
     }
     do {
+        if (sql_phrase_at(sql_peek(parser, 1), "= >") > 0) {
+            sql_unmodelled(parser, "named arguments");
+        }
         struct sql_expr *argument = sql_read_expression(parser);
         sql_expr_add(parser->arena, call, argument);
     } while (sql_accept(parser, sql_is_call(call, "substring") ? ",|from|for" : ","));
