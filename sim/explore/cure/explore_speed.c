@@ -88,10 +88,6 @@ static void draw(void *state, const struct draw *draw, void *arguments) {
 /* Call it after a session has run. Applies its lock timeout, and wakes the clients that have got a metadata lock. */
 static void follow_session(struct explore_rounds *rounds, struct explore_client *client) {
     struct sql_settings *settings = &client->terminal.session.settings;
-    if (settings->statement_timeout_ns > 0 || settings->metadata_timeout_ns < INT64_MAX) {
-        sql_refuse(&rounds->mistake, (struct sql_place){0}, "a timed run does not model %s",
-                   settings->statement_timeout_ns > 0 ? "statement timeouts" : "lock_wait_timeout");
-    }
     settings->lock_timeout_ns = settings->lock_timeout_ns < ROUND_MOST_NS ? settings->lock_timeout_ns : ROUND_MOST_NS;
     client->actor->txn.lock_timeout_ns = settings->lock_timeout_ns >= 0 ? &settings->lock_timeout_ns : NULL;
     struct sql_metadata *metadata = &rounds->server.metadata;
@@ -179,6 +175,7 @@ static void add_statements(struct explore_rounds *rounds, const struct sql_state
         if (unmodelled != NULL && statement->command != SQL_LOCK_TABLES && statement->command != SQL_UNLOCK_TABLES) {
             sql_refuse(&rounds->mistake, statement->place, "a timed run does not model %s", unmodelled);
         }
+        sql_bundle_check_setting(&rounds->script, statement, &rounds->mistake);
         sql_push(&rounds->script.arena, &rounds->statements[statement->session], statement);
     }
 }
@@ -195,6 +192,9 @@ static void add_clients(struct explore_rounds *rounds) {
         }
     }
     add_statements(rounds, &script->steps);
+    for (size_t i = 0; i < script->setup.count; i++) {
+        sql_bundle_check_setting(script, script->setup.items[i], &rounds->mistake);
+    }
     for (int i = 0; i < TYPE_CLIENTS && rounds->weight_sum > 0; i++) {
         vector_push(&rounds->clients, ((struct explore_client){.session = -1}));
     }
@@ -292,7 +292,8 @@ void explore_speed_measure(const struct explore_input *input, const struct explo
     if (!mistake->found) {
         measure(rounds, input, costs, speed);
     }
-    text_add(&speed->missing, "%s", text_string(&mistake->message));
+    const char *reason = text_string(&mistake->message), *advice = strstr(reason, ". "); /* it is for `ccsim run` */
+    text_add_bytes(&speed->missing, reason, advice != NULL ? (size_t)(advice - reason) : strlen(reason));
     sql_ground_free(rounds->ground);
     sql_script_free(&rounds->script);
     text_free(&mistake->message);

@@ -165,8 +165,8 @@ bool sql_bundle_is_lock_timeout(const struct sql_statement *statement) {
 
 /* These settings do not matter to a play, but change a rate. pg_dump switches the timeouts off, and a set-up may
  * switch the log force off to load faster. */
-static void check_setting(const struct sql_script *script, const struct sql_statement *statement,
-                          struct sql_mistake *mistake) {
+void sql_bundle_check_setting(const struct sql_script *script, const struct sql_statement *statement,
+                              struct sql_mistake *mistake) {
     if (statement->command != SQL_SETTING || sql_bundle_is_lock_timeout(statement)) {
         return;
     }
@@ -217,10 +217,10 @@ static void check_steps(const struct sql_bundle *bundle, const struct sql_script
             sql_refuse(mistake, statement->place, "a timed run does not model %s",
                        sql_bundle_unmodelled(script, statement));
         }
-        check_setting(script, statement, mistake);
+        sql_bundle_check_setting(script, statement, mistake);
     }
     for (size_t i = 0; i < script->setup.count; i++) {
-        check_setting(script, script->setup.items[i], mistake);
+        sql_bundle_check_setting(script, script->setup.items[i], mistake);
     }
 }
 

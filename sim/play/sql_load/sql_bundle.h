@@ -46,6 +46,9 @@ void sql_bundle_read(const struct sql_bundle *bundle, enum sql_dialect dialect, 
 /* Names what a timed run does not model of the statement, or returns NULL. */
 const char *sql_bundle_unmodelled(const struct sql_script *script, const struct sql_statement *statement);
 bool sql_bundle_is_lock_timeout(const struct sql_statement *statement);
+/* Refuses a SET that a timed run does not model. */
+void sql_bundle_check_setting(const struct sql_script *script, const struct sql_statement *statement,
+                              struct sql_mistake *mistake);
 /* The number of the variable, or SIZE_MAX. */
 size_t sql_bundle_variable(const struct sql_script *script, const char *name);
 /* Turns a line of the joined text into the line of its file. Returns that file's name, without its folder. The
