@@ -164,7 +164,7 @@ static void add_kind(const struct blames *blames, enum blame_kind kind, size_t w
     for (const struct blame_entry *blame = NULL;
          shown < LINES_MOST && (blame = blames_next_of(blames, blame, kind)) != NULL;) {
         double share = blames_share(blames, blame);
-        if (is_telling(blames, blame) && (shown == 0 || share >= SHOWN_FROM)) {
+        if (is_telling(blames, blame) && ((shown == 0 && kind != BLAME_ROW) || share >= SHOWN_FROM)) {
             if (shown++ == 0) {
                 add_title(blames, kind, out);
                 text_add(out, ":\n");
