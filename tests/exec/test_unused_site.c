@@ -10,8 +10,9 @@
 static void assert_law(const struct cc_ops *algorithm, uint64_t seed, uint64_t number) {
     struct storm_world world;
     struct text wrong = {0};
-    storm_world_draw(&world, &(struct storm_subject){
-                                 .algorithm = algorithm, .seed = seed, .number = number, .sites = STORM_SITES_ONLY});
+    struct storm_subject subject = {.algorithm = algorithm, .seed = seed, .number = number, .sites = STORM_SITES_ONLY};
+    storm_world_draw(&world, &subject);
+    storm_load_draw(&world, &subject);
     storm_twin_check(&world, &wrong);
     if (wrong.length > 0) {
         fail_msg("%s, world %d: %s", algorithm->name, (int)number, text_string(&wrong));

@@ -116,7 +116,7 @@ static void judge(const struct run_spec *spec, const struct run_result *result, 
     }
     if (result->status != RUN_OK) {
         text_add(wrong, "did not finish: %s\n", text_string(&result->message));
-    } else if (!result->quiescent) {
+    } else if (!result->quiescent && !result->burst_ended) {
         text_add(wrong, "did not finish in %g simulated seconds\n", result->sim_seconds);
     }
 }

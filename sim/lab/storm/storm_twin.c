@@ -20,9 +20,13 @@ static void run_at(struct run_spec spec, int sites, struct run_result *result) {
     run_simulate(&spec, result);
 }
 
-static void check_work(const struct run_spec *spec, struct text *wrong) {
+/* Leaves out the two uses of a CPU that are no running time: a wake-up belongs to the lock wait, and the client's ROLLBACK
+ * to the restart delay. */
+static void check_work(struct run_spec spec, struct text *wrong) {
     struct run_result twin;
-    run_at(*spec, 2, &twin);
+    spec.cost.cpu_wake = distribution_constant(0);
+    spec.cost.begin_trip = false;
+    run_at(spec, 2, &twin);
     double running_ns = twin.time_ns[TIME_USEFUL] + twin.time_ns[TIME_ABORTED] + twin.time_ns[TIME_VALIDATION];
     if (twin.cpu_busy_ns > running_ns) {
         text_add(wrong, "with an unused second site, uses %.0f ns of CPU while its transactions run for %.0f ns\n",
@@ -168,6 +172,6 @@ void storm_twin_check(const struct storm_world *world, struct text *wrong) {
     /* Worlds draw no costs for whole statements, so these borrow the draws of other costs. */
     spec.cost.cpu_statement = spec.cost.cpu_write;
     spec.cost.statement = spec.cost.wake;
-    check_work(&spec, wrong);
+    check_work(spec, wrong);
     check_equal(spec, wrong);
 }

@@ -65,4 +65,5 @@ void storm_workload_draw(const struct storm_workload *workload, struct storm_sub
         subject.workload = subject.point->spec.workload;
     }
     storm_world_draw(world, &subject);
+    storm_load_draw(world, &subject);
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
+#include "sim/exec/spec/geography.h"
 #include "sim/lab/storm/storm_option.h"
 #include "sim/lab/sweep/experiment.h"
 #include "workloads/testing/wild.h"
@@ -98,6 +99,48 @@ static void draw_restart(struct run_spec *spec, struct stream *stream) {
                             : spec->workload == &workload_wild ? ATTEMPTS_MAX
                                                                : ATTEMPTS_FEW;
     restart->keeps_slot = storm_chance(stream, 0.5);
+}
+
+/* ---- Features of a server under load ---- */
+
+static void draw_backoff(struct restart_settings *restart, struct stream *stream) {
+    static const char *const kinds[] = {"backoff", "no_jitter", "equal_jitter", "decorrelated"};
+    uint64_t kind = stream_below(stream, sizeof kinds / sizeof kinds[0]);
+    long long base_us = storm_between(stream, 100, 3000), cap_us = base_us * storm_between(stream, 1, 20);
+    struct text setting = {0}, error = {0};
+    text_add(&setting, "delay=%s(%lldus,%s%lldus)", kinds[kind], base_us,
+             strcmp(kinds[kind], "decorrelated") == 0 ? "" : "2,", cap_us);
+    bool valid = storm_set(&restart_options, text_string(&setting), restart, NULL, &error);
+    CHECK_MSG(valid, "%s", text_string(&error));
+    text_free(&setting);
+}
+
+void storm_load_draw(struct storm_world *world, const struct storm_subject *subject) {
+    struct run_spec *spec = &world->spec;
+    struct stream stream;
+    stream_open(&stream, &(struct stream_key){subject->seed, subject->number, STREAM_TEST, 4, 0});
+    if (!storm_chance(&stream, 0.4)) {
+        return;
+    }
+    bool has_one_site = geography_count(spec) == 1;
+    spec->cost.cpu_message = draw_price(&stream, 0.5, 200);
+    spec->cost.cpu_crowd = draw_price(&stream, 0.5, 20);
+    spec->cost.cpu_wake = draw_price(&stream, 0.4, 300);
+    spec->cost.begin_trip = storm_chance(&stream, 0.3);
+    spec->system.keeps_cpu = storm_chance(&stream, 0.5) && has_one_site;
+    if (storm_chance(&stream, 0.15) && spec->system.terminals > 0) {
+        spec->system.burst = true;
+        spec->system.terminals *= 4;
+    }
+    if (storm_chance(&stream, 0.4)) {
+        draw_backoff(&spec->restart, &stream);
+    }
+    const struct engine *engine = spec->algorithm->engine;
+    if (engine != NULL && engine->has_replica && has_one_site && storm_chance(&stream, 0.5)) {
+        spec->sites.replicas = storm_between(&stream, 2, 5);
+        spec->sites.inside = draw_price(&stream, 0.1, 1000);
+        spec->sites.release = storm_chance(&stream, 0.5) ? RELEASE_AFTER_REPLICA : RELEASE_BEFORE_REPLICA;
+    }
 }
 
 /* ---- The workload ---- */
