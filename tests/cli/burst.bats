@@ -45,6 +45,13 @@ columns() { mlr --icsv --onidx cut -o -f "$1" "out/${2:-summary}.csv" | paste -s
     [ "$(columns burst_s,commits)" = "0.501 11" ]
 }
 
+@test "a burst has no think time" {
+    hot_row
+    simulate system.burst=yes system.think_time=1h
+    [ "$(columns burst_s)" = 0.01 ]
+    grep 'think_time has no effect with burst = yes' said
+}
+
 @test "a burst refuses a warm-up and batches" {
     hot_row
     for wrong in experiment.warmup=1s experiment.warmup=auto experiment.batches=20; do

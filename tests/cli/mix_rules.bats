@@ -36,6 +36,12 @@ write_holder_and_waiters() {
     "$ccsim" trace mix.ini -o timeline
 }
 
+@test "a start time at or after the end of the run gets a note" {
+    write_mix '[transaction idle]' 'steps = think(1s)' '[transaction late]' 'at = 11s' 'steps = r(t 1)'
+    "$ccsim" run mix.ini --no-plot -o out --set experiment.warmup=1s --set 'transaction.late.at=10500ms 11s 1min' 2>&1 |
+        tr -s ' \n' ' ' | grep 'note: a transaction type starts too late at 2 of 3 points.* is 60 s, but the run ends at 11 s'
+}
+
 @test "a type's lock timeout applies to that type alone, in every algorithm that has a timeout" {
     write_holder_and_waiters
     printf '%s\n' '[2pl-timeout]' 'lock_timeout = 1min' '[sqlite-wal]' 'busy_timeout = 1min' >>mix.ini

@@ -18,7 +18,7 @@ static const struct option system_rows[] = {
      "rate at which transactions arrive (open system, Poisson arrivals). Either one rate, or several "
      "rates with the duration of each. The last rate applies to the end"},
     {"think_time", OPTION_DISTRIBUTION, AT(think_time), "0", 0, 0, NULL, 0,
-     "time that a user pauses between two transactions. No effect with an open system"},
+     "time that a user pauses between two transactions. No effect with an open system. No effect with burst = yes"},
     {"start_within", OPTION_DURATION, AT(start_within_ns), "0", 0, 0, NULL, 0,
      "each terminal starts its first transaction at a uniformly random moment within this time. No effect with an open system"},
     {"mpl", OPTION_COUNT, AT(mpl), "unlimited", 1, 1e6, NULL, OPTION_MAY_BE_UNLIMITED,

@@ -12,6 +12,7 @@
 #include "sim/base/text/terminal.h"
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/symptom.h"
+#include "workloads/workload.h"
 
 #define WIDE_SHARE      0.1  /* tolerated relative half-width if `precision` is not set */
 #define DRIFT_SHARE     0.05 /* tolerated difference between the two halves of a run */
@@ -204,6 +205,17 @@ static bool is_cut_short(const struct looked_at *row, char *const *run_rows, siz
     return found;
 }
 
+/* The latest start time of a transaction type, or -1 if no type has one. */
+static int64_t last_start_ns(const struct run_spec *spec) {
+    const struct workload_types *types = &spec->workload->types;
+    int64_t last_ns = -1;
+    for (size_t type = 0; types->rules != NULL && type < types->count(spec->workload_options); type++) {
+        const struct type_rules *rules = types->rules(spec->workload_options, type);
+        last_ns = rules->has_start && rules->start_ns > last_ns ? rules->start_ns : last_ns;
+    }
+    return last_ns;
+}
+
 void advice_look_for_symptoms(struct advice *advice, const struct experiment *experiment, size_t point,
                               const char *summary_row, char *const *run_rows, size_t run_count) {
     struct looked_at row;
@@ -224,6 +236,12 @@ void advice_look_for_symptoms(struct advice *advice, const struct experiment *ex
     }
     if (symptom_free_polls(read_mean, &row, &settings.spec)) {
         note(advice, ADVICE_FREE_POLLS, point, read_mean(&row, "throughput_tps"), 0, 0);
+    }
+    int64_t start_ns = last_start_ns(&settings.spec);
+    double warmup_s = read_mean(&row, "warmup_s");
+    if ((double)(start_ns - settings.spec.duration_ns) / 1e9 >= warmup_s) {
+        note(advice, ADVICE_LATE_START, point, (double)start_ns / 1e9,
+             warmup_s + (double)settings.spec.duration_ns / 1e9, 0);
     }
     point_free(&settings);
     close_row(&row);
@@ -339,7 +357,7 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
         add_start(advice, kind, experiment, "the pool is deadlocked", out);
         text_add(
             out,
-            ": transactions hold all connections and queue for further ones. They had hung for %.3g s when the run ended, and the response times omit them. Raise system.mpl, or set system.connection_timeout.",
+            ": transactions hold all connections and queue for further ones. They had hung for %.3g s when the run ended, and the response times omit them. Raise system.mpl or the type's own mpl, or set system.connection_timeout.",
             worst);
     } else if (kind == ADVICE_STUCK) {
         add_start(advice, kind, experiment, "transactions are stuck", out);
@@ -358,6 +376,10 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
     } else if (kind == ADVICE_BURST) {
         add_start(advice, kind, experiment, "the burst did not end", out);
         text_add(out, ": only %.9g transactions ended on average, and burst_s omits such runs. Set a longer duration.",
+                 advice->kinds[kind].remedy);
+    } else if (kind == ADVICE_LATE_START) {
+        add_start(advice, kind, experiment, "a transaction type starts too late", out);
+        text_add(out, ": its `at' is %.9g s, but the run ends at %.9g s. Set a longer duration.", worst,
                  advice->kinds[kind].remedy);
     } else if (kind == ADVICE_FREE_ABORTS) {
         add_start(advice, kind, experiment, "refused attempts cost no CPU time", out);
@@ -382,6 +404,7 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
     case ADVICE_UNMEASURED:
     case ADVICE_STUCK:
     case ADVICE_BURST:
+    case ADVICE_LATE_START:
     case ADVICE_FREE_ABORTS:
     case ADVICE_FREE_POLLS: add_symptom(advice, kind, experiment, out); break;
     case ADVICE_WIDE: add_wide(advice, experiment, out); break;
