@@ -113,3 +113,11 @@ columns() { mlr --icsv --onidx cut -o -f "$1" "out/${2:-summary}.csv" | paste -s
     simulate
     [ "$(columns levels_broken)" = "0 0 0 0 0 0 0 0" ]
 }
+
+@test "a commit without a log force waits for the faster of two replicas" {
+    hot_row '[sites]' 'inside = exp(1ms)'
+    simulate 'sites.replicas=2 3' system.terminals=1 experiment.duration=20s
+    # A round trip is the sum of two exponential times. The mean of the shorter of two such sums is 1.25 ms.
+    read -r one two <<<"$(columns time_replicas_ms)"
+    [ "$(mlr -n put "end { print abs($one - 2) < 0.05 && abs($two - 1.25) < 0.05 }")" = true ]
+}

@@ -114,3 +114,44 @@ write_holder_and_waiters() {
     longest=$(mlr --icsv --onidx filter '$type == "read"' 'then' put -q 'print round($response_max_ms / 1000)' out/types.csv | xargs)
     [ "$longest" = '50 5 1' ]
 }
+
+@test "a terminal forgets the settings of its previous transaction" {
+    write_mix '[transaction holder]' 'at = 0' 'steps = w(t 1, +=1) think(5s)' '[transaction patient]' \
+        'steps = think(1ms) w(t 1, +=1) think(1s)' '[transaction hasty]' 'weight = 9' 'lock_timeout = 1ms' 'steps = think(1ms)'
+    simulate --set system.terminals=3
+    of_type patient '$commits > 0 && $aborts == 0'
+    # A type without the key takes system.connections, which is more than the pool has.
+    write_mix '[transaction one]' 'weight = 99' 'connections = 1' 'steps = think(1ms)' '[transaction two]' 'steps = think(1ms)'
+    simulate --set system.connections=2 --set system.mpl=1 --set system.connection_timeout=1ms
+    of_type one '$commits > 0 && $gave_up == 0'
+    of_type two '$commits == 0 && $gave_up > 0'
+}
+
+@test "SQLite's writers queue for their own connection, and its readers do not wait" {
+    write_mix '[sqlite-wal]' 'busy_timeout = 5s' '[transaction read]' 'steps = r(t 1)' \
+        '[transaction write]' 'begin = immediate' 'mpl = 1' 'steps = w(t 1, +=1)'
+    simulate --set algorithm=sqlite-wal --set system.terminals=10 --set cost.cpu_access=100us --set cost.log_force=2ms
+    of_type read '$response_max_ms == 0.1'
+    of_type write '$response_max_ms == 21 && $waits == 0'
+}
+
+# Each transaction pauses for 1 ms before each of its two attempts, and both are refused.
+write_refused_twice() {
+    write_mix '[transaction holder]' 'at = 0' 'steps = w(t 1, +=1) think(1h)' \
+        '[transaction x]' 'max_attempts = 2' 'steps = think(1ms) w(t 1, +=1)'
+}
+
+@test "each kind of backoff starts again with every transaction, and has its mean" {
+    write_refused_twice
+    for case in 'no_jitter(4ms,2,1s) 4' 'equal_jitter(4ms,2,1s) 3' 'backoff(4ms,2,1s) 2' 'decorrelated(1ms,1s) 2' \
+        'decorrelated(1ms,2ms) 1.75'; do
+        simulate --set algorithm=no-wait --set "restart.delay=${case% *}"
+        of_type x "abs(10000 / \$gave_up - 2 - ${case#* }) < 0.06"
+    done
+}
+
+@test "the ROLLBACK before a restart is a message" {
+    write_refused_twice
+    simulate --set algorithm=no-wait --set restart.delay=0 --set cost.begin_trip=yes --set cost.cpu_message=1ms
+    of_type x 'abs(10000 / $gave_up - 7) < 0.01' # two pauses, two BEGINs, two statements and the ROLLBACK
+}

@@ -115,6 +115,13 @@ static void open_transactions_make_messages_dearer(void **state) {
     expect_tps("workload.hot_rows=0 system.cpus=2 cost.cpu_crowd=1ms", 2000.0 / 5);
     expect_tps("workload.hot_access=increment system.cpus=1 cost.cpu_crowd=1ms", 1000.0 / 7);
     expect_tps("workload.hot_rows=0 system.cpus=1 cost.cpu_crowd=1ms system.mpl=1", 1000);
+    /* Each of two sites counts half of the transactions, which is not beyond its CPUs. */
+    const char *sites = "system.terminals=4 system.cpus=2 workload.hot_rows=0 sites.count=2 warmup=1s duration=20s";
+    struct run_result without = run_of("2pl", "hot_row", "%s", sites);
+    struct run_result with = run_of("2pl", "hot_row", "%s cost.cpu_crowd=1ms", sites);
+    runs_assert_within(with.cpu_busy_ns, without.cpu_busy_ns, .05, "CPU time at two sites");
+    run_result_free(&without);
+    run_result_free(&with);
 }
 
 static void a_woken_transaction_needs_a_cpu(void **state) {
@@ -133,6 +140,7 @@ static void a_transaction_that_keeps_its_cpu_runs_to_its_end(void **state) {
                                       "workload.hot_access=increment warmup=1s duration=20s");
     runs_assert_within(runs_tps(&result), 1000.0 / 3, .002, "commits");
     runs_assert_within(result.response_sum_ns / (double)result.commits * 1e-6, 12, 1e-9, "response");
+    runs_assert_within(result.cpu_useful_ns, result.cpu_busy_ns, .002, "useful CPU time");
     run_result_free(&result);
 }
 
