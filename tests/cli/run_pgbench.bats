@@ -133,6 +133,7 @@ SELECT 1 \; SELECT 2;|several statements in one message
 SET synchronous_commit = off;|synchronous_commit
 SET deadlock_timeout = '10ms';|postgres.detect
 VACUUM c;|VACUUM
+SELECT 'pg_advisory_lock', "pg_advisory_lock" (1);|outlive a transaction
 SELECT make_interval(secs => 1);|named arguments
 \set x 1 / 0|division by zero
 UPDATE c SET n = 'one';|invalid input
@@ -189,4 +190,18 @@ CASES
         [ "$(cd copy && bench && cell commits)" = 6 ]
         rm -r copy
     done
+}
+
+@test "a scan of a table stops at its LIMIT, unless an aggregate needs all rows" {
+    schema
+    while IFS='|' read -r query rows; do
+        script "$query"
+        bench --set cost.cpu_access=1ms --set cost.cpu_statement=0 --set cost.round_trip=0
+        [ "$(cell response_mean_ms)" = "$rows" ]
+    done <<'CASES'
+SELECT * FROM c LIMIT 2|2
+SELECT * FROM c WHERE id % 4 = 0 LIMIT 2|8
+SELECT sum(n) FROM c LIMIT 1|10
+SELECT * FROM c ORDER BY n LIMIT 1|10
+CASES
 }

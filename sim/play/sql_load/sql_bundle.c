@@ -153,8 +153,13 @@ void sql_bundle_tell(const struct sql_bundle *bundle, const struct sql_mistake *
 /* ---- What a timed run does not model ---- */
 
 static bool calls(const struct sql_statement *statement, const char *prefix) {
-    const char *at = statement->query != NULL ? strcasestr(statement->text, prefix) : NULL;
-    return at != NULL && at[strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_ ")] == '(';
+    static const char rest[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_\" \t\n";
+    for (const char *at = statement->text; statement->query != NULL && (at = strcasestr(at, prefix)) != NULL; at++) {
+        if (at[strspn(at, rest)] == '(') {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool sql_bundle_is_lock_timeout(const struct sql_statement *statement) {

@@ -10,6 +10,7 @@ struct source_read {
      * loop's conditions. */
     const struct sql_exprs *tests;
     bool changes; /* the source is the target of an UPDATE or a DELETE */
+    int32_t most; /* a scan of the table may stop after this many matching rows; 0: it may not */
 };
 
 /* ---- Tables ---- */
@@ -37,6 +38,7 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     const struct sql_relation *relation = search->source->relation;
     struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
     access->form.scan = access->part.physical = true;
+    access->form.limit = search->most;
     access->batch = sql_buffer_new(unit);
     sql_buffer_clear(unit, access->batch);
     sql_step(unit, access, done);
@@ -144,13 +146,30 @@ static bool replaces_rows(const struct sql_plan *plan) {
     return plan->query->verb != SQL_SELECT;
 }
 
+/* The constant LIMIT of a query that returns each matching row of its only table, or 0. A lock may drop a row. */
+static int32_t sure_limit(const struct sql_plan *plan) {
+    const struct sql_query *query = plan->query;
+    const struct sql_loop *loop = plan->loops.items[0];
+    bool is_sure = query->limit != NULL && query->offset == NULL && plan->loops.count == 1 && !replaces_rows(plan) &&
+                   query->order.count + query->group.count + query->aggregates.count + loop->after.count == 0 &&
+                   !query->distinct && query->having == NULL;
+    for (size_t i = 0; i < loop->conditions.count; i++) {
+        is_sure &= !loop->conditions.items[i]->waits;
+    }
+    const struct sql_expr *limit = is_sure && query->limit->op == SQL_CAST ? query->limit->args.items[0] : NULL;
+    return limit != NULL && limit->op == SQL_VALUE && limit->value > 0 && limit->value <= INT32_MAX
+               ? (int32_t)limit->value
+               : 0;
+}
+
 static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done) {
     const struct sql_loop *loop = plan->loops.items[depth];
     struct source_read search = {.unit = unit,
                                  .loop = loop,
                                  .source = loop->source,
                                  .tests = sql_heap_facts_of(unit)->locks_late ? &loop->filters : &loop->conditions,
-                                 .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source};
+                                 .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
+                                 .most = sure_limit(plan)};
     bool is_bitmap = sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop);
     int next = is_bitmap                        ? each_of_bitmap(&search, done)
                : loop->source->relation != NULL ? each_stored(&search, done)
