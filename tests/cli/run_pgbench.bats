@@ -171,7 +171,7 @@ CASES
     }
     schema
     [ "$(waiter "SET lock_timeout = '10ms';")" -ge 12 ]
-    [ "$(waiter "BEGIN; SET LOCAL lock_timeout = '10ms';" 'END;')" -ge 12 ]
+    [ "$(waiter "BEGIN; SELECT n FROM c; SET LOCAL lock_timeout = '10ms';" 'END;')" -ge 12 ]
     [ "$(waiter "BEGIN; SET LOCAL lock_timeout = '10ms'; END;")" = 0 ]
     [ "$(waiter "SET lock_timeout = 0;" '' --set postgres.lock_timeout=10ms)" = 0 ]
     schema 'SET lock_timeout = 0;'
