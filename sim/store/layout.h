@@ -65,12 +65,15 @@ struct table {
     int index;           /* position in the store */
     int64_t first_key, rows;
     int64_t initial_value;
+    VECTOR(int64_t) loaded; /* if not empty: the initial value of each dense row, in place of initial_value */
     bool initially_absent;
+    bool loads_densely; /* store_set_initial extends the dense keys where it can */
     /* A non-unique index on the value. InnoDB keeps it in a hidden table. PostgreSQL and SQL Server have no structure for
      * it, and read it as a fact of the plan. Other algorithms ignore it. */
     bool has_value_index;
     uint8_t key_bits; /* with has_value_index: the keys are expected to fit into this many bits, with their sign */
     bool has_labels;  /* its keys only give an order (sim/sql/key/sql_key.h), so they say nothing about pages */
+    bool has_handles; /* its values and labels depend on the collection of garbage, so no digest may use them */
     bool signs;       /* copy of store.signs */
     size_t stride;    /* bytes of a record with its tail */
     size_t reach;     /* offset of the last byte of a version's tail, for prefetching */
@@ -130,6 +133,11 @@ struct store {
     struct fast_paths fast; /* of the whole run: algorithms, workloads and exec all reach the store */
     const struct harness *harness;
 };
+
+/* The initial value of a dense row. */
+static inline int64_t table_initial_value(const struct table *table, int64_t key) {
+    return table->loaded.count > 0 ? table->loaded.items[key - table->first_key] : table->initial_value;
+}
 
 /* Whether the table holds the entries of a has_value_index. No program, certifier or player sees its rows. */
 static inline bool table_is_value_index(const struct table *table) {

@@ -13,20 +13,20 @@ void store_settle_records(struct store *store, bool signs) {
 
 /* A record settles at its first read, if it can. */
 struct version *store_see_unsettled(struct store *store, struct table *table, int64_t key, struct record *record) {
-    int64_t value = table->initial_value;
     if (record->newest != NULL || !store->settles || !table_is_dense(table, key) || table->initially_absent ||
-        !settled_fits(value)) {
+        !settled_fits(table_initial_value(table, key))) {
         return store_newest(store, table, key, record);
     }
     fast_path_take(&store->fast, FAST_SETTLED);
-    settled_put(table, record, 0, 0, value);
+    settled_put(table, record, 0, 0, table_initial_value(table, key));
     return store_see(store, table, key, record);
 }
 
 /* The record has a version, which is freed, or the value has more than 63 bits and needs a version. */
 void store_settle_slowly(struct store *store, struct table *table, struct record *record, uint64_t writer,
                          uint32_t statement, int64_t value) {
-    struct version *version = store_newest(store, table, table->first_key, record);
+    int64_t key = table->first_key + (int64_t)((size_t)((char *)record - table->dense) / table->stride);
+    struct version *version = store_newest(store, table, key, record);
     CHECK(store->settles && version->stamp != 0 && version->older == NULL && !version->absent);
     table_add_to_sum(table, version->value, value);
     if (settled_fits(value)) {
@@ -48,6 +48,7 @@ bool store_committed_value(const struct table *table, const struct record *recor
     while (version != NULL && version->stamp == 0) {
         version = version->older;
     }
-    *value = version != NULL ? version->value : table->initial_value;
-    return version != NULL ? !version->absent : table_is_dense(table, key) && !table->initially_absent;
+    bool is_dense = table_is_dense(table, key);
+    *value = version != NULL ? version->value : is_dense ? table_initial_value(table, key) : table->initial_value;
+    return version != NULL ? !version->absent : is_dense && !table->initially_absent;
 }

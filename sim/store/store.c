@@ -38,7 +38,8 @@ void table_init(const struct store *store, struct table *table, int64_t first_ke
 }
 
 void table_free(struct table *table) {
-    mem_unmap(table->dense, (size_t)table->rows, table->stride);
+    mem_unmap(table->dense, table->loaded.count > 0 ? table->loaded.capacity : (size_t)table->rows, table->stride);
+    vector_free(&table->loaded);
     mem_free(table->end);
     mem_free(table->site_ends);
     if (!key_order_is_watched(table->sparse)) {
@@ -104,7 +105,39 @@ static inline void free_place(const struct store *store, struct record *record, 
     }
 }
 
+/* ---- Loading ---- */
+
+/* Makes `key` the last dense key. The array of records has the capacity of table->loaded. */
+static void append_dense(struct table *table, int64_t key, int64_t value) {
+    size_t room = table->loaded.capacity;
+    vector_push(&table->loaded, value);
+    if (table->loaded.capacity != room) {
+        char *dense = mem_map(table->loaded.capacity, table->stride);
+        for (size_t i = 0; i < room; i++) {
+            const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
+            if (record->newest != NULL) { /* the other pages stay untouched */
+                memcpy(dense + i * table->stride, record, table->stride);
+            }
+        }
+        mem_unmap(table->dense, room, table->stride);
+        table->dense = dense;
+    }
+    if (table->vacant != NULL) {
+        key_set_free(table->vacant);
+        table->vacant = NULL;
+    }
+    table->first_key = key - table->rows++;
+    table->initially_absent = false;
+    table->committed_rows++;
+    table_add_to_sum(table, 0, value);
+}
+
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent) {
+    if (table->loads_densely && !absent && (table->rows == 0 || key == table->first_key + table->rows) &&
+        key_order_find(table->sparse, key) == NULL) {
+        append_dense(table, key, value);
+        return;
+    }
     struct record *record = store_record(store, table, key);
     struct version *version = store_newest(store, table, key, record);
     CHECK(version->writer == 0 && version->older == NULL);
@@ -301,7 +334,7 @@ struct version *store_touch(struct store *store, struct table *table, int64_t ke
         record->newest->stamp = STORE_STAMP_LOADER;
     } else if (record->newest == NULL) {
         bool absent = !table_is_dense(table, key) || table->initially_absent;
-        struct version *version = store_new_version(store, 0, 0, absent ? 0 : table->initial_value, absent);
+        struct version *version = store_new_version(store, 0, 0, absent ? 0 : table_initial_value(table, key), absent);
         version->stamp = STORE_STAMP_LOADER;
         record->newest = version;
         take_place(store, record, version);

@@ -54,7 +54,8 @@ struct table *store_add_table(struct store *store, const char *name, int64_t fir
  * the lock on a page. */
 void table_init(const struct store *store, struct table *table, int64_t first_key, int64_t rows);
 void table_free(struct table *table);
-/* Sets the initial state of one row. Call it before the run. */
+/* Sets the initial state of one row. Call it before the run. If a table without dense keys has `loads_densely`, its
+ * first row and the rows that continue this key become dense, and take 8 bytes each until they are used. */
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent);
 
 /* Returns the newest version without creating one, or NULL if the record has none. */

@@ -73,7 +73,8 @@ struct mocc {
 /* ---- Temperatures ---- */
 
 static uint32_t place_of(const struct cc *cc, const struct row *row) {
-    return (uint32_t)((random_mix((uint64_t)row->table->index) + (uint64_t)granule_page(cc, row->key)) % TEMPERATURES);
+    int64_t page = row->table->has_labels ? 0 : granule_page(cc, row->key);
+    return (uint32_t)((random_mix((uint64_t)row->table->index) + (uint64_t)page) % TEMPERATURES);
 }
 
 static void cool_if_due(struct cc *cc) {

@@ -5,14 +5,16 @@
  * row's next visitor pays for passing them one last time. This stands for pruning.
  *
  * Pruning leaves the index entries of deleted rows, of inserts that were rolled back, and of updates that changed an
- * indexed value. Scans pass these dead entries until a VACUUM. Only their number and their range of keys are kept. */
+ * indexed value. Scans pass these dead entries until a VACUUM. Only their number and their range of keys are kept.
+ * The distance between two labels means nothing, so an index with labels keeps a sample of the keys in a timed run. */
 #include "sim/cc/postgres/postgres_parts.h"
 #include "sim/kit/txn/current_statement.h"
 #include "sim/kit/version/snapshot.h"
 #include "sim/kit/version/versions.h"
+#include "sim/store/key_order.h"
 #include "sim/store/version_index.h"
 
-enum { PAGE_ROWS = 226 };
+enum { PAGE_ROWS = 226, SAMPLE_MOST = 32 };
 enum { VACUUM_THRESHOLD = 50, VACUUM_DIVISOR = 5 }; /* autovacuum starts above 50 dead rows + 20% of the table */
 
 struct postgres_page {
@@ -27,7 +29,7 @@ struct postgres_page {
 /* An entry that becomes dead when the horizon reaches `stamp`. */
 struct postgres_remains {
     struct postgres_remains *next;
-    const struct table *table;
+    struct table *table;
     int64_t key;
     uint64_t stamp;
 };
@@ -41,9 +43,57 @@ void postgres_heap_start(struct cc *cc) {
 void postgres_heap_stop(struct cc *cc) {
     pool_free(&postgres_of(cc)->pages);
     pool_free(&postgres_of(cc)->remains);
+    for (int i = 0; i < STORE_TABLES_MAX; i++) {
+        vector_free(&postgres_of(cc)->dead[i].sample);
+    }
 }
 
 /* ---- Dead entries and VACUUM ---- */
+
+static bool is_sampled(const struct table *table) { return table->has_labels && table->has_handles; }
+
+/* The keys of a sample and both ends of its range pin their records, so that their labels are not collected. */
+static void unpin(struct store *store, struct table *table, int64_t key) {
+    store_release(store, table, key, key_node_record(key_order_find(table->sparse, key)));
+}
+
+static void add_to_sample(struct store *store, struct table *table, struct postgres_dead *dead, int64_t key) {
+    if (dead->count % (INT64_C(1) << dead->thinned) != 0) {
+        return;
+    }
+    if (dead->sample.count == SAMPLE_MOST) {
+        for (size_t i = 0; i < SAMPLE_MOST; i += 2) {
+            unpin(store, table, dead->sample.items[i + 1]);
+            dead->sample.items[i / 2] = dead->sample.items[i];
+        }
+        dead->sample.count /= 2;
+        dead->thinned++;
+    }
+    store_record(store, table, key);
+    vector_push(&dead->sample, key);
+}
+
+static void move_end(struct store *store, struct table *table, int64_t *end, int64_t key, bool is_first) {
+    if (is_sampled(table)) {
+        store_record(store, table, key);
+        if (!is_first) {
+            unpin(store, table, *end);
+        }
+    }
+    *end = key;
+}
+
+static void clear_dead(struct store *store, struct table *table, struct postgres_dead *dead) {
+    if (is_sampled(table)) {
+        unpin(store, table, dead->low);
+        unpin(store, table, dead->high);
+    }
+    while (dead->sample.count > 0) {
+        unpin(store, table, dead->sample.items[--dead->sample.count]);
+    }
+    store->uncleaned -= (uint64_t)dead->count;
+    dead->count = dead->thinned = 0;
+}
 
 /* Checks the tables if a new period has begun. It runs before each use of the dead entries, so it needs no timer. */
 static void autovacuum(struct cc *cc) {
@@ -52,8 +102,7 @@ static void autovacuum(struct cc *cc) {
     int64_t round = vacuum->choice == VACUUM_EVERY ? cc->harness->now(cc->harness->world) / vacuum->integer[0] : 0;
     for (int i = 0; round != state->vacuum_round && i < cc->store->table_count; i++) {
         if (state->dead[i].count > VACUUM_THRESHOLD + cc->store->tables[i].committed_rows / VACUUM_DIVISOR) {
-            cc->store->uncleaned -= (uint64_t)state->dead[i].count;
-            state->dead[i].count = 0;
+            clear_dead(cc->store, &cc->store->tables[i], &state->dead[i]);
             cc->vacuums++;
         }
     }
@@ -65,15 +114,29 @@ static struct postgres_dead *dead_of(struct cc *cc, const struct table *table) {
     return &postgres_of(cc)->dead[table->index];
 }
 
-static void add_dead(struct cc *cc, const struct table *table, int64_t key) {
+static void add_dead(struct cc *cc, struct table *table, int64_t key) {
     struct postgres_dead *dead = dead_of(cc, table);
-    dead->low = dead->count == 0 || key < dead->low ? key : dead->low;
-    dead->high = dead->count == 0 || key > dead->high ? key : dead->high;
+    if (is_sampled(table)) {
+        add_to_sample(cc->store, table, dead, key);
+    }
+    if (dead->count == 0 || key < dead->low) {
+        move_end(cc->store, table, &dead->low, key, dead->count == 0);
+    }
+    if (dead->count == 0 || key > dead->high) {
+        move_end(cc->store, table, &dead->high, key, dead->count == 0);
+    }
     dead->count++;
     cc->store->uncleaned++;
 }
 
 static int64_t dead_below(const struct postgres_dead *dead, int64_t key) {
+    if (dead->sample.count > 0) {
+        int64_t below = 0;
+        for (size_t i = 0; i < dead->sample.count; i++) {
+            below += dead->sample.items[i] < key;
+        }
+        return dead->count * below / (int64_t)dead->sample.count;
+    }
     if (key <= dead->low || key > dead->high) {
         return key <= dead->low ? 0 : dead->count;
     }
@@ -258,7 +321,7 @@ static bool is_unbounded(struct cc *cc, struct table *table, const struct curren
         return false;
     }
     int64_t head, behind_loaded = table->first_key + table->rows;
-    store_next(cc->store, table, dead->head, NULL, &head);
+    store_next(cc->store, table, table->has_labels ? INT64_MIN + 1 : dead->head, NULL, &head);
     dead->head = head < behind_loaded ? head : behind_loaded;
     return scan->first <= head;
 }

@@ -120,7 +120,9 @@ struct postgres_txn {
 /* The dead entries of a table that only VACUUM removes. They count as evenly spread over the keys low .. high. */
 struct postgres_dead {
     int64_t count, low, high;
-    int64_t head; /* the search for the table's first row starts at this key */
+    int64_t head;           /* the search for the table's first row starts at this key */
+    VECTOR(int64_t) sample; /* of labels: every (2^thinned)th key */
+    int thinned;
 };
 
 enum { POSTGRES_BUCKETS = 1021 };

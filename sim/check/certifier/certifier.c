@@ -452,3 +452,13 @@ size_t certifier_kept(const struct certifier *certifier) {
 }
 
 uint64_t certifier_dropped(const struct certifier *certifier) { return certifier->graph.dropped; }
+
+int64_t certifier_oldest_end_ns(const struct certifier *certifier) {
+    const struct node *firsts[] = {certifier->graph.committed.first, certifier->aborted.first,
+                                   certifier->refused.first};
+    int64_t end_ns = INT64_MAX;
+    for (size_t i = 0; i < sizeof firsts / sizeof *firsts; i++) {
+        end_ns = firsts[i] != NULL && firsts[i]->end_ns < end_ns ? firsts[i]->end_ns : end_ns;
+    }
+    return end_ns;
+}

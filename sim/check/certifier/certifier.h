@@ -197,5 +197,7 @@ const char *certifier_witness(const struct certifier *certifier);
  * were discarded to limit memory, although a long cycle might pass through them. */
 size_t certifier_kept(const struct certifier *certifier);
 uint64_t certifier_dropped(const struct certifier *certifier);
+/* The earliest end of an attempt that is still in memory, or INT64_MAX. */
+int64_t certifier_oldest_end_ns(const struct certifier *certifier);
 
 #endif

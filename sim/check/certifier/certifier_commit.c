@@ -477,6 +477,7 @@ void certifier_refuse(struct certifier *certifier, struct node *txn) {
         return;
     }
     leave_active(certifier, txn);
+    txn->end_ns = *certifier->now_ns;
     needless_keep(certifier, txn);
     prune(certifier);
 }

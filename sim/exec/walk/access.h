@@ -159,6 +159,10 @@ ALWAYS_INLINE void reply_row(struct actor *actor, int64_t key, int64_t value, in
     struct reply_row *place = only ? &actor->only_row : vector_add(&actor->reply_rows);
     *place = (struct reply_row){.key = key, .value = value};
     actor->reply.count++;
+    if (known == KNOWN_NOTHING && actor->step.table->has_handles) {
+        key = actor->step.table->has_labels ? 0 : key;
+        value = after = 0;
+    }
     actor->fold = fold_row(actor->fold, key, value, after);
 }
 

@@ -8,7 +8,6 @@
 #include "sim/play/sql/sql_level.h"
 #include "sim/play/sql/sql_play.h"
 #include "sim/play/sql_load/sql_blame.h"
-#include "sim/play/sql_load/sql_terminal.h"
 #include "sim/sql/define/sql_define.h"
 #include "sim/sql/session/sql_audit.h"
 #include "sim/store/key_order.h"
@@ -141,7 +140,8 @@ struct sql_load {
     const int64_t *timeout_ns;  /* the algorithm's lock timeout, if the SQL sets its own; otherwise NULL */
     size_t client_id;           /* the number of pgbench's variable; SIZE_MAX if it is unused, or the set-up sets it */
     struct key_order *by_actor; /* the terminal for the address of an actor's arguments */
-    VECTOR(struct sql_terminal *) terminals;
+    struct sql_terminals terminals;
+    struct sql_collection collector;
 };
 
 struct sql_load_arguments {
@@ -225,7 +225,10 @@ static void open_load(void *state, const void *options, struct store *store, str
     load->server = (struct sql_server){.script = script,
                                        .schema = &load->schema,
                                        .mistake = &load->mistake,
+                                       .is_timed = true,
                                        .modes = sql_modes_of(script, &load->mistake)};
+    load->collector = (struct sql_collection){
+        .world = world, .server = &load->server, .terminals = &load->terminals, .pace = load->options->collects};
     sql_level_offer(world->ops, world->cc.options, &load->server);
     check_world(load);
     load->blame = (struct sql_blame){
@@ -312,6 +315,7 @@ static enum declaration declares(const void *state, const void *arguments) {
     if (load_of(state)->mistake.found) {
         return DECLARES_NOTHING;
     }
+    sql_collector_advance(&load_of(state)->collector);
     sql_terminal_begin(terminal_of(arguments));
     return terminal_of(arguments)->declares;
 }
@@ -358,7 +362,7 @@ static void audit(const void *state, const struct store *store, struct workload_
     (void)store;
     struct sql_load *load = load_of(state);
     result->level = LEVEL_SER;
-    for (size_t i = 0; i < load->schema.relations.count && !load->mistake.found; i++) {
+    for (size_t i = 0; i < load->schema.relations.count && !load->mistake.found && !load->options->is_trial; i++) {
         if (!sql_audit_indexes(&load->schema, load->schema.relations.items[i], load->server.store, &result->message)) {
             result->verdict = AUDIT_BROKEN;
             return;

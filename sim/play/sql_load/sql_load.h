@@ -4,6 +4,7 @@
 
 #include "sim/exec/spec/run_spec.h"
 #include "sim/play/sql_load/sql_bundle.h"
+#include "sim/play/sql_load/sql_collector.h"
 #include "workloads/workload.h"
 
 struct sql_load_type {
@@ -18,6 +19,7 @@ struct sql_load_options {
     const struct sql_bundle *bundle;
     VECTOR(struct sql_load_type) types;
     bool is_trial; /* the types take turns */
+    enum sql_collecting collects;
 };
 
 extern const struct workload_ops workload_sql;

@@ -81,8 +81,8 @@ void sql_call(struct sql_unit *unit, enum sql_moment moment, sql_routine *emit, 
              (struct sql_op){.code = SQL_OP_CALL, .a = (int)moment, .b = arguments, .c = count, .subject = program});
 }
 
-struct sql_program *sql_compile(struct sql_arena *arena, const struct sql_context *context,
-                                const struct sql_query *query, struct sql_mistake *mistake) {
+static struct sql_program *compile_query(struct sql_arena *arena, const struct sql_context *context,
+                                         const struct sql_query *query, struct sql_mistake *mistake) {
     struct sql_routines routines = {0};
     struct sql_unit unit = open_unit(arena, context, &routines, mistake);
     struct sql_query *top = sql_bind(&unit, query);
@@ -105,4 +105,14 @@ struct sql_program *sql_compile(struct sql_arena *arena, const struct sql_contex
     }
     close_unit(&unit);
     return mistake->found ? NULL : unit.program;
+}
+
+struct sql_program *sql_compile(struct sql_arena *arena, const struct sql_context *context,
+                                const struct sql_query *query, struct sql_mistake *mistake) {
+    struct sql_values *values = context->schema->values;
+    enum sql_liveness use = values->use;
+    values->use = SQL_PERMANENT; /* for its constants */
+    struct sql_program *program = compile_query(arena, context, query, mistake);
+    values->use = use;
+    return program;
 }

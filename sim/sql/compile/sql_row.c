@@ -180,12 +180,24 @@ static struct sql_expr *default_mark(struct sql_unit *unit, const struct sql_que
     return NULL;
 }
 
+static bool reads_only_series(struct sql_unit *unit, const struct sql_query *query) {
+    struct sql_exprs subqueries = {0};
+    sql_query_subqueries(unit->arena, query, &subqueries);
+    bool only = query->verb == SQL_SELECT && subqueries.count == 0;
+    for (size_t i = 0; i < query->sources.count; i++) {
+        const struct sql_query *inner = query->sources.items[i]->query;
+        only &= inner != NULL && inner->verb == SQL_SERIES;
+    }
+    return only;
+}
+
 int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, bool draws, bool buffers, int done) {
     struct sql_query *input = insert->input;
     struct sql_relation *relation = insert->target->relation;
     int width = input->items.count > 0 ? (int)input->items.count : 1;
-    int next = buffers ? sql_each(unit, sql_materialize(unit, input, 0), input->row, width, done)
-                       : sql_select(unit, input, done);
+    int next = buffers && !(unit->context->is_direct && reads_only_series(unit, input))
+                   ? sql_each(unit, sql_materialize(unit, input, 0), input->row, width, done)
+                   : sql_select(unit, input, done);
     for (int i = 0; i < (int)relation->columns.count; i++) {
         int place = insert->inserted[i], given = sql_label(unit), stored = sql_label(unit);
         struct sql_expr *mark = place >= 0 ? default_mark(unit, input, place) : NULL;

@@ -1,4 +1,5 @@
 #include "sim/sql/data/sql_function.h"
+#include "sim/base/digest.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -170,7 +171,13 @@ static int64_t pad(const struct sql_use *call) {
 }
 
 static int64_t hash_text(const struct sql_use *call) {
-    return (int64_t)(sql_object_hash(text_at(call, 0)->bytes, text_at(call, 0)->size) >> 32) + INT32_MIN;
+    const struct sql_object *text = text_at(call, 0);
+    uint64_t hash = text->size, word = 0;
+    for (size_t i = 0; i < text->size; i++) {
+        word = word << 8 | ((const unsigned char *)text->bytes)[i];
+        hash = i % 8 == 7 ? digest_add(hash, word) : hash;
+    }
+    return (int64_t)(digest_add(digest_add(hash, word), 0) >> 32) + INT32_MIN;
 }
 
 /* RFC 1321, for one block of 16 words. */

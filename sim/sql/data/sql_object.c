@@ -5,31 +5,63 @@
 #include "sim/base/assertion.h"
 #include "sim/base/digest.h"
 #include "sim/base/memory.h"
-#include "sim/sql/data/sql_arena.h"
+
+enum { FIRST_SLOTS = 256, POOLS = 24 };
 
 /* The handle of the object with the number n is SQL_NULL + n. Numbers count from 1. */
 struct sql_objects {
-    struct sql_arena arena;
-    VECTOR(struct sql_object *) all;
-    uint32_t *slots; /* a hash table of numbers with linear probing; 0 is a free slot */
+    VECTOR(struct sql_object *) all; /* NULL: the number is in `spare` */
+    VECTOR(uint32_t) spare;
+    uint64_t *slots; /* a hash table with linear probing: 32 bits of hash above the number. 0 is a free slot */
     size_t mask;
+    struct pool pools[POOLS]; /* the small objects, by their number of words */
+    size_t large;             /* the number of other objects */
     unsigned guesses;
 };
 
 void sql_values_init(struct sql_values *values, enum sql_dialect dialect) {
-    *values = (struct sql_values){.dialect = dialect, .objects = mem_new(1, sizeof *values->objects)};
-    values->objects->mask = 255;
-    values->objects->slots = mem_new(values->objects->mask + 1, sizeof(uint32_t));
+    struct sql_objects *objects = mem_new(1, sizeof *objects);
+    *values = (struct sql_values){.dialect = dialect, .objects = objects, .use = SQL_PERMANENT};
+    objects->mask = FIRST_SLOTS - 1;
+    objects->slots = mem_map(FIRST_SLOTS, sizeof *objects->slots);
+    for (size_t words = 1; words < POOLS; words++) {
+        pool_init(&objects->pools[words], words * sizeof(int64_t));
+    }
+}
+
+static size_t words_of(size_t size, bool is_tuple) {
+    return (sizeof(struct sql_object) + size) / sizeof(int64_t) + !is_tuple;
+}
+
+static void free_object(struct sql_values *values, struct sql_object *object) {
+    size_t words = words_of(object->size, object->kind == SQL_TUPLE);
+    values->bytes -= words * sizeof(int64_t);
+    if (words < POOLS) {
+        pool_put(&values->objects->pools[words], object);
+    } else {
+        mem_free(object);
+        values->objects->large--;
+    }
 }
 
 void sql_values_free(struct sql_values *values) {
-    if (values->objects != NULL) {
-        sql_arena_free(&values->objects->arena);
-        vector_free(&values->objects->all);
-        mem_free(values->objects->slots);
-        mem_free(values->objects);
-        values->objects = NULL;
+    struct sql_objects *objects = values->objects;
+    if (objects == NULL) {
+        return;
     }
+    for (size_t i = 0; objects->large > 0; i++) {
+        if (objects->all.items[i] != NULL) {
+            free_object(values, objects->all.items[i]);
+        }
+    }
+    for (size_t words = 1; words < POOLS; words++) {
+        pool_free(&objects->pools[words]);
+    }
+    vector_free(&objects->all);
+    vector_free(&objects->spare);
+    mem_unmap(objects->slots, objects->mask + 1, sizeof *objects->slots);
+    mem_free(objects);
+    values->objects = NULL;
 }
 
 void sql_values_guess(const struct sql_values *values, unsigned guess) { values->objects->guesses |= guess; }
@@ -53,63 +85,150 @@ int64_t sql_value_limit(struct sql_values *values, const char *sentence) {
     return SQL_NULL;
 }
 
-uint64_t sql_object_hash(const void *bytes, size_t size) {
-    const unsigned char *at = bytes;
-    uint64_t hash = size, word = 0;
-    for (size_t i = 0; i < size; i++) {
-        word = word << 8 | at[i];
-        if (i % 8 == 7) {
-            hash = digest_add(hash, word);
-        }
+/* ---- Interning ---- */
+
+static uint32_t hash_of(enum sql_kind kind, int detail, const unsigned char *bytes, size_t size) {
+    uint64_t hash = (uint64_t)size << 32 ^ (uint64_t)kind << 16 ^ (uint32_t)detail, word;
+    size_t i = 0;
+    for (hash = digest_add(0, hash); i + sizeof word <= size; i += sizeof word) {
+        memcpy(&word, bytes + i, sizeof word);
+        hash = digest_add(hash, word);
     }
-    return digest_add(digest_add(hash, word), 0);
+    for (word = 0; i < size; i++) {
+        word = word << 8 | bytes[i];
+    }
+    return (uint32_t)(digest_add(hash, word) >> 16);
 }
 
-static void grow(struct sql_objects *objects) {
-    mem_free(objects->slots);
-    objects->mask = objects->mask * 2 + 1;
-    objects->slots = mem_new(objects->mask + 1, sizeof(uint32_t));
-    for (size_t i = 0; i < objects->all.count; i++) {
-        size_t slot = (size_t)(objects->all.items[i]->hash & objects->mask);
-        while (objects->slots[slot] != 0) {
-            slot = (slot + 1) & objects->mask;
+/* Builds the hash table anew, without the freed objects. */
+static void rehash(struct sql_objects *objects, size_t count) {
+    uint64_t *old = objects->slots;
+    size_t old_count = objects->mask + 1;
+    objects->mask = count - 1;
+    objects->slots = mem_map(count, sizeof *old);
+    for (size_t i = 0; i < old_count; i++) {
+        if (old[i] != 0 && (objects->spare.count == 0 || objects->all.items[(uint32_t)old[i] - 1] != NULL)) {
+            size_t slot = (size_t)(old[i] >> 32) & objects->mask;
+            while (objects->slots[slot] != 0) {
+                slot = (slot + 1) & objects->mask;
+            }
+            objects->slots[slot] = old[i];
         }
-        objects->slots[slot] = (uint32_t)i + 1;
     }
+    mem_unmap(old, old_count, sizeof *old);
+}
+
+/* Returns the number of a new object. */
+static uint32_t add_object(struct sql_values *values, struct sql_object like) {
+    struct sql_objects *objects = values->objects;
+    size_t words = words_of(like.size, like.kind == SQL_TUPLE);
+    struct sql_object *object = words < POOLS ? pool_get(&objects->pools[words]) : mem_new(words, sizeof(int64_t));
+    objects->large += words >= POOLS;
+    values->bytes += words * sizeof(int64_t);
+    *object = like;
+    object->bytes = object + 1;
+    if (like.size > 0) {
+        memcpy(object + 1, like.bytes, like.size);
+    }
+    if (like.kind != SQL_TUPLE) {
+        ((char *)(object + 1))[like.size] = 0;
+    }
+    if (objects->spare.count == 0) {
+        vector_push(&objects->all, object);
+        return (uint32_t)objects->all.count;
+    }
+    uint32_t number = objects->spare.items[--objects->spare.count];
+    objects->all.items[number - 1] = object;
+    return number;
 }
 
 int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int detail, const void *bytes, size_t size) {
     struct sql_objects *objects = values->objects;
-    uint64_t hash = digest_add(sql_object_hash(bytes, size), (uint64_t)kind << 32 | (uint32_t)detail);
-    size_t slot = (size_t)(hash & objects->mask);
+    uint32_t hash = hash_of(kind, detail, bytes, size);
+    size_t slot = hash & objects->mask;
     for (; objects->slots[slot] != 0; slot = (slot + 1) & objects->mask) {
-        const struct sql_object *old = objects->all.items[objects->slots[slot] - 1];
-        if (old->hash == hash && old->kind == kind && old->detail == detail && old->size == size &&
+        uint32_t number = (uint32_t)objects->slots[slot];
+        struct sql_object *old = objects->slots[slot] >> 32 == hash ? objects->all.items[number - 1] : NULL;
+        if (old != NULL && old->kind == kind && old->detail == detail && old->size == size &&
             (size == 0 || memcmp(old->bytes, bytes, size) == 0)) {
-            return SQL_NULL + objects->slots[slot];
+            old->use = old->use > values->use ? old->use : (uint8_t)values->use;
+            return SQL_NULL + number;
         }
     }
-    if (objects->all.count == INT32_MAX) {
+    size_t count = objects->all.count - objects->spare.count;
+    if (count == INT32_MAX) {
         return sql_value_limit(values, "ccsim holds at most 2147483647 different values and rows");
     }
-    struct sql_object *object = sql_arena_new(&objects->arena, 1, sizeof *object + size + 1);
-    *object = (struct sql_object){.kind = kind, .detail = detail, .size = size, .bytes = object + 1, .hash = hash};
-    if (size > 0) {
-        memcpy(object + 1, bytes, size);
+    CHECK(size <= INT32_MAX);
+    uint32_t number = add_object(
+        values, (struct sql_object){bytes, (uint32_t)size, (int16_t)detail, (uint8_t)kind, (uint8_t)values->use});
+    objects->slots[slot] = (uint64_t)hash << 32 | number;
+    if (count > objects->mask / 2) {
+        rehash(objects, 2 * (objects->mask + 1));
     }
-    vector_push(&objects->all, object);
-    objects->slots[slot] = (uint32_t)objects->all.count;
-    if (objects->all.count > objects->mask / 2) {
-        grow(objects);
-    }
-    return SQL_NULL + (int64_t)objects->all.count;
+    return SQL_NULL + number;
+}
+
+/* NULL unless the value is the handle of an object. */
+static struct sql_object *find_object(const struct sql_objects *objects, int64_t value) {
+    uint64_t place = (uint64_t)value - (uint64_t)SQL_NULL - 1;
+    return place < objects->all.count ? objects->all.items[place] : NULL;
 }
 
 const struct sql_object *sql_object_of(const struct sql_values *values, int64_t handle) {
-    uint64_t place = (uint64_t)handle - (uint64_t)SQL_NULL - 1;
-    CHECK(place < values->objects->all.count);
-    return values->objects->all.items[place];
+    const struct sql_object *object = find_object(values->objects, handle);
+    CHECK(object != NULL);
+    return object;
 }
+
+/* ---- Collection ---- */
+
+void sql_values_unmark(struct sql_values *values) {
+    for (size_t i = 0; i < values->objects->all.count; i++) {
+        struct sql_object *object = values->objects->all.items[i];
+        if (object != NULL && object->use == SQL_USED) {
+            object->use = SQL_UNUSED;
+        }
+    }
+}
+
+void sql_value_keep(struct sql_values *values, int64_t value) {
+    struct sql_object *object = find_object(values->objects, value);
+    if (object != NULL && object->use == SQL_UNUSED) {
+        object->use = SQL_USED;
+    }
+}
+
+static void keep_items(struct sql_objects *objects, const struct sql_object *object) {
+    const int64_t *items = object->bytes;
+    for (size_t i = 0; object->kind == SQL_TUPLE && i < object->size / sizeof *items; i++) {
+        struct sql_object *item = find_object(objects, items[i]);
+        if (item != NULL && item->use == SQL_UNUSED) {
+            item->use = SQL_USED;
+            keep_items(objects, item);
+        }
+    }
+}
+
+void sql_values_sweep(struct sql_values *values) {
+    struct sql_objects *objects = values->objects;
+    struct sql_object **all = objects->all.items;
+    for (size_t i = 0; i < objects->all.count; i++) {
+        if (all[i] != NULL && all[i]->use != SQL_UNUSED) {
+            keep_items(objects, all[i]);
+        }
+    }
+    for (size_t i = objects->all.count; i-- > 0;) {
+        if (all[i] != NULL && all[i]->use == SQL_UNUSED) {
+            free_object(values, all[i]);
+            all[i] = NULL;
+            vector_push(&objects->spare, (uint32_t)i + 1);
+        }
+    }
+    rehash(objects, objects->mask + 1);
+}
+
+/* ---- Texts and tuples ---- */
 
 int64_t sql_object_take(struct sql_values *values, struct text *text, int collation) {
     int64_t value = text->length > SQL_TEXT_BYTES_MAX
@@ -141,7 +260,7 @@ enum sql_kind sql_kind_of(const struct sql_values *values, int64_t value) {
     if (sql_is_integer(value)) {
         return SQL_INTEGER;
     }
-    return value == SQL_NULL ? SQL_UNKNOWN : sql_object_of(values, value)->kind;
+    return value == SQL_NULL ? SQL_UNKNOWN : (enum sql_kind)sql_object_of(values, value)->kind;
 }
 
 int64_t sql_text(struct sql_values *values, const char *bytes, size_t length) {

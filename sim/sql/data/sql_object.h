@@ -7,18 +7,17 @@
 enum { SQL_TEXT_BYTES_MAX = 1 << 24 };
 
 struct sql_object {
-    enum sql_kind kind;
-    int detail; /* of a text: its collation. Of a decimal or a timestamp: the digits behind the point */
-    size_t size;
-    const void *bytes; /* aligned for int64, and followed by a zero byte */
-    uint64_t hash;
+    _Alignas(8) const void *bytes; /* aligned for int64. Except in a tuple, a zero byte follows them */
+    uint32_t size;
+    int16_t detail; /* of a text: its collation. Of a decimal or a timestamp: the digits behind the point */
+    uint8_t kind;   /* enum sql_kind */
+    uint8_t use;    /* enum sql_liveness */
 };
 
 int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int detail, const void *bytes, size_t size);
 const struct sql_object *sql_object_of(const struct sql_values *values, int64_t handle); /* it never moves */
 /* Interns the text, and frees it. */
 int64_t sql_object_take(struct sql_values *values, struct text *text, int collation);
-uint64_t sql_object_hash(const void *bytes, size_t size);
 
 /* Both record a failure unless there is one already, and return SQL_NULL. */
 int64_t sql_value_fail(struct sql_values *values, enum sql_failure_kind kind, int64_t bad);

@@ -25,6 +25,7 @@ struct sql_column {
     struct sql_type type;
     bool not_null;
     bool is_internal;              /* a row id, or the value of an index on an expression. No statement can name it */
+    bool follows_key;              /* it often equals the integer key of the rows (sql_key.c) */
     struct sql_expr *fallback;     /* DEFAULT, not bound; or NULL */
     struct sql_expr *generated;    /* it is computed from the other columns at each write; or NULL */
     struct sql_expr *on_update;    /* MySQL's ON UPDATE; or NULL */

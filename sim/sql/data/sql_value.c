@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/data/sql_time.h"
@@ -63,9 +64,25 @@ static int64_t read_uuid(struct sql_values *values, int64_t text) {
     return sql_object_intern(values, SQL_UUID, 0, spelling, length);
 }
 
+static int64_t spell_integer(struct sql_values *values, int64_t integer) {
+    char digits[20], *at = digits + sizeof digits;
+    int64_t rest = integer < 0 ? -integer : integer;
+    do {
+        *--at = (char)('0' + rest % 10);
+        rest /= 10;
+    } while (rest > 0);
+    if (integer < 0) {
+        *--at = '-';
+    }
+    return sql_text(values, at, (size_t)(digits + sizeof digits - at));
+}
+
 int64_t sql_value_spell(struct sql_values *values, int64_t value) {
     if (value == SQL_NULL) {
         return value;
+    }
+    if (sql_is_integer(value)) {
+        return spell_integer(values, value);
     }
     if (sql_kind_of(values, value) == SQL_TEXT) {
         const struct sql_object *own = sql_object_of(values, value);
@@ -78,10 +95,18 @@ int64_t sql_value_spell(struct sql_values *values, int64_t value) {
 }
 
 static int64_t pad_text(struct sql_values *values, const struct sql_object *text, int64_t length) {
-    struct text out = {0};
-    text_add_bytes(&out, text->bytes, text->size);
-    text_add(&out, "%*s", (int)(length - sql_object_characters(text)), "");
-    return sql_object_take(values, &out, text->detail);
+    size_t size = text->size + (size_t)(length - sql_object_characters(text));
+    if (size > SQL_TEXT_BYTES_MAX) {
+        return sql_value_limit(values, "ccsim computes texts of at most 16 MiB");
+    }
+    char few[256], *bytes = size <= sizeof few ? few : mem_new(size, 1);
+    memcpy(bytes, text->bytes, text->size);
+    memset(bytes + text->size, ' ', size - text->size);
+    int64_t value = sql_object_intern(values, SQL_TEXT, text->detail, bytes, size);
+    if (bytes != few) {
+        mem_free(bytes);
+    }
+    return value;
 }
 
 /* Blanks at the end may be cut without an error. MySQL strips them from a char(n), and the other products fill it. */
@@ -105,7 +130,7 @@ static int64_t to_text(struct sql_values *values, int64_t value, struct sql_type
         type.collation |
         (type.kind == SQL_TEXT && type.keeps_case && sql_ignores_case(values->dialect) ? SQL_KEEPS_CASE : 0);
     if (type.is_fixed) {
-        struct sql_object kept = {.detail = collation, .size = size, .bytes = text->bytes};
+        struct sql_object kept = {.detail = (int16_t)collation, .size = (uint32_t)size, .bytes = text->bytes};
         if (!sql_is_innodb(values->dialect) && type.length > 0) {
             return pad_text(values, &kept, type.length);
         }
@@ -174,6 +199,9 @@ static int64_t to_affinity(struct sql_values *values, int64_t value, struct sql_
 
 int64_t sql_convert(struct sql_values *values, int64_t value, struct sql_type type) {
     if (value == SQL_NULL || type.kind == SQL_UNKNOWN || type.kind == SQL_TUPLE) {
+        return value;
+    }
+    if (type.kind == SQL_INTEGER && sql_is_integer(value) && sql_decimal_fits(values, value, type)) {
         return value;
     }
     if (values->dialect == SQL_SQLITE) {

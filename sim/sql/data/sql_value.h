@@ -55,16 +55,28 @@ enum sql_strictness {
     SQL_ADJUSTS /* INSERT IGNORE: as SQL_LAX, and a column of numbers also accepts such a text */
 };
 
+/* How long an object stays. A collection frees the unused ones. */
+enum sql_liveness { SQL_UNUSED, SQL_USED, SQL_PERMANENT };
+
 /* The interned objects. An operation that fails returns SQL_NULL, and sets `failure` unless it is set already. */
 struct sql_values {
     enum sql_dialect dialect;
     enum sql_strictness strictness; /* of the running statement */
     struct sql_failure failure;
     struct sql_objects *objects;
+    enum sql_liveness
+        use;      /* the least that interning gives an object. Trees and programs need SQL_PERMANENT, the default */
+    size_t bytes; /* of the objects and the labels */
 };
 
 void sql_values_init(struct sql_values *values, enum sql_dialect dialect);
 void sql_values_free(struct sql_values *values);
+
+/* The steps of a collection: all objects become unused; interning and sql_value_keep mark them as used; the sweep frees
+ * the objects that are still unused and in no used tuple. Their handles are then given to new objects. */
+void sql_values_unmark(struct sql_values *values);
+void sql_value_keep(struct sql_values *values, int64_t value); /* accepts any number */
+void sql_values_sweep(struct sql_values *values);
 
 /* The places where a result may differ from the server's. They add up, and the play names them in a note. */
 enum { SQL_GUESSES_LETTERS = 1, SQL_GUESSES_FLOATS = 2 };

@@ -186,7 +186,8 @@ static void add_row_id(struct sql_draft *draft, struct sql_relation *relation) {
     if (draft->dialect == SQL_POSTGRES && relation->indexes.count > 0) {
         relation->place = add_internal(
             draft, relation,
-            (struct sql_column){.name = "place", .type = {.kind = SQL_INTEGER, .bits = 64}, .not_null = true});
+            (struct sql_column){
+                .name = "place", .type = {.kind = SQL_INTEGER, .bits = 64}, .not_null = true, .follows_key = true});
     }
     struct sql_draft_index *made = sql_arena_new(draft->arena, 1, sizeof *made);
     struct sql_index *index = &made->index;
@@ -246,7 +247,10 @@ static void arrange(struct sql_draft *draft, struct sql_relation *relation) {
         relation->columns.items[relation->row_id].sequence->reuses = true;
     }
     for (size_t i = 0; i < relation->indexes.count; i++) {
+        const struct sql_index *index = relation->indexes.items[i];
         complete_columns(draft, relation->indexes.items[i]);
+        relation->columns.items[index->columns.items[0]].follows_key |=
+            i > 0 && index->primary && relation->row_id >= 0;
     }
 }
 

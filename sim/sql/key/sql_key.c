@@ -234,14 +234,24 @@ static size_t key_column(const struct sql_values *values, const struct sql_relat
     return sql_key_is_integer(values, rows) ? (size_t)rows->columns.items[0] : SIZE_MAX;
 }
 
+/* Stores a column that tends to equal the key as its difference in bits, so that many rows share one tuple. The function
+ * is its own inverse, and an integer stays an integer. */
+static int64_t against_key(const struct sql_column *column, int64_t value, int64_t key) {
+    return column->follows_key && sql_is_integer(value) ? value ^ (key & UINT32_MAX) : value;
+}
+
 int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relation, const int64_t *row) {
     int64_t items[SQL_COLUMNS_MAX + WIDTH_MAX];
     size_t skipped = key_column(values, relation), count = 0;
+    int64_t key = skipped != SIZE_MAX ? row[skipped] : 0;
     CHECK(relation->columns.count <= sizeof items / sizeof *items);
     for (size_t i = 0; i < relation->columns.count; i++) {
         if (i != skipped) {
-            items[count++] = row[i];
+            items[count++] = against_key(&relation->columns.items[i], row[i], key);
         }
+    }
+    if (count == 1) {
+        sql_value_keep(values, items[0]);
     }
     return count == 0 ? 0 : count == 1 ? items[0] : sql_tuple(values, items, count);
 }
@@ -251,6 +261,8 @@ void sql_row_unpack(const struct sql_values *values, const struct sql_relation *
     size_t skipped = key_column(values, relation), count = relation->columns.count - (skipped != SIZE_MAX), next = 0;
     const int64_t *items = count > 1 ? sql_tuple_of(values, value, &count) : &value;
     for (size_t i = 0; i < relation->columns.count; i++) {
-        row[i] = i == skipped ? key : next < count ? items[next++] : SQL_NULL;
+        row[i] = i == skipped   ? key
+                 : next < count ? against_key(&relation->columns.items[i], items[next++], key)
+                                : SQL_NULL;
     }
 }

@@ -4,10 +4,10 @@
 
 #include "sim/base/digest.h"
 #include "sim/base/memory.h"
-#include "sim/sql/data/sql_arena.h"
 #include "sim/sql/data/sql_object.h"
+#include "sim/store/key_order.h"
 
-enum { PERIODS = 4 };
+enum { PERIODS = 4, FOUND_FIRST = 256 };
 
 struct sql_path {
     uint32_t age;             /* the number of the node that took the last step */
@@ -22,7 +22,7 @@ struct sql_label {
     struct sql_path path;
     uint32_t number;
     uint8_t count;
-    bool is_row;
+    bool is_row, is_used;
     enum sql_side side;
     int64_t items[];
 };
@@ -33,10 +33,13 @@ struct sql_respelled {
 };
 
 struct sql_labels {
-    struct sql_arena arena;
     struct sql_label *root;
     uint32_t count;
-    /* The changes since sql_labels_keep. The added nodes are not in the arena. */
+    /* The nodes that a search has found, by the handles of their items, with linear probing. It saves the comparison of
+     * texts. It is emptied when it is half full, and before a node is freed. */
+    struct sql_label **found;
+    size_t found_count, found_size;
+    /* The changes since sql_labels_keep. */
     bool is_kept;
     VECTOR(struct sql_label *) added;
     VECTOR(struct sql_respelled) respelled;
@@ -123,12 +126,9 @@ static void insert(struct sql_labels *labels, struct sql_label *node) {
     *ends[1] = NULL;
 }
 
-/* The node's subtrees merge in its place. A node that found no label is not in the tree. */
-static void take_out(struct sql_labels *labels, const struct sql_label *node) {
-    struct sql_label **link = &labels->root, *sides[] = {node->child[0], node->child[1]};
-    while (*link != NULL && *link != node) {
-        link = &(*link)->child[node->label > (*link)->label];
-    }
+/* The subtrees of the node at *link merge in its place. */
+static void unlink_node(struct sql_label **link) {
+    struct sql_label *sides[] = {(*link)->child[0], (*link)->child[1]};
     while (sides[0] != NULL && sides[1] != NULL) {
         bool is_above = priority_of(sides[1]) > priority_of(sides[0]);
         *link = sides[is_above];
@@ -138,15 +138,16 @@ static void take_out(struct sql_labels *labels, const struct sql_label *node) {
     *link = sides[sides[0] == NULL];
 }
 
-static struct sql_label *new_node(struct sql_labels *labels, size_t count) {
-    size_t size = sizeof(struct sql_label) + count * sizeof(int64_t);
-    if (!labels->is_kept) {
-        return sql_arena_new(&labels->arena, 1, size);
+/* The link to the node with this label. It holds NULL if there is none. */
+static struct sql_label **link_to(struct sql_labels *labels, int64_t label) {
+    struct sql_label **link = &labels->root;
+    while (*link != NULL && (*link)->label != label) {
+        link = &(*link)->child[label > (*link)->label];
     }
-    struct sql_label *node = mem_new(1, size);
-    vector_push(&labels->added, node);
-    return node;
+    return link;
 }
+
+static size_t size_of(size_t count) { return sizeof(struct sql_label) + count * sizeof(int64_t); }
 
 static void respell(struct sql_labels *labels, struct sql_label *node, const int64_t *items) {
     size_t size = node->count * sizeof *items;
@@ -158,51 +159,150 @@ static void respell(struct sql_labels *labels, struct sql_label *node, const int
     node->is_row = true;
 }
 
+/* ---- Searches ---- */
+
+static void forget_found(struct sql_labels *labels) {
+    mem_free(labels->found);
+    labels->found = NULL;
+    labels->found_count = 0;
+}
+
+/* The slot of the node with exactly these items, or a free slot for it. */
+static struct sql_label **found_slot(const struct sql_labels *labels, const int64_t *items, size_t count,
+                                     enum sql_side side) {
+    uint64_t hash = (uint64_t)side;
+    for (size_t i = 0; i < count; i++) {
+        hash = digest_add(hash, (uint64_t)items[i]);
+    }
+    for (;; hash++) {
+        struct sql_label **slot = &labels->found[hash & (labels->found_size - 1)];
+        if (*slot == NULL || ((*slot)->count == count && (*slot)->side == side &&
+                              memcmp((*slot)->items, items, count * sizeof *items) == 0)) {
+            return slot;
+        }
+    }
+}
+
+static void note_found(struct sql_labels *labels, struct sql_label *node) {
+    if (labels->found == NULL || 2 * labels->found_count >= labels->found_size) {
+        labels->found_size = labels->found == NULL ? FOUND_FIRST : 4 * labels->found_size;
+        forget_found(labels);
+        labels->found = mem_new(labels->found_size, sizeof(struct sql_label *));
+    }
+    struct sql_label **slot = found_slot(labels, node->items, node->count, node->side);
+    labels->found_count += *slot == NULL;
+    *slot = node;
+}
+
+/* Sets the neighbours if there is no such node. */
+static struct sql_label *search(const struct sql_values *values, struct sql_labels *labels, const int64_t *items,
+                                size_t count, enum sql_side side, const struct sql_label **neighbours) {
+    struct sql_label *at = labels->found != NULL ? *found_slot(labels, items, count, side) : NULL;
+    if (at != NULL) {
+        return at;
+    }
+    at = labels->root;
+    for (int order; at != NULL && (order = compare(values, items, count, side, at)) != 0; at = at->child[order > 0]) {
+        neighbours[order < 0] = at;
+    }
+    if (at != NULL && !labels->is_kept) {
+        note_found(labels, at);
+    }
+    return at;
+}
+
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row) {
     if (*labels == NULL) {
         *labels = mem_new(1, sizeof **labels);
     }
     const struct sql_label *neighbours[2] = {NULL, NULL};
-    for (struct sql_label *at = (*labels)->root; at != NULL;) {
-        int order = compare(values, items, count, side, at);
-        if (order == 0) {
-            if (is_row && !at->is_row) {
-                respell(*labels, at, items);
-            }
-            return at->label;
+    struct sql_label *node = search(values, *labels, items, count, side, neighbours);
+    if (node != NULL) {
+        if (is_row && !node->is_row) {
+            respell(*labels, node, items);
         }
-        neighbours[order < 0] = at;
-        at = at->child[order > 0];
+        node->is_used = true;
+        return node->label;
     }
-    struct sql_label *node = new_node(*labels, count);
+    node = mem_new(1, size_of(count));
     node->number = ++(*labels)->count;
     node->count = (uint8_t)count;
     node->side = side;
     node->is_row = is_row;
+    node->is_used = true;
     memcpy(node->items, items, count * sizeof *items);
     if (!place(values, node, neighbours[0], neighbours[1])) {
         sql_value_limit(values, "ccsim cannot number the keys of an index, because too many fall between two others");
+        (*labels)->count--;
+        mem_free(node);
         return 0;
     }
     insert(*labels, node);
+    values->bytes += size_of(count);
+    if ((*labels)->is_kept) {
+        vector_push(&(*labels)->added, node);
+    }
     return node->label;
 }
 
-const int64_t *sql_label_items(const struct sql_labels *labels, int64_t label, size_t *count) {
-    const struct sql_label *at = labels != NULL ? labels->root : NULL;
-    while (at != NULL && at->label != label) {
-        at = at->child[label > at->label];
-    }
+const int64_t *sql_label_items(struct sql_labels *labels, int64_t label, size_t *count) {
+    const struct sql_label *at = labels != NULL ? *link_to(labels, label) : NULL;
     *count = at != NULL ? at->count : 0;
     return at != NULL ? at->items : NULL;
 }
+
+/* ---- Collection ---- */
+
+static void unmark(struct sql_label *node) {
+    for (; node != NULL; node = node->child[1]) {
+        node->is_used = false;
+        unmark(node->child[0]);
+    }
+}
+
+void sql_labels_unmark(struct sql_labels *labels) { unmark(labels != NULL ? labels->root : NULL); }
+
+void sql_label_keep(struct sql_labels *labels, int64_t label) {
+    struct sql_label *node = labels != NULL ? *link_to(labels, label) : NULL;
+    if (node != NULL) {
+        node->is_used = true;
+    }
+}
+
+static void sweep(struct sql_values *values, struct sql_label **link, const struct key_order *records) {
+    struct sql_label *node = *link;
+    if (node == NULL) {
+        return;
+    }
+    sweep(values, &node->child[0], records);
+    sweep(values, &node->child[1], records);
+    if (node->is_used || key_order_find(records, node->label) != NULL) {
+        for (size_t i = 0; i < node->count; i++) {
+            sql_value_keep(values, node->items[i]);
+        }
+        return;
+    }
+    unlink_node(link);
+    values->bytes -= size_of(node->count);
+    mem_free(node);
+}
+
+void sql_labels_sweep(struct sql_values *values, struct sql_labels *labels, const struct key_order *records) {
+    if (labels != NULL) {
+        forget_found(labels);
+        sweep(values, &labels->root, records);
+    }
+}
+
+/* ---- Rewinding ---- */
 
 void sql_labels_keep(struct sql_labels **labels) {
     if (*labels == NULL) {
         *labels = mem_new(1, sizeof **labels);
     }
     (*labels)->is_kept = true;
+    forget_found(*labels);
 }
 
 void sql_labels_rewind(struct sql_labels *labels) {
@@ -214,8 +314,17 @@ void sql_labels_rewind(struct sql_labels *labels) {
     }
     for (; labels->added.count > 0; labels->count--) {
         struct sql_label *node = labels->added.items[--labels->added.count];
-        take_out(labels, node);
+        unlink_node(link_to(labels, node->label));
         mem_free(node);
+    }
+}
+
+static void free_tree(struct sql_label *node) {
+    while (node != NULL) {
+        struct sql_label *above = node->child[1];
+        free_tree(node->child[0]);
+        mem_free(node);
+        node = above;
     }
 }
 
@@ -224,7 +333,8 @@ void sql_labels_free(struct sql_labels *labels) {
         sql_labels_rewind(labels);
         vector_free(&labels->added);
         vector_free(&labels->respelled);
-        sql_arena_free(&labels->arena);
+        forget_found(labels);
+        free_tree(labels->root);
         mem_free(labels);
     }
 }

@@ -9,6 +9,7 @@
 
 #include "sim/sql/data/sql_value.h"
 
+struct key_order;
 struct sql_labels;
 
 enum sql_side {
@@ -22,10 +23,15 @@ enum sql_side {
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row);
 /* The items of a label. *count is 0 if there is no such label. */
-const int64_t *sql_label_items(const struct sql_labels *labels, int64_t label, size_t *count);
+const int64_t *sql_label_items(struct sql_labels *labels, int64_t label, size_t *count);
 /* sql_labels_rewind returns to the labels and spellings at the time of sql_labels_keep. */
 void sql_labels_keep(struct sql_labels **labels);
 void sql_labels_rewind(struct sql_labels *labels);
+/* The steps of a collection, as in sql_value.h; `labels` may be NULL. sql_label_of marks a label as used. The sweep also
+ * spares the keys of `records`, and keeps the items of the labels that stay. */
+void sql_labels_unmark(struct sql_labels *labels);
+void sql_label_keep(struct sql_labels *labels, int64_t label);
+void sql_labels_sweep(struct sql_values *values, struct sql_labels *labels, const struct key_order *records);
 void sql_labels_free(struct sql_labels *labels);
 
 #endif

@@ -12,13 +12,16 @@ struct sql_direct {
     struct store *store;
     VECTOR(struct reply_row) rows;
     VECTOR(struct sql_image) undo; /* since the latest STEP_MARK */
+    bool has_mark;
 };
 
-/* The tables of SQL have no dense keys. */
 static struct sql_image committed(struct table *table, int64_t key) {
-    struct key_node *node = key_order_find(table->sparse, key);
+    struct key_node *node = table_is_dense(table, key) ? NULL : key_order_find(table->sparse, key);
+    const struct record *record = node != NULL                 ? key_node_record(node)
+                                  : table_is_dense(table, key) ? store_dense_record(table, key)
+                                                               : NULL;
     struct sql_image image = {.table = table, .key = key};
-    image.absent = node == NULL || !store_committed_value(table, key_node_record(node), key, &image.value);
+    image.absent = record == NULL || !store_committed_value(table, record, key, &image.value);
     return image;
 }
 
@@ -68,7 +71,9 @@ static void access_key(struct sql_direct *direct, const struct step *step) {
     }
     vector_push(&direct->rows, ((struct reply_row){row.key, row.value}));
     if (step->kind != STEP_SELECT) {
-        vector_push(&direct->undo, row);
+        if (direct->has_mark) {
+            vector_push(&direct->undo, row);
+        }
         store_set_initial(direct->store, step->table, row.key, step->operand, step->kind == STEP_DELETE);
     }
 }
@@ -77,6 +82,7 @@ static void take_step(struct sql_direct *direct, const struct step *step) {
     direct->rows.count = 0;
     if ((step->flags & STEP_MARK) != 0) {
         direct->undo.count = 0;
+        direct->has_mark = true;
     }
     while (step->kind == STEP_UNDO && direct->undo.count > 0) {
         struct sql_image row = direct->undo.items[--direct->undo.count];

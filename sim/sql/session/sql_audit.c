@@ -10,9 +10,7 @@ bool sql_audit_next(struct store *store, struct table *table, int64_t *key, int6
         if (record == table->end) {
             return false;
         }
-        const struct version *version = store_committed(store, table, *key, record);
-        if (!version->absent) {
-            *value = version->value;
+        if (store_committed_value(table, record, *key, value)) {
             return true;
         }
     }

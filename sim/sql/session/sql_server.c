@@ -137,6 +137,11 @@ void sql_server_load(struct sql_server *server, struct store *store) {
     if (!sql_define_tables(server->schema, script, store, server->mistake)) {
         return;
     }
+    for (int i = server->blank->index + 1; i < store->table_count && server->is_timed; i++) {
+        store->tables[i].loads_densely = !store->tables[i].has_labels;
+        store->tables[i].has_handles = true;
+    }
+    server->schema->values->use = server->is_timed ? SQL_USED : SQL_PERMANENT;
     struct sql_session session;
     sql_session_init(&session, server, -1);
     for (size_t i = 0; i < script->setup.count && !server->mistake->found; i++) {
