@@ -79,9 +79,11 @@ server pg_ctl stop -m fast
 pin=(taskset -c "$server_cpu")
 # The log forces take no time, and no background work disturbs a run.
 start -c fsync=off -c full_page_writes=off -c autovacuum=off -c jit=off -c shared_buffers=256MB -c max_wal_size=4GB
-# An idle CPU wakes slowly. A spinner of the lowest priority keeps it awake.
+# An idle CPU wakes slowly. A spinner of the lowest priority keeps it awake. Linux may share a CPU equally among
+# sessions, so the spinner gets a session of its own with the lowest share. It ends with this script.
+spin="echo 19 2>/dev/null >/proc/self/autogroup; while kill -0 $$; do for ((i = 0; i < 100000; i++)); do :; done; done"
 for cpu in "$server_cpu" "$client_cpu"; do
-    taskset -c "$cpu" chrt --idle 0 bash -c "while kill -0 $$; do for ((i = 0; i < 100000; i++)); do :; done; done" &
+    setsid taskset -c "$cpu" chrt --idle 0 bash -c "$spin" &
     spinners+=($!)
 done
 fill() { "${pgbench[@]}" --initialize --scale="$1" --quiet postgres 2>/dev/null; }

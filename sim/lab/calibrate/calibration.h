@@ -116,7 +116,7 @@ void calibration_set_prices(struct calibration *calibration);
 /* The counts and times of a script that the fit of CPU time needs. */
 struct cpu_script calibration_cpu_script(const struct calibration *calibration, size_t index);
 /* Adds the comment `-- cost:` if the command has a cost. */
-void calibration_add_cost(const struct calibration *calibration, size_t script, size_t command, struct text *out);
+void calibration_add_cost(const struct calibration *calibration, size_t script, size_t index, struct text *out);
 const char *calibration_algorithm(const struct calibration *calibration);
 void calibration_write(struct calibration *calibration, const struct calibration_part *part, struct text *out);
 
