@@ -14,8 +14,8 @@
  *   memory  The heap may grow in proportion to the rows and versions, and by a fixed size for each new row, version and
  *           transaction. Any excess grows if it doubles in each round. Histograms and vectors that follow a maximum
  *           grow more slowly.
- *   queue   Like work, but each world is a job queue whose finished jobs stay in the table, as `ccsim calibrate` writes
- *           it. Its rows cost no time, so the rows that a claim passes are no steps of the model.
+ *   queue   Like work, but each world is a job queue whose finished jobs stay in the table.
+ *           Its rows cost no time, so the rows that a claim passes are no steps of the model.
  *
  * The steps bound each run, but one step may never end. So a world that uses 300 seconds of CPU time fails and ends the
  * test. CCSIM_GROWTH_SECONDS sets another limit. */
