@@ -85,7 +85,15 @@ static void grow_buckets(struct key_order *order) {
     }
 }
 
+/* Keys from a sequence lie behind all others. They need no bucket, which is seldom cached. */
+static bool is_behind_all(const struct key_order *order, int64_t key) {
+    return order->count == 0 || key > order->ends[0].previous->key;
+}
+
 struct key_node *key_order_find(const struct key_order *order, int64_t key) {
+    if (is_behind_all(order, key)) {
+        return NULL;
+    }
     struct key_node *node = *bucket_of(order, key);
     while (node != NULL && node->key != key) {
         node = node->same_hash;
@@ -96,7 +104,10 @@ struct key_node *key_order_find(const struct key_order *order, int64_t key) {
 /* ---- The skip list ---- */
 
 struct key_node *key_order_before(const struct key_order *order, int64_t key) {
-    if (order->count == 0 || key <= order->ends[0].next->key) {
+    if (is_behind_all(order, key)) {
+        return order->ends[0].previous;
+    }
+    if (key <= order->ends[0].next->key) {
         return NULL;
     }
     struct key_node *before = key_order_find(order, key - 1);

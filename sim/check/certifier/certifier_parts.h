@@ -32,6 +32,7 @@ struct certifier {
     bool last_search_found; /* the latest search found a cycle */
     struct cycle cycle;
     VECTOR(char *) tables;
+    uint64_t labelled; /* bit set of tables */
     FILE *record;
     int64_t recorded_ns;
     char recorded_name[32];

@@ -160,6 +160,9 @@ void certify_open(struct world *world) {
     }
     for (int i = 0; i < world->store.table_count; i++) {
         certifier_table(world->certifier, i, world->store.tables[i].name);
+        if (world->store.tables[i].has_labels && world->store.tables[i].has_handles) {
+            certifier_hide_keys(world->certifier, i);
+        }
     }
     if (certify_is_distributed(world)) {
         certify_distribute(world);

@@ -2,6 +2,7 @@
 
 #include "sim/check/certifier/certifier.h"
 #include "sim/exec/world.h"
+#include "sim/sql/key/sql_key.h"
 #include "sim/sql/key/sql_label.h"
 #include "sim/store/key_order.h"
 
@@ -29,7 +30,7 @@ static void unmark_labels(struct sql_values *values, struct sql_index *index) {
 /* The value of an entry is the key of its row. */
 static void keep_value(struct sql_values *values, const struct sql_index *index, int64_t value) {
     if (index->table->owner == NULL) {
-        sql_value_keep(values, value);
+        sql_row_keep(values, index->relation, value);
     } else {
         sql_label_keep(index->relation->indexes.items[0]->labels, value);
     }

@@ -234,10 +234,45 @@ static size_t key_column(const struct sql_values *values, const struct sql_relat
     return sql_key_is_integer(values, rows) ? (size_t)rows->columns.items[0] : SIZE_MAX;
 }
 
-/* Stores a column that tends to equal the key as its difference in bits, so that many rows share one tuple. The function
+/* Stores a column that tends to equal the key as its difference in bits, so that the row is small. The function
  * is its own inverse, and an integer stays an integer. */
 static int64_t against_key(const struct sql_column *column, int64_t value, int64_t key) {
     return column->follows_key && sql_is_integer(value) ? value ^ (key & UINT32_MAX) : value;
+}
+
+/* A small row needs no tuple. Each item is a tag of 4 bits and the bits that the tag announces, from the lowest bit
+ * on. The row is never negative, so it is no handle. */
+enum { TAG_BITS = 4, TAG_NULL = 1, TAG_HANDLE = 12, TAGS = 16, SMALL_BITS = 62 };
+static const uint8_t widths[TAGS] = {0, 0, 4, 8, 12, 16, 20, 24, 28, 32, 36, 40, 6, 12, 18, 24};
+
+/* Returns -1 if the items do not fit. */
+static int64_t pack_small(struct sql_values *values, const int64_t *items, size_t count) {
+    uint64_t packed = 0;
+    int used = 0;
+    for (size_t i = 0; i < count; i++) {
+        bool is_integer = sql_is_integer(items[i]);
+        uint64_t item = (uint64_t)items[i];
+        uint64_t bits = is_integer ? item << 1 ^ -(item >> 63) : item - (uint64_t)SQL_NULL; /* the sign comes lowest */
+        int length = bits == 0 ? 0 : 64 - __builtin_clzll(bits);
+        int tag = length == 0  ? !is_integer * TAG_NULL
+                  : is_integer ? TAG_NULL + (length + 3) / 4
+                               : TAG_HANDLE + (length - 1) / 6;
+        if (tag >= (is_integer ? TAG_HANDLE : TAGS) || used + TAG_BITS + widths[tag] > SMALL_BITS) {
+            return -1;
+        }
+        if (tag >= TAG_HANDLE) {
+            sql_value_keep(values, items[i]);
+        }
+        packed |= (bits << TAG_BITS | (uint64_t)tag) << used;
+        used += TAG_BITS + widths[tag];
+    }
+    return (int64_t)packed;
+}
+
+static int64_t take_small(uint64_t *packed) {
+    uint64_t tag = *packed % TAGS, bits = *packed >> TAG_BITS & ((UINT64_C(1) << widths[tag]) - 1);
+    *packed >>= TAG_BITS + widths[tag];
+    return (int64_t)(tag == TAG_NULL || tag >= TAG_HANDLE ? bits + (uint64_t)SQL_NULL : bits >> 1 ^ -(bits & 1));
 }
 
 int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relation, const int64_t *row) {
@@ -252,17 +287,30 @@ int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relat
     }
     if (count == 1) {
         sql_value_keep(values, items[0]);
+        return items[0];
     }
-    return count == 0 ? 0 : count == 1 ? items[0] : sql_tuple(values, items, count);
+    int64_t small = pack_small(values, items, count);
+    return small >= 0 ? small : sql_tuple(values, items, count);
 }
 
 void sql_row_unpack(const struct sql_values *values, const struct sql_relation *relation, int64_t key, int64_t value,
                     int64_t *row) {
-    size_t skipped = key_column(values, relation), count = relation->columns.count - (skipped != SIZE_MAX), next = 0;
-    const int64_t *items = count > 1 ? sql_tuple_of(values, value, &count) : &value;
+    size_t skipped = key_column(values, relation), count = relation->columns.count - (skipped != SIZE_MAX);
+    const int64_t *items = count == 1 ? &value : value < 0 ? sql_tuple_of(values, value, NULL) : NULL;
+    uint64_t packed = (uint64_t)value;
     for (size_t i = 0; i < relation->columns.count; i++) {
-        row[i] = i == skipped   ? key
-                 : next < count ? against_key(&relation->columns.items[i], items[next++], key)
-                                : SQL_NULL;
+        row[i] = i == skipped
+                     ? key
+                     : against_key(&relation->columns.items[i], items != NULL ? *items++ : take_small(&packed), key);
+    }
+}
+
+void sql_row_keep(struct sql_values *values, const struct sql_relation *relation, int64_t value) {
+    if (value < 0) {
+        sql_value_keep(values, value);
+    } else if (relation->columns.count - (key_column(values, relation) != SIZE_MAX) > 1) {
+        for (uint64_t packed = (uint64_t)value; packed != 0;) {
+            sql_value_keep(values, take_small(&packed));
+        }
     }
 }

@@ -35,9 +35,11 @@ struct sql_range sql_key_bound(struct sql_values *values, struct sql_index *inde
 void sql_key_free(struct sql_index *index); /* its labels */
 
 /* The store's value for a row. Equal rows have equal values. An integer key is not stored again. If one column
- * remains, the value is that column. */
+ * remains, the value is that column. Otherwise it holds the columns in its bits if they fit, or it is a tuple. */
 int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relation, const int64_t *row);
 void sql_row_unpack(const struct sql_values *values, const struct sql_relation *relation, int64_t key, int64_t value,
                     int64_t *row);
+void sql_row_keep(struct sql_values *values, const struct sql_relation *relation,
+                  int64_t value); /* as sql_value_keep */
 
 #endif

@@ -210,6 +210,28 @@ static void an_integer_is_its_own_key(void **state) {
     keyed_free(&k);
 }
 
-TEST_GROUP(sql_key, cmocka_unit_test(keys_keep_the_order_and_the_values), cmocka_unit_test(ranges_equal_a_filter),
+static void rows_of_every_size_keep_their_values(void **state) {
+    (void)state;
+    struct keyed k;
+    keyed_init(&k, SQL_POSTGRES, 1, 1);
+    int64_t text = sql_text(&k.values, "a", 1), copy[COLUMNS], small = 0;
+    for (int bits = 0; bits < 63; bits++) {
+        int64_t power = INT64_C(1) << bits,
+                some[] = {power - 1, power, -power, -power - 1, SQL_NULL, SQL_NULL + 1 + (power - 1) % UINT32_MAX,
+                          text};
+        for (size_t i = 0; i < 7 * 7 * 7; i++) {
+            int64_t row[COLUMNS] = {some[i % 7], some[i / 7 % 7], some[i / 49]};
+            int64_t value = sql_row_pack(&k.values, &k.relation, row);
+            sql_row_unpack(&k.values, &k.relation, 0, value, copy);
+            assert_memory_equal(copy, row, sizeof copy);
+            small += value >= 0;
+        }
+    }
+    assert_in_range(small, 1000, 20000);
+    keyed_free(&k);
+}
+
+TEST_GROUP(sql_key, cmocka_unit_test(rows_of_every_size_keep_their_values),
+           cmocka_unit_test(keys_keep_the_order_and_the_values), cmocka_unit_test(ranges_equal_a_filter),
            cmocka_unit_test(long_series_find_labels), cmocka_unit_test(a_gap_that_is_used_up_is_a_limit),
            cmocka_unit_test(an_integer_is_its_own_key))

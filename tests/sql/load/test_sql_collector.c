@@ -13,12 +13,13 @@
 
 /* The values that it reads choose its rows, so a wrong value changes the course of the run. */
 static const char shop[] =
-    "CREATE TABLE item (id int PRIMARY KEY, name varchar(40) NOT NULL UNIQUE, price decimal(9,2), stock int);\n"
+    "CREATE TABLE item (id int PRIMARY KEY, name varchar(40) NOT NULL UNIQUE, price decimal(9,2), stock int,"
+    " code bigint);\n"
     "CREATE INDEX by_stock ON item (stock);\n"
     "CREATE TABLE note (id int PRIMARY KEY, body varchar(40));\n"
     "CREATE TABLE tag (word varchar(40) PRIMARY KEY, item int REFERENCES item (id), weight int);\n"
     "CREATE INDEX by_weight ON tag (weight);\n"
-    "INSERT INTO item SELECT g, concat('n', g), 1.25, g FROM generate_series(1, 12) AS g;\n"
+    "INSERT INTO item SELECT g, concat('n', g), 1.25, g, g % 2 * 9000000000000 FROM generate_series(1, 12) AS g;\n"
     "INSERT INTO note SELECT g, concat('b', g) FROM generate_series(1, 12) AS g;\n"
     "SELECT concat('w', 7) AS last \\gset\n"
     "-- transaction sell, weight 4\n"
@@ -54,12 +55,12 @@ static const char shop[] =
     "COMMIT;\n"
     "-- invariant notes stay: SELECT count(*) = 12 FROM note WHERE body LIKE 'b%'\n";
 
-static const char updates[] = "CREATE TABLE account (id int PRIMARY KEY, owner varchar(20), balance int);\n"
+static const char updates[] = "CREATE TABLE account (id int PRIMARY KEY, owner varchar(20), balance bigint);\n"
                               "CREATE INDEX by_balance ON account (balance);\n"
                               "INSERT INTO account SELECT g, concat('u', g), 0 FROM generate_series(1, 50) AS g;\n"
                               "-- transaction pay\n"
                               "\\set id random(1, 50)\n\\set n random(1, 1000000)\n"
-                              "UPDATE account SET balance = :n, owner = concat('u', :n) WHERE id = :id;\n";
+                              "UPDATE account SET balance = :n * :n, owner = concat('u', :n) WHERE id = :id;\n";
 
 static const char queue[] = "CREATE TABLE job (id serial PRIMARY KEY, token varchar(20) UNIQUE, tries int);\n"
                             "-- transaction work\n"
