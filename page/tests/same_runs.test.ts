@@ -66,6 +66,18 @@ test("a workload that the config defines", async () => {
   await compare(read("configs/inventory.ini").replace(/^(warmup|duration) *=.*/gm, "$1 = 100ms"));
 });
 
+test("SQL that the config holds", async () => {
+  const sql = [
+    "CREATE TABLE t (id int PRIMARY KEY, n int);",
+    "INSERT INTO t VALUES (1, 0), (2, 0);",
+    "-- transaction bump",
+    "\\set id random(1, 2)",
+    "UPDATE t SET n = n + 1 WHERE id = :id;",
+  ];
+  const settings = "[experiment]\nalgorithm = postgres-rc\nwarmup = 0s\nduration = 1s\n[system]\nterminals = 4";
+  await compare(`${settings}\n[sql]\n${sql.join("\n")}\n`);
+});
+
 test("a precision and an automatic warm-up", async () => {
   const experiment = await compare(config("warmup = auto\nreplications = 3\nprecision = 1%"));
   assert.ok(experiment.total > 6);

@@ -233,8 +233,8 @@ int cli_run(int argc, char **argv) {
     int end = LAB_USAGE;
     if (experiment == NULL) {
         fputs(text_string(&errors), stderr);
-    } else if (arguments.html != NULL && sweep_sql_is_used(experiment)) {
-        fputs("ccsim: --html: the web page cannot read files of SQL\n", stderr);
+    } else if (arguments.html != NULL && sweep_sql_needs_files(experiment)) {
+        fputs("ccsim: --html: the web page cannot read files of SQL. Put the SQL into a section [sql]\n", stderr);
     } else if (arguments.html != NULL) {
         end = html_write_experiment(arguments.html, &arguments.config, experiment);
     } else {

@@ -119,6 +119,8 @@ static void add_named(struct experiment *sweep, const struct experiment_request 
     }
 }
 
+bool sweep_sql_needs_files(const struct experiment *sweep) { return sweep_sql_is_used(sweep) && !is_embedded(sweep); }
+
 void sweep_sql_read(struct experiment *sweep, const struct experiment_request *request) {
     const struct setting *named = sweep_find(sweep, "workload", "file");
     const struct setting *swept = sweep_find(sweep, "sweep", "workload.file");

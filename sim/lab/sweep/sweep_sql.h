@@ -9,6 +9,8 @@ bool sweep_sql_is_file(const char *name);
 /* Whether the request has SQL files and no config, so that the default costs apply. */
 bool sweep_sql_is_alone(const struct experiment_request *request);
 bool sweep_sql_is_used(const struct experiment *sweep);
+/* Whether the SQL comes from files, and not from a section [sql]. */
+bool sweep_sql_needs_files(const struct experiment *sweep);
 
 /* The config with the default costs, and these costs in words. The config ends in [experiment], without an algorithm. */
 const char *sweep_sql_default_config(void);
