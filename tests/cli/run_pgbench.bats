@@ -84,11 +84,11 @@ CASES
 }
 
 @test "variables are replaced inside quotes, and may be texts or fractions" {
-    schema "-- invariant text: SELECT count(*) > 0 AND min(v) = max(v) AND max(v) = 'ab c/4 at 12:30 ::id :none 1.5 007' FROM log" \
+    schema "-- invariant text: SELECT count(*) > 0 AND min(v) = max(v) AND max(v) = 'Auto c/4 at 12:30 ::id :none 1.5 007' FROM log" \
         '-- invariant key: SELECT sum(n) > 0 FROM c WHERE id = 4'
     script '\set id 4' "INSERT INTO log VALUES (':id', ':tag/:id at 12:30 ::id :none :skew :code');" \
         "UPDATE c SET n = n + 1 WHERE id = ':id' AND now() < now() + interval ':id seconds';"
-    holds --set 'variables.tag=ab c' --set variables.skew=1.5 --set variables.code=007
+    holds --set 'variables.tag=Auto c' --set variables.skew=1.5 --set variables.code=007
 }
 
 @test "the comments of a script name no type and no session" {

@@ -38,6 +38,9 @@ static const char *standard_word(const struct option *option, const char *word, 
     if ((option->flags & OPTION_MAY_BE_OFF) != 0 && find_synonym(off, word, length) != NULL) {
         return "0";
     }
+    if (option->type == OPTION_WORDS && word[length] != '(') {
+        return NULL; /* a name of the user's, such as a file or a text */
+    }
     const char *const *choices = option->type == OPTION_BOOL ? yes_no : option->choices;
     const char *found = find_word(choices, word, length);
     found = found != NULL ? found : find_synonym(choices, word, length);
