@@ -3,13 +3,14 @@
 # clients with new measurements. The server is temporary and listens only on a socket in its own folder.
 # Without a SCRIPT, it then calibrates tpcb-like at scale 10 with --cpus, and predicts scale 1 for 1 to 64 clients.
 # POSTGRES_SECONDS is the length of a measurement, and POSTGRES_REPEATS the number of repeats at scale 1.
+# POSTGRES_CPUS (the server's) or POSTGRES_FLUSH_US (a delay in each log force) runs only that second part, in this variant.
 # CCSIM_POSTGRES_PREFIX names another installation. Other load on the machine can make the check fail.
 set -euo pipefail
 
 ccsim=$(realpath "${1:?usage: scripts/check_postgres.sh BUILD [SCRIPT...]}")/ccsim
 shift
 given=$#
-[ $# -gt 0 ] || set -- "$(dirname "$0")"/../tests/cli/pgbench/{hot,warm,pause}.sql
+[ -n "$*${POSTGRES_CPUS-}${POSTGRES_FLUSH_US-}" ] || set -- "$(dirname "$0")"/../tests/cli/pgbench/{hot,warm,pause}.sql
 seconds=${POSTGRES_SECONDS:-4}
 repeats=${POSTGRES_REPEATS:-5}
 initdb=$(compgen -G "${CCSIM_POSTGRES_PREFIX:-/usr/lib/postgresql/*}/bin/initdb" | sort -V | tail -n 1 || command -v initdb) ||
@@ -18,7 +19,7 @@ bin=$(dirname "$initdb")
 # The user's environment must not lead to another server.
 unset "${!PG@}"
 export LC_ALL=C
-folder=$(mktemp -d /tmp/ccsim-postgres-XXXXXX)
+folder=$(mktemp -d -t ccsim-postgres-XXXXXX)
 spinners=()
 pin=()
 pgbench=("$bin/pgbench" -h "$folder" -U ccsim)
@@ -68,28 +69,35 @@ for script in "$@"; do
         compare "$script" "$clients" "$predicted" || misses=$((misses + 1))
     done
 done
-echo "$misses of $((4 * $#)) predictions are off by more than 10%."
+[ $# -eq 0 ] || echo "$misses of $((4 * $#)) predictions are off by more than 10%."
 [ "$given" -eq 0 ] || exit $((misses > 0))
 
 # ---- CPUs as the limit ----
 
-read -r server_cpu client_cpu _ < <(taskset -pc $$ | sed 's/.*: //' | tr , '\n' | while IFS=- read -r low high; do seq "$low" "${high:-$low}"; done | xargs)
-[ -n "$client_cpu" ] || { echo "The check of --cpus needs two CPUs." >&2 && exit 3; }
+count=${POSTGRES_CPUS:-1}
+mapfile -t cpus < <(taskset -pc $$ | sed 's/.*: //' | tr , '\n' | while IFS=- read -r low high; do seq "$low" "${high:-$low}"; done)
+[ ${#cpus[@]} -ge $((count > 2 ? count : 2)) ] || { echo "The check of --cpus needs more CPUs." >&2 && exit 3; }
+server_cpus=$(tr ' ' , <<<"${cpus[*]:0:count}")
+client_cpu=${cpus[count]:-$server_cpus}
+[ "$client_cpu" != "$server_cpus" ] || echo "No CPU is left for pgbench, so it takes CPU time from the server."
 server pg_ctl stop -m fast
-pin=(taskset -c "$server_cpu")
-# The log forces take no time, and no background work disturbs a run.
-start -c fsync=off -c full_page_writes=off -c autovacuum=off -c jit=off -c shared_buffers=256MB -c max_wal_size=4GB
+pin=(taskset -c "$server_cpus")
+# commit_delay needs fsync. Set TMPDIR=/dev/shm, so that the disk adds no time of its own.
+log=(-c fsync=off)
+[ -z "${POSTGRES_FLUSH_US-}" ] || log=(-c commit_delay="$POSTGRES_FLUSH_US" -c commit_siblings=0)
+# No background work disturbs a run.
+start "${log[@]}" -c full_page_writes=off -c autovacuum=off -c jit=off -c shared_buffers=256MB -c max_wal_size=4GB
 # An idle CPU wakes slowly. A spinner of the lowest priority keeps it awake. Linux may share a CPU equally among
 # sessions, so the spinner gets a session of its own with the lowest share. It ends with this script.
 spin="echo 19 2>/dev/null >/proc/self/autogroup; while kill -0 $$; do for ((i = 0; i < 100000; i++)); do :; done; done"
-for cpu in "$server_cpu" "$client_cpu"; do
+for cpu in "${cpus[@]:0:count+1}"; do
     setsid taskset -c "$cpu" chrt --idle 0 bash -c "$spin" &
     spinners+=($!)
 done
 fill() { "${pgbench[@]}" --initialize --scale="$1" --quiet postgres 2>/dev/null; }
 
 fill 10
-taskset -c "$client_cpu" "$ccsim" calibrate tpcb-like --cpus 1 -o "$folder/tpcb.ini" --seconds $((2 * seconds)) -- "${pgbench[@]}" -j 1 -d postgres
+taskset -c "$client_cpu" "$ccsim" calibrate tpcb-like --cpus "$count" -o "$folder/tpcb.ini" --seconds $((2 * seconds)) -- "${pgbench[@]}" -j 1 -d postgres
 counts=(1 2 4 8 16 32 64)
 for ((repeat = 0; repeat < repeats; repeat++)); do
     for clients in $(shuf -e "${counts[@]}"); do
