@@ -199,7 +199,7 @@ enum sql_turn sql_guard_query(struct sql_session *session, sql_stage *then) {
     const struct sql_relation *target = NULL;
     open_list(session);
     for (size_t i = 0; i < session->uses.count; i++) {
-        const struct sql_table_use *use = &session->uses.items[i];
+        struct sql_table_use *use = &session->uses.items[i];
         const struct sql_relation *relation = sql_use_relation(session, use);
         target = use->mode == TABLE_RX ? relation : target;
         session->guard.may_wait &= is_mysql(session) || use->patience != SQL_NOWAIT;

@@ -123,6 +123,10 @@ struct sql_table_use {
     enum table_mode mode;       /* TABLE_AS, TABLE_RS for a locking clause, or TABLE_RX for a change */
     enum sql_strength strength; /* of the locking clause */
     enum sql_patience patience;
+    /* The latest answer of sql_use_relation, and what it depended on. */
+    struct sql_relation *relation;
+    uint64_t shape;
+    const char *qualifier;
 };
 struct sql_uses {
     struct sql_table_use *items;

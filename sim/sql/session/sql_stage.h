@@ -89,7 +89,7 @@ struct sql_program *sql_query_compile(struct sql_session *session, const struct 
 /* Appends the tables of a query that is not bound, in the order in which PostgreSQL locks them. */
 void sql_uses_list(const struct sql_query *query, struct sql_uses *out);
 /* NULL if there is no such table. */
-struct sql_relation *sql_use_relation(const struct sql_session *session, const struct sql_table_use *use);
+struct sql_relation *sql_use_relation(const struct sql_session *session, struct sql_table_use *use);
 
 /* ---- sql_settings.c, sql_functions.c, sql_errors.c ---- */
 

@@ -28,7 +28,7 @@ static enum sql_turn begin_query(struct sql_session *session) { return sql_begin
 enum sql_turn sql_tables_lock(struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
     if (dialect == SQL_POSTGRES && session->next_use < session->uses.count) {
-        const struct sql_table_use *use = &session->uses.items[session->next_use++];
+        struct sql_table_use *use = &session->uses.items[session->next_use++];
         return lock(session, sql_use_relation(session, use), use->mode, sql_tables_lock);
     }
     if (breaks_read_only(session)) {

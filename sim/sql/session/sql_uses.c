@@ -95,8 +95,10 @@ static void list_query(const struct sql_query *query, const struct scope *outer,
         if (source->query != NULL) {
             list_query(source->query, &scope, locking, out);
         } else if (source != target && !is_with(&scope, source)) {
-            struct sql_table_use use = {source, locking.strength != SQL_UNLOCKED ? TABLE_RS : TABLE_AS,
-                                        locking.strength, locking.patience};
+            struct sql_table_use use = {.source = source,
+                                        .mode = locking.strength != SQL_UNLOCKED ? TABLE_RS : TABLE_AS,
+                                        .strength = locking.strength,
+                                        .patience = locking.patience};
             vector_push(out, use);
         }
     }
@@ -113,7 +115,12 @@ void sql_uses_list(const struct sql_query *query, struct sql_uses *out) {
     list_query(query, NULL, (struct sql_locking){0}, out);
 }
 
-struct sql_relation *sql_use_relation(const struct sql_session *session, const struct sql_table_use *use) {
+struct sql_relation *sql_use_relation(const struct sql_session *session, struct sql_table_use *use) {
     const char *qualifier = use->source->schema != NULL ? use->source->schema : session->settings.database;
-    return sql_relation_find(session->server->schema, qualifier, use->source->name);
+    if (use->relation == NULL || use->shape != session->server->shape || use->qualifier != qualifier) {
+        use->relation = sql_relation_find(session->server->schema, qualifier, use->source->name);
+        use->shape = session->server->shape;
+        use->qualifier = qualifier;
+    }
+    return use->relation;
 }
