@@ -106,7 +106,7 @@ static void check_cases(enum sql_dialect dialect, const struct evaluation *cases
         sql_values_init(&r.values, dialect);
         struct sql_expr *expr = read_expression(&r);
         struct text out = {0};
-        int64_t value = sql_evaluate(&r.values, expr, NULL);
+        int64_t value = sql_evaluate(&r.values, expr, &(int64_t){0});
         sql_value_add(&r.values, value, expr->type.kind, &out);
         const char *result = value == SQL_NULL ? "null" : text_string(&out);
         result = r.values.failure.kind != SQL_NO_FAILURE ? failures[r.values.failure.kind] : result;
