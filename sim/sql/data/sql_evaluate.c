@@ -254,7 +254,7 @@ static int64_t negate(struct sql_values *values, const struct sql_expr *expr, co
     return truth == SQL_NULL ? truth : !truth;
 }
 
-static int64_t is_null(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+static int64_t test_null(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     return sql_evaluate(values, expr->args.items[0], registers) == SQL_NULL;
 }
 
@@ -269,7 +269,7 @@ int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *
     static int64_t (*const operators[SQL_IN_QUERY + 1])(struct sql_values *, const struct sql_expr *,
                                                         const int64_t *) = {
         [SQL_AND] = connect_all,      [SQL_OR] = connect_all,        [SQL_NOT] = negate,
-        [SQL_IS_NULL] = is_null,      [SQL_IN] = is_among,           [SQL_IN_TUPLE] = is_among,
+        [SQL_IS_NULL] = test_null,    [SQL_IN] = is_among,           [SQL_IN_TUPLE] = is_among,
         [SQL_CONCAT] = concatenate,   [SQL_CASE] = choose_case,      [SQL_COALESCE] = coalesce,
         [SQL_DIFFERS] = compare_bits, [SQL_OVERLAPS] = compare_bits, [SQL_CAST] = cast,
         [SQL_FUNCTION] = call};
