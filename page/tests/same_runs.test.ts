@@ -74,8 +74,7 @@ test("SQL that the config holds", async () => {
     "\\set id random(1, 2)",
     "UPDATE t SET n = n + 1 WHERE id = :id;",
   ];
-  const settings = "[experiment]\nalgorithm = postgres-rc\nwarmup = 0s\nduration = 1s\n[system]\nterminals = 4";
-  await compare(`${settings}\n[sql]\n${sql.join("\n")}\n`);
+  await compare(`${config("warmup = 0s\nreplications = 2", "sql", "postgres-rc mysql")}[sql]\n${sql.join("\n")}\n`);
 });
 
 test("a precision and an automatic warm-up", async () => {
