@@ -4,10 +4,11 @@
 
 #include "sim/base/digest.h"
 #include "sim/base/memory.h"
+#include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/store/key_order.h"
 
-enum { PERIODS = 4, FOUND_FIRST = 256 };
+enum { PERIODS = 4, FOUND_FIRST = 256, HOME_LEAST = 1 << 20, ROOM_LEAST = 1 << 10 };
 
 struct sql_path {
     uint32_t age;             /* the number of the node that took the last step */
@@ -78,13 +79,58 @@ static bool begins_with(const struct sql_values *values, const struct sql_label 
            compare(values, bound->items, bound->count, SQL_BEHIND, node) >= 0;
 }
 
+/* The labels strictly between `low` and `high`. */
+struct sql_gap {
+    int64_t low, high;
+};
+
+static const struct sql_gap all_labels = {-(INT64_MAX / 2), INT64_MAX / 2};
+
+/* The part of a gap that belongs to an integer. Each sign and each length in bits has the same share. */
+static struct sql_gap share_of(struct sql_gap gap, int64_t integer) {
+    int64_t size = integer < 0 ? ~integer : integer, width = (gap.high - gap.low) / 128;
+    int length = size == 0 ? 0 : 64 - __builtin_clzll((uint64_t)size), rest = length > 0 ? length - 1 : 0;
+    int64_t own = width >> rest, offset = length * width + (size & ((INT64_C(1) << rest) - 1)) * own;
+    int64_t low = gap.low + 64 * width + (integer < 0 ? -offset - own : offset);
+    return (struct sql_gap){low, low + own};
+}
+
+/* The home of a node. The outer quarters of each share are left to its bounds. */
+static struct sql_gap home_of(struct sql_values *values, const struct sql_label *node) {
+    struct sql_gap home = all_labels;
+    for (size_t i = 0; i < node->count && sql_kind_is_number(sql_kind_of(values, node->items[i])); i++) {
+        int64_t whole = sql_decimal_whole(values, node->items[i], SQL_FLOOR);
+        struct sql_gap share = sql_is_integer(whole) ? share_of(home, whole) : (struct sql_gap){0};
+        int64_t quarter = (share.high - share.low) / 4;
+        if (quarter < HOME_LEAST) {
+            break;
+        }
+        home = (struct sql_gap){share.low + quarter, share.high - quarter};
+        if (whole != node->items[i]) {
+            break;
+        }
+        if (i + 1 == node->count && node->side != SQL_AT) {
+            return node->side == SQL_BEFORE ? (struct sql_gap){share.low, home.low}
+                                            : (struct sql_gap){home.high, share.high};
+        }
+    }
+    return home;
+}
+
 /* Returns false if no number is left between the neighbours. Either may be NULL.
  *
  * A bound beside a sequence that it encloses stays close to it, and takes no step. Otherwise the bounds around each key
  * would double the length of every path. */
-static bool place(const struct sql_values *values, struct sql_label *node, const struct sql_label *below,
+static bool place(struct sql_values *values, struct sql_label *node, const struct sql_label *below,
                   const struct sql_label *above) {
-    int64_t low = below != NULL ? below->label : -(INT64_MAX / 2), high = above != NULL ? above->label : INT64_MAX / 2;
+    int64_t low = below != NULL ? below->label : all_labels.low, high = above != NULL ? above->label : all_labels.high;
+    struct sql_gap home = home_of(values, node);
+    if ((high < home.high ? high : home.high) - (low > home.low ? low : home.low) >= ROOM_LEAST) {
+        below = low > home.low ? below : NULL;
+        above = high < home.high ? above : NULL;
+        low = below != NULL ? low : home.low;
+        high = above != NULL ? high : home.high;
+    }
     const struct sql_label *inner = node->side == SQL_BEFORE ? above : node->side == SQL_BEHIND ? below : NULL;
     bool expects_up = true;
     int64_t shares;

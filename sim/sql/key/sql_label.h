@@ -3,7 +3,11 @@
  * A new label divides the gap between its neighbours. Each label continues the *path* of its younger neighbour with one
  * step, up or down. If the steps of a path repeat, the label leaves most of the gap on the side of the expected next
  * step. Otherwise it halves the gap. So n keys that ascend, descend or close in from both sides use O(log n) of the 63
- * bits. No rule can serve every order: about 63 irregular steps on one path use up a gap. */
+ * bits. No rule can serve every order: about 63 irregular steps on one path use up a gap.
+ *
+ * A sequence that begins with numbers of moderate size has a *home*: a range of labels that only these numbers decide.
+ * Its label stays in the home while there is room. Otherwise keys that wander, like balances, would push each other's
+ * labels together. */
 #ifndef CCSIM_SQL_KEY_SQL_LABEL_H
 #define CCSIM_SQL_KEY_SQL_LABEL_H
 

@@ -5,6 +5,8 @@
 
 #include "sim/base/digest.h"
 #include "sim/sql/data/sql_evaluate.h"
+#include "sim/sql/key/sql_label.h"
+#include "sim/store/key_order.h"
 #include "tests/support/harness.h"
 
 enum { COLUMNS = 3, ROWS = 40 };
@@ -183,6 +185,32 @@ static void long_series_find_labels(void **state) {
     }
 }
 
+/* Only the latest key of each row survives a collection. */
+static void wandering_keys_find_labels(void **state) {
+    (void)state;
+    enum { WANDERERS = 17 };
+    struct keyed k;
+    keyed_init(&k, SQL_POSTGRES, 2, 1);
+    struct key_order *no_records = key_order_new(0);
+    int64_t rows[WANDERERS][COLUMNS] = {{0}}; /* the last column holds the label */
+    for (int64_t n = 0; n < 150000; n++) {
+        int64_t *row = rows[draw(&k, WANDERERS)];
+        row[0] += draw(&k, 3) - 1;
+        row[1] = n;
+        row[2] = sql_key_of(&k.values, &k.index, row);
+        if (n % 1000 == 0) {
+            sql_labels_unmark(k.index.labels);
+            for (int i = 0; i < WANDERERS; i++) {
+                sql_label_keep(k.index.labels, rows[i][2]);
+            }
+            sql_labels_sweep(&k.values, k.index.labels, no_records);
+            assert_in_range(k.values.bytes, 1, WANDERERS * 100);
+        }
+    }
+    key_order_free(no_records);
+    keyed_free(&k);
+}
+
 static void a_gap_that_is_used_up_is_a_limit(void **state) {
     (void)state;
     struct keyed k;
@@ -231,7 +259,7 @@ static void rows_of_every_size_keep_their_values(void **state) {
     keyed_free(&k);
 }
 
-TEST_GROUP(sql_key, cmocka_unit_test(rows_of_every_size_keep_their_values),
-           cmocka_unit_test(keys_keep_the_order_and_the_values), cmocka_unit_test(ranges_equal_a_filter),
-           cmocka_unit_test(long_series_find_labels), cmocka_unit_test(a_gap_that_is_used_up_is_a_limit),
-           cmocka_unit_test(an_integer_is_its_own_key))
+TEST_GROUP(sql_key, cmocka_unit_test(wandering_keys_find_labels),
+           cmocka_unit_test(rows_of_every_size_keep_their_values), cmocka_unit_test(keys_keep_the_order_and_the_values),
+           cmocka_unit_test(ranges_equal_a_filter), cmocka_unit_test(long_series_find_labels),
+           cmocka_unit_test(a_gap_that_is_used_up_is_a_limit), cmocka_unit_test(an_integer_is_its_own_key))
