@@ -37,6 +37,7 @@ static const char shop[] =
     "UPDATE note SET body = :body WHERE id = 1 + (:id + length(:body)) % 12;\n"
     "\\sleep 2 ms\n"
     "COMMIT;\n"
+    "\\set body 0\n"
     "-- transaction label, weight 4\n"
     "\\set n random(1, 40)\n\\set weight random(1, 1000)\n"
     "BEGIN;\n"
@@ -51,7 +52,7 @@ static const char shop[] =
     "SELECT count(*) AS cheap FROM item WHERE price < :n * 1.5 AND name <> concat('x', :n) \\gset\n"
     "\\sleep 4 ms\n"
     "SELECT count(*) FROM tag WHERE word > concat('w', :cheap) AND weight > :n;\n"
-    "UPDATE item SET price = 1.25 WHERE stock = :n;\n"
+    "UPDATE item SET price = 1.25 WHERE stock = :n AND price <> '7.777';\n"
     "COMMIT;\n"
     "-- invariant notes stay: SELECT count(*) = 12 FROM note WHERE body LIKE 'b%'\n";
 
