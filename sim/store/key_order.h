@@ -4,7 +4,7 @@
  * always make the same list. Each level is linked in both directions.
  *
  * Expected time: O(1) to find or remove a key, and to step to its neighbours. key_order_from and key_order_insert take
- * O(1) if the key or key - 1 is in the map, as in a scan or a sequence. Otherwise they take O(log n).
+ * O(1) if the key or key - 1 is in the map, or if the key follows all others. Otherwise they take O(log n).
  *
  * A node can be hidden from key_order_shown_from and key_order_shown_after. These functions search a second map, which
  * holds only the shown keys. The first key_order_hide builds that map in O(n), so other users do not pay for it. */

@@ -274,6 +274,9 @@ static int64_t round_number(const struct sql_use *call) {
 
 static int64_t divide_whole(const struct sql_use *call) {
     struct sql_values *values = call->values;
+    if (sql_is_integer(call->args[0]) && call->args[1] > 0) {
+        return call->args[0] / call->args[1];
+    }
     int64_t rest = sql_apply(values, SQL_REMAINDER, call->args[0], call->args[1]);
     int64_t exact = sql_apply(values, SQL_DIVIDE, sql_apply(values, SQL_SUBTRACT, call->args[0], rest), call->args[1]);
     return exact == SQL_NULL ? exact : sql_decimal_whole(values, exact, SQL_TOWARDS_ZERO);

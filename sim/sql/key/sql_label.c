@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/base/assertion.h"
 #include "sim/base/digest.h"
 #include "sim/base/memory.h"
 #include "sim/sql/data/sql_decimal.h"
@@ -174,6 +175,7 @@ static void insert(struct sql_labels *labels, struct sql_label *node) {
 
 /* The subtrees of the node at *link merge in its place. */
 static void unlink_node(struct sql_label **link) {
+    CHECK(*link != NULL);
     struct sql_label *sides[] = {(*link)->child[0], (*link)->child[1]};
     while (sides[0] != NULL && sides[1] != NULL) {
         bool is_above = priority_of(sides[1]) > priority_of(sides[0]);
