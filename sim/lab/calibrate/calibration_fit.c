@@ -223,7 +223,9 @@ static double fit_cpu_time(struct calibration *calibration) {
                  "The scripts share one mean CPU time for a statement. Calibrate again to change their weights.\n");
     }
     if (calibration->cpus > 1) {
-        text_add(&calibration->notes, "The model of CPU time was tested only on servers with one CPU.\n");
+        text_add(&calibration->notes,
+                 "The model of CPU time fits servers with one CPU. With two CPUs, it predicted twice the "
+                 "measured throughput of a hot row.\n");
     }
     return error;
 }

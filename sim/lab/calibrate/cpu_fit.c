@@ -4,9 +4,9 @@
 
 enum { ROUNDS = 2, BISECTIONS = 6 };
 
-/* Multiples of the unit. They were fitted to PostgreSQL 18 on one CPU (docs/explanation/accuracy.md).
- * A change in SQL walks the versions of its row twice, to find it and to lock it, so each hop costs half. */
-static const double wake_units = .7, crowd_units = .028, hop_units = .023 / 2, abort_units = 2;
+/* Multiples of the unit. hop_units comes from reads of a row with up to 1,500 old versions. The others were fitted
+ * to PostgreSQL 18 on one CPU (docs/explanation/accuracy.md). */
+static const double wake_units = .8, crowd_units = .028, hop_units = .002, abort_units = 2;
 static const double crowd_most_units = .16;
 static const double saturated = .9; /* from this busy share on, the CPUs limit the throughput */
 
