@@ -10,6 +10,12 @@ export interface Algorithm {
   summary: string;
   /** Whether it models a real database engine. */
   engine: boolean;
+  /** The plain name, such as "Optimistic". Figures show it as "Optimistic (occ)". */
+  title: string;
+  /** For lines on light paper, for text on light paper, and for both on dark paper. */
+  colour: string;
+  colourText: string;
+  colourDark: string;
 }
 
 /** Lines and columns count from 1. Line 0 is the whole input, and column 0 is the whole line. */

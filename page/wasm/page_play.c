@@ -4,6 +4,7 @@
 #include "page/wasm/page.h"
 #include "sim/base/memory.h"
 #include "sim/cc/cc.h"
+#include "sim/lab/config/look.h"
 #include "sim/play/show/play.h"
 
 /* The page plays after each edit and cannot react meanwhile. The time grows faster than the size of a schedule. */
@@ -23,8 +24,12 @@ char *page_algorithms(void) {
     json_t *list = json_array();
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
-        json_array_append_new(list, json_pack("{s:s, s:s, s:b}", "name", ops->name, "summary", ops->summary, "engine",
-                                              ops->engine != NULL || ops->distributed != NULL));
+        struct look look = look_of(ops);
+        const struct look_colour *colour = &look_colours[look.hue];
+        json_array_append_new(list, json_pack("{s:s, s:s, s:b, s:s, s:s, s:s, s:s}", "name", ops->name, "summary",
+                                              ops->summary, "engine", ops->engine != NULL || ops->distributed != NULL,
+                                              "title", look.title, "colour", colour->light, "colourText", colour->text,
+                                              "colourDark", colour->dark));
     }
     return page_answer(list);
 }
