@@ -38,8 +38,9 @@ async function script() {
   const constants = {
     EMBEDDED_MODULE: gzipSync(readFileSync(module), { level: 9 }).toString("base64"),
     EMBEDDED_WORKER: worker.code,
-    EMBEDDED_LESSONS: readFolder("../configs/lessons", /^[^.].*\.(txt|ini)$/),
+    EMBEDDED_LESSONS: readFolder("../configs/lessons", /^[^.].*\.(txt|ini|sql)$/),
     EMBEDDED_SCHEDULES: readFolder("../configs/schedules", /^[^.].*\.txt$/),
+    EMBEDDED_SQL: readFolder("../configs/sql", /^[^.].*\.sql$/),
     EMBEDDED_LICENCES: collectLicences(here, [...main.inputs, ...worker.inputs]),
   };
   // Without "<", no embedded text can end the script element.
@@ -50,7 +51,9 @@ async function script() {
 }
 
 async function style() {
-  const sheets = [read("page.css"), read("experiment/experiment.css")];
+  const folders = [".", ...readdirSync(here).filter((name) => /^[a-z]+$/.test(name))];
+  const own = folders.flatMap((folder) => readFolder(folder, /^(?!page\.).*\.css$/));
+  const sheets = [read("page.css"), ...own.map(({ text }) => text)];
   return (await transform(sheets.join("\n"), { loader: "css", minify: true })).code;
 }
 

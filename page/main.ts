@@ -4,6 +4,7 @@ import { button, el, fill } from "./ui/dom";
 import { licences, loadSimulator, type NamedText } from "./runtime/embedded";
 import { mountExperiment } from "./experiment/experiment";
 import { messageOf } from "./runtime/instance";
+import { icon } from "./ui/icon";
 import { LessonView } from "./lesson";
 import { parseLesson } from "./ui/lesson_file";
 import { builtInLesson, lessonList } from "./lesson_list";
@@ -20,8 +21,8 @@ interface Content {
 }
 
 const TABS = {
+  schedule: "You are the scheduler",
   lessons: "Lessons",
-  schedule: "Schedule",
   experiment: "Experiment",
   licences: "Licences",
 };
@@ -35,11 +36,12 @@ function themeButton(): HTMLElement {
     () => {
       apply(dataset.theme !== "dark");
     },
-    { id: "theme" },
+    { id: "theme", title: "Light or dark (T)" },
   );
+  toggle.append(icon("moon"));
   function apply(dark: boolean): void {
     dataset.theme = dark ? "dark" : "light";
-    toggle.textContent = dark ? "Light theme" : "Dark theme";
+    toggle.ariaLabel = dark ? "Light theme" : "Dark theme";
   }
   system.addEventListener("change", () => {
     apply(system.matches);
@@ -81,9 +83,12 @@ class Shell {
     private readonly simulator: Simulator,
     private readonly content: Content | null,
     private readonly main: HTMLElement,
+    private readonly chooser: HTMLElement,
     private readonly links: HTMLAnchorElement[],
   ) {
-    addEventListener("keydown", (event) => this.current?.onKey?.(event));
+    addEventListener("keydown", (event) => {
+      this.onKey(event);
+    });
     addEventListener("hashchange", () => {
       this.show();
       main.querySelector("h1")?.focus();
@@ -91,10 +96,20 @@ class Shell {
     });
   }
 
+  private onKey(event: KeyboardEvent): void {
+    const isTyped =
+      event.target instanceof Element && event.target.matches("textarea, select, input:not([type=range])");
+    if (isTyped || event.ctrlKey || event.altKey || event.metaKey) return;
+    const control = event.key.toLowerCase() === "t" ? document.getElementById("theme") : this.links[+event.key - 1];
+    if (control) control.click();
+    else this.current?.onKey?.(event);
+  }
+
   show(): void {
     this.current?.stop?.();
     const [tab, view] = this.viewAt(parseAddress(location.hash));
     this.current = view;
+    fill(this.chooser, view.chooser);
     const title = fill(this.main, view.element).querySelector("h1");
     title?.setAttribute("tabindex", "-1");
     document.title = `${title?.textContent ?? TABS[tab]} · ccsim`;
@@ -114,6 +129,8 @@ class Shell {
             name: content.kind === "schedule" ? "lesson.txt" : "lesson.ini",
           }),
         ];
+      case "live":
+      case "orders":
       case "lessons":
         return ["lessons", this.list()];
       case "lesson":
@@ -150,11 +167,12 @@ class Shell {
 async function start(): Promise<void> {
   const links = Object.entries(TABS).map(([tab, label]) => el("a", { href: `#${tab}` }, label));
   const main = el("main");
-  document.body.prepend(el("header", {}, el("b", {}, "ccsim"), el("nav", {}, ...links), themeButton()), main);
+  const chooser = el("div", { id: "chooser" });
+  document.body.prepend(el("header", {}, el("b", {}, "ccsim"), el("nav", {}, ...links), chooser, themeButton()), main);
   try {
     const content = JSON.parse(document.getElementById("content")?.textContent ?? "null") as Content | null;
     if (content && parseLesson(content.text).question) links[0]?.before(el("a", { href: "#start" }, "Your lesson"));
-    new Shell(await loadSimulator(), content, main, links).show();
+    new Shell(await loadSimulator(), content, main, chooser, links).show();
     document.body.dataset.ready = "";
   } catch (error) {
     fill(

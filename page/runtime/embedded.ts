@@ -12,12 +12,15 @@ declare const EMBEDDED_MODULE: string;
 declare const EMBEDDED_WORKER: string;
 declare const EMBEDDED_LESSONS: NamedText[];
 declare const EMBEDDED_SCHEDULES: NamedText[];
+declare const EMBEDDED_SQL: NamedText[];
 declare const EMBEDDED_LICENCES: (NamedText & { licence: string })[];
 
 /** The files of configs/lessons, sorted by name. */
 export const lessons = EMBEDDED_LESSONS;
 /** The files of configs/schedules, sorted by name. */
 export const schedules = EMBEDDED_SCHEDULES;
+/** The files of configs/sql, sorted by name. */
+export const sqlExamples = EMBEDDED_SQL;
 /** Each work inside the page, with the short name and the text of its licence. */
 export const licences = EMBEDDED_LICENCES;
 

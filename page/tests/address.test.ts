@@ -8,8 +8,10 @@ void test("a schedule survives its trip through an address", () => {
     algorithms: ["2pl", "si"],
     options: ["victim=oldest"],
     index: 2,
+    order: ["alice", "bob"],
   };
   assert.deepEqual(parseAddress(new URL(scheduleAddress(setup), "file:///page").hash), { view: "schedule", setup });
+  assert.deepEqual(parseAddress(scheduleAddress(setup, "orders")), { view: "orders", setup });
   assert.deepEqual(parseAddress(lessonAddress("a&b +.txt")), { view: "lesson", name: "a&b +.txt" });
 });
 

@@ -1,93 +1,27 @@
 // Uses the built page as a student does, in Chromium and in Firefox. The native program is the oracle.
-import type axe from "axe-core";
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, parse, resolve } from "node:path";
-import { after, before, describe, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Browser, Page } from "puppeteer-core";
+import { test } from "node:test";
+import type { Page } from "puppeteer-core";
 import type { Play } from "../runtime/play";
-import { browserNames, experimentEnd, launch, pageFile, patienceMs, shown, visit, waitForText } from "./browser";
+import { experimentEnd, pageFile, shown, visit, waitForText } from "./browser";
+import {
+  assertAccessible,
+  browser,
+  ccsim,
+  download,
+  folder,
+  inBrowsers,
+  MARKUP,
+  press,
+  replaceText,
+  violations,
+  withPage,
+} from "./student";
 
-const program = resolve(process.env.CCSIM_BUILD_DIR ?? "build", "ccsim");
 const lessons = resolve("configs/lessons");
-const axeSource = readFileSync("page/node_modules/axe-core/axe.min.js", "utf8");
-const MARKUP = "最后的座位 מקום </script><!-- <b>$&</b>?";
-
-let browser: Browser;
-/** Holds the downloads and the program's output. */
-let folder: string;
-
-function ccsim(...words: string[]): string {
-  return execFileSync(program, words, {
-    cwd: folder,
-    encoding: "utf8",
-    stdio: "pipe",
-    env: { ...process.env, CCSIM_PAGE: pageFile },
-  });
-}
-
 const play = (...words: string[]) => JSON.parse(ccsim("play", "--json", "--sql", ...words)) as Play;
-
-/** Every visit must end without an error and without a request. */
-async function withPage(hash: string, use: (page: Page) => Promise<void>, file?: string): Promise<void> {
-  const { page, faults } = await visit(browser, hash, file);
-  try {
-    await use(page);
-  } finally {
-    await page.close();
-    assert.deepEqual(faults, []);
-  }
-}
-
-/** Operates a control with the keyboard, which also works while the page scrolls. */
-async function press(page: Page, selector: string): Promise<void> {
-  await page.focus(selector);
-  await page.keyboard.press("Enter");
-}
-
-async function replaceText(page: Page, selector: string, text: string): Promise<void> {
-  await page.$eval(
-    selector,
-    (area, text) => {
-      (area as HTMLTextAreaElement).value = text;
-      area.dispatchEvent(new Event("input", { bubbles: true }));
-    },
-    text,
-  );
-}
-
-async function download(page: Page, kind: string, name: string): Promise<Buffer> {
-  const path = join(folder, name);
-  rmSync(path, { force: true });
-  await press(page, `[data-download="${kind}"]`);
-  // Firefox creates an empty file first. Both browsers then rename the complete file.
-  for (let waitedMs = 0; !statSync(path, { throwIfNoEntry: false })?.size; waitedMs += 50) {
-    assert.ok(waitedMs < patienceMs, `${name} was not downloaded`);
-    await sleep(50);
-  }
-  return readFileSync(path);
-}
-
-async function violations(page: Page): Promise<string[]> {
-  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(`${axeSource};0`);
-  return page.evaluate(async () => {
-    const found = await (window as unknown as { axe: typeof axe }).axe.run({ resultTypes: ["violations"] });
-    return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
-  });
-}
-
-/** Checks the current view on a phone in one theme, and on a laptop in the other. */
-async function assertAccessible(page: Page): Promise<void> {
-  for (const width of [360, 1280]) {
-    await page.setViewport({ width, height: 800 });
-    await press(page, "#theme");
-    assert.deepEqual(await violations(page), []);
-    assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width, `wider than ${width} px`);
-  }
-}
 
 async function assertFinishes(page: Page): Promise<void> {
   assert.equal(await experimentEnd(page), "done", await shown(page, ".problem"));
@@ -233,23 +167,12 @@ void test("the page is smaller than 1.5 MB", () => {
   assert.ok(statSync(pageFile).size < 1_500_000);
 });
 
-for (const name of browserNames) {
-  void describe(name, () => {
-    before(async () => {
-      folder = mkdtempSync(join(tmpdir(), "ccsim-page-"));
-      browser = await launch(name, folder);
-    });
-    after(async () => {
-      rmSync(folder, { recursive: true });
-      await browser.close();
-    });
-    void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);
-    void test("arrow keys step to the end and back", () => withPage("#lesson=04_deadlock", stepsForwardAndBack));
-    void test("an edited schedule is compared with an engine", () => withPage("#schedule", editsAndCompares));
-    void test("a slider changes the curve; downloads equal ccsim run", () =>
-      withPage("#experiment", slidesAndDownloads));
-    void test("every lesson runs to its explanation", () => withPage("", finishesEveryLesson));
-    void test("play --html opens with its schedule", opensWrittenSchedule);
-    void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
-  });
-}
+inBrowsers(() => {
+  void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);
+  void test("arrow keys step to the end and back", () => withPage("#lesson=04_deadlock", stepsForwardAndBack));
+  void test("an edited schedule is compared with an engine", () => withPage("#schedule", editsAndCompares));
+  void test("a slider changes the curve; downloads equal ccsim run", () => withPage("#experiment", slidesAndDownloads));
+  void test("every lesson runs to its explanation", () => withPage("", finishesEveryLesson));
+  void test("play --html opens with its schedule", opensWrittenSchedule);
+  void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
+});

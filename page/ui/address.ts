@@ -1,6 +1,7 @@
 // address.ts - the part of the page's address after "#". It names a view, a lesson or a whole schedule.
 
 export interface ScheduleSetup {
+  /** SQL, or schedules in the short notation. */
   text: string;
   /** The first algorithm is stepped through, and all are compared. Empty means the defaults. */
   algorithms: string[];
@@ -8,30 +9,33 @@ export interface ScheduleSetup {
   options: string[];
   /** Which schedule of the text is shown, from 0. */
   index: number;
+  /** The clicks so far, each as a session's name. A click sends one statement, as a step of an order of `ccsim explore`. */
+  order?: string[];
 }
 
 export type Address =
   | { view: "start" | "lessons" | "experiment" | "licences" }
   | { view: "lesson"; name: string }
-  | { view: "schedule"; setup?: ScheduleSetup };
+  | { view: "live"; scene: string }
+  | { view: "schedule" | "orders"; setup?: ScheduleSetup };
 
 export function parseAddress(hash: string): Address {
   // In a typed schedule, "+" is an addition and not an encoded space.
   const fields = new URLSearchParams(hash.replace(/^#/, "").replaceAll("+", "%2B"));
   const name = fields.get("lesson");
   if (name) return { view: "lesson", name };
-  const text = fields.get("schedule");
+  if (fields.has("live")) return { view: "live", scene: fields.get("live") ?? "" };
+  const view = fields.has("orders") ? "orders" : "schedule";
+  const text = fields.get(view);
   if (text) {
     const algorithms = (fields.get("algorithm") ?? "").split(",").filter(Boolean);
     const number = Number(fields.get("number"));
     const index = Number.isInteger(number) && number > 0 ? number - 1 : 0;
-    return {
-      view: "schedule",
-      setup: { text, algorithms, options: fields.getAll("set"), index },
-    };
+    const order = fields.get("order")?.split(",").filter(Boolean);
+    return { view, setup: { text, algorithms, options: fields.getAll("set"), index, ...(order && { order }) } };
   }
-  const views = ["lessons", "schedule", "experiment", "licences"] as const;
-  return { view: views.find((view) => fields.has(view)) ?? "start" };
+  const views = ["lessons", "schedule", "orders", "experiment", "licences"] as const;
+  return { view: views.find((tab) => fields.has(tab)) ?? "start" };
 }
 
 function format(fields: string[][]): string {
@@ -42,8 +46,12 @@ export function lessonAddress(name: string): string {
   return format([["lesson", name]]);
 }
 
-export function scheduleAddress({ text, algorithms, options, index }: ScheduleSetup): string {
-  const fields = [["schedule", text], ["algorithm", algorithms.join(",")], ...options.map((option) => ["set", option])];
+export function scheduleAddress(
+  { text, algorithms, options, index, order }: ScheduleSetup,
+  view: "schedule" | "orders" = "schedule",
+): string {
+  const fields = [[view, text], ["algorithm", algorithms.join(",")], ...options.map((option) => ["set", option])];
   if (index > 0) fields.push(["number", String(index + 1)]);
+  if (order) fields.push(["order", order.join(",")]);
   return format(fields);
 }

@@ -51,3 +51,23 @@ export function download(name: string, blob: Blob): void {
     URL.revokeObjectURL(href);
   }, 60_000);
 }
+
+/** A row of buttons of which one is pressed. `choices` pairs each value with its label. */
+export function choiceSwitch<T>(
+  label: string,
+  choices: readonly (readonly [T, string])[],
+  chosen: T,
+  onChoice: (value: T) => void,
+): HTMLElement {
+  const buttons = choices.map(([value, text], index) =>
+    button(
+      text,
+      () => {
+        for (const [other, element] of buttons.entries()) element.ariaPressed = String(other === index);
+        onChoice(value);
+      },
+      { "aria-pressed": String(value === chosen) },
+    ),
+  );
+  return el("div", { class: "switch", role: "group", "aria-label": label }, ...buttons);
+}
