@@ -8,6 +8,7 @@ const TEXT = `# 最後の座席?
 # One seat
 # is left.
 # algorithms: si, 2pl
+# goal: Sell it twice.
 # predict: How many?
 # choice: One.
 # answer: Two,
@@ -27,6 +28,7 @@ void test("a lesson reads the same however it was typed and saved", () => {
     `\uFEFF\n${TEXT}`,
     TEXT.replaceAll("\n", " \r\n"),
     TEXT.replaceAll("# ", "  #"),
+    TEXT.replaceAll("#", "--"),
     TEXT.replace("# predict:", "\n# Predict :"),
   ];
   for (const text of variants) {
@@ -36,6 +38,7 @@ void test("a lesson reads the same however it was typed and saved", () => {
       title: "最後の座席?",
       situation: ["One seat is left."],
       algorithms: ["si", "2pl"],
+      goal: "Sell it twice.",
       question: {
         text: "How many?",
         choices: [
@@ -55,8 +58,8 @@ void test("without keys, the text after the title is the explanation", () => {
 });
 
 void test("an incomplete prediction is reported with its line", () => {
-  assert.match(parseLesson(TEXT.replace("answer:", "choice:")).problems.join(), /^Line 6: .*no right answer/);
-  assert.match(parseLesson(TEXT.replace("predict:", "")).problems.join(), /^Line 7: .*no question/);
+  assert.match(parseLesson(TEXT.replace("answer:", "choice:")).problems.join(), /^Line 7: .*no right answer/);
+  assert.match(parseLesson(TEXT.replace("predict:", "")).problems.join(), /^Line 8: .*no question/);
 });
 
 void test("every lesson of the page has all its parts", () => {

@@ -1,4 +1,5 @@
-// lesson_file.ts - reads the leading comments of a schedule file or a config. docs/how-to/web-page.md describes the format.
+// lesson_file.ts - reads the leading comments of SQL, a schedule file or a config.
+// docs/how-to/web-page.md describes the format.
 
 export interface Question {
   text: string;
@@ -12,6 +13,8 @@ export interface Lesson {
   title: string;
   situation: string[];
   algorithms: string[];
+  /** The task for the student, or "". */
+  goal: string;
   question: Question | undefined;
   explanation: string[];
   problems: string[];
@@ -23,14 +26,15 @@ interface Paragraph {
   line: number;
 }
 
-const KEY = /^(algorithms|predict|choice|answer|explanation)\s*:\s*(.*)$/i;
+const KEY = /^(algorithms|goal|predict|choice|answer|explanation)\s*:\s*(.*)$/i;
+const COMMENT = /^\s*([#;]+|--+)\s*/;
 
 function paragraphsOf(comments: string[]): Paragraph[] {
   const all: Paragraph[] = [];
   let open: Paragraph | undefined;
   let key = "";
   for (const [index, comment] of comments.entries()) {
-    const text = comment.replace(/^\s*[#;]+/, "").trim();
+    const text = comment.replace(COMMENT, "").trim();
     const match = key === "explanation" ? null : KEY.exec(text);
     if (text === "") {
       open = undefined;
@@ -47,12 +51,11 @@ function paragraphsOf(comments: string[]): Paragraph[] {
 
 /** The number of leading comment lines. An empty line ends them, unless a line with a key follows. */
 function headLength(lines: string[]): number {
-  const isComment = (line: string) => /^\s*[#;]/.test(line);
   let end = 0;
   for (const [index, line] of lines.entries()) {
     if (line.trim() === "") continue;
-    if (!isComment(line)) break;
-    if (end === 0 || end === index || KEY.test(line.replace(/^[\s#;]+/, ""))) end = index + 1;
+    if (!COMMENT.test(line)) break;
+    if (end === 0 || end === index || KEY.test(line.replace(COMMENT, ""))) end = index + 1;
   }
   return end;
 }
@@ -77,7 +80,7 @@ export function parseLesson(text: string): Lesson {
   const head = paragraphsOf(lines.slice(0, length));
   const texts = (wanted: string) => head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
   const [title = "", ...prose] = texts("");
-  const keyed = head.some(({ key }) => key === "predict" || key === "explanation");
+  const keyed = head.some(({ key }) => ["goal", "predict", "explanation"].includes(key));
   return {
     kind: lines.some((line) => /^\s*\[.+\]/.test(line)) ? "experiment" : "schedule",
     text,
@@ -87,6 +90,7 @@ export function parseLesson(text: string): Lesson {
       .join(",")
       .split(/[\s,]+/)
       .filter(Boolean),
+    goal: texts("goal").join(" "),
     explanation: keyed ? texts("explanation") : prose,
     ...questionOf(head),
   };
