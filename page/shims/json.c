@@ -55,6 +55,18 @@ json_t *json_integer(json_int_t value) {
     return json;
 }
 
+json_t *json_real(double value) {
+    json_t *json = new_node(JSON_REAL, "");
+    text_add(&node_of(json)->literal, "%.17g", value);
+    return json;
+}
+
+/* It parses nothing: `input` must be valid, and the value can only be printed. */
+json_t *json_loads(const char *input, size_t flags, json_error_t *error) {
+    (void)flags, (void)error;
+    return new_node(JSON_NULL, input);
+}
+
 json_t *json_string(const char *value) {
     if (value == NULL) {
         return NULL;
@@ -101,6 +113,7 @@ static json_t *pack_value(const char *format, va_list *arguments) {
     case 'b': return json_boolean(va_arg(*arguments, int));
     case 'i': return json_integer(va_arg(*arguments, int));
     case 'I': return json_integer(va_arg(*arguments, json_int_t));
+    case 'f': return json_real(va_arg(*arguments, double));
     case 'o': return va_arg(*arguments, json_t *);
     default: CHECK(*format == 's');
     }
@@ -108,15 +121,16 @@ static json_t *pack_value(const char *format, va_list *arguments) {
     return text == NULL && format[1] == '?' ? json_null() : json_string(text);
 }
 
-/* Supports one flat object, with a colon before each value: "{s:s, s:s?, s:b, s:i, s:I, s:o}". */
+/* Supports one flat object, with or without colons and commas: "{s:s, s:s?, s:b, s:i, s:I, s:f, s:o}". */
 json_t *json_pack(const char *fmt, ...) {
     CHECK(*fmt == '{');
     json_t *object = json_object();
     va_list arguments;
     va_start(arguments, fmt);
-    for (const char *colon = strchr(fmt, ':'); colon != NULL; colon = strchr(colon + 1, ':')) {
+    for (const char *at = strchr(fmt, 's'); at != NULL; at = strchr(at + 1, 's')) {
         const char *key = va_arg(arguments, const char *);
-        json_object_set_new(object, key, pack_value(colon + 1, &arguments));
+        at += at[1] == ':' ? 2 : 1;
+        json_object_set_new(object, key, pack_value(at, &arguments));
     }
     va_end(arguments);
     return object;
