@@ -166,7 +166,7 @@ static void doubtful_steps_are_named(void **state) {
     static const struct example examples[] = {
         {"r1(x) u1(x)", "r1(x) u1(x) ! u1(x) was read as SELECT ... FOR UPDATE*"},
         {"r1(x) u1(x) w1(x)", "r1(x) u1(x) w1(x)"},
-        {"r1(x) xl1(x)", "1:7: `xl1' is a lock or unlock step*"},
+        {"r1(x) xl1(x)", "1:7: xl1(x) is a lock step*"},
         {"r1xw1x", "1:3: expected `(' after r1"},
         {"w1(x,+1)", "1:6: a value is missing before `+'. In double quotes*"},
         {"i1(x,)", "1:6: a value is missing before `)'*"},

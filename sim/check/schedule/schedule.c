@@ -225,6 +225,7 @@ void schedule_close(struct schedule_parser *parser) {
     schedule.row_list = parser->row_list.items;
     schedule.steps = parser->steps.items;
     schedule.step_count = parser->steps.count;
+    schedule_separate_locks(parser, &schedule);
     if (book->mistake_count == 0) {
         schedule_assign_tables(parser, &schedule);
         schedule_assign_sites(parser, &schedule);
@@ -247,7 +248,9 @@ bool schedule_has_running_txn(const struct schedule_parser *parser) {
     bool *ended = mem_new(parser->txns.count, sizeof *ended), runs = false;
     for (size_t i = 0; i < parser->steps.count; i++) {
         const struct schedule_step *step = &parser->steps.items[i];
-        ended[step->txn] = step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK;
+        if (step->lock == SCHEDULE_NO_LOCK) {
+            ended[step->txn] = step->kind == SCHEDULE_COMMIT || step->kind == SCHEDULE_ROLLBACK;
+        }
     }
     for (size_t i = 0; i < parser->txns.count; i++) {
         runs |= !ended[i];
@@ -362,6 +365,7 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
     parser->site_names[parser->site_count++] = "A";
     char *copy = schedule_keep(parser->book, text, size);
     if (header != NULL) {
+        parser->takes_locks = header->takes_locks;
         read_arguments(parser, header);
     }
     schedule_read_lines(parser, copy, size);
@@ -421,6 +425,8 @@ void schedule_book_free(struct schedule_book *book) {
         mem_free(schedule->txns);
         mem_free(schedule->row_list);
         mem_free(schedule->steps);
+        mem_free(schedule->locks);
+        mem_free(schedule->timestamps);
     }
     for (size_t i = 0; i < book->mistake_count; i++) {
         mem_free(book->mistakes[i].sentence);

@@ -1,7 +1,7 @@
 /* schedule.h - parses the written schedules for `ccsim check` and `ccsim play`.
  *
  * Each line of a text is a `# comment`, a header line (`init x=10 y=20`, `pred P: v>=10` or `P: v>=10`, `id x=7`,
- * `table u: k P`, `index v`, `site B: y`) or a schedule. An indented line continues the schedule above it. A header line applies to
+ * `table u: k P`, `index v`, `site B: y`, `ts T1=150`) or a schedule. An indented line continues the schedule above it. A header line applies to
  * the schedules below it until another line of the same kind and name replaces it.
  *
  * Textbook spellings, tables and files with one step on each line are read too (docs/reference/schedules.md).
@@ -49,6 +49,19 @@ enum schedule_kind {
     SCHEDULE_KINDS
 };
 
+/* What a lock step does to its rows. Lock steps are kept apart from the other steps, in schedule.locks. */
+enum schedule_lock {
+    SCHEDULE_NO_LOCK,
+    SCHEDULE_TAKE_SHARED,       /* sl1(x) */
+    SCHEDULE_TAKE_UPDATE,       /* ul1(x), in a schedule that unlocks with u1(x) */
+    SCHEDULE_TAKE_EXCLUSIVE,    /* xl1(x) l1(x) */
+    SCHEDULE_UPGRADE,           /* upgrade1(x) */
+    SCHEDULE_DOWNGRADE,         /* downgrade1(x) */
+    SCHEDULE_RELEASE,           /* u1(x) */
+    SCHEDULE_RELEASE_SHARED,    /* ru1(x) */
+    SCHEDULE_RELEASE_EXCLUSIVE, /* wu1(x) */
+};
+
 /* What a write or insert puts into its row. */
 enum schedule_form {
     SCHEDULE_ANY,       /* w1(x): an unspecified value */
@@ -83,6 +96,8 @@ struct schedule_step {
     uint8_t table_mode;                    /* for an l step: enum table_mode */
     uint8_t level;                         /* for a begin step: the requested enum certifier_level + 1, or 0 */
     uint8_t site;                          /* for a begin step: the index into sites + 1, or 0 if it names no site */
+    uint8_t lock;                          /* enum schedule_lock */
+    uint32_t number;                       /* the place among all steps, including lock steps, from 1 */
     uint32_t savepoint;                    /* for p and f steps: index into savepoints */
     uint32_t target;                       /* for an f step: the index of the p step that set its savepoint */
     const char *text;                      /* in the standard notation, `length` bytes, not terminated */
@@ -135,6 +150,9 @@ struct schedule {
     uint32_t *row_list;
     struct schedule_step *steps;
     size_t step_count;
+    struct schedule_step *locks; /* the lock and unlock steps; their `kind` has no meaning */
+    size_t lock_count;
+    int64_t *timestamps;                     /* of each transaction, from a `ts` line; NULL without one */
     const char *tables[SCHEDULE_TABLES_MAX]; /* their names; tables[0] is NULL, the unnamed table */
     size_t table_count;
     const char *sites[SCHEDULE_SITES_MAX]; /* their names; sites[0] is A, the default */
@@ -167,6 +185,7 @@ struct schedule_header {
     size_t init_count;
     const char *const *predicates; /* "P: v%3=0" */
     size_t predicate_count;
+    bool takes_locks; /* otherwise lock steps are a mistake */
 };
 
 /* Parses a copy of `size` bytes and adds the schedules or mistakes to the book. `source` names the text in messages
@@ -174,6 +193,13 @@ struct schedule_header {
 void schedule_parse(struct schedule_book *book, const char *source, const char *text, size_t size,
                     const struct schedule_header *header);
 void schedule_book_free(struct schedule_book *book);
+
+/* Visits the steps and the lock steps in their written order. Begin with {0}. Returns NULL after the last step. In a
+ * schedule without reads and writes, a lock step is followed by the access that it implies, which has the same number. */
+struct schedule_cursor {
+    size_t step, lock;
+};
+const struct schedule_step *schedule_next_step(const struct schedule *schedule, struct schedule_cursor *cursor);
 
 /* Adds a mistake at the given position, unless the book already has SCHEDULE_MISTAKES_MAX mistakes. */
 void schedule_mistake(struct schedule_book *book, const char *source, uint32_t line, uint32_t column,

@@ -72,8 +72,8 @@ static void warn_of_steps(struct schedule_parser *parser, const struct schedule 
         const char *row = schedule->rows[schedule->row_list[step->first_row]].name;
         if (unlock && span->last == i && (span->first < i || schedule_upper(row[0]))) {
             schedule_warn(parser, SCHEDULE_WARN_UNLOCK, step->line, step->column,
-                          "%.*s was read as SELECT ... FOR UPDATE. If it means \"unlock\", remove the lock and unlock "
-                          "steps.",
+                          "%.*s was read as SELECT ... FOR UPDATE. It means \"unlock\" only in a schedule that has "
+                          "lock steps such as xl1(x).",
                           (int)step->length, step->text);
         } else if (negative && span->read_first) {
             schedule_warn(parser, SCHEDULE_WARN_NEGATIVE, step->line, step->column,

@@ -33,12 +33,14 @@ enum schedule_warning {
     SCHEDULE_WARN_SPLIT,
     SCHEDULE_WARN_SAME_LINE,
     SCHEDULE_WARN_ASSIGNMENT,
+    SCHEDULE_WARN_ONLY_LOCKS,
     SCHEDULE_WARNINGS
 };
 
 /* The part of a step before its rows. */
 struct schedule_head {
     char letter;                 /* one of SCHEDULE_LETTERS, SCHEDULE_LOCKING, or 0 for an unknown operation */
+    enum schedule_lock lock;     /* for SCHEDULE_LOCKING */
     int64_t prefix, number;      /* the transaction named before and after the operation, or SCHEDULE_NO_TXN */
     const char *word, *word_end; /* the operation as written */
     const char *end;
@@ -97,6 +99,7 @@ struct schedule_parser {
     bool in_cell;             /* the steps of a table's cell are being read */
     bool is_script;           /* the text is a script of RepCRec (schedule_course.c) */
     bool in_output;           /* the lines are a script's expected output */
+    bool takes_locks;         /* as in schedule_header */
     bool has_ends;            /* a step has is_end */
     bool new_block;           /* a formula of LaTeX has begun since the last step */
     const char *tried_across; /* no table whose time runs across begins before this place */
@@ -289,6 +292,13 @@ void schedule_site_line(struct schedule_parser *parser);
 bool schedule_take_site(struct schedule_parser *parser, struct schedule_step *step);
 /* Gives the schedule its sites, and each row its site. */
 void schedule_assign_sites(struct schedule_parser *parser, struct schedule *schedule);
+
+/* --- schedule_locks.c --- */
+
+/* Advances past a word such as `xl` or `lock-S`, and returns its meaning. */
+enum schedule_lock schedule_take_lock_word(const char **from, const char *end);
+/* Numbers the steps, and moves the lock steps to schedule->locks. */
+void schedule_separate_locks(struct schedule_parser *parser, struct schedule *schedule);
 
 /* --- schedule_doubts.c --- */
 

@@ -66,7 +66,7 @@ bool schedule_take_txn(const char **from, const char *end, int64_t *number) {
     return true;
 }
 
-/* Takes the name of an operation. Returns its letter, SCHEDULE_LOCKING, or 0 if there is none. */
+/* Takes the name of an operation. Returns its letter, or 0 if there is none. */
 static char take_operation(const char **from, const char *end) {
     static const struct {
         const char *word;
@@ -75,8 +75,6 @@ static char take_operation(const char **from, const char *end) {
                  {"commit", 'c'},    {"com", 'c'},        {"abort", 'a'},   {"rollback", 'a'},
                  {"begin", 'b'},     {"start", 'b'},      {"insert", 'i'},  {"delete", 'd'},
                  {"e", 'c'},         {"end", 'c'},        {"beginro", 'b'}, {"begin_ro", 'b'}};
-    static const char *const locking[] = {"x",  "sl", "xl",   "rl",     "wl",    "ul",    "ru",        "wu",
-                                          "ls", "lx", "lock", "unlock", "slock", "xlock", "read_lock", "write_lock"};
     const char *word = *from, *at = word;
     while (at < end &&
            (schedule_letter(*at) || (*at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2])))) {
@@ -89,11 +87,6 @@ static char take_operation(const char **from, const char *end) {
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (schedule_word_is(word, at, words[i].word)) {
             return words[i].letter;
-        }
-    }
-    for (size_t i = 0; i < sizeof locking / sizeof locking[0]; i++) {
-        if (schedule_word_is(word, at, locking[i])) {
-            return SCHEDULE_LOCKING;
         }
     }
     return 0;
@@ -133,7 +126,8 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
         implied = true;
     }
     head.word = at;
-    head.letter = take_operation(&at, end);
+    head.lock = schedule_take_lock_word(&at, end);
+    head.letter = (char)(head.lock != SCHEDULE_NO_LOCK ? SCHEDULE_LOCKING : take_operation(&at, end));
     head.word_end = head.end = at;
     if (head.letter != 0 && !schedule_take_number(&head.end, end, &head.number)) {
         take_later_txn(&head, end, implied);

@@ -282,6 +282,11 @@ static bool take_brackets(struct reading *reading, bool opened) {
     if (!skip_read_value(parser, reading->step)) {
         return false;
     }
+    if (reading->step->lock != SCHEDULE_NO_LOCK && at_char(parser, ',')) {
+        return schedule_fail(parser, parser->at,
+                             "this lock step takes one row and no mode. Write sl1(x) for a shared lock, and xl1(x) for "
+                             "an exclusive lock. For LOCK TABLE, declare the table in a line such as `table a:'");
+    }
     if (!at_char(parser, closing)) {
         bool list = reading->step->row_count > 0 && (reading->takes & ONE_ROW) == 0;
         bool value = (reading->takes & VALUE) != 0 && reading->step->value.form == SCHEDULE_ANY;
@@ -296,15 +301,6 @@ static bool take_brackets(struct reading *reading, bool opened) {
 static bool refuse_operation(struct schedule_parser *parser, const struct schedule_head *head) {
     const char *at = parser->at = head->word;
     int length = head->end - at < SCHEDULE_NAME_MAX ? (int)(head->end - at) : SCHEDULE_NAME_MAX;
-    if (head->letter == SCHEDULE_LOCKING) {
-        return schedule_fail(
-            parser, at,
-            "`%.*s' is a lock or unlock step, but the algorithms take their own locks. Remove such steps, including u1(x) if it means \"unlock\"%s",
-            length, at,
-            schedule_word_is(at, head->word_end, "l")
-                ? ". For LOCK TABLE, declare the table in a line such as `table a:'"
-                : "");
-    }
     if (at == parser->end) {
         return schedule_fail(parser, at, "expected a step after the transaction, as in T1:R(A)");
     }
@@ -317,7 +313,7 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
 
 static bool take_head(struct reading *reading, const struct schedule_head *head) {
     struct schedule_parser *parser = reading->parser;
-    if (head->letter == 0 || (head->letter == SCHEDULE_LOCKING && !schedule_locks_table(parser, head))) {
+    if (head->letter == 0) {
         return refuse_operation(parser, head);
     }
     parser->at = head->end;
@@ -346,16 +342,26 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     reading->says_read_only = head->letter == 'b' && schedule_one_of(head->word_end[-1], "oO"); /* beginRO */
     reading->step->read_only = reading->says_read_only;
     reading->takes = grammar[reading->step->kind];
+    if (head->letter == SCHEDULE_LOCKING && !schedule_locks_table(parser, head)) {
+        bool has_no_mode =
+            schedule_word_is(head->word, head->word_end, "l") || schedule_word_is(head->word, head->word_end, "lock");
+        reading->step->lock = (uint8_t)head->lock;
+        reading->takes = has_no_mode ? ROWS | ONE_ROW : ROWS; /* l1(x,S) must not lock a row S */
+    }
     return true;
 }
 
 /* Sets the step's text to the standard notation. Its flags extend from `flags` to the place read. */
-static void respell(const struct reading *reading, const char *flags) {
+static void respell(const struct reading *reading, const struct schedule_head *head, const char *flags) {
     struct schedule_parser *parser = reading->parser;
     struct schedule_step *step = reading->step;
     const char *number = parser->txns.items[step->txn];
     struct text text = {0};
-    text_add_bytes(&text, &reading->letter, 1);
+    if (step->lock != SCHEDULE_NO_LOCK) { /* lock steps have no standard spelling */
+        text_add_bytes(&text, head->word, (size_t)(head->word_end - head->word));
+    } else {
+        text_add_bytes(&text, &reading->letter, 1);
+    }
     text_add_bytes(&text, number, strlen(number));
     if (reading->inside != NULL) {
         text_add(&text, "(%.*s)", (int)(reading->inside_end - reading->inside), reading->inside);
@@ -407,7 +413,7 @@ bool schedule_read_step(struct schedule_parser *parser) {
                              parser->at - start < SCHEDULE_NAME_MAX ? (int)(parser->at - start) : SCHEDULE_NAME_MAX,
                              start);
     }
-    respell(&reading, flags);
+    respell(&reading, &head, flags);
     vector_push(&parser->steps, step);
     return true;
 }

@@ -1,0 +1,139 @@
+/* schedule_locks.c - the lock and unlock steps of textbooks.
+ *
+ * They are read like other steps, and then moved to schedule.locks, so that the judge sees only reads, writes and ends.
+ * Three spellings depend on the rest of the schedule. Beside a lock step, u1(x) unlocks and s1(x) takes a shared lock.
+ * ul1(x) unlocks too, but beside u1(x) it takes an update lock, as in Garcia-Molina, Ullman and Widom. */
+#include "sim/check/schedule/schedule_parser.h"
+
+#include <string.h>
+
+static const struct {
+    const char *words; /* each word stands between blanks, without its `-` and `_` */
+    enum schedule_lock lock;
+} spellings[] = {
+    {" sl ls rl lr slock locks rlock readlock sharedlock ", SCHEDULE_TAKE_SHARED},
+    {" ul ", SCHEDULE_TAKE_UPDATE},
+    {" l x xl lx wl lw lock xlock lockx wlock writelock lockitem exclusivelock ", SCHEDULE_TAKE_EXCLUSIVE},
+    {" upgrade ", SCHEDULE_UPGRADE},
+    {" downgrade ", SCHEDULE_DOWNGRADE},
+    {" unlock unlockitem ", SCHEDULE_RELEASE},
+    {" ru su ", SCHEDULE_RELEASE_SHARED},
+    {" wu xu ", SCHEDULE_RELEASE_EXCLUSIVE},
+};
+
+enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
+    char word[20] = " ";
+    size_t length = 1;
+    const char *at = *from;
+    for (; at < end && length < sizeof word - 2; at++) {
+        if (schedule_letter(*at)) {
+            word[length++] = (char)(*at | ('a' - 'A'));
+        } else if (length == 1 || !schedule_one_of(*at, "-_") || end - at < 2 || !schedule_letter(at[1]) ||
+                   (end - at > 2 && schedule_one_of(at[1], "tT") && schedule_digit(at[2]))) { /* xl_T1 */
+            break;
+        }
+    }
+    if (length == 2 && word[1] != 'l' && word[1] != 'x') { /* most calls end here */
+        return SCHEDULE_NO_LOCK;
+    }
+    word[length] = ' ';
+    for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
+        if (strstr(spellings[i].words, word) != NULL) {
+            *from = at;
+            return spellings[i].lock;
+        }
+    }
+    return SCHEDULE_NO_LOCK;
+}
+
+static void resolve_spellings(struct schedule *schedule) {
+    struct schedule_step *end = schedule->steps + schedule->step_count;
+    bool unlocks_with_u = false;
+    for (struct schedule_step *step = schedule->steps; step < end; step++) {
+        bool has_flags = step->nowait || step->skip || step->weak_lock || step->holds_range;
+        if (step->kind == SCHEDULE_UPDATE_LOCK && !has_flags) {
+            step->lock = SCHEDULE_RELEASE;
+            unlocks_with_u = true;
+        } else if (step->kind == SCHEDULE_SHARE_LOCK && !has_flags) {
+            step->lock = SCHEDULE_TAKE_SHARED;
+        }
+    }
+    for (struct schedule_step *step = schedule->steps; step < end && !unlocks_with_u; step++) {
+        step->lock = step->lock == SCHEDULE_TAKE_UPDATE ? SCHEDULE_RELEASE : step->lock;
+    }
+}
+
+/* Returns false after a mistake. Otherwise sets *has_accesses. */
+static bool survey_steps(struct schedule_parser *parser, const struct schedule *schedule, bool *has_accesses) {
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        if (step->predicate != SCHEDULE_NONE) {
+            schedule_mistake(parser->book, parser->source, step->line, step->column,
+                             "%.*s has a predicate, but lock steps lock only rows. If %s is a row, write all rows in "
+                             "the same case",
+                             (int)step->length, step->text, schedule->predicates[step->predicate].name);
+            return false;
+        }
+        *has_accesses |= step->lock == SCHEDULE_NO_LOCK && step->row_count > 0;
+    }
+    return true;
+}
+
+static void move_locks(struct schedule *schedule, bool has_accesses) {
+    uint32_t *places = mem_new(schedule->step_count, sizeof *places), kept = 0;
+    schedule->locks = mem_new(schedule->step_count, sizeof *schedule->locks);
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        struct schedule_step step = schedule->steps[i];
+        if (step.lock != SCHEDULE_NO_LOCK) {
+            schedule->locks[schedule->lock_count++] = step;
+            if (has_accesses || step.lock > SCHEDULE_UPGRADE) {
+                continue;
+            }
+            step.kind = step.lock >= SCHEDULE_TAKE_EXCLUSIVE ? SCHEDULE_WRITE : SCHEDULE_READ;
+            step.lock = SCHEDULE_NO_LOCK;
+        }
+        places[i] = kept;
+        step.target = step.target != SCHEDULE_NONE ? places[step.target] : SCHEDULE_NONE;
+        schedule->steps[kept++] = step;
+    }
+    schedule->step_count = kept;
+    mem_free(places);
+}
+
+void schedule_separate_locks(struct schedule_parser *parser, struct schedule *schedule) {
+    const struct schedule_step *first = NULL;
+    for (uint32_t i = 0; i < schedule->step_count; i++) {
+        schedule->steps[i].number = i + 1;
+        first = first == NULL && schedule->steps[i].lock != SCHEDULE_NO_LOCK ? &schedule->steps[i] : first;
+    }
+    if (first == NULL) {
+        return;
+    }
+    if (!parser->takes_locks) {
+        schedule_mistake(parser->book, parser->source, first->line, first->column,
+                         "%.*s is a lock step, but the algorithms take their own locks. `ccsim check' judges lock "
+                         "steps. To play the schedule, remove them, including u1(x) if it means \"unlock\"",
+                         (int)first->length, first->text);
+        return;
+    }
+    bool has_accesses = false;
+    resolve_spellings(schedule);
+    if (!survey_steps(parser, schedule, &has_accesses)) {
+        return;
+    }
+    if (!has_accesses) {
+        schedule_warn(parser, SCHEDULE_WARN_ONLY_LOCKS, first->line, first->column,
+                      "the schedule has no reads or writes, so each shared lock counts as a read, and each exclusive "
+                      "lock as a write.");
+    }
+    move_locks(schedule, has_accesses);
+}
+
+const struct schedule_step *schedule_next_step(const struct schedule *schedule, struct schedule_cursor *cursor) {
+    const struct schedule_step *step = cursor->step < schedule->step_count ? &schedule->steps[cursor->step] : NULL;
+    if (cursor->lock < schedule->lock_count && (step == NULL || schedule->locks[cursor->lock].number <= step->number)) {
+        return &schedule->locks[cursor->lock++];
+    }
+    cursor->step += step != NULL;
+    return step;
+}
