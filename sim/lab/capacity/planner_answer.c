@@ -181,11 +181,50 @@ static void measure_rungs(const struct planner *planner, struct answer *answer) 
 
 double answer_metric(const struct answer *answer, const char *name) { return answer->metrics[metric_number(name)]; }
 
+/* Moves the admission queue to the end of the list. If mpl is varied, waiting there is intended. */
+static void put_admission_last(struct limits *limits) {
+    for (size_t i = 0; i + 1 < limits->count; i++) {
+        if (limits->items[i].kind == LIMIT_ADMISSION) {
+            struct limit admission = limits->items[i];
+            limits->items[i] = limits->items[i + 1];
+            limits->items[i + 1] = admission;
+        }
+    }
+}
+
+/* Ranks the bottlenecks at the answer's value, with the tolls of all replications. */
+static void find_limits(const struct planner *planner, struct answer *answer) {
+    struct toll toll = {0};
+    struct limit_evidence evidence = {
+        .read = read_metric, .row = answer->metrics, .algorithm = answer->algorithm, .toll = &toll};
+    double sql_row_ns = 0;
+    for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
+        const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
+        if (outcome->end != PROBE_OK) {
+            continue;
+        }
+        toll_merge(&toll, &outcome->toll);
+        evidence.toll_commits += outcome->metrics[metric_number("commits")];
+        if (outcome->hot_row[0] != '\0' &&
+            (evidence.sql_row == NULL || strcmp(outcome->hot_row, evidence.sql_row) == 0)) {
+            evidence.sql_row = outcome->hot_row;
+            sql_row_ns += outcome->hot_row_ns;
+        }
+    }
+    if (evidence.toll_commits > 0) {
+        evidence.sql_row_share = sql_row_ns / (limit_rows_ns(&toll) + (double)toll.elsewhere_ns);
+        answer->limits = limit_rank(&evidence);
+    }
+    if (planner->request->vary == PLANNER_MPL) {
+        put_admission_last(&answer->limits);
+    }
+}
+
 void planner_measure(struct planner *planner, struct answer *answer) {
     measure_metrics(planner, answer);
     find_binding(planner, answer);
     measure_rungs(planner, answer);
-    planner_find_limits(planner, answer);
+    find_limits(planner, answer);
     planner_find_failures(planner, answer);
     find_starvation(planner, answer);
 }

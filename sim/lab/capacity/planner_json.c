@@ -30,10 +30,10 @@ static json_t *limits_of(const struct answer *answer) {
     static const char *const kinds[] = {
         [LIMIT_ROWS] = "rows",           [LIMIT_ELSEWHERE] = "waits", [LIMIT_STATION] = "station",
         [LIMIT_ADMISSION] = "admission", [LIMIT_ABORTS] = "aborts",   [LIMIT_NETWORK] = "network",
-        [LIMIT_CLOCK] = "clock"};
+        [LIMIT_CLOCK] = "clock",         [LIMIT_VALIDATION] = "waits"};
     json_t *list = json_array();
-    for (size_t i = 0; i < answer->limit_count; i++) {
-        const struct limit *limit = &answer->limits[i];
+    for (size_t i = 0; i < answer->limits.count; i++) {
+        const struct limit *limit = &answer->limits.items[i];
         json_t *object = json_object();
         json_object_set_new(object, "kind", json_string(kinds[limit->kind]));
         json_object_set_new(object, "name", json_string(limit->name));

@@ -6,15 +6,15 @@
 #ifndef CCSIM_LAB_CAPACITY_PLANNER_PARTS_H
 #define CCSIM_LAB_CAPACITY_PLANNER_PARTS_H
 
-#include "sim/exec/measure/toll.h"
 #include "sim/lab/capacity/planner.h"
+#include "sim/lab/stats/limit.h"
 #include "sim/lab/stats/starvation.h"
 #include "sim/lab/stats/usl.h"
 #include "sim/lab/system/progress.h"
 
 #define PLANNER_GIVE_UP_MAX .01 /* the share of the transactions that may give up */
 
-enum { PLANNER_METRICS_MAX = 128, PLANNER_LIMITS_MAX = 12, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
+enum { PLANNER_METRICS_MAX = 128, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
 enum { PLANNER_NAME_SIZE = 128 };
 
@@ -70,23 +70,6 @@ struct planner_edge {
     double inside, outside;
 };
 
-/* A bottleneck, with the time that it costs per committed transaction. */
-enum limit_kind {
-    LIMIT_ROWS,
-    LIMIT_ELSEWHERE,
-    LIMIT_STATION,
-    LIMIT_ADMISSION,
-    LIMIT_ABORTS,
-    LIMIT_NETWORK,
-    LIMIT_CLOCK
-};
-struct limit {
-    enum limit_kind kind;
-    double ms;          /* per commit */
-    double utilization; /* NaN unless the bottleneck is a station, such as the CPUs */
-    char name[96];      /* "row hot 1 (97% of the waits for rows)", "CPUs", "aborts (validation)" */
-};
-
 /* A value at which every replication was tried. */
 struct rung {
     double value;
@@ -108,8 +91,7 @@ struct answer {
     double current;                      /* the value in the config; 0 if there is none or several */
     double metrics[PLANNER_METRICS_MAX]; /* means over the replications */
     size_t binding;                      /* the objective with the least margin */
-    struct limit limits[PLANNER_LIMITS_MAX];
-    size_t limit_count;
+    struct limits limits;
     struct rung rungs[PLANNER_RUNGS_MAX]; /* none for the arrival rate */
     /* peak: index of the rung with the highest throughput; knee: with the highest throughput / response time */
     size_t rung_count, peak, knee;
@@ -256,11 +238,6 @@ void planner_measure(struct planner *planner, struct answer *answer);
 struct rung planner_rung(const struct planner *planner, size_t point, double value);
 void planner_find_failures(const struct planner *planner, struct answer *answer);
 double answer_metric(const struct answer *answer, const char *name);
-
-/* --- planner_limit.c --- */
-
-/* Finds the bottlenecks at the answer's value, the largest first. */
-void planner_find_limits(const struct planner *planner, struct answer *answer);
 
 /* --- planner_sentence.c, planner_report.c, planner_json.c --- */
 

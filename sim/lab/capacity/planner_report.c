@@ -121,7 +121,7 @@ static const char *limit_of(const struct answer *answer) {
     if (answer_starves(answer)) {
         return starvation_fact(answer->starvation.kind);
     }
-    return answer->limit_count > 0 ? answer->limits[0].name : "none";
+    return answer->limits.count > 0 ? answer->limits.items[0].name : "none";
 }
 
 static void add_row(const struct planner *planner, const struct answer *answer, struct grid_rows *table) {
@@ -165,12 +165,12 @@ static void add_limits(const struct answer *answer, struct text *out) {
         text_add(out, "%s\n", limit_of(answer));
         return;
     }
-    for (size_t i = 0; i < answer->limit_count; i++) {
-        text_add(out, "%s%s ", i > 0 ? "; " : "", answer->limits[i].name);
-        planner_add_number(answer->limits[i].ms, out);
+    for (size_t i = 0; i < answer->limits.count; i++) {
+        text_add(out, "%s%s ", i > 0 ? "; " : "", answer->limits.items[i].name);
+        planner_add_number(answer->limits.items[i].ms, out);
         text_add(out, " ms");
     }
-    text_add(out, "%s\n", answer->limit_count == 0 ? "nothing queues or waits" : "");
+    text_add(out, "%s\n", answer->limits.count == 0 ? "nothing queues or waits" : "");
 }
 
 /* --- the sweep and the fitted scalability law --- */

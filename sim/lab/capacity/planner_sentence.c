@@ -316,11 +316,11 @@ static void add_recommendation(const struct planner *planner, struct text *out) 
     add_carries(planner, best, out);
     text_add(out, " with ");
     add_objectives(planner, out);
-    if (best->limit_count > 0 && best->limits[0].ms < .01 * answer_metric(best, "response_mean_ms")) {
+    if (best->limits.count > 0 && best->limits.items[0].ms < .01 * answer_metric(best, "response_mean_ms")) {
         text_add(out, "; hardly anything queues or waits there");
-    } else if (best->limit_count > 0) {
-        text_add(out, "; the limit is the %s, ", best->limits[0].name);
-        planner_add_number(best->limits[0].ms, out);
+    } else if (best->limits.count > 0) {
+        text_add(out, "; the limit is the %s, ", best->limits.items[0].name);
+        planner_add_number(best->limits.items[0].ms, out);
         text_add(out, " ms per commit");
     } else {
         text_add(out, "; nothing queues or waits there");

@@ -92,6 +92,8 @@ static void print_table(const struct report_folder *folder, const struct summary
     add_caption(folder, &table, &caption);
     if (format == EXPORT_TEXT) {
         summary_add(text_string(&folder->table), &out);
+        struct ceiling_source source = report_folder_source(folder);
+        ceilings_add_wrapped(&source, &out);
         report_waits_add_lines(&folder->summary.parts, &folder->waits.parts, summary_width(), &out);
     } else if (format == EXPORT_CSV) {
         text_add(&out, "%s", text_string(&table.csv));

@@ -1,8 +1,9 @@
-/* report_folder.h - what tables and reports need from a results folder. Nothing is simulated. */
+/* report_folder.h - what tables and reports need from a results folder. */
 #ifndef CCSIM_LAB_REPORT_REPORT_FOLDER_H
 #define CCSIM_LAB_REPORT_REPORT_FOLDER_H
 
 #include "sim/lab/csv/csv.h"
+#include "sim/lab/results/ceiling.h"
 #include "sim/lab/results/manifest.h"
 #include "sim/lab/terminal/summary_table.h"
 
@@ -25,6 +26,10 @@ void report_folder_close(struct report_folder *folder);
 bool report_folder_choose(const struct report_folder *folder, const char *name, struct summary_columns *columns);
 /* Appends the metric of each figure that shows a single metric. */
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns);
+
+static inline struct ceiling_source report_folder_source(const struct report_folder *folder) {
+    return (struct ceiling_source){folder->experiment, &folder->summary.parts, &folder->waits.parts};
+}
 
 /* Adds the warnings that follow from the means (advice.h), as `ccsim run` prints them. */
 void report_folder_add_warnings(const struct report_folder *folder, struct text *out);

@@ -240,6 +240,17 @@ static void add_repetition(const struct report_folder *folder, struct text *out)
     add_script(folder, out);
 }
 
+static void add_limits(const struct report_folder *folder, struct text *out) {
+    struct ceiling_source source = report_folder_source(folder);
+    struct ceilings ceilings = ceilings_find(&source, NULL);
+    struct text lines = {0};
+    ceilings_add(&ceilings, &lines);
+    text_add(out, "%s", lines.length > 0 ? "<h2>Limits</h2>\n" : "");
+    markup_add_lines(MARKUP_HTML, "<p>", text_string(&lines), "</p>\n", out);
+    text_free(&lines);
+    ceilings_free(&ceilings);
+}
+
 enum lab_exit report_page_add(const char *path, struct text *out) {
     struct report_folder folder;
     enum lab_exit end = report_folder_open(&folder, path);
@@ -253,6 +264,7 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
     }
     if (end == LAB_DONE) {
         add_table(&folder, out);
+        add_limits(&folder, out);
         report_waits_add_html(&folder.summary.parts, &folder.waits.parts, out);
         add_repetition(&folder, out);
         text_add(out, "</main>\n</body>\n</html>\n");

@@ -6,8 +6,8 @@
 #include "sim/base/text/encoding.h"
 #include "sim/base/text/terminal.h"
 #include "sim/lab/csv/rows.h"
-#include "sim/lab/figure/caption.h"
 #include "sim/lab/report/markup.h"
+#include "sim/lab/results/ceiling.h"
 #include "sim/play/sql_show/sql_show.h"
 
 enum { FIRST_AXIS = 2, LINES_MOST = 3 };
@@ -47,26 +47,6 @@ static size_t find_worst(const struct cells *summary, const char *algorithm) {
         worst = fits && (worst == 0 || lost_ms(summary, row) >= lost_ms(summary, worst)) ? row : worst;
     }
     return worst;
-}
-
-static struct blames add_up(const struct cells *summary, size_t point, const struct cells *waits) {
-    struct blames blames = {0};
-    size_t keys = cells_column(summary, "replications");
-    for (size_t row = 1; row < waits->rows; row++) {
-        bool is_of_point = caption_same_point(waits, row, summary, point, keys);
-        for (int kind = 0; is_of_point && kind < BLAME_KINDS; kind++) {
-            if (strcmp(cell_named(waits, row, "kind"), blame_kind_names[kind]) == 0) {
-                const char *words[BLAME_WORDS];
-                for (int i = 0; i < BLAME_WORDS; i++) {
-                    words[i] = cell_named(waits, row, rows_waits_words[i]);
-                }
-                blames_add(&blames, (enum blame_kind)kind, words, value_named(waits, row, "count"),
-                           1e6 * value_named(waits, row, "wait_ms"));
-            }
-        }
-    }
-    blames_finish(&blames);
-    return blames;
 }
 
 static void add_ms(double ms, struct text *out) { text_add(out, ms >= 10 ? "%.0f ms" : "%.2f ms", ms); }
@@ -176,7 +156,7 @@ static void add_kind(const struct blames *blames, enum blame_kind kind, size_t w
 
 void report_waits_add_lines(const struct cells *summary, const struct cells *waits, size_t width, struct text *out) {
     size_t point = find_worst(summary, NULL);
-    struct blames blames = add_up(summary, point, waits);
+    struct blames blames = ceiling_blames(summary, point, waits);
     if (blames_next(&blames, NULL) != NULL) {
         struct text heading = {0};
         add_heading(summary, point, &heading);
@@ -206,7 +186,7 @@ static void add_html_row(const struct blames *blames, const struct blame_entry *
 }
 
 static void add_html_point(const struct cells *summary, size_t point, const struct cells *waits, struct text *out) {
-    struct blames blames = add_up(summary, point, waits);
+    struct blames blames = ceiling_blames(summary, point, waits);
     struct text heading = {0};
     if (blames_next(&blames, NULL) != NULL) {
         add_heading(summary, point, &heading);

@@ -16,6 +16,7 @@
 #include "sim/lab/csv/csv.h"
 #include "sim/lab/figure/plot.h"
 #include "sim/lab/report/report_waits.h"
+#include "sim/lab/results/ceiling.h"
 #include "sim/lab/results/folder.h"
 #include "sim/lab/results/manifest.h"
 #include "sim/lab/run/lab_history.h"
@@ -184,13 +185,14 @@ static void print_narrower(struct lab *lab) {
     }
 }
 
-static void print_waits(const struct lab *lab) {
+static void print_causes(const struct lab *lab) {
     struct text path = {0}, out = {0};
     struct csv summary = {0}, waits = {0};
     text_add(&path, "%s/%s", lab->folder, results_table_names[OUTCOME_WAITS]);
     char *content = results_have(&lab->results, OUTCOME_WAITS) ? outfile_load(path.bytes) : NULL;
-    if (content != NULL && csv_parse(&waits, content, path.bytes) &&
+    if ((content == NULL || csv_parse(&waits, content, path.bytes)) &&
         csv_parse(&summary, lab->results.report.bytes, "the summary")) {
+        ceilings_add_wrapped(&(struct ceiling_source){lab->experiment, &summary.parts, &waits.parts}, &out);
         report_waits_add_lines(&summary.parts, &waits.parts, summary_width(), &out);
     }
     fputs(text_string(&out), stdout);
@@ -222,7 +224,7 @@ static void print_summary(struct lab *lab) {
     if (lab->facts->points > RESULTS_REPORT_POINTS) {
         printf("... and %zu points more\n", lab->facts->points - RESULTS_REPORT_POINTS);
     }
-    print_waits(lab);
+    print_causes(lab);
     printf("\n");
     print_narrower(lab);
     print_files(lab);

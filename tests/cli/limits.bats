@@ -1,0 +1,122 @@
+#!/usr/bin/env bats
+# ccsim names what limits a curve. The oracle: relieving the named cause raises the throughput, and relieving another
+# one does not.
+
+load common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    cat >base.ini <<'INI'
+[experiment]
+replications = 1
+warmup       = 500ms
+duration     = 2s
+certify      = no
+[system]
+terminals    = 32
+[cost]
+cpu_access   = exp(1ms)
+log_force    = 1ms
+INI
+}
+
+# point KEY=VALUE...: the JSON of base.ini with these settings. The last value of a key counts.
+point() {
+    local -A values
+    local setting sets=()
+    for setting; do values[${setting%%=*}]=${setting#*=}; done
+    for setting in "${!values[@]}"; do sets+=(--set "$setting=${values[$setting]}"); done
+    "$ccsim" run base.ini -j 1 -o out --json "${sets[@]}" 2>errors || cat errors >&2
+}
+
+# limited_by LIMIT 'SETTINGS' 'RELIEF' 'USELESS RELIEF'...
+limited_by() {
+    local limit=$1 settings=$2 relief=$3 base useless
+    shift 3
+    base=$(point $settings)
+    jq -en --arg limit "$limit" 'input | .limits | debug | map(.limit) == [$limit]' <<<"$base"
+    gain() { jq -en "[inputs.points[0].throughput_tps] | .[0] / .[1] | debug | $1" <<<"$(point $settings $2) $base"; }
+    gain '. > 1.4' "$relief"
+    for useless; do gain '. < 1.15' "$useless"; done
+}
+
+bank='workload.name=bank workload.access=for_update workload.rows=100'
+wide="$bank workload.rows=100000"
+hot='workload.name=hot_row workload.accesses=8 workload.hot_position=first'
+fast_log=cost.log_force=0.5ms
+
+@test "the log limits occ on the bank, and conflicts do not" {
+    limited_by log "$bank algorithm=occ system.cpus=16" $fast_log workload.rows=100000 system.cpus=64 system.log_devices=8
+    point $bank algorithm=occ | jq -e '.limits[0] | .share == 1 and (.sentence | test("One transaction commits for each log force"))'
+    point $bank algorithm=occ-parallel | jq -e '.limits[0].limit == "wasted_work"'
+}
+
+@test "the hot row limits algorithms that wait for it" {
+    for algorithm in 2pl wound-wait innodb-rr; do
+        limited_by hot_row "$hot algorithm=$algorithm system.cpus=8" workload.hot_rows=8 system.cpus=32 $fast_log system.terminals=64
+    done
+    point $hot algorithm=2pl | jq -e '.limits[0].sentence | test("^the hot row \\(row 1 of counters\\)")'
+    point $hot algorithm=2pl workload.hot_rows=3 | jq -e '.limits[0].sentence | test("^a few hot rows")'
+}
+
+@test "a saturated station is the limit, even if transactions wait for locks meanwhile" {
+    for algorithm in 2pl si silo; do
+        limited_by cpus "$wide algorithm=$algorithm system.cpus=2" system.cpus=4 $fast_log system.terminals=64
+    done
+    limited_by cpus "$bank algorithm=2pl workload.order=by_id system.cpus=2" system.cpus=4 workload.rows=100000
+    limited_by log "$wide algorithm=2pl system.cpus=8 system.log_devices=1" $fast_log system.cpus=32
+    limited_by disks "$wide algorithm=2pl system.cpus=8 system.disks=2 cost.io_access=2ms" system.disks=4 system.cpus=32 $fast_log
+    limited_by latch "$wide algorithm=2pl cost.latch=yes cost.cpu_lock=0.5ms" cost.latch=no $fast_log
+}
+
+@test "conflicts on many rows are lock waits or wasted work, by the algorithm" {
+    limited_by lock_waits "$bank algorithm=2pl workload.rows=30 system.cpus=32" workload.rows=3000 system.cpus=64 system.terminals=64
+    limited_by wasted_work "$bank algorithm=no-wait workload.rows=30 restart.delay=5ms system.cpus=32" workload.rows=3000 system.cpus=64
+    limited_by wasted_work "$hot algorithm=occ system.cpus=8" workload.hot_rows=64 $fast_log system.terminals=64
+}
+
+@test "without a bottleneck, the pool, the clients or the arrivals set the throughput" {
+    limited_by pool "$wide algorithm=2pl system.cpus=16 system.mpl=4" system.mpl=8 system.cpus=64 system.terminals=64
+    limited_by none "$wide algorithm=2pl system.cpus=16 system.terminals=4" system.terminals=8 system.cpus=64
+    sed -i /terminals/d base.ini
+    limited_by none "$hot algorithm=2pl system.arrival_rate=50/s" system.arrival_rate=100/s workload.hot_rows=8
+    limited_by hot_row "$hot algorithm=2pl system.arrival_rate=300/s" workload.hot_rows=8 system.arrival_rate=600/s
+}
+
+@test "no limit is named where the figures show none" {
+    # More clients would not commit more, and one client cannot show that.
+    point $hot algorithm=2pl system.terminals=1 | jq -e '.limits[0] | .limit == "unclear" and .share == null'
+    point $hot algorithm=2pl system.mpl=1 | jq -e '.limits[0].limit == "unclear"'
+    # Calvin waits for the end of an epoch, and still commits twice as much with twice the clients.
+    point $wide algorithm=calvin 'system.terminals=2 4' | jq -e '.limits[0].limit == "unclear"'
+    point $hot algorithm=calvin 'system.terminals=8 16' | jq -e '.limits[0].limit == "waits"'
+    # SQLite refuses a second writer, whatever rows it writes.
+    point $wide algorithm=sqlite-wal restart.delay=2ms | jq -e '.limits[0].sentence | test("^the lock on the database")'
+    run "$ccsim" run base.ini -o out --set algorithm=2pl --set workload.name=bank --set experiment.duration=1ms
+    [ "$status" -eq 0 ]
+    [[ "$output" != *"What limits"* ]]
+}
+
+@test "run and report print the same lines: one for the curves that agree, at the highest load" {
+    cat >>base.ini <<'INI'
+[workload]
+name         = hot_row
+hot_position = first
+[sweep]
+algorithm        = 2pl wound-wait occ
+system.cpus      = 4 8
+system.terminals = 32 2
+INI
+    sed -i '/^terminals/d' base.ini
+    lines_of() { sed -n '/^What limits/,/^$/p' | sed -E '/^$/d; s/[0-9-]+%/N/'; }
+    export COLUMNS=200
+    diff <("$ccsim" run base.ini -o out | lines_of | tee printed) - <<'TEXT'
+What limits the throughput at terminals=32:
+  2pl, wound-wait: the hot row (row 1 of counters). Waits for it take N of the time.
+  occ: wasted work. Aborted attempts take N of the CPU time.
+TEXT
+    "$ccsim" report out --table text | lines_of | diff printed -
+    "$ccsim" report out
+    grep -q '<p>occ: wasted work' out/report.html
+    "$ccsim" report out --json | jq -e '.limits | length == 6 and all(.["system.terminals"] == 32)'
+}
