@@ -2,7 +2,7 @@
 import type { ScheduleSetup } from "./ui/address";
 import { button, download, el, fill, paragraphs, scroller, type Child } from "./ui/dom";
 import type { NamedText } from "./runtime/embedded";
-import { mountExperiment } from "./experiment/experiment";
+import { ExperimentView } from "./experiment/experiment";
 import { parseLesson, type Lesson } from "./ui/lesson_file";
 import { askPrediction } from "./ui/prediction";
 import { explanation, ScheduleView } from "./schedule/schedule";
@@ -108,8 +108,9 @@ export class LessonView implements View {
     const ending = el("div", { hidden: true }, feedback, explanation(this.lesson.explanation));
     this.body.append(root, ending);
     this.body.focus();
-    this.stop = mountExperiment(root, this.simulator, this.lesson.text, () => {
-      ending.hidden = false;
-    });
+    const onDone = () => (ending.hidden = false);
+    const view = new ExperimentView(this.simulator, this.lesson.text, { head: el("div"), onDone });
+    root.append(view.element);
+    this.stop = view.stop.bind(view);
   }
 }

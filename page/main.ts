@@ -2,7 +2,7 @@
 import { lessonAddress, parseAddress, type Address } from "./ui/address";
 import { button, el, fill } from "./ui/dom";
 import { licences, loadSimulator, type NamedText } from "./runtime/embedded";
-import { mountExperiment } from "./experiment/experiment";
+import { ExperimentView } from "./experiment/experiment";
 import { messageOf } from "./runtime/instance";
 import { icon } from "./ui/icon";
 import { LessonView } from "./lesson";
@@ -65,12 +65,6 @@ function licencesTab(): View {
   };
 }
 
-function experimentTab(simulator: Simulator, config?: string): View {
-  const root = el("div");
-  mountExperiment(root, simulator, config);
-  return { element: el("div", {}, el("h1", {}, "Experiment"), root) };
-}
-
 class Shell {
   private current: View | undefined;
   // These two views keep their edits while another tab is shown.
@@ -106,7 +100,7 @@ class Shell {
   }
 
   show(): void {
-    this.current?.stop?.();
+    if (this.current !== this.experiment) this.current?.stop?.();
     const [tab, view] = this.viewAt(parseAddress(location.hash));
     this.current = view;
     fill(this.chooser, view.chooser);
@@ -140,7 +134,7 @@ class Shell {
         this.schedule ??= scheduleTab(simulator, given && { algorithms: [], options: [], index: 0, ...given });
         return ["schedule", this.schedule];
       case "experiment":
-        this.experiment ??= experimentTab(simulator, given?.text);
+        this.experiment ??= new ExperimentView(simulator, given?.text);
         return ["experiment", this.experiment];
       case "licences":
         return ["licences", licencesTab()];

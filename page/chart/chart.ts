@@ -26,18 +26,19 @@ export interface Chart {
 }
 
 const FILE_WIDTH = 800;
+const FILE_HEIGHT = 440;
 const FILE_MARGIN = 20;
 
 const widthOf = (plot: Plot, wanted: number) =>
   Math.max(wanted, plot.kind === "map" ? mapWidth(plot) : curvesWidth(plot));
 
-function blocksOf(plot: Plot, width: number, palette: Palette): Block[] {
-  const heading = (axis: { label: string; log?: boolean }) => axis.label + (axis.log ? ", log scale" : "");
+function blocksOf(plot: Plot, width: number, height: number, palette: Palette): Block[] {
+  const heading = (axis: { label: string; log?: boolean }) => axis.label + (axis.log ? " (log scale)" : "");
   const above = paragraph(heading(plot.y), width);
-  const below = paragraph(heading(plot.x), width, FONT_SIZE, "middle");
-  return plot.kind === "map"
-    ? [above, drawMap(plot, width, palette), below]
-    : [above, drawCurves(plot, width, palette), below, drawLegend(plot, width, palette)];
+  const below = paragraph(plot.x.label, width, FONT_SIZE, "middle");
+  if (plot.kind === "map") return [above, drawMap(plot, width, palette), below];
+  const legend = drawLegend(plot, width, palette);
+  return [above, drawCurves(plot, width, height - above.height - below.height - legend.height, palette), below, legend];
 }
 
 function stack(chart: Chart, blocks: Block[], innerWidth: number, margin: number, palette: Palette): Shape {
@@ -56,7 +57,7 @@ function stack(chart: Chart, blocks: Block[], innerWidth: number, margin: number
       viewBox: `0 0 ${width} ${height}`,
       role: "img",
       "aria-label": describe(chart),
-      fill: palette.ink,
+      fill: palette.soft,
       "font-size": FONT_SIZE,
       "font-family": "system-ui, sans-serif",
     },
@@ -66,17 +67,18 @@ function stack(chart: Chart, blocks: Block[], innerWidth: number, margin: number
 }
 
 /** The page shows the title and the caption as HTML. A chart with many names can be wider than requested. */
-export function drawForPage(chart: Chart, wantedWidth: number): Shape {
+export function drawForPage(chart: Chart, wantedWidth: number, height: number): Shape {
   const width = widthOf(chart.plot, wantedWidth);
-  return stack(chart, blocksOf(chart.plot, width, PAGE_PALETTE), width, 0, PAGE_PALETTE);
+  return stack(chart, blocksOf(chart.plot, width, height, PAGE_PALETTE), width, 0, PAGE_PALETTE);
 }
 
 /** The file does not depend on the theme or the window. */
 export function drawForFile(chart: Chart): string {
   const width = widthOf(chart.plot, FILE_WIDTH);
+  const title = paragraph(chart.title, width, 22);
   const blocks = [
-    paragraph(chart.title, width, 22),
-    ...blocksOf(chart.plot, width, FILE_PALETTE),
+    { ...title, shapes: [shape("g", { fill: FILE_PALETTE.ink, "font-weight": 700 }, ...title.shapes)] },
+    ...blocksOf(chart.plot, width, FILE_HEIGHT, FILE_PALETTE),
     ...chart.notes.map((note) => paragraph(note, width, 14)),
   ];
   const svg = stack(chart, blocks, width, FILE_MARGIN, FILE_PALETTE);

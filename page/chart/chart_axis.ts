@@ -9,7 +9,11 @@ export interface Axis {
   values?: number[];
   /** The names at the positions 0, 1, 2, ..., if the values are not all numbers. */
   names?: string[];
+  /** The ends of the axis. By default, they fit the data. */
+  range?: Range;
 }
+
+type Range = [low: number, high: number];
 
 export interface Tick {
   value: number;
@@ -22,31 +26,58 @@ export interface Scale {
   ticks: Tick[];
 }
 
+const SLACK = 0.997;
+
 const ticksAt = (values: number[]) => values.map((value) => ({ value, words: formatNumber(value) }));
 
 export const canShow = (axis: Axis, value: number) => Number.isFinite(value) && (!axis.log || value > 0);
 
-function logScale(low: number, high: number, swept?: number[]): Scale {
-  const margin = low === high ? 2 : swept ? 1.1 : 1.3;
-  const scale = scaleLog([low / margin, high * margin], [0, 1]);
-  const leadingDigits = high / low > 300 ? /^1e/ : high / low > 5 ? /^[125]e/ : /./;
-  const even = scale.ticks().filter((tick) => leadingDigits.test(tick.toExponential()));
-  return { place: (value) => (value > 0 ? scale.clamp(true)(value) : 0), ticks: ticksAt(swept ?? even) };
+/** A linear axis includes zero. */
+function fittedRange(axis: Axis, data: number[]): Range {
+  const values = (axis.values ?? data).filter((value) => canShow(axis, value)).sort((a, b) => a - b);
+  const [low, high] = [values[0] ?? 1, values.at(-1) ?? 1];
+  if (axis.log) {
+    const margin = low === high ? 2 : axis.values ? 1.1 : 1.3;
+    return [low / margin, high * margin];
+  }
+  const range: Range = [Math.min(low, 0), low === 0 && high === 0 ? 1 : Math.max(high, 0)];
+  if (axis.values) return range;
+  // An interval that barely passes a round number, such as a fairness of 1, adds no further tick.
+  return scaleLinear([range[0], range[1] * SLACK], [0, 1])
+    .nice(5)
+    .domain() as Range;
 }
 
-/** A linear axis includes zero. */
+/** Gives the axis the range of `earlier`, and moves an end only if the data pass it. */
+export function keepAxis(axis: Axis, earlier: Axis | undefined, data: number[]): Axis {
+  if (axis.names) return axis;
+  const kept = { ...axis };
+  if (axis.values && earlier?.values) kept.values = [...new Set([...axis.values, ...earlier.values])];
+  const shown = data.filter((value) => canShow(axis, value));
+  const fitted = fittedRange(kept, shown);
+  if (!earlier?.range) return shown.some((value) => value !== 0) ? { ...kept, range: fitted } : kept;
+  const [low, high] = earlier.range;
+  kept.range = [
+    shown.some((value) => value < low) ? fitted[0] : low,
+    shown.some((value) => value * SLACK > high) ? fitted[1] : high,
+  ];
+  return kept;
+}
+
 export function scaleOf(axis: Axis, data: number[]): Scale {
   const { names } = axis;
   if (names)
     return { place: (index) => (index + 0.5) / names.length, ticks: names.map((words, value) => ({ value, words })) };
-  const values = (axis.values ?? data).filter((value) => canShow(axis, value)).sort((a, b) => a - b);
-  const [low, high] = [values[0] ?? 1, values.at(-1) ?? 1];
-  if (axis.log) return logScale(low, high, axis.values && values);
-  // An interval that barely passes a round number, such as a fairness of 1, adds no further tick.
-  const top = axis.values ? high : high * 0.997;
-  const scale = scaleLinear([Math.min(low, 0), low === 0 && high === 0 ? 1 : Math.max(top, 0)], [0, 1]).clamp(true);
-  if (!axis.values) scale.nice(6);
-  return { place: scale, ticks: ticksAt(scale.ticks(6)) };
+  const [low, high] = axis.range ?? fittedRange(axis, data);
+  if (!axis.log) {
+    const scale = scaleLinear([low, high], [0, 1]).clamp(true);
+    return { place: scale, ticks: ticksAt(scale.ticks(5)) };
+  }
+  const scale = scaleLog([low, high], [0, 1]).clamp(true);
+  const leadingDigits = high / low > 500 ? /^1e/ : high / low > 8 ? /^[125]e/ : /./;
+  const even = scale.ticks().filter((tick) => leadingDigits.test(tick.toExponential()));
+  const swept = axis.values?.filter((value) => value > 0).sort((a, b) => a - b);
+  return { place: (value) => (value > 0 ? scale(value) : 0), ticks: ticksAt(swept ?? even) };
 }
 
 /** Keeps every n-th tick, with the smallest n at which no labels overlap on an axis of this length. */

@@ -1,11 +1,12 @@
-// chart_curves.ts - draws curves with confidence intervals. Curves differ in marker or dashes as well as in colour.
-import { type Axis, type Scale, canShow, fittingTicks, scaleOf } from "./chart_axis";
+// chart_curves.ts - draws curves with confidence intervals. A curve's name stands at its end if there is room.
+// Curves differ in marker or dashes as well as in colour.
+import { type Axis, type Scale, canShow, fittingTicks, keepAxis, scaleOf } from "./chart_axis";
 import {
   type Block,
+  type Colour,
   type Palette,
   type Shape,
   LINE_HEIGHT,
-  colourOf,
   formatNumber,
   label,
   round,
@@ -26,6 +27,7 @@ export interface Sample {
 
 export interface Curve {
   name: string;
+  colour: Colour;
   samples: Sample[];
 }
 
@@ -34,6 +36,8 @@ export interface Curves {
   x: Axis;
   y: Axis;
   curves: Curve[];
+  /** The curves of the previous experiment. They are drawn faintly. */
+  previous?: Curve[];
   /** Time series and distributions have too many samples for markers. */
   dense: boolean;
 }
@@ -52,28 +56,44 @@ const MARKERS = [
 ];
 const DASHES = ["none", "10 4", "3 4", "12 4 3 4"];
 const TOP = 14;
+const END_NAMES_MAX = 8;
 
-function line(d: string, index: number, palette: Palette): Shape {
+const samplesOf = ({ curves, previous = [] }: Curves) => [...curves, ...previous].flatMap(({ samples }) => samples);
+
+/** Draws `plot` on the axes of `earlier`. Intervals do not move an axis, because those of the first runs are very wide. */
+export function keepAxes(plot: Curves, earlier?: Curves): Curves {
+  const samples = samplesOf(plot);
+  return {
+    ...plot,
+    x: keepAxis(
+      plot.x,
+      earlier?.x,
+      samples.map(({ x }) => x),
+    ),
+    y: keepAxis(
+      plot.y,
+      earlier?.y,
+      samples.flatMap(({ y, halfWidth }) => (earlier ? y : [y, y + halfWidth])),
+    ),
+  };
+}
+
+function line(d: string, stroke: string, dashes = 0): Shape {
   return shape("path", {
     d,
     fill: "none",
-    stroke: colourOf(palette, index),
-    "stroke-width": 3,
+    stroke,
+    "stroke-width": 3.5,
     "stroke-linejoin": "round",
-    "stroke-dasharray": DASHES[(index + Math.floor(index / palette.curves.length)) % DASHES.length] ?? "none",
+    "stroke-dasharray": DASHES[dashes % DASHES.length] ?? "none",
   });
 }
 
-function marker(x: number, y: number, index: number, palette: Palette, ...children: Shape[]): Shape {
-  return shape(
-    "path",
-    {
-      d: MARKERS[index % MARKERS.length] ?? "",
-      transform: `translate(${round(x)} ${y})`,
-      fill: colourOf(palette, index),
-    },
-    ...children,
-  );
+const dashesOf = ({ dense }: Curves, index: number) => (dense ? index : Math.floor(index / MARKERS.length));
+
+function marker(x: number, y: number, index: number, fill: string, ...children: Shape[]): Shape {
+  const d = MARKERS[index % MARKERS.length] ?? "";
+  return shape("path", { d, transform: `translate(${round(x)} ${y})`, fill }, ...children);
 }
 
 function cross(x: number, y: number, colour: string): Shape {
@@ -94,44 +114,89 @@ export function sampleWords({ y, halfWidth, starvation }: Sample): string {
   return mean + interval + (starvation ? " (starved)" : "");
 }
 
-function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, palette: Palette): Shape {
-  const shapes: Shape[] = [];
-  let path = "";
-  let connected = false;
-  for (const sample of curve.samples) {
-    const [x, y] = [frame.x(sample.x), frame.y(sample.y)];
-    const visible = canShow(plot.x, sample.x) && canShow(plot.y, sample.y);
-    if (visible) path += `${connected ? "L" : "M"}${x} ${y}`;
-    connected = visible && !plot.x.names;
-    if (!visible || (plot.dense && curve.samples.length > 1)) continue;
-    if (sample.halfWidth > 0) {
-      const [low, high] = [frame.y(sample.y - sample.halfWidth), frame.y(sample.y + sample.halfWidth)];
-      shapes.push(
-        shape("path", {
-          class: "interval",
-          d: `M${x} ${low}V${high}m-8 0h16M${x} ${low}m-8 0h16`,
-          stroke: colourOf(palette, index),
-          "stroke-width": 1.5,
-        }),
-      );
-    }
-    const tip = shape("title", {}, `${curve.name} at ${positionWords(plot.x, sample.x)}: ${sampleWords(sample)}`);
-    shapes.push(marker(x, y, index, palette, tip));
-    if (sample.starvation) shapes.push(cross(x, y, colourOf(palette, index)));
-  }
-  return shape("g", { class: "curve" }, line(path, index, palette), ...shapes);
+const isVisible = (plot: Curves, { x, y }: Sample) => canShow(plot.x, x) && canShow(plot.y, y);
+
+function pathOf(plot: Curves, { samples }: Curve, frame: Frame): string {
+  const steps = samples.map((sample, index) => {
+    const before = samples[index - 1];
+    const isJoined = before && isVisible(plot, before) && !plot.x.names;
+    return isVisible(plot, sample) ? `${isJoined ? "L" : "M"}${frame.x(sample.x)} ${frame.y(sample.y)}` : "";
+  });
+  return steps.join("");
 }
 
-export function drawLegend({ curves, dense }: Curves, width: number, palette: Palette): Block {
+function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, palette: Palette): Shape {
+  const colour = palette.line(curve.colour);
+  const shapes = [line(pathOf(plot, curve, frame), colour, dashesOf(plot, index))];
+  for (const sample of curve.samples) {
+    if (!isVisible(plot, sample) || (plot.dense && curve.samples.length > 1)) continue;
+    const [x, y] = [frame.x(sample.x), frame.y(sample.y)];
+    if (sample.halfWidth > 0) {
+      const [low, high] = [frame.y(sample.y - sample.halfWidth), frame.y(sample.y + sample.halfWidth)];
+      const d = `M${x} ${low}V${high}m-4 0h8M${x} ${low}m-4 0h8`;
+      shapes.push(shape("path", { class: "interval", d, stroke: colour, "stroke-width": 1.5 }));
+    }
+    const tip = shape("title", {}, `${curve.name} at ${positionWords(plot.x, sample.x)}: ${sampleWords(sample)}`);
+    shapes.push(marker(x, y, index, colour, tip));
+    if (sample.starvation) shapes.push(cross(x, y, colour));
+  }
+  return shape("g", { class: "curve" }, ...shapes);
+}
+
+function drawPrevious(plot: Curves, curve: Curve, index: number, frame: Frame, palette: Palette): Shape {
+  const colour = palette.line(curve.colour);
+  const points = plot.x.names || curve.samples.length === 1 ? curve.samples : [];
+  return shape(
+    "g",
+    { class: "previous", opacity: 0.3 },
+    line(pathOf(plot, curve, frame), colour),
+    ...points
+      .filter((point) => isVisible(plot, point))
+      .map(({ x, y }) => marker(frame.x(x), frame.y(y), index, colour)),
+  );
+}
+
+/** The width of the names at the right of the curves. It is 0 if the chart needs a legend. */
+function namesWidth({ curves, previous = [], x }: Curves, width: number): number {
+  // Only the curves of a sweep all end at the right.
+  if (!(x.values ?? x.names) || curves.length > END_NAMES_MAX || width < 560) return 0;
+  const widest = Math.max(...[...curves, ...previous].map(({ name }) => textWidth(name)));
+  return widest <= width / 4 || (curves.length <= 4 && widest <= width / 2) ? Math.min(widest, width / 4) + 20 : 0;
+}
+
+/** Each name stands at the height of its curve's end. Names that would overlap move apart. */
+function drawNames(plot: Curves, frame: Frame, left: number, width: number, bottom: number, palette: Palette): Shape[] {
+  const names = plot.curves.map(({ name, colour, samples }) => {
+    const end = samples.filter((sample) => isVisible(plot, sample)).at(-1);
+    return { lines: wrap(name, width - 19), colour, top: (end ? frame.y(end.y) : bottom) - LINE_HEIGHT / 2 };
+  });
+  names.sort((a, b) => a.top - b.top);
+  let edge = 0;
+  for (const name of names) {
+    name.top = Math.max(name.top, edge);
+    edge = name.top + name.lines.length * LINE_HEIGHT;
+  }
+  edge = bottom + LINE_HEIGHT / 2;
+  for (const name of names.reverse()) edge = name.top = Math.min(name.top, edge - name.lines.length * LINE_HEIGHT);
+  return names.flatMap(({ lines, colour, top }) =>
+    lines.map((words, row) =>
+      label(words, left + 14, top + 16 + row * LINE_HEIGHT, { fill: palette.text(colour), "font-weight": 700 }),
+    ),
+  );
+}
+
+export function drawLegend(plot: Curves, width: number, palette: Palette): Block {
+  if (namesWidth(plot, width) > 0) return { shapes: [], height: 0 };
   const indent = 46;
   const shapes: Shape[] = [];
   let [x, y] = [0, 12];
-  curves.forEach(({ name }, index) => {
+  plot.curves.forEach(({ name, colour }, index) => {
     if (x > 0 && x + indent + textWidth(name) > width) [x, y] = [0, y + LINE_HEIGHT];
-    shapes.push(line(`M${round(x)} ${y}h38`, index, palette));
-    if (!dense) shapes.push(marker(x + 19, y, index, palette));
+    shapes.push(line(`M${round(x)} ${y}h38`, palette.line(colour), dashesOf(plot, index)));
+    if (!plot.dense) shapes.push(marker(x + 19, y, index, palette.line(colour)));
     const lines = wrap(name, width - indent);
-    shapes.push(...lines.map((words, row) => label(words, x + indent, y + 5 + row * LINE_HEIGHT)));
+    const style = { fill: palette.text(colour), "font-weight": 700 };
+    shapes.push(...lines.map((words, row) => label(words, x + indent, y + 5 + row * LINE_HEIGHT, style)));
     x += indent + textWidth(name) + 20;
     y += (lines.length - 1) * LINE_HEIGHT;
   });
@@ -158,8 +223,9 @@ function drawXTicks(axis: Axis, scale: Scale, length: number, frame: Frame, bott
 /** The smallest width at which all names on the x axis fit upright. */
 export const curvesWidth = ({ x }: Curves) => 80 + 20 * (x.names?.length ?? 0);
 
-export function drawCurves(plot: Curves, width: number, palette: Palette): Block {
-  const samples = plot.curves.flatMap((curve) => curve.samples);
+/** The block has the wanted height, unless the curves would become too flat. */
+export function drawCurves(plot: Curves, width: number, wantedHeight: number, palette: Palette): Block {
+  const samples = samplesOf(plot);
   const xScale = scaleOf(
     plot.x,
     samples.map(({ x }) => x),
@@ -168,27 +234,34 @@ export function drawCurves(plot: Curves, width: number, palette: Palette): Block
     plot.y,
     samples.flatMap(({ y, halfWidth }) => [y, y + halfWidth]),
   );
-  const height = Math.round(Math.min(Math.max(width * 0.42, 210), 340));
+  const height = Math.floor(Math.max(wantedHeight - TOP - 30, 180));
   const yTicks = fittingTicks(yScale, height, () => LINE_HEIGHT);
   const left = Math.round(12 + Math.max(30, ...yTicks.map(({ words }) => textWidth(words))));
+  const names = namesWidth(plot, width);
   const overhang = plot.x.names ? 0 : textWidth(xScale.ticks.at(-1)?.words ?? "") / 2;
-  const length = Math.round(width - left - Math.max(10, overhang));
+  const length = Math.round(width - left - Math.max(10, overhang, names));
   const bottom = TOP + height;
   const frame: Frame = {
     x: (value) => round(left + length * xScale.place(value)),
     y: (value) => round(bottom - height * yScale.place(value)),
   };
-  const grid = [
-    ...yTicks.map(({ value }) => `M${left} ${frame.y(value)}h${length}`),
-    ...xScale.ticks.map(({ value }) => `M${frame.x(value)} ${TOP}v${height + 5}`),
-  ];
   const xTicks = drawXTicks(plot.x, xScale, length, frame, bottom);
-  const shapes = [
-    shape("path", { d: grid.join(""), stroke: palette.grid }),
-    shape("path", { d: `M${left} ${TOP}V${bottom}h${length}`, stroke: palette.ink, fill: "none" }),
+  const axes = shape(
+    "g",
+    { class: "axes" },
+    shape("path", {
+      d: yTicks.map(({ value }) => `M${left} ${frame.y(value)}h${length}`).join(""),
+      stroke: palette.grid,
+    }),
+    shape("path", { d: `M${left} ${bottom}h${length}`, stroke: palette.soft, "stroke-width": 1.5 }),
     ...yTicks.map(({ value, words }) => label(words, left - 10, frame.y(value) + 5, { "text-anchor": "end" })),
     ...xTicks.shapes,
+  );
+  const shapes = [
+    axes,
+    ...(plot.previous ?? []).map((curve, index) => drawPrevious(plot, curve, index, frame, palette)),
     ...plot.curves.map((curve, index) => drawCurve(plot, curve, index, frame, palette)),
+    ...(names > 0 ? drawNames(plot, frame, left + length, names, bottom, palette) : []),
   ];
   return { shapes, height: bottom + xTicks.height };
 }

@@ -1,10 +1,9 @@
 // chart_map.ts - draws a map, whose cells name the best group for each pair of values of two axes.
-import { type Block, type Palette, colourOf, label, round, shape, textWidth } from "./chart_svg";
+import { type Block, type Colour, type Palette, label, round, shape, textWidth } from "./chart_svg";
 
 export interface MapCell {
   winner: string;
-  /** The winner's index among the groups, which selects its colour. */
-  group: number;
+  colour: Colour;
   /** The lead over the second best, such as "+12%", or a tie, such as "= occ". */
   lead: string;
 }
@@ -44,7 +43,7 @@ export function drawMap(map: WinnerMap, width: number, palette: Palette): Block 
     const top = bottom - (row + 1) * CELL_HEIGHT;
     shapes.push(label(name, left - 10, top + 31, { "text-anchor": "end" }));
     map.cells[row]?.forEach((cell, column) => {
-      const fill = cell ? colourOf(palette, cell.group) : palette.grid;
+      const fill = cell ? palette.text(cell.colour) : palette.grid;
       const style = { "text-anchor": "middle", "font-size": CELL_FONT_SIZE, fill: palette.paper };
       shapes.push(
         shape("rect", {

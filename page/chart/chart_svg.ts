@@ -18,30 +18,40 @@ export interface Block {
   height: number;
 }
 
+/** See `struct look_colour` in sim/lab/config/look.h. */
+export interface Colour {
+  colour: string;
+  colourText: string;
+  colourDark: string;
+}
+
 export interface Palette {
   paper: string;
   ink: string;
+  soft: string;
   grid: string;
-  curves: string[];
+  line: (colour: Colour) => string;
+  text: (colour: Colour) => string;
 }
 
 export const FILE_PALETTE: Palette = {
   paper: "#ffffff",
-  ink: "#1b1f24",
-  grid: "#d5dae0",
-  curves: ["#0b62b8", "#c74a00", "#007a58", "#a63c8c", "#8a6a00", "#5a6370", "#6445d6", "#c2183c"],
+  ink: "#1b1f27",
+  soft: "#565d69",
+  grid: "#e2e0da",
+  line: ({ colour }) => colour,
+  text: ({ colourText }) => colourText,
 };
 
-/** experiment.css defines these variables for both themes. */
 export const PAGE_PALETTE: Palette = {
-  paper: "var(--paper)",
+  paper: "var(--card)",
   ink: "var(--ink)",
+  soft: "var(--soft)",
   grid: "var(--line)",
-  curves: FILE_PALETTE.curves.map((_, index) => `var(--curve-${index})`),
+  line: ({ colour, colourDark }) => `light-dark(${colour}, ${colourDark})`,
+  text: ({ colourText, colourDark }) => `light-dark(${colourText}, ${colourDark})`,
 };
 
-export const colourOf = (palette: Palette, index: number) =>
-  palette.curves[index % palette.curves.length] ?? palette.ink;
 export const round = (value: number) => Math.round(value * 10) / 10;
 
 export function shape(tag: string, attributes: Attributes, ...children: (Shape | string)[]): Shape {
@@ -97,7 +107,10 @@ export function paragraph(text: string, width: number, size = FONT_SIZE, anchor:
   return { shapes, height: shapes.length * step + 6 };
 }
 
-/** Four significant digits, with all digits before the decimal point. */
+/** Four significant digits. Below a million, all digits before the decimal point. */
 export function formatNumber(value: number): string {
-  return Math.abs(value) >= 1000 ? Math.round(value).toLocaleString("en-US") : String(Number(value.toPrecision(4)));
+  const size = Math.abs(value);
+  if (size >= 1e9) return `${Number((value / 1e9).toPrecision(4))} billion`;
+  if (size >= 1e6) return `${Number((value / 1e6).toPrecision(4))} million`;
+  return size >= 1000 ? Math.round(value).toLocaleString("en-US") : String(Number(value.toPrecision(4)));
 }

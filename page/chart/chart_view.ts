@@ -1,4 +1,4 @@
-// chart_view.ts - shows a chart in the page, with its title, its caption and a table of its numbers.
+// chart_view.ts - shows a chart in the page, with its caption and a table of its numbers.
 import { type Chart, drawForPage, tabulate } from "./chart";
 import { type Shape, FONT_SIZE } from "./chart_svg";
 import { el, svg } from "../ui/dom";
@@ -25,7 +25,6 @@ function tableOf(chart: Chart): HTMLElement {
 
 export class ChartView {
   private chart: Chart | undefined;
-  private drawnWidth = 0;
   private readonly picture = el("div", { class: "chart", role: "group", "aria-label": "Chart", tabindex: "0" });
   private readonly caption = el("figcaption", {});
   private readonly table = el("div", {
@@ -34,19 +33,17 @@ export class ChartView {
     "aria-label": "Numbers of the chart",
     tabindex: "0",
   });
-  // Drawing changes the observed height, so it must wait for the next frame.
+  // A longer caption changes the observed height, so drawing must wait for the next frame.
   private readonly observer = new ResizeObserver(() => {
-    if (this.picture.clientWidth !== this.drawnWidth)
-      requestAnimationFrame(() => {
-        this.draw();
-      });
+    requestAnimationFrame(() => {
+      this.draw();
+    });
   });
-  readonly title = el("h2", { dir: "auto" }, "Results");
   readonly figure = el("figure", {}, this.picture, this.caption);
   readonly numbers = el("details", {}, el("summary", {}, "Numbers"), this.table);
 
   constructor() {
-    this.observer.observe(this.picture);
+    this.observer.observe(this.picture, { box: "border-box" });
     this.numbers.addEventListener("toggle", () => {
       this.draw();
     });
@@ -59,10 +56,8 @@ export class ChartView {
 
   private draw(): void {
     const { chart, picture } = this;
-    this.drawnWidth = picture.clientWidth;
     if (!chart) return;
-    this.title.textContent = chart.title.trim() || "Results";
-    this.caption.replaceChildren(...chart.notes.map((note) => el("p", {}, note)));
+    this.caption.replaceChildren(chart.notes.join(" "));
     this.table.replaceChildren(this.numbers.open ? tableOf(chart) : "");
     picture.replaceChildren(this.svgOf(chart));
   }
@@ -70,7 +65,8 @@ export class ChartView {
   /** The chart's text gets the size of the page's text, at any width. */
   private svgOf(chart: Chart): SVGElement {
     const zoom = parseFloat(getComputedStyle(this.picture).fontSize) / FONT_SIZE || 1;
-    const drawing = drawForPage(chart, Math.max(WIDTH_MIN, Math.floor((this.drawnWidth - 1) / zoom)));
+    const [width, height] = [this.picture.clientWidth - 1, this.picture.clientHeight - 2];
+    const drawing = drawForPage(chart, Math.max(WIDTH_MIN, Math.floor(width / zoom)), height / zoom);
     const element = toElement(drawing);
     element.style.width = `${Number(drawing.attributes.width) * zoom}px`;
     return element;

@@ -1,14 +1,16 @@
 // experiment.ts - the experiment view. Every change of the config cancels the running experiment and starts a new one.
 import { ChartView } from "../chart/chart_view";
-import { button, el } from "../ui/dom";
+import { button, choiceSwitch, el, fill } from "../ui/dom";
 import { chartOf } from "./experiment_chart";
 import { lineRange } from "./experiment_config";
 import { Controls } from "./experiment_controls";
 import { Downloads } from "./experiment_downloads";
 import { figuresOf } from "./experiment_figures";
+import { History, type Run } from "./experiment_history";
 import { FIRST_CONFIG } from "./experiment_settings";
 import { messageOf } from "../runtime/instance";
 import type { Experiment, Figure, Mistake, Simulator } from "../runtime/simulator";
+import type { View } from "../ui/view";
 
 const SLIDER_PAUSE_MS = 120;
 const TYPING_PAUSE_MS = 600;
@@ -17,7 +19,14 @@ const MESSAGES_MAX = 8;
 
 type State = "running" | "done" | "stopped" | "refused";
 
-class ExperimentView {
+interface Hooks {
+  /** Replaces the headline, which is the title of the figure. */
+  head?: HTMLElement;
+  /** Called with each experiment that finishes with results. */
+  onDone?: (experiment: Experiment) => void;
+}
+
+export class ExperimentView implements View {
   readonly element = el("div", { class: "experiment" });
   private state: State = "running";
   private experiment: Experiment | undefined;
@@ -26,7 +35,17 @@ class ExperimentView {
   private drawTimer = 0;
   private readonly controls: Controls;
   private readonly chart = new ChartView();
-  private readonly figureButtons = el("div", { class: "bar figure-buttons", role: "group", "aria-label": "Figure" });
+  private readonly history = new History();
+  private readonly title = el("h1", { dir: "auto" }, "Experiment");
+  private readonly figureButtons = el("div", { class: "figure-buttons" });
+  private readonly fit = button(
+    "Fit the axes",
+    () => {
+      this.history.clear();
+      this.draw();
+    },
+    { id: "fit", title: "Removes the faint curves, and fits the axes to the current ones" },
+  );
   private readonly status = el("span", { role: "status" });
   private readonly progress = el("progress", { "aria-label": "Finished runs" });
   private readonly toggle = el("button", { type: "button" });
@@ -63,8 +82,8 @@ class ExperimentView {
 
   constructor(
     private readonly simulator: Simulator,
-    config: string,
-    private onDone?: () => void,
+    config = FIRST_CONFIG,
+    private readonly hooks: Hooks = {},
   ) {
     this.controls = new Controls(simulator.algorithms, (changed) => {
       this.editor.value = changed;
@@ -79,14 +98,14 @@ class ExperimentView {
       else this.restart(0);
     });
     this.element.append(
+      hooks.head ?? el("div", { class: "head" }, this.title),
       el(
         "div",
-        { class: "experiment-result" },
-        this.chart.title,
+        { class: "experiment-result card" },
         this.figureButtons,
         this.chart.figure,
         this.problems,
-        el("div", { class: "bar experiment-progress" }, this.toggle, this.status, this.progress),
+        el("div", { class: "bar experiment-progress" }, this.toggle, this.status, this.progress, this.fit),
       ),
       this.controls.element,
       el("div", { class: "experiment-files" }, this.downloads.element, this.chart.numbers, this.configPanel),
@@ -127,6 +146,7 @@ class ExperimentView {
     this.editor.setAttribute("aria-invalid", String(!experiment));
     this.experiment = experiment;
     if (experiment) {
+      this.history.begin(experiment.config);
       this.showFigures(figuresOf(experiment.facts));
       void this.run(experiment);
     } else {
@@ -155,21 +175,18 @@ class ExperimentView {
       this.enter("refused", "The experiment has no results.");
       return;
     }
+    this.history.finish(this.runOf(experiment));
     this.enter(
       "done",
       `Finished ${experiment.done} ${experiment.done === 1 ? "run" : "runs"}${problems.length > 0 ? ", with errors" : ""}.`,
     );
-    this.onDone?.();
-    this.onDone = undefined;
+    this.hooks.onDone?.(experiment);
   }
 
   private enter(state: State, sentence: string): void {
     this.state = this.element.dataset.state = state;
     if (this.status.textContent !== sentence) this.status.textContent = sentence;
     this.toggle.textContent = state === "running" ? "Stop" : "Run again";
-    // The legend and the caption start empty. A shrinking figure would move the slider under the user's finger.
-    const { figure } = this.chart;
-    figure.style.minHeight = state === "running" ? `${figure.offsetHeight}px` : "";
     this.progress.hidden = state !== "running";
     this.draw();
   }
@@ -193,18 +210,33 @@ class ExperimentView {
 
   private showFigures(figures: Figure[]): void {
     this.figure = figures.find(({ name }) => name === this.figure?.name) ?? figures[0];
-    const buttons = figures.map((figure) => {
-      const choice = button(figure.name, () => {
+    const hadFocus = this.figureButtons.contains(document.activeElement);
+    const choices = figures.map((figure) => [figure, figure.name] as const);
+    fill(
+      this.figureButtons,
+      choiceSwitch("Figure", choices, this.figure, (figure) => {
         this.figure = figure;
-        for (const other of this.figureButtons.children) other.setAttribute("aria-pressed", String(other === choice));
         this.draw();
-      });
-      choice.setAttribute("aria-pressed", String(figure === this.figure));
-      return choice;
-    });
-    const focused = [...this.figureButtons.children].findIndex((choice) => choice === document.activeElement);
-    this.figureButtons.replaceChildren(...buttons);
-    buttons[focused]?.focus();
+      }),
+    );
+    if (hadFocus) this.figureButtons.querySelector<HTMLElement>("[aria-pressed=true]")?.focus();
+  }
+
+  private runOf(experiment: Experiment): Run {
+    const { axes, workloads, colours } = experiment.facts;
+    const results = {
+      axes,
+      colours,
+      algorithms: this.simulator.algorithms,
+      summaries: experiment.summaries(),
+      rows: experiment.rows.bind(experiment),
+      label: (column: string) => this.simulator.label(column, workloads[0] ?? ""),
+    };
+    return {
+      config: experiment.config,
+      figures: figuresOf(experiment.facts),
+      chartOf: (figure) => chartOf(figure, results),
+    };
   }
 
   private drawSoon(): void {
@@ -215,7 +247,7 @@ class ExperimentView {
     }, pause);
   }
 
-  /** The previous chart stays, faded, until the first result arrives. */
+  /** The previous curves stay, faded, until the first result arrives. */
   private draw(): void {
     clearTimeout(this.drawTimer);
     this.drawTimer = 0;
@@ -224,29 +256,12 @@ class ExperimentView {
     this.progress.value = experiment ? experiment.done / experiment.total : 0;
     this.element.classList.toggle("outdated", summaries.length === 0);
     this.downloads.offer(undefined);
+    this.fit.setAttribute("aria-disabled", String(this.history.isEmpty));
     if (!experiment || !figure || summaries.length === 0) return;
-    const { axes, workloads } = experiment.facts;
-    const chart = chartOf(figure, {
-      axes,
-      summaries,
-      rows: (table) => experiment.rows(table),
-      label: (column) => this.simulator.label(column, workloads[0] ?? ""),
-    });
-    this.chart.show(chart);
-    if (this.state === "done") this.downloads.offer({ experiment, chart, name: figure.name });
+    const run = this.runOf(experiment);
+    this.title.textContent = figure.title.trim() || "Experiment";
+    this.chart.show(this.history.compare(figure, run));
+    // A saved picture shows only the current config.
+    if (this.state === "done") this.downloads.offer({ experiment, chart: run.chartOf(figure), name: figure.name });
   }
-}
-
-/** Shows and runs a config. Calls `onDone` when the first experiment finishes. Returns a function that stops the workers. */
-export function mountExperiment(
-  root: HTMLElement,
-  simulator: Simulator,
-  config = FIRST_CONFIG,
-  onDone?: () => void,
-): () => void {
-  const view = new ExperimentView(simulator, config, onDone);
-  root.append(view.element);
-  return () => {
-    view.stop();
-  };
 }

@@ -3,7 +3,8 @@ import type { Chart } from "../chart/chart";
 import { type Axis, canShow } from "../chart/chart_axis";
 import { type Curve, type Curves, type Sample, positionWords } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
-import type { Figure, Row, Summary } from "../runtime/simulator";
+import type { Colour } from "../chart/chart_svg";
+import type { Algorithm, Figure, Row, Summary } from "../runtime/simulator";
 
 export interface Results {
   /** The swept keys, without the algorithm and the workload. */
@@ -11,8 +12,12 @@ export interface Results {
   summaries: Summary[];
   rows: (table: "series.csv" | "histograms.csv") => Row[];
   label: (column: string) => string;
+  algorithms: Algorithm[];
+  /** For the curves that have no colour of their own. */
+  colours: Colour[];
 }
 
+const INK: Colour = { colour: "#1b1f27", colourText: "#1b1f27", colourDark: "#e8eaee" };
 const CURVES_MAX = 48;
 const STARVED_NOTES_MAX = 4;
 
@@ -47,11 +52,27 @@ function curveColumns(figure: Figure, results: Results, along: string[]): string
   return chosen.length > 0 ? chosen : [along.includes("algorithm") ? "workload" : "algorithm"];
 }
 
+const algorithmOf = (name: string, { algorithms }: Results) => algorithms.find((known) => known.name === name);
+
+/** Each curve gets the colour of its algorithm. If an earlier curve has that colour, the curve gets a free one. */
+function coloursOf(algorithms: string[], results: Results): Colour[] {
+  const own = algorithms.map((name) => algorithmOf(name, results));
+  const free = results.colours.filter(({ colour }) => !own.some((other) => other?.colour === colour));
+  return own.map((algorithm, index) => {
+    const isFirst = own.findIndex((other) => other?.colour === algorithm?.colour) === index;
+    return algorithm && isFirst ? algorithm : (free.shift() ?? results.colours[index % results.colours.length] ?? INK);
+  });
+}
+
 function curveName(row: Row, columns: string[], results: Results): string {
   const needsLabel = (column: string) =>
     results.axes.includes(column) && /^([\d.e+-]+|yes|no|inf|unlimited)$/.test(cell(row, column));
+  const words = (column: string) => {
+    const algorithm = column === "algorithm" && algorithmOf(cell(row, column), results);
+    return algorithm ? `${algorithm.title} (${algorithm.name})` : cell(row, column);
+  };
   return columns
-    .map((column) => (needsLabel(column) ? `${results.label(column)} = ` : "") + cell(row, column))
+    .map((column) => (needsLabel(column) ? `${results.label(column)} = ` : "") + words(column))
     .filter(Boolean)
     .join(", ");
 }
@@ -80,7 +101,9 @@ function meanCurves(figure: Figure, results: Results): Curves {
   const along = isSwept ? [figure.x] : results.axes.filter((axis) => axis !== figure.group).slice(-1);
   const columns = curveColumns(figure, results, along);
   const groups = groupBy(results.summaries, ({ cells }) => curveName(cells, columns, results));
-  const curves = Array.from(groups, ([name, points]) => {
+  const algorithms = Array.from(groups.values(), ([first]) => cell(first?.cells ?? {}, "algorithm"));
+  const colours = coloursOf(columns.includes("algorithm") ? algorithms : algorithms.map(() => ""), results);
+  const curves = Array.from(groups, ([name, points], index) => {
     const position = ({ cells }: { cells: Row }) => orderOf(cell(cells, along[0] ?? null));
     const samples = points
       .sort((a, b) => position(a) - position(b) || 0)
@@ -90,7 +113,7 @@ function meanCurves(figure: Figure, results: Results): Curves {
         halfWidth: halfWidthOf(cells, figure.y),
         starvation,
       }));
-    return { name, samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples };
+    return { name, colour: colours[index] ?? INK, samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples };
   });
   return {
     kind: "curves",
@@ -130,7 +153,12 @@ function denseCurves(figure: Figure, results: Results): Curves {
   const isSeries = figure.source === "series";
   const columns = curveColumns(figure, results, []);
   const rows = groupBy(results.rows(isSeries ? "series.csv" : "histograms.csv"), (row) => keyOf(row, columns));
-  const curves = results.summaries.map(({ cells, starvation }) => ({
+  const colours = coloursOf(
+    results.summaries.map(({ cells }) => cell(cells, "algorithm")),
+    results,
+  );
+  const curves = results.summaries.map(({ cells, starvation }, index) => ({
+    colour: colours[index] ?? INK,
     name: curveName(cells, columns, results) + (starvation ? " *" : ""),
     samples: (isSeries ? timeSeries : distribution)(rows.get(keyOf(cells, columns)) ?? [], figure),
   }));
@@ -200,7 +228,7 @@ function leadOf(best: Row, second: Row, { value, group }: Figure): string {
   return percent > 900 || low <= 0 ? "> 10 ×" : `+${percent.toFixed(percent < 9.95 ? 1 : 0)}%`;
 }
 
-function rank(points: Summary[], figure: Figure, groups: string[]): MapCell | undefined {
+function rank(points: Summary[], figure: Figure, groups: string[], colours: Colour[]): MapCell | undefined {
   const { value, group, lowest } = figure;
   const [best, second] = points
     .filter(
@@ -211,7 +239,7 @@ function rank(points: Summary[], figure: Figure, groups: string[]): MapCell | un
   const winner = cell(best.cells, group);
   return {
     winner: winner + (best.starvation ? " *" : ""),
-    group: groups.indexOf(winner),
+    colour: colours[groups.indexOf(winner)] ?? INK,
     lead: second ? leadOf(best.cells, second.cells, figure) : "",
   };
 }
@@ -229,7 +257,7 @@ function mapChart(figure: Figure, results: Results): Chart {
   const shown = results.summaries.filter(({ cells }) => keyOf(cells, others) === keyOf(first, others));
   const points = groupBy(shown, ({ cells }) => keyOf(cells, [...columns]));
   const cells = y.names.map((row) =>
-    x.names.map((column) => rank(points.get(`${column}\n${row}`) ?? [], figure, groups)),
+    x.names.map((column) => rank(points.get(`${column}\n${row}`) ?? [], figure, groups, coloursOf(groups, results))),
   );
   const notes = [
     `Each cell names the choice with the ${figure.lowest ? "lowest" : "highest"} ${results.label(figure.value ?? "")} and its lead. An equals sign marks a tie.`,

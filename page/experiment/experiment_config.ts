@@ -84,6 +84,19 @@ export function removeEntries(text: string, matches: (entry: Entry) => boolean):
   return lines.join("\n");
 }
 
+/** Describes how the config `before` differs from `after`: "cpus = 8". */
+export function differencesOf(before: string, after: string): string[] {
+  const valuesOf = (text: string) =>
+    new Map(entriesOf(text).map(({ section, key, value }) => [`${section}.${key}`, value]));
+  const [old, current] = [valuesOf(before), valuesOf(after)];
+  return [...new Set([...old.keys(), ...current.keys()])]
+    .filter((name) => old.get(name) !== current.get(name))
+    .map((name) => {
+      const key = name.slice(name.lastIndexOf(".") + 1);
+      return old.has(name) ? `${key} = ${old.get(name) ?? ""}` : `the default ${key}`;
+    });
+}
+
 /** Returns the names of the sections `[algorithm NAME]`. */
 export function variantsOf(text: string): string[] {
   return linesOf(text).flatMap((line) => /^\s*\[\s*algorithm\s+([^\]\s]+)/i.exec(line)?.[1] ?? []);

@@ -35,8 +35,8 @@ export class Controls {
     });
     this.element = el(
       "div",
-      { class: "experiment-controls", role: "group", "aria-label": "Settings" },
-      el("label", { class: "workload" }, "Workload", this.workload),
+      { class: "experiment-controls card", role: "group", "aria-label": "Settings" },
+      el("label", { class: "list" }, "Workload", this.workload),
       this.sliders,
       el("details", {}, el("summary", {}, "Costs"), this.prices),
       el("details", {}, el("summary", {}, "Algorithms"), this.boxes),
@@ -65,9 +65,24 @@ export class Controls {
   }
 
   private showSliders(): void {
-    const build = (sliders: Slider[]) => sliders.map((slider) => this.slider(slider, trackOf(this.config, slider)));
-    this.sliders.replaceChildren(...build([...systemSliders(this.config), ...workloadSliders(this.config)]));
+    const build = (sliders: Slider[]) =>
+      sliders.map((slider) => this[slider.words ? "list" : "slider"](slider, trackOf(this.config, slider)));
+    this.sliders.replaceChildren(...build([...workloadSliders(this.config), ...systemSliders(this.config)]));
     this.prices.replaceChildren(...build(PRICE_SLIDERS));
+  }
+
+  private list({ label, key }: Slider, { stops, position }: Track): HTMLElement {
+    const select = el(
+      "select",
+      { name: key, disabled: stops.length === 1 },
+      ...stops.map(({ words }) => el("option", {}, words)),
+    );
+    select.selectedIndex = position;
+    select.addEventListener("change", () => {
+      const stop = stops[select.selectedIndex];
+      if (stop) this.change(writeValue(this.config, stop.key, stop.value));
+    });
+    return el("label", { class: "list" }, label, select);
   }
 
   private slider({ label, key }: Slider, { stops, position }: Track): HTMLElement {
@@ -102,6 +117,7 @@ export class Controls {
       // The last algorithm cannot be removed.
       input.checked = algorithmsOf(this.config).includes(name);
     });
-    return el("label", { title: this.algorithms.find((known) => known.name === name)?.summary ?? "" }, input, name);
+    const known = this.algorithms.find((algorithm) => algorithm.name === name);
+    return el("label", { title: known?.summary }, input, known ? `${known.title} (${name})` : name);
   }
 }

@@ -46,6 +46,8 @@ export interface Slider {
   stops: string[];
   /** Shows 100% minus the value, so that a share of reads appears as a share of writes. */
   complement?: boolean;
+  /** The words for each stop, if the values have no order. The control is then a list. */
+  words?: string[];
 }
 
 const slider = (label: string, key: string, fallback: string, stops: string): Slider => ({
@@ -66,6 +68,11 @@ const ARRIVALS = slider("Arrivals", "system.arrival_rate", "10/s", "10/s 20/s 50
 const CPUS = slider("CPUs", "system.cpus", "unlimited", `${COUNTS} unlimited`);
 const POOL = slider("Connection pool", "system.mpl", "unlimited", `${COUNTS} unlimited`);
 const SKEW = slider("Skew", "workload.theta", "0", "0 0.2 0.4 0.6 0.7 0.8 0.9 1 1.1 1.2 1.5");
+
+const CLAIM: Slider = {
+  ...slider("Claim a job", "workload.claim", "for_update", "for_update skip_locked nowait update_returning optimistic"),
+  words: ["Wait (FOR UPDATE)", "Skip (SKIP LOCKED)", "Fail (NOWAIT)", "Mark in one UPDATE", "Read, then mark"],
+};
 
 export const PRICE_SLIDERS = [
   slider("CPU per row", "cost.cpu_access", "exp(1ms)", "100us 200us 500us 1ms 2ms 5ms 10ms"),
@@ -112,7 +119,11 @@ export const WORKLOADS: Workload[] = [
     ],
   },
   { name: "doctors", title: "Doctors on call", sliders: [slider("Shifts", "workload.shifts", "10", COUNTS), SKEW] },
-  { name: "job_queue", title: "Job queue", sliders: [slider("Time per job", "workload.work_time", "10ms", PRICES)] },
+  {
+    name: "job_queue",
+    title: "Job queue",
+    sliders: [CLAIM, slider("Time per job", "workload.work_time", "10ms", PRICES)],
+  },
   {
     name: "seats",
     title: "Seat bookings",
@@ -253,12 +264,18 @@ function axisTrack({ key, stops, complement }: Slider, axis: string): Track {
 }
 
 export function trackOf(config: string, definition: Slider): Track {
-  const { key, stops, fallback, complement } = definition;
-  const axis = readValue(config, `sweep.${key}`);
+  const { key, stops, fallback, complement, words } = definition;
+  // The key stands with its section in the sweep, and in the section of an algorithm.
+  const axis =
+    readValue(config, `sweep.${key}`) ?? (words && entriesOf(config).find((entry) => entry.key === key)?.value);
   if (axis !== undefined) return axisTrack(definition, axis);
   const current = readValue(config, key) ?? fallback;
+  if (words) {
+    const position = stops.indexOf(current.toLowerCase().replaceAll("-", "_"));
+    return { stops: stops.map((value, index) => ({ words: words[index] ?? value, key, value })), position };
+  }
   if (complement)
-    return trackThrough(stops, complementOf(current), (words) => ({ words, key, value: complementOf(words) }));
+    return trackThrough(stops, complementOf(current), (share) => ({ words: share, key, value: complementOf(share) }));
   const mean = /^exp\((.*)\)$/i.exec(current)?.[1];
   return trackThrough(stops, mean ?? current, (value) => {
     const words = value.replace(/^([\d.]+)(us|ms|s)$/, "$1 $2").replace(" us", " µs");

@@ -33,6 +33,8 @@ export interface Facts {
   axes: string[];
   workloads: string[];
   figures: Figure[];
+  /** The colours of curves, in the order of their use. */
+  colours: { colour: string; colourText: string; colourDark: string }[];
   points: number;
   replications: number;
   /** The effective config, with every option. */

@@ -10,7 +10,6 @@ import {
   assertAccessible,
   browser,
   ccsim,
-  download,
   folder,
   inBrowsers,
   MARKUP,
@@ -72,29 +71,6 @@ async function editsAndCompares(page: Page): Promise<void> {
   await assertAccessible(page);
 }
 
-async function slidesAndDownloads(page: Page): Promise<void> {
-  const curves = () => page.$$eval(".experiment svg path", (paths) => paths.map((path) => path.getAttribute("d")));
-  await assertFinishes(page);
-  const first = await curves();
-  await page.focus('input[name="system.cpus"]');
-  await page.keyboard.press("ArrowLeft");
-  await page.keyboard.press("ArrowLeft");
-  await assertFinishes(page);
-  assert.notDeepEqual(await curves(), first);
-
-  assert.match(String(await download(page, "config", "experiment.ini")), /^cpus *= 2$/m);
-  ccsim("run", "experiment.ini", "--no-plot", "-o", "slider");
-  for (const name of ["runs.csv", "summary.csv"]) {
-    assert.ok((await download(page, name, name)).equals(readFileSync(join(folder, "slider", name))), `${name} differs`);
-  }
-  assert.equal((await download(page, "png", "throughput.png")).toString("latin1", 1, 4), "PNG");
-  const svg = String(await download(page, "svg", "throughput.svg"));
-  assert.match(svg, /<svg.*occ.*<\/svg>/s);
-  assert.doesNotMatch(svg, /var\(--/);
-  await page.bringToFront();
-  await assertAccessible(page);
-}
-
 async function finishesEveryLesson(page: Page): Promise<void> {
   const files = readdirSync(lessons).sort();
   assert.equal((await page.$$("a.card")).length, files.length);
@@ -131,24 +107,6 @@ async function opensWrittenSchedule(): Promise<void> {
   await withPage("", check, join(folder, "play.html"));
 }
 
-async function opensWrittenExperiment(): Promise<void> {
-  const config = resolve("configs/hot_row_minimal.ini");
-  const words = [config, "--set", `experiment.title=${MARKUP}`, "--only", "system.terminals=4", "--seed", "5"];
-  ccsim("run", ...words, "--html", "run.html");
-  ccsim("run", ...words, "--no-plot", "-o", "written");
-  const check = async (page: Page) => {
-    await assertFinishes(page);
-    assert.equal(
-      String(await download(page, "runs.csv", "runs.csv")),
-      readFileSync(join(folder, "written/runs.csv"), "utf8"),
-    );
-    await replaceText(page, "[name=config]", readFileSync(config, "utf8").replace("100000", "300000000"));
-    await experimentEnd(page);
-    assert.match(await shown(page, ".experiment"), /at most [\d,]+ rows/);
-  };
-  await withPage("", check, join(folder, "run.html"));
-}
-
 async function noticesPlantedFaults(): Promise<void> {
   const file = join(folder, "faulty.html");
   // Firefox reports no requests for local files, so the planted request has a data address.
@@ -171,8 +129,6 @@ inBrowsers(() => {
   void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);
   void test("arrow keys step to the end and back", () => withPage("#lesson=04_deadlock", stepsForwardAndBack));
   void test("an edited schedule is compared with an engine", () => withPage("#schedule", editsAndCompares));
-  void test("a slider changes the curve; downloads equal ccsim run", () => withPage("#experiment", slidesAndDownloads));
   void test("every lesson runs to its explanation", () => withPage("", finishesEveryLesson));
   void test("play --html opens with its schedule", opensWrittenSchedule);
-  void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
 });

@@ -1,11 +1,12 @@
 // Tests the way from rows of results to charts, tables and SVG.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describe, drawForFile, tabulate } from "../chart/chart";
+import { type Chart, describe, drawForFile, tabulate } from "../chart/chart";
 import { fittingTicks, scaleOf } from "../chart/chart_axis";
-import { textWidth, wrap } from "../chart/chart_svg";
+import { formatNumber, textWidth, wrap } from "../chart/chart_svg";
 import { chartOf } from "../experiment/experiment_chart";
 import { figuresOf } from "../experiment/experiment_figures";
+import { History, type Run } from "../experiment/experiment_history";
 import type { Facts, Figure, Row } from "../runtime/simulator";
 
 const FIGURE: Figure = {
@@ -24,6 +25,9 @@ const FIGURE: Figure = {
   y_label: null,
 };
 
+const hue = (colour: string) => ({ colour, colourText: colour, colourDark: colour });
+const LOCKING = { name: "2pl", title: "Locking", summary: "", engine: false, ...hue("#00f") };
+
 /** Reads a table whose rows are separated by " | ". */
 function rowsOf(table: string): Row[] {
   const [header = [], ...rows] = table.split(" | ").map((line) => line.split(","));
@@ -39,6 +43,8 @@ function chart(summary: string, figure: Partial<Figure> = {}, details = "") {
       summaries: rows.map((cells, point) => ({ point, cells, starvation: cells.starvation ?? "" })),
       rows: () => rowsOf(details),
       label: (column) => column,
+      algorithms: [LOCKING],
+      colours: [hue("#00f"), hue("#0a0"), hue("#a0a")],
     },
   );
 }
@@ -150,4 +156,34 @@ test("the order of a sweep does not change a chart", () => {
     const drawn = (...rows: string[]) => drawForFile(chart(["algorithm,s.n,y,z", ...rows].join(" | "), { x }));
     assert.equal(drawn(second, third, first), drawn(first, second, third));
   }
+});
+
+test("an algorithm keeps its colour and has a plain name, and other curves get free colours", () => {
+  const names = drawForFile(chart("algorithm,s.n,y | mine,1,5 | 2pl,1,5")).matchAll(
+    /y="([\d.]+)" fill="(#\w+)" font-weight="700">([^<]+)/g,
+  );
+  const [first, second] = Array.from(names, ([, y, colour, name]) => ({ y: Number(y), words: `${name} ${colour}` }));
+  assert.deepEqual([first?.words, second?.words], ["Locking (2pl) #00f", "mine #0a0"]);
+  assert.ok(first && second && Math.abs(first.y - second.y) >= 20, "the names overlap");
+  assert.deepEqual([2e7, 1.5e9, 12345].map(formatNumber), ["20 million", "1.5 billion", "12,345"]);
+});
+
+test("the axes stay until a curve leaves them, and the previous curve stays", () => {
+  const history = new History();
+  const show = (cpus: number, rows: string, workload = "bank") => {
+    const config = `[system]\ncpus = ${cpus}\n[workload]\nname = ${workload}`;
+    const run: Run = { config, figures: [FIGURE], chartOf: () => chart(`algorithm,s.n,y,y_ci95 | ${rows}`) };
+    history.begin(config);
+    history.finish(run);
+    return history.compare(FIGURE, run);
+  };
+  const ends = ({ plot }: Chart) =>
+    plot.kind === "curves" && [plot.x.range?.[1], plot.y.range?.[1], plot.previous?.[0]?.samples[0]?.y];
+  assert.deepEqual(ends(show(8, "a,1,90 | a,8,50")), [8, 100, undefined]);
+  const smaller = show(4, "a,1,9,500 | a,4,5");
+  assert.deepEqual(ends(smaller), [8, 100, 90]);
+  assert.equal(smaller.notes[0], "Faint curves: the previous run, with cpus = 8.");
+  assert.deepEqual(ends(show(2, "a,1,3")), [8, 100, 9]);
+  assert.deepEqual(ends(show(16, "a,1,190 | a,16,5")), [16, 200, 3]);
+  assert.deepEqual(ends(show(16, "a,1,9 | a,2,5", "seats")), [2, 10, undefined]);
 });

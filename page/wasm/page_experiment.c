@@ -6,6 +6,7 @@
 #include "page/wasm/page.h"
 #include "sim/base/assertion.h"
 #include "sim/lab/config/label.h"
+#include "sim/lab/config/look.h"
 #include "sim/lab/run/lab_parts.h"
 #include "workloads/workload.h"
 
@@ -43,6 +44,15 @@ static json_t *describe_figure(const struct figure *figure) {
                      "x_label", figure->x_label, "y_label", figure->y_label);
 }
 
+static json_t *list_colours(void) {
+    json_t *colours = json_array();
+    for (const struct look_colour *hue = look_colours; hue < look_colours + LOOK_HUES; hue++) {
+        json_array_append_new(colours, json_pack("{s:s, s:s, s:s}", "colour", hue->light, "colourText", hue->text,
+                                                 "colourDark", hue->dark));
+    }
+    return colours;
+}
+
 static json_t *header_of(const struct experiment *experiment, results_header *writer) {
     struct text header = {0};
     results_add_header(experiment, writer, &header);
@@ -70,9 +80,10 @@ static json_t *describe_experiment(const struct experiment *experiment) {
     json_object_set_new(headers, "summary.csv", header_of(experiment, rows_summary_header));
     struct text echo = {0};
     experiment_echo(experiment, &echo);
-    return json_pack("{s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o}", "title", facts->title, "axes", axes, "workloads",
+    return json_pack("{s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o, s:o}", "title", facts->title, "axes", axes, "workloads",
                      workloads, "figures", figures, "points", (int)facts->points, "replications",
-                     (int)facts->replications, "echo", page_string(&echo), "headers", headers);
+                     (int)facts->replications, "echo", page_string(&echo), "headers", headers, "colours",
+                     list_colours());
 }
 
 char *page_open(const char *config) {

@@ -1,0 +1,64 @@
+// experiment_history.ts - makes a chart comparable with the one before it: the same axes, and the previous curves.
+import type { Chart } from "../chart/chart";
+import { type Curves, keepAxes } from "../chart/chart_curves";
+import type { Figure } from "../runtime/simulator";
+import { differencesOf } from "./experiment_config";
+import { workloadOf } from "./experiment_settings";
+
+/** An experiment that has results. */
+export interface Run {
+  config: string;
+  chartOf: (figure: Figure) => Chart;
+  figures: Figure[];
+}
+
+const DIFFERENCES_MAX = 3;
+
+/** Two figures are comparable if they have the same key. */
+const keyOf = ({ kind, source, x, y, log_x, log_y }: Figure) => JSON.stringify([kind, source, x, y, log_x, log_y]);
+
+export class History {
+  private finished: Run | undefined;
+  private previous: Run | undefined;
+  /** The last plot of each figure. Its axes have their ranges. */
+  private readonly plots = new Map<string, Curves>();
+
+  get isEmpty(): boolean {
+    return !this.previous;
+  }
+
+  /** An experiment begins. Another workload begins a new history. */
+  begin(config: string): void {
+    if (this.finished?.config !== config) this.previous = this.finished;
+    if (this.finished && workloadOf(this.finished.config) !== workloadOf(config)) {
+      this.finished = undefined;
+      this.clear();
+    }
+  }
+
+  finish(run: Run): void {
+    this.finished = run;
+  }
+
+  clear(): void {
+    this.previous = undefined;
+    this.plots.clear();
+  }
+
+  compare(figure: Figure, run: Run): Chart {
+    const chart = run.chartOf(figure);
+    const key = keyOf(figure);
+    const { previous } = this;
+    if (chart.plot.kind === "map" || !this.finished) return chart;
+    const old = previous?.figures.some((other) => keyOf(other) === key) ? previous.chartOf(figure).plot : undefined;
+    const isComparable = old?.kind === "curves" && String(old.x.names) === String(chart.plot.x.names);
+    const earlier = this.plots.get(key) ?? (isComparable ? keepAxes(old) : undefined);
+    const plot = keepAxes({ ...chart.plot, previous: isComparable ? old.curves : [] }, earlier);
+    this.plots.set(key, plot);
+    if (!previous || !isComparable) return { ...chart, plot };
+    const differences = differencesOf(previous.config, run.config);
+    const detail =
+      differences.length > 0 && differences.length <= DIFFERENCES_MAX ? `, with ${differences.join(", ")}` : "";
+    return { ...chart, plot, notes: [`Faint curves: the previous run${detail}.`, ...chart.notes] };
+  }
+}

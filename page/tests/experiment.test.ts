@@ -1,0 +1,95 @@
+// Uses the experiment view in the browsers. The native program is the oracle.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { test } from "node:test";
+import type { Page } from "puppeteer-core";
+import { experimentEnd, shown } from "./browser";
+import { assertAccessible, ccsim, download, folder, inBrowsers, MARKUP, press, replaceText, withPage } from "./student";
+
+const drawn = (page: Page, selector: string) => page.$eval(selector, (element) => element.innerHTML);
+const curves = (page: Page, kind = ".curve") =>
+  page.$$eval(`${kind} > :first-child`, (paths) => paths.map((path) => path.getAttribute("d")));
+
+async function assertFinishes(page: Page): Promise<void> {
+  assert.equal(await experimentEnd(page), "done", await shown(page, ".problem"));
+}
+
+async function slidesAndDownloads(page: Page): Promise<void> {
+  await page.setViewport({ width: 1280, height: 720 });
+  await assertFinishes(page);
+  const [first, axes] = [await curves(page), await drawn(page, ".axes")];
+  await page.focus('input[name="system.cpus"]');
+  await page.keyboard.press("ArrowLeft");
+  await assertFinishes(page);
+  assert.notDeepEqual(await curves(page), first);
+  assert.deepEqual(await curves(page, ".previous"), first);
+  assert.equal(await drawn(page, ".axes"), axes);
+  assert.match(await shown(page, "figcaption"), /previous run, with cpus = 8/);
+  assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));
+
+  assert.match(String(await download(page, "config", "experiment.ini")), /^cpus *= 4$/m);
+  ccsim("run", "experiment.ini", "--no-plot", "-o", "slider");
+  for (const name of ["runs.csv", "summary.csv"]) {
+    assert.ok((await download(page, name, name)).equals(readFileSync(join(folder, "slider", name))), `${name} differs`);
+  }
+  assert.equal((await download(page, "png", "throughput.png")).toString("latin1", 1, 4), "PNG");
+  const svg = String(await download(page, "svg", "throughput.svg"));
+  assert.match(svg, /<svg.*occ.*<\/svg>/s);
+  assert.doesNotMatch(svg, /var\(--|light-dark|previous/);
+  await page.bringToFront();
+  await assertAccessible(page);
+}
+
+const QUEUE = `[experiment]
+algorithm = postgres-rc
+replications = 1
+warmup = 0
+duration = 1s
+[workload]
+name = job_queue
+[sweep]
+system.terminals = 1 8`;
+
+async function claimsJobs(page: Page): Promise<void> {
+  const peak = async () =>
+    await page.$$eval(".axes text[text-anchor=end]", (ticks) => Number(ticks.at(-1)?.textContent.replace(",", "")));
+  await replaceText(page, "[name=config]", QUEUE);
+  await assertFinishes(page);
+  const waiting = await peak();
+  await page.select('[name="workload.claim"]', "Skip (SKIP LOCKED)");
+  await assertFinishes(page);
+  assert.ok((await peak()) > 3 * waiting);
+  assert.match(await shown(page, "figcaption"), /with the default claim/);
+  await page.select('[name="workload.claim"]', "Wait (FOR UPDATE)");
+  await assertFinishes(page);
+  assert.ok((await peak()) > 3 * waiting);
+  await press(page, "#fit");
+  assert.deepEqual([await peak(), await curves(page, ".previous")], [waiting, []]);
+}
+
+async function opensWrittenExperiment(): Promise<void> {
+  const config = resolve("configs/hot_row_minimal.ini");
+  const words = [config, "--set", `experiment.title=${MARKUP}`, "--only", "system.terminals=4", "--seed", "5"];
+  ccsim("run", ...words, "--html", "run.html");
+  ccsim("run", ...words, "--no-plot", "-o", "written");
+  const check = async (page: Page) => {
+    await assertFinishes(page);
+    assert.equal(
+      String(await download(page, "runs.csv", "runs.csv")),
+      readFileSync(join(folder, "written/runs.csv"), "utf8"),
+    );
+    await replaceText(page, "[name=config]", readFileSync(config, "utf8").replace("100000", "300000000"));
+    await experimentEnd(page);
+    assert.match(await shown(page, ".experiment"), /at most [\d,]+ rows/);
+  };
+  await withPage("", check, join(folder, "run.html"));
+}
+
+inBrowsers(() => {
+  void test("a slider keeps the axes and the previous curves; downloads equal ccsim run", () =>
+    withPage("#experiment", slidesAndDownloads));
+  void test("the way of claiming changes the job queue, and the axis only grows", () =>
+    withPage("#experiment", claimsJobs));
+  void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
+});
