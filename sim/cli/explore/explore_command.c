@@ -6,13 +6,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/base/assertion.h"
 #include "sim/base/text/terminal.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/commands/play_sessions.h"
 #include "sim/cli/explore/explore_examples.h"
 #include "sim/cli/explore/explore_fix.h"
 #include "sim/cli/schedule_input.h"
+#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/schedule/explore_schedule.h"
 #include "sim/explore/show/explore_show_cures.h"
 #include "sim/explore/sql/explore_sql.h"
@@ -87,18 +87,11 @@ static bool names_level(const struct play_request *play) {
     return false;
 }
 
-static void add_other_levels(struct explore_command *command, const struct cc_ops *algorithm) {
-    unsigned levels = algorithm->levels & ~(1u << product_default_level(algorithm, NULL));
-    if (sql_play_dialect(algorithm, NULL) == SQL_POSTGRES) {
-        levels &= ~(1u << LEVEL_RU); /* it equals READ COMMITTED */
-    }
+static void add_other_levels(struct explore_command *command, struct explore_result first) {
+    unsigned levels = explore_level_others(&first.input, first.subject);
     for (enum level level = 0; level < LEVEL_COUNT; level++) {
         if ((levels >> level & 1) != 0) {
-            void *options = play_request_options(&command->arguments.play, algorithm);
-            struct text error = {0};
-            bool is_set = option_parse(option_find(algorithm->options, "level"), level_names[level], options, &error);
-            CHECK(is_set);
-            add_result(command, algorithm, options);
+            add_result(command, first.input.algorithm, explore_level_options(&first.input, level_names[level]));
         }
     }
 }
@@ -116,10 +109,8 @@ static void add_results(struct explore_command *command) {
         add_result(command, play->algorithms.items[i], play_request_options(play, play->algorithms.items[i]));
     }
     command->main_count = command->results.count;
-    const struct explore_result *first = &command->results.items[0];
-    if (command->main_count == 1 && first->input.algorithm->product != NULL && !explore_show_is_refused(first) &&
-        !first->subject->sets_level && !names_level(play) && !command->arguments.json) {
-        add_other_levels(command, first->input.algorithm);
+    if (command->main_count == 1 && !names_level(play) && !command->arguments.json) {
+        add_other_levels(command, command->results.items[0]);
     }
 }
 
@@ -197,11 +188,7 @@ static void print_json(const struct explore_command *command, const struct explo
         json_object_set_new(object, "saved", jsonout_lines(saved));
     }
     if (command->arguments.fixes && !explore_show_is_refused(result)) {
-        json_object_set_new(object, "cures", explore_show_cures_json(&command->cures));
-    }
-    if (explore_speed_is_tried(&command->cures.unchanged)) {
-        json_object_set_new(object, "speed", explore_show_speed_json(&command->cures.unchanged));
-        json_object_set_new(object, "costs", sql_show_string(text_string(&command->config.sentence)));
+        explore_show_cures_add_json(&command->cures, text_string(&command->config.sentence), object);
     }
     jsonout_print(object);
     json_decref(fields);
@@ -302,8 +289,7 @@ int cli_explore(int argc, char **argv) {
     if (choose_algorithms(&command)) {
         explore_runner_start(&command.runner, arguments->workers, arguments->quiet);
         add_results(&command);
-        if (!arguments->fixes ||
-            explore_config_load(&command.config, arguments, command.results.items[0].input.algorithm)) {
+        if (!arguments->fixes || explore_fix_load_costs(arguments, &command.results.items[0].input, &command.config)) {
             answer(&command);
         } else {
             command.status = LAB_USAGE;

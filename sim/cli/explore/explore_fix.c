@@ -1,7 +1,11 @@
 #include "sim/cli/explore/explore_fix.h"
 
+#include <stdio.h>
+
+#include "sim/cli/shipped.h"
 #include "sim/explore/schedule/explore_schedule.h"
 #include "sim/explore/sql/explore_sql.h"
+#include "sim/lab/sweep/sweep_sql.h"
 
 /* The number of cures is not known in advance, so a cure may use this share of the remaining time. */
 #define CURE_SHARE 0.25
@@ -10,6 +14,23 @@ struct explore_fixer {
     const struct explore_arguments *arguments;
     struct explore_runner *runner;
 };
+
+bool explore_fix_load_costs(const struct explore_arguments *arguments, const struct explore_input *input,
+                            struct explore_config *config) {
+    const char *command = arguments->play.command, *name = arguments->costs;
+    if (name != NULL && !arguments->is_sql) {
+        cli_bad_usage(command, "--costs needs SQL. The cures of a schedule are not timed");
+    }
+    if (name != NULL && sweep_sql_is_file(name)) {
+        cli_bad_usage(command, "--costs: `%s' is SQL, not a config", name);
+    }
+    const char *file = name != NULL ? shipped_resolve(command, SHIPPED_EXPERIMENT, name) : NULL;
+    struct text error = {0};
+    bool is_good = !arguments->is_sql || explore_config_load(config, input, file, name, &error);
+    fputs(text_string(&error), stderr);
+    text_free(&error);
+    return is_good;
+}
 
 /* After the time limit, a cure keeps the empty answer, which is not complete. */
 static bool search_cure(void *context, const struct explore_input *input, struct explore_request request,
@@ -35,8 +56,6 @@ void explore_fix(const struct explore_arguments *arguments, struct explore_runne
     struct explore_fixer fixer = {arguments, runner};
     explore_cures_find(&result->input, arguments->is_sql, result->request, &result->answer, search_cure, &fixer, cures);
     if (arguments->is_sql && !explore_runner_is_interrupted()) {
-        struct explore_input input = result->input;
-        input.options = config->options;
-        explore_cures_measure(&input, &config->costs, cures);
+        explore_config_measure(config, result->input, cures);
     }
 }

@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-#include "sim/base/assertion.h"
 #include "sim/base/sort.h"
 #include "sim/cc/cc.h"
+#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_remedy.h"
 
 struct explore_trials {
@@ -42,20 +42,10 @@ void explore_cures_free(struct explore_cures *cures) {
 
 /* ---- One remedy ---- */
 
-/* Applies the cure to a copy of the user's input. Returns the new options or NULL, for mem_free. */
+/* Applies the cure to a copy of the user's input. Returns the new options, for mem_free. */
 static void *apply(const struct explore_cure *cure, struct explore_input *input) {
-    const struct option_table *table = input->algorithm->options;
-    void *options = cure->level != NULL ? mem_new(1, table->size) : NULL;
-    if (options != NULL) {
-        if (input->options != NULL) {
-            memcpy(options, input->options, table->size);
-        } else {
-            options_default(table, options);
-        }
-        struct text error = {0};
-        CHECK(option_parse(option_find(table, "level"), cure->level, options, &error));
-        input->options = options;
-    }
+    void *options = explore_level_options(input, cure->level);
+    input->options = options;
     input->bytes = text_string(&cure->source);
     input->length = cure->source.length;
     return options;

@@ -4,6 +4,7 @@
 
 #include "sim/exec/run.h"
 #include "sim/exec/world.h"
+#include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_tariff.h"
 #include "sim/play/sql/sql_ground.h"
 #include "sim/play/sql/sql_level.h"
@@ -249,13 +250,7 @@ static void run_rounds(struct explore_rounds *rounds, struct run_spec *spec, str
 
 static void measure(struct explore_rounds *rounds, const struct explore_input *input, const struct explore_costs *costs,
                     struct explore_speed *speed) {
-    const struct option_table *table = input->algorithm->options;
-    void *options = table != NULL ? mem_new(1, table->size) : NULL;
-    if (options != NULL && input->options != NULL) {
-        memcpy(options, input->options, table->size);
-    } else if (options != NULL) {
-        options_default(table, options);
-    }
+    void *options = explore_level_options(input, NULL);
     sql_level_take_modes(input->algorithm, &rounds->modes, options);
     struct run_spec spec = {.algorithm = input->algorithm,
                             .algorithm_options = options,

@@ -4,6 +4,7 @@
  * after each step, as in `play`. With it, purge runs earlier or later. */
 #include "sim/explore/schedule/explore_schedule.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "sim/base/assertion.h"
@@ -78,6 +79,20 @@ static void add_example(const struct explore_schedule *self, struct driver_assum
     explore_notation_add(&self->order.schedule, out);
 }
 
+static void note_turns(const struct explore_order *order, struct explore_walk *walk) {
+    const struct schedule *schedule = &order->schedule;
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        if (step->kind != SCHEDULE_BEGIN || i + 1 == schedule->step_count || step[1].txn != step->txn) {
+            struct text name = {0};
+            text_add(&name, "T%" PRId64, schedule->txns[step->txn]);
+            explore_note_turn(walk, (int)order->steps.items[order->origins[i]].txn, name.bytes, step->text,
+                              step->length);
+            text_free(&name);
+        }
+    }
+}
+
 static void walk_orders(struct explore_schedule *self, struct explore_walk *walk, struct driver_assumption assumption,
                         size_t choices_made) {
     bool has_path = walk->path_count > choices_made, tries_wakes = walk->rules.grain != EXPLORE_ORDERS;
@@ -104,6 +119,9 @@ static void walk_orders(struct explore_schedule *self, struct explore_walk *walk
     }
     if (walk->example != NULL) {
         add_example(self, assumption, walk->example);
+    }
+    if (walk->turns != NULL) {
+        note_turns(&self->order, walk);
     }
     play_free(&play);
 }

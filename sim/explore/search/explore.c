@@ -6,8 +6,6 @@
 
 #include "sim/explore/search/explore_parts.h"
 
-static enum explore_kind kind_of(const struct explore_fact *fact) { return (enum explore_kind)(fact->key[0] - 'a'); }
-
 /* ---- The findings of a pass ---- */
 
 static void count_leaf(struct explore_answer *answer, unsigned kinds, uint64_t paths) {
@@ -30,7 +28,7 @@ static uint64_t *count_facts(struct explore *search, const uint32_t *sorted) {
         for (uint32_t k = 0; leaf->options == 0 && k < leaf->count; k++) {
             uint32_t fact = graph->links.items[leaf->first + k];
             counts[fact] = explore_paths_add(counts[fact], paths[i]);
-            kinds |= 1u << kind_of(search->facts.items[fact]);
+            kinds |= 1u << explore_fact_kind(search->facts.items[fact]);
         }
         if (leaf->options == 0 && search->rules.grain == EXPLORE_ORDERS) {
             count_leaf(&search->answer, kinds, paths[i]);
@@ -45,23 +43,41 @@ static int by_fact(const void *left, const void *right) {
     return a->kind != b->kind ? (int)a->kind - (int)b->kind : strcmp(a->name, b->name);
 }
 
+static void add_example(struct explore *search, const uint32_t *sorted, uint32_t fact,
+                        struct explore_finding *finding) {
+    const struct explore_graph *graph = &search->graph;
+    bool *has_fact = mem_new(graph->nodes.count, sizeof *has_fact);
+    for (size_t i = 0; i < graph->nodes.count; i++) {
+        const struct explore_node *leaf = &graph->nodes.items[i];
+        for (uint32_t k = 0; leaf->options == 0 && k < leaf->count; k++) {
+            has_fact[i] |= graph->links.items[leaf->first + k] == fact;
+        }
+    }
+    struct explore_path path = {0};
+    finding->switches = explore_paths_simplest(graph, sorted, has_fact, &path);
+    explore_walk_example(search, &path, &finding->example, NULL);
+    vector_free(&path);
+    mem_free(has_fact);
+}
+
 static void harvest(struct explore *search) {
     struct explore_answer *answer = &search->answer;
     uint32_t *sorted = explore_paths_sort(&search->graph);
     uint64_t *counts = count_facts(search, sorted);
-    struct explore_path path = {0};
+    if (search->request.map_size > 0 && search->rules.grain == EXPLORE_ORDERS) {
+        explore_map_draw(search, sorted);
+    }
     for (uint32_t i = 0; i < search->facts.count; i++) {
         struct explore_fact *fact = search->facts.items[i];
         if (counts[i] == 0 || fact->is_reported) {
             continue;
         }
-        struct explore_finding finding = {.kind = kind_of(fact),
+        struct explore_finding finding = {.kind = explore_fact_kind(fact),
                                           .name = mem_string(fact->key + 1),
                                           .orders = search->rules.grain == EXPLORE_ORDERS ? counts[i] : 0,
                                           .rules = search->rules};
         if (finding.kind <= EXPLORE_RETRY) {
-            finding.switches = explore_paths_simplest(&search->graph, sorted, i, &path);
-            explore_walk_example(search, &path, &finding.example);
+            add_example(search, sorted, i, &finding);
         }
         fact->is_reported = true;
         vector_push(&answer->findings, finding);
@@ -69,7 +85,6 @@ static void harvest(struct explore *search) {
     if (answer->findings.count > 1) {
         qsort(answer->findings.items, answer->findings.count, sizeof *answer->findings.items, by_fact);
     }
-    vector_free(&path);
     mem_free(counts);
     mem_free(sorted);
 }
@@ -117,7 +132,7 @@ static bool stops_early(struct explore *search) {
     bool is_due = search->is_on_trial && search->answer.walks >= TRIAL_WALKS;
     search->is_on_trial &= !is_due;
     for (size_t i = 0; is_due && i < search->facts.count; i++) {
-        if (explore_kind_is_unsafe(kind_of(search->facts.items[i]))) {
+        if (explore_kind_is_unsafe(explore_fact_kind(search->facts.items[i]))) {
             return true;
         }
     }
@@ -162,6 +177,16 @@ void explore_answer_free(struct explore_answer *answer) {
         text_free(&answer->findings.items[i].example);
     }
     vector_free(&answer->findings);
+    for (size_t i = 0; i < answer->map.count; i++) {
+        struct explore_tile *tile = &answer->map.items[i];
+        for (size_t k = 0; k < tile->turns.count; k++) {
+            mem_free(tile->turns.items[k].session);
+            mem_free(tile->turns.items[k].statement);
+        }
+        vector_free(&tile->turns);
+        text_free(&tile->example);
+    }
+    vector_free(&answer->map);
 }
 
 void explore_free(struct explore *search) {

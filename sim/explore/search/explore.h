@@ -17,6 +17,7 @@ struct explore_request {
     bool keeps_statements;  /* no switch inside a statement */
     bool is_plain;          /* no pruning: every state counts as new, and every step as marked. For tests */
     bool stops_when_unsafe; /* an unsafe fact ends the search: at the end of its pass, or sooner in a long one */
+    uint32_t map_size;      /* not 0: the answer gets a map, which lists up to this many orders one by one */
 };
 
 struct explore_finding {
@@ -29,6 +30,14 @@ struct explore_finding {
     uint32_t switches;
 };
 
+/* An order of whole statements on the map. It can stand for all orders that have the same kinds of facts. */
+struct explore_tile {
+    unsigned kinds;  /* the bit set of the kinds of its facts, up to EXPLORE_RETRY */
+    uint64_t orders; /* that it stands for */
+    struct explore_turns turns;
+    struct text example; /* a file for `play` */
+};
+
 struct explore_answer {
     bool is_complete;                        /* all passes are done */
     bool has_all_orders;                     /* the first pass is done, so the counts are exact */
@@ -36,6 +45,7 @@ struct explore_answer {
     uint64_t orders_with[EXPLORE_KINDS];     /* those with a fact of this kind */
     uint64_t unsafe_orders;                  /* those with an unsafe fact */
     VECTOR(struct explore_finding) findings; /* by kind, then by name */
+    VECTOR(struct explore_tile) map;         /* each order, or the simplest one for each set of kinds */
     uint64_t walks;                          /* the number of plays. It depends on how the work was shared */
 };
 

@@ -69,9 +69,9 @@ uint32_t *explore_paths_sort(const struct explore_graph *graph);
 /* For each node, the number of paths from the root to it. Free the array with mem_free. */
 uint64_t *explore_paths_count(const struct explore_graph *graph, const uint32_t *sorted);
 uint64_t explore_paths_add(uint64_t a, uint64_t b); /* it stops at INT64_MAX */
-/* Finds the path with the fewest switches to a leaf with the fact, and returns their number. Among equal paths it
- * takes the lowest options, so the numbers of the nodes do not matter. */
-uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_t *sorted, uint32_t fact,
+/* Finds the path with the fewest switches to a leaf that is a goal, and returns their number. Among equal paths it
+ * takes the lowest options, so the numbers of the nodes do not matter. `is_goal` has an entry for each node. */
+uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_t *sorted, const bool *is_goal,
                                 struct explore_path *path);
 
 #endif

@@ -13,6 +13,10 @@ struct explore_fact {
     UT_hash_handle hh;
 };
 
+static inline enum explore_kind explore_fact_kind(const struct explore_fact *fact) {
+    return (enum explore_kind)(fact->key[0] - 'a');
+}
+
 struct explore_marker {
     uint64_t mark;
     bool is_fresh; /* the running pass does not use it */
@@ -39,9 +43,14 @@ struct explore {
 /* explore_walk.c */
 /* Plays up to `walks` branches. Returns false after a mistake. */
 bool explore_walk_branches(struct explore *search, uint64_t walks);
-/* Plays a whole path, and adds its file. */
-void explore_walk_example(struct explore *search, const struct explore_path *path, struct text *example);
+/* Plays a whole path, and adds its file. `turns` may be NULL. */
+void explore_walk_example(struct explore *search, const struct explore_path *path, struct text *example,
+                          struct explore_turns *turns);
 /* Whether the mark is known, fresh or not. */
 bool explore_has_mark(const struct explore *search, uint64_t mark);
+
+/* explore_map.c */
+/* Fills the map of the answer from the first pass, whose orders are counted. `sorted` is from explore_paths_sort. */
+void explore_map_draw(struct explore *search, const uint32_t *sorted);
 
 #endif

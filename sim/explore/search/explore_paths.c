@@ -1,4 +1,4 @@
-/* explore_paths.c - counts the paths of a graph of states, and finds the simplest one to a fact. */
+/* explore_paths.c - counts the paths of a graph of states, and finds the simplest one to a goal. */
 #include "sim/base/assertion.h"
 #include "sim/explore/search/explore_graph.h"
 
@@ -71,18 +71,15 @@ static struct way best_way(const struct explore_node *node, const uint32_t *cost
     return best;
 }
 
-static uint32_t cost_of(const struct explore_graph *graph, uint32_t number, uint32_t fact, const uint32_t *costs,
+static uint32_t cost_of(const struct explore_graph *graph, uint32_t number, const bool *is_goal, const uint32_t *costs,
                         uint8_t session) {
-    const struct explore_node *node = &graph->nodes.items[number];
-    for (uint32_t i = 0; node->options == 0 && i < node->count; i++) {
-        if (graph->links.items[node->first + i] == fact) {
-            return 0;
-        }
+    if (is_goal[number]) {
+        return 0;
     }
-    return number != 0 ? best_way(node, costs, session).switches : UNREACHABLE;
+    return number != 0 ? best_way(&graph->nodes.items[number], costs, session).switches : UNREACHABLE;
 }
 
-uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_t *sorted, uint32_t fact,
+uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_t *sorted, const bool *is_goal,
                                 struct explore_path *path) {
     uint32_t *costs = mem_new(graph->links.count, sizeof *costs);
     for (size_t at = graph->nodes.count; at-- > 0;) {
@@ -90,7 +87,7 @@ uint32_t explore_paths_simplest(const struct explore_graph *graph, const uint32_
         uint32_t link = node->first;
         for (uint64_t left = node->options; left != 0; left &= left - 1, link++) {
             uint8_t mover = node->is_value ? node->session : (uint8_t)__builtin_ctzll(left);
-            costs[link] = cost_of(graph, graph->links.items[link], fact, costs, mover);
+            costs[link] = cost_of(graph, graph->links.items[link], is_goal, costs, mover);
         }
     }
     uint32_t switches = costs[0];

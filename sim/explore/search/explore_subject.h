@@ -44,6 +44,17 @@ struct explore_rules {
     bool purges; /* the engine's purge keeps up. Otherwise it lags behind */
 };
 
+/* What a session sends when an order chooses it. */
+struct explore_turn {
+    int number;      /* of the session in the input */
+    char *session;   /* its name */
+    char *statement; /* as written. Of several, the one that an order counts */
+};
+struct explore_turns {
+    struct explore_turn *items;
+    size_t count, capacity;
+};
+
 struct explore_walk {
     struct explore_rules rules;
     /* The search's first choices in this walk. Behind them it repeats the latest choice of a session while that is an
@@ -51,6 +62,7 @@ struct explore_walk {
     const uint8_t *path;
     size_t path_count;
     struct text *example;          /* not NULL: the subject adds a file with which `play` repeats this walk */
+    struct explore_turns *turns;   /* not NULL: the subject calls explore_note_turn. Only for EXPLORE_ORDERS */
     struct explore_walker *walker; /* private */
 };
 
@@ -63,6 +75,9 @@ int explore_choose_value(struct explore_walk *walk, uint64_t state, int count);
 bool explore_ends(struct explore_walk *walk, uint64_t state);
 /* Reports a fact after explore_ends. A fact that is reported twice counts once. */
 void explore_note(struct explore_walk *walk, enum explore_kind kind, const char *name);
+/* Reports the next turn of the walk. */
+void explore_note_turn(struct explore_walk *walk, int number, const char *session, const char *statement,
+                       size_t length);
 
 /* A *mark* is a number that the subject keeps for all later walks, such as the name of a step before which a switch
  * matters. A new mark makes the search of EXPLORE_STEPS begin again. */
@@ -79,6 +94,7 @@ struct explore_subject {
     void (*free)(struct explore_subject *subject);
     bool has_steps;        /* it knows EXPLORE_STEPS */
     bool sets_level;       /* the input chooses an isolation level for a transaction */
+    bool has_values;       /* a walk also chooses sessions or values, so its turns alone do not repeat it */
     struct text heading;   /* what runs: "postgres: PostgreSQL at READ COMMITTED" */
     struct text bounds;    /* sentences on the sessions and values that stand for transaction types. May be empty */
     struct text note;      /* what the model was not measured for. May be empty */

@@ -146,6 +146,12 @@ void explore_note(struct explore_walk *walk, enum explore_kind kind, const char 
     text_add_bytes(keys, name, strlen(name) + 1);
 }
 
+void explore_note_turn(struct explore_walk *walk, int number, const char *session, const char *statement,
+                       size_t length) {
+    struct explore_turn turn = {number, mem_string(session), memcpy(mem_new(length + 1, 1), statement, length)};
+    vector_push(walk->turns, turn);
+}
+
 void explore_mark(struct explore_walk *walk, uint64_t mark) {
     if (!explore_has_mark(walk->walker->search, mark)) {
         learn(walk->walker->search, (struct explore_report){.kind = REPORT_MARK, .to = mark}, "");
@@ -159,11 +165,11 @@ bool explore_is_marked(const struct explore_walk *walk, uint64_t mark) {
 
 /* `path` ends with the choice of `branch`. */
 static bool play(struct explore *search, struct explore_branch branch, const struct explore_path *path,
-                 struct text *example) {
+                 struct text *example, struct explore_turns *turns) {
     struct explore_walker walker = {.search = search, .session = -1};
     walker.report.from = search->graph.nodes.items[branch.node].state;
     walker.report.choice = branch.choice;
-    struct explore_walk walk = {search->rules, path->items, path->count, example, &walker};
+    struct explore_walk walk = {search->rules, path->items, path->count, example, turns, &walker};
     bool good = search->subject->play(search->subject, &walk);
     if (good && walker.has_ended) {
         walker.report.facts_length = walker.keys.length;
@@ -180,14 +186,15 @@ bool explore_walk_branches(struct explore *search, uint64_t walks) {
     bool good = true;
     for (uint64_t i = 0; i < walks && good && explore_graph_take(&search->graph, &branch); i++) {
         explore_graph_path(&search->graph, branch, &path);
-        good = play(search, branch, &path, NULL);
+        good = play(search, branch, &path, NULL, NULL);
     }
     vector_free(&path);
     return good;
 }
 
-void explore_walk_example(struct explore *search, const struct explore_path *path, struct text *example) {
-    (void)play(search, (struct explore_branch){0}, path, example);
+void explore_walk_example(struct explore *search, const struct explore_path *path, struct text *example,
+                          struct explore_turns *turns) {
+    (void)play(search, (struct explore_branch){0}, path, example, turns);
 }
 
 /* ---- Sharing ---- */

@@ -191,7 +191,7 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
     text_free(&outcome);
 }
 
-json_t *explore_show_speed_json(const struct explore_speed *speed) {
+static json_t *speed_json(const struct explore_speed *speed) {
     if (speed->rounds == 0) {
         return json_pack("{s:o}", "missing", sql_show_string(speed->missing.bytes));
     }
@@ -215,16 +215,20 @@ static json_t *cure_json(const struct explore_cure *cure) {
         "orders", (json_int_t)answer->orders, "retries", (json_int_t)answer->orders_with[EXPLORE_RETRY], "level",
         cure->level, "change", change, "source", sql_show_string(text_string(&cure->source)));
     if (explore_speed_is_tried(&cure->speed)) {
-        json_object_set_new(object, "speed", explore_show_speed_json(&cure->speed));
+        json_object_set_new(object, "speed", speed_json(&cure->speed));
     }
     text_free(&outcome);
     return object;
 }
 
-json_t *explore_show_cures_json(const struct explore_cures *cures) {
+void explore_show_cures_add_json(const struct explore_cures *cures, const char *costs, json_t *object) {
     json_t *array = json_array();
     for (size_t i = 0; i < cures->list.count; i++) {
         json_array_append_new(array, cure_json(&cures->list.items[i]));
     }
-    return array;
+    json_object_set_new(object, "cures", array);
+    if (explore_speed_is_tried(&cures->unchanged)) {
+        json_object_set_new(object, "speed", speed_json(&cures->unchanged));
+        json_object_set_new(object, "costs", sql_show_string(costs));
+    }
 }

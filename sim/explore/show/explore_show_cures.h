@@ -9,9 +9,7 @@
 /* Adds the safe cures with their changes and speeds, and then a line for each other cure. `costs` is a sentence on the
  * costs behind the speeds. */
 void explore_show_cures(const struct explore_cures *cures, const char *costs, size_t width, struct text *out);
-/* The figures, or the reason why they are missing. */
-json_t *explore_show_speed_json(const struct explore_speed *speed);
-/* An array with an object for each cure (docs/reference/json.md). */
-json_t *explore_show_cures_json(const struct explore_cures *cures);
+/* Sets the fields `cures`, and if they were timed, also `speed` and `costs` (docs/reference/json.md). */
+void explore_show_cures_add_json(const struct explore_cures *cures, const char *costs, json_t *object);
 
 #endif

@@ -91,6 +91,17 @@ void explore_cast_free(struct explore_cast *cast) {
     vector_free(&cast->ranges);
 }
 
+const struct sql_statement *explore_cast_turn(const struct explore_role *role, size_t line) {
+    for (;; line++) {
+        const struct explore_line *own = &role->lines.items[line];
+        for (size_t i = 0; i < own->step.count; i++) {
+            if (!goes_with_next(own->step.statements[i]->command) || (own->ends_turn && i + 1 == own->step.count)) {
+                return own->step.statements[i];
+            }
+        }
+    }
+}
+
 /* ---- Values ---- */
 
 /* The values stay sorted, and each occurs once. */

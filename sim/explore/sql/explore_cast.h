@@ -38,6 +38,8 @@ struct explore_cast {
 /* Adds the twins to the script. Call it before the first play. */
 void explore_cast_init(struct explore_cast *cast, struct sql_script *script, struct sql_mistake *mistake);
 void explore_cast_free(struct explore_cast *cast);
+/* The statement that counts in the turn which begins with this line. */
+const struct sql_statement *explore_cast_turn(const struct explore_role *role, size_t line);
 
 /* Adds the range unless it is known, and sets its `is_key`. */
 void explore_cast_add_range(struct explore_cast *cast, const struct sql_script *script, struct explore_range range);

@@ -110,6 +110,10 @@ static void move(struct explore_tour *tour, int session) {
         sql_player_move(&tour->player, session, 0);
         return;
     }
+    if (tour->walk->turns != NULL) {
+        const char *text = explore_cast_turn(&tour->file->cast.roles[session], tour->sent[session])->text;
+        explore_note_turn(tour->walk, session, tour->file->script.sessions.items[session].name, text, strlen(text));
+    }
     for (bool is_over = false; !is_over && (senders_of(tour) >> session & 1) != 0;) {
         const struct explore_line *line = &tour->file->cast.roles[session].lines.items[tour->sent[session]++];
         sql_player_send(&tour->player, line->step);
@@ -314,6 +318,7 @@ struct explore_subject *explore_sql_new(const struct explore_input *input) {
         rehearse(file, true);
     }
     explore_cast_add_bounds(&file->cast, script, &file->subject.bounds);
+    file->subject.has_values = file->cast.types.count > 0 || file->cast.ranges.count > 0;
     file->subject.sets_level = sets_level(&script->setup) || sets_level(&script->steps);
     for (size_t i = 0; i < script->sessions.count; i++) {
         file->subject.sets_level |= sets_level(&script->sessions.items[i].setup);

@@ -1,11 +1,10 @@
-#include "sim/cli/explore/explore_config.h"
+#include "sim/explore/costs/explore_config.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/cc/cc.h"
-#include "sim/cli/shipped.h"
 #include "sim/exec/spec/geography.h"
+#include "sim/explore/cure/explore_level.h"
 #include "sim/lab/sweep/sweep_sql.h"
 #include "sim/play/sql/sql_play.h"
 #include "sim/play/sql_load/sql_load.h"
@@ -67,42 +66,36 @@ static void take_costs(struct explore_config *config, const struct experiment *e
     }
 }
 
-bool explore_config_load(struct explore_config *config, const struct explore_arguments *arguments,
-                         const struct cc_ops *algorithm) {
-    const char *command = arguments->play.command, *file = "the default costs";
-    if (!arguments->is_sql) {
-        if (arguments->costs != NULL) {
-            cli_bad_usage(command, "--costs needs SQL. The cures of a schedule are not timed");
-        }
-        return true;
-    }
-    config->options = play_request_options(&arguments->play, algorithm);
-    struct text defaults = {0}, error = {0};
-    if (arguments->costs != NULL) {
-        if (sweep_sql_is_file(arguments->costs)) {
-            cli_bad_usage(command, "--costs: `%s' is SQL, not a config", arguments->costs);
-        }
-        file = shipped_resolve(command, SHIPPED_EXPERIMENT, arguments->costs);
-        text_add(&config->sentence, "The costs are those of %s.", arguments->costs);
+bool explore_config_load(struct explore_config *config, const struct explore_input *input, const char *file,
+                         const char *name, struct text *error) {
+    config->options = explore_level_options(input, NULL);
+    struct text defaults = {0}, problem = {0};
+    if (file != NULL) {
+        text_add(&config->sentence, "The costs are those of %s.", name);
     } else {
-        text_add(&defaults, "%salgorithm = %s\n[workload]\nname = idle\n", sweep_sql_default_config(), algorithm->name);
+        file = "the default costs";
+        text_add(&defaults, "%salgorithm = %s\n[workload]\nname = idle\n", sweep_sql_default_config(),
+                 input->algorithm->name);
         text_add(&config->sentence, "Assumed costs: %s. --costs CONFIG uses your own.", sweep_sql_default_costs());
     }
     struct experiment *experiment =
-        experiment_load(&(struct experiment_request){.files = &file, .file_count = 1, .text = defaults.bytes}, &error);
-    if (experiment == NULL) {
-        fputs(text_string(&error), stderr);
-    } else {
-        take_costs(config, experiment, algorithm, &error);
+        experiment_load(&(struct experiment_request){.files = &file, .file_count = 1, .text = defaults.bytes}, error);
+    if (experiment != NULL) {
+        take_costs(config, experiment, input->algorithm, &problem);
         experiment_free(experiment);
-        if (error.length > 0) {
-            fprintf(stderr, "%s: --costs: %s %s\n", command, file, error.bytes);
-        }
     }
-    bool good = error.length == 0;
+    if (problem.length > 0) {
+        text_add(error, "ccsim explore: --costs: %s %s\n", file, problem.bytes);
+    }
     text_free(&defaults);
-    text_free(&error);
-    return good;
+    text_free(&problem);
+    return error->length == 0;
+}
+
+void explore_config_measure(const struct explore_config *config, struct explore_input input,
+                            struct explore_cures *cures) {
+    input.options = config->options;
+    explore_cures_measure(&input, &config->costs, cures);
 }
 
 void explore_config_free(struct explore_config *config) {

@@ -1,0 +1,34 @@
+#include "sim/explore/cure/explore_level.h"
+
+#include <string.h>
+
+#include "sim/base/assertion.h"
+#include "sim/base/memory.h"
+#include "sim/cc/cc.h"
+#include "sim/play/sql/sql_play.h"
+
+unsigned explore_level_others(const struct explore_input *input, const struct explore_subject *subject) {
+    const struct cc_ops *algorithm = input->algorithm;
+    if (algorithm->product == NULL || subject->mistake.length > 0 || subject->sets_level) {
+        return 0;
+    }
+    unsigned levels = algorithm->levels & ~(1u << product_default_level(algorithm, input->options));
+    /* PostgreSQL's READ UNCOMMITTED equals READ COMMITTED. */
+    return sql_play_dialect(algorithm, NULL) == SQL_POSTGRES ? levels & ~(1u << LEVEL_RU) : levels;
+}
+
+void *explore_level_options(const struct explore_input *input, const char *level) {
+    const struct option_table *table = input->algorithm->options;
+    if (table == NULL) {
+        return NULL;
+    }
+    void *options = mem_new(1, table->size);
+    if (input->options != NULL) {
+        memcpy(options, input->options, table->size);
+    } else {
+        options_default(table, options);
+    }
+    struct text error = {0};
+    CHECK(level == NULL || option_parse(option_find(table, "level"), level, options, &error));
+    return options;
+}
