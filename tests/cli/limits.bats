@@ -90,6 +90,9 @@ fast_log=cost.log_force=0.5ms
     # Calvin waits for the end of an epoch, and still commits twice as much with twice the clients.
     point $wide algorithm=calvin 'system.terminals=2 4' | jq -e '.limits[0].limit == "unclear"'
     point $hot algorithm=calvin 'system.terminals=8 16' | jq -e '.limits[0].limit == "waits"'
+    # The doctors are drawn uniformly. Transactions pile up at another row in each run.
+    "$ccsim" run "$root/configs/doctors.ini" -o doctors --no-plot --json --only algorithm=si-for-update --only system.terminals=64 \
+        --set experiment.replications=1 --set experiment.duration=2s --set experiment.warmup=500ms | jq -e '.limits[0].limit == "lock_waits"'
     # SQLite refuses a second writer, whatever rows it writes.
     point $wide algorithm=sqlite-wal restart.delay=2ms | jq -e '.limits[0].sentence | test("^the lock on the database")'
     run "$ccsim" run base.ini -o out --set algorithm=2pl --set workload.name=bank --set experiment.duration=1ms
@@ -119,4 +122,17 @@ TEXT
     "$ccsim" report out
     grep -q '<p>occ: wasted work' out/report.html
     "$ccsim" report out --json | jq -e '.limits | length == 6 and all(.["system.terminals"] == 32)'
+}
+
+@test "the hot row of SQL comes from waits.csv" {
+    cat >counter.sql <<'SQL'
+CREATE TABLE counter (id int PRIMARY KEY, n int);
+INSERT INTO counter VALUES (1, 0), (2, 0);
+-- session add
+BEGIN;
+UPDATE counter SET n = n + 1 WHERE id = 2;
+COMMIT;
+SQL
+    "$ccsim" run base.ini counter.sql -o out --json --set algorithm=postgres-rc |
+        jq -e '.limits[0] | debug | .limit == "hot_row" and .share > 0.9 and (.sentence | test("counter.*2|2.*counter"))'
 }

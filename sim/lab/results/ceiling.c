@@ -11,9 +11,9 @@
 #include "sim/play/sql_show/sql_show.h"
 #include "workloads/workload.h"
 
-enum { FIRST_AXIS = 2, NAMES_MOST = 4 };
+enum { FIRST_AXIS = 2, NAMES_LENGTH_MOST = 100 };
 /* A sample covers this many attempts, and some more for each running transaction. */
-enum { SAMPLE_ATTEMPTS = 3000, SAMPLE_ATTEMPTS_EACH = 8, SAMPLED_CURVES_MOST = 100 };
+enum { SAMPLE_ATTEMPTS = 2000, SAMPLE_ATTEMPTS_EACH = 8, SAMPLED_CURVES_MOST = 100 };
 
 struct ceiling_row {
     const struct cells *file;
@@ -57,15 +57,16 @@ struct blames ceiling_blames(const struct cells *summary, size_t point, const st
     return blames;
 }
 
-/* Simulates the start of the first replication with a toll. Returns false if that start is unlike the stored runs. */
-static bool sample(const struct limit_evidence *evidence, struct run_spec spec, struct run_result *result) {
+/* Simulates the start of a replication with a toll. Returns false if that start is unlike the stored runs. */
+static bool sample(const struct limit_evidence *evidence, struct run_spec spec, uint64_t replication,
+                   struct run_result *result) {
     double attempts =
         limit_metric(evidence, "commits") + limit_metric(evidence, "aborts") + limit_metric(evidence, "rollbacks");
     double wanted = SAMPLE_ATTEMPTS + SAMPLE_ATTEMPTS_EACH * limit_metric(evidence, "active_mean");
     spec.duration_ns = (int64_t)((double)spec.duration_ns * fmin(wanted / attempts, .5)) + 1;
     spec.warmup_ns = spec.system.burst ? 0 : spec.duration_ns / 3;
     spec.series_ns = spec.batches = 0;
-    spec.replication = 1;
+    spec.replication = replication;
     spec.certify = false;
     spec.asks_toll = true;
     run_simulate(&spec, result);
@@ -111,12 +112,19 @@ static struct limit_verdict judge(const struct ceiling_source *source, size_t ro
         evidence.sql_row = text_string(&sql_row);
         evidence.sql_row_share = is_row ? blames_share(&blames, hottest) : 0;
     }
-    struct run_result result = {0};
-    if (may_sample && limit_needs_toll(&evidence, &point->spec) && sample(&evidence, point->spec, &result)) {
+    struct run_result result = {0}, second = {0};
+    if (may_sample && limit_needs_toll(&evidence, &point->spec) && sample(&evidence, point->spec, 1, &result)) {
         evidence.toll = result.toll;
         evidence.toll_commits = (double)result.commits;
     }
     struct limit_verdict verdict = limit_judge(&evidence, &point->spec);
+    /* Transactions can pile up at any row by chance. A hot row is hot in a second replication too. */
+    if ((verdict.cause == CAUSE_HOT_ROW || verdict.cause == CAUSE_HOT_ROWS) && evidence.sql_row == NULL) {
+        bool is_typical = sample(&evidence, point->spec, 2, &second);
+        evidence.rows_change = is_typical && !limit_same_rows(result.toll, second.toll);
+        verdict = limit_judge(&evidence, &point->spec);
+    }
+    run_result_free(&second);
     run_result_free(&result);
     blames_free(&blames);
     text_free(&sql_row);
@@ -270,14 +278,15 @@ static void add_name(const struct ceilings *ceilings, const struct ceiling *curv
         kept[column] = false;
         kept[column] = !covers_only_equals(ceilings, curve, kept);
     }
-    kept[0] = kept[0] || has_one_algorithm(ceilings);
     for (size_t column = 0; column < keys; column++) {
         if (kept[column]) {
             text_add(out, "%s", out->length > start ? " " : "");
             add_key(ceilings->summary, curve->row, column, out);
         }
     }
-    text_add(out, "%s", out->length > start ? "" : "all curves");
+    if (out->length == start) {
+        text_add(out, "%s", has_one_algorithm(ceilings) ? cells_at(ceilings->summary, 1, 0) : "all curves");
+    }
     for (size_t i = 0; i < ceilings->curves.count; i++) {
         named[i] = named[i] || is_covered(ceilings, curve, &ceilings->curves.items[i], kept);
     }
@@ -288,24 +297,28 @@ static void add_line(const struct ceilings *ceilings, size_t first, bool *named,
     const struct ceiling *curves = ceilings->curves.items;
     struct limit_verdict least = curves[first].verdict;
     double most = least.share;
-    size_t names = 0, more = 0;
+    struct text names = {0};
+    size_t count = 0, first_length = 0;
     for (size_t i = first; i < ceilings->curves.count; i++) {
         if (!agree(&curves[first], &curves[i])) {
             continue;
         }
         least.share = fmin(least.share, curves[i].verdict.share);
         most = fmax(most, curves[i].verdict.share);
-        if (!named[i] && names < NAMES_MOST) {
-            text_add(out, "%s", names++ > 0 ? ", " : "");
-            add_name(ceilings, &curves[i], named, out);
+        count++;
+        if (!named[i] && names.length <= NAMES_LENGTH_MOST) {
+            text_add(&names, "%s", i > first ? ", " : "");
+            add_name(ceilings, &curves[i], named, &names);
+            first_length = i == first ? names.length : first_length;
         }
-        more += !named[i];
         named[i] = true;
     }
-    if (more > 0) {
-        text_add(out, " and %zu more", more);
+    if (names.length > NAMES_LENGTH_MOST && count > 1) {
+        text_add(out, "%zu curves, such as %.*s: ", count, (int)first_length, names.bytes);
+    } else {
+        text_add(out, "%s: ", names.bytes);
     }
-    text_add(out, ": ");
+    text_free(&names);
     ceiling_add_sentence(&least, most, out);
     text_add(out, "\n");
 }

@@ -1,7 +1,7 @@
 /* ceiling.h - says what limits each curve of an experiment, at its most loaded point (sim/lab/stats/limit.h).
  *
  * The verdicts come from summary.csv and waits.csv. These files name neither the hot row of a built-in workload nor the
- * busy share of disks, log and latch. If a verdict depends on those, the start of the point's first run is simulated
+ * busy share of disks, log and latch. If a verdict depends on those, the start of the point's first runs is simulated
  * again with a toll. */
 #ifndef CCSIM_LAB_RESULTS_CEILING_H
 #define CCSIM_LAB_RESULTS_CEILING_H

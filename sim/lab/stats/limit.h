@@ -20,6 +20,7 @@ struct limit_evidence {
     /* For limit_judge: the relative gain in throughput since the curve's previous point, divided by the relative gain in
      * terminals. 1 is linear growth, and 0 is none. NaN: not known. */
     double growth;
+    bool rows_change; /* another run piled up at other rows than those of `toll` */
 };
 
 /* ---- The ranking (limit.c) ---- */
@@ -97,6 +98,8 @@ struct limit_verdict {
 };
 
 struct limit_verdict limit_judge(const struct limit_evidence *evidence, const struct run_spec *spec);
+/* Whether the row that `other` waited for most is hot in `toll` too. */
+bool limit_same_rows(const struct toll *toll, const struct toll *other);
 /* Whether a toll could change the verdict that limit_judge gives without one. */
 bool limit_needs_toll(const struct limit_evidence *evidence, const struct run_spec *spec);
 

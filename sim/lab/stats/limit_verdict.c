@@ -97,6 +97,22 @@ static struct limit_verdict blame_station(const struct limit_evidence *evidence,
                : station;
 }
 
+/* The time that the row has certainly cost, or 0 if the row is not hot. */
+static double hot_ns_of(const struct toll *toll, const struct toll_row *row) {
+    double sure_ns = (double)(row->waited_ns - row->error_ns);
+    return sure_ns >= HOT_FROM * limit_rows_ns(toll) ? sure_ns : 0;
+}
+
+bool limit_same_rows(const struct toll *toll, const struct toll *other) {
+    const struct toll_row *worst = toll_worst_row(other);
+    for (int i = 0; worst != NULL && i < toll->row_count; i++) {
+        if (toll->rows[i].key == worst->key && strcmp(toll->rows[i].table, worst->table) == 0) {
+            return hot_ns_of(toll, &toll->rows[i]) > 0;
+        }
+    }
+    return false;
+}
+
 /* `share` is the share of the time that the waits for rows take. */
 static struct limit_verdict blame_rows(const struct limit_evidence *evidence, double share) {
     const struct toll *toll = evidence->toll;
@@ -112,12 +128,11 @@ static struct limit_verdict blame_rows(const struct limit_evidence *evidence, do
     }
     double all_ns = limit_rows_ns(toll), hot_ns = 0;
     for (int i = 0; i < toll->row_count; i++) {
-        double sure_ns = (double)(toll->rows[i].waited_ns - toll->rows[i].error_ns);
-        hot_ns += sure_ns >= HOT_FROM * all_ns ? sure_ns : 0;
+        hot_ns += hot_ns_of(toll, &toll->rows[i]);
     }
     const struct toll_row *worst = toll_worst_row(toll);
-    double worst_ns = (double)(worst->waited_ns - worst->error_ns);
-    if (hot_ns < MOST * all_ns) {
+    double worst_ns = hot_ns_of(toll, worst);
+    if (hot_ns < MOST * all_ns || evidence->rows_change) {
         return verdict_of(CAUSE_MANY_ROWS, share);
     }
     if (worst_ns < .75 * hot_ns) {
