@@ -66,10 +66,10 @@ dev: ## build program and tests for development in build-dev: without link-time 
 demo: ## install what is missing, build, run the hot row, the bank and the job queue, and draw their figures
 	@scripts/setup.sh build
 	@+$(MAKE) --no-print-directory all
-	@set -e; for name in $(DEMO); do printf '\n$$ %s\n' "$(BUILD)/ccsim run $$name"; $(BUILD)/ccsim run $$name; done
+	@set -e; for name in $(DEMO); do printf '\n$$ %s\n' "$(BUILD)/ccsim run $$name --size slide"; $(BUILD)/ccsim run $$name --size slide; done
 reference: all ## compute the summaries and figures in results/reference again
 	@set -e; for name in $(DEMO); do \
-	    $(BUILD)/ccsim run configs/$$name.ini -o $(BUILD)/reference/$$name --quiet --fresh; \
+	    $(BUILD)/ccsim run configs/$$name.ini -o $(BUILD)/reference/$$name --quiet --fresh --size slide; \
 	    install -D -m 644 -t results/reference/$$name $(BUILD)/reference/$$name/summary.csv $(BUILD)/reference/$$name/*.svg; done
 
 .PHONY: test check-long

@@ -1,4 +1,4 @@
-/* style_flags.c - parses --format, --size and --no-title. */
+/* style_flags.c - parses --format, --size, --no-title and --no-caption. */
 #include "sim/cli/style_flags.h"
 
 #include <string.h>
@@ -42,6 +42,7 @@ bool style_flags_take(struct picture_style *style, const char *command, int key,
     case STYLE_FORMAT: style->formats |= formats_parse(command, text); return true;
     case STYLE_SIZE: style->size = size_checked(command, text_trim(text)); return true;
     case STYLE_NO_TITLE: style->no_title = true; return true;
+    case STYLE_NO_CAPTION: style->no_caption = true; return true;
     default: return false;
     }
 }

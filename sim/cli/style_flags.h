@@ -1,10 +1,10 @@
-/* style_flags.h - the flags of all commands that draw figures: --format, --size and --no-title. */
+/* style_flags.h - the flags of all commands that draw figures: --format, --size, --no-title, --no-caption. */
 #ifndef CCSIM_CLI_STYLE_FLAGS_H
 #define CCSIM_CLI_STYLE_FLAGS_H
 
 #include "sim/lab/picture/picture.h"
 
-enum { STYLE_FORMAT = 'f', STYLE_SIZE = 2048, STYLE_NO_TITLE };
+enum { STYLE_FORMAT = 'f', STYLE_SIZE = 2048, STYLE_NO_TITLE, STYLE_NO_CAPTION };
 
 /* Entries for a command's table of options. */
 /* clang-format off */
@@ -12,7 +12,8 @@ enum { STYLE_FORMAT = 'f', STYLE_SIZE = 2048, STYLE_NO_TITLE };
     {"format", STYLE_FORMAT, "svg,png,pdf", 0, "one or more file formats (default: svg, for a trace also png)", 0},    \
     {"size", STYLE_SIZE, "slide|paper|WxH", 0,                                                                         \
      "the size of the figures, with fonts to match: a 16:9 slide, a column of a paper, 1600x900 or 12x8cm", 0},        \
-    {"no-title", STYLE_NO_TITLE, NULL, 0, "draw the figures without titles", 0}
+    {"no-title", STYLE_NO_TITLE, NULL, 0, "draw the figures without titles", 0},                                       \
+    {"no-caption", STYLE_NO_CAPTION, NULL, 0, "draw the figures without captions", 0}
 /* clang-format on */
 
 /* Returns false if the key belongs to another flag. A wrong value is a usage error. */

@@ -95,7 +95,7 @@ static bool is_option(const struct argp_option *option, const char *name, size_t
 
 /* These flags yield a shared abbreviation to the other flag, so that a script with `run --f` keeps its meaning. */
 static bool yields(const char *name) {
-    static const char *const names[] = {"format",     "html",  "json", "man", "no-title",
+    static const char *const names[] = {"format",     "html",  "json", "man", "no-caption", "no-title",
                                         "show-input", "sites", "size", "sql", "step"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strcmp(names[i], name) == 0) {

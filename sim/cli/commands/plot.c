@@ -11,10 +11,11 @@
 #include "sim/cli/style_flags.h"
 #include "sim/lab/system/jsonout.h"
 
-enum { KEY_JSON = 256 };
+enum { KEY_JSON = 256, KEY_ONLY };
 
 static const struct argp_option options[] = {
     {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
+    {"only", KEY_ONLY, "[KEY=]VALUE,...", 0, "draw only these values of an axis: --only 2pl,occ", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the files as one JSON object", 0},
     STYLE_FLAGS,
     {0}};
@@ -22,7 +23,7 @@ static const struct argp_option options[] = {
 struct plot_arguments {
     struct picture_style style;
     const char *folder, *command;
-    VECTOR(const char *) sets;
+    VECTOR(const char *) sets, onlys;
     bool json;
 };
 
@@ -43,6 +44,7 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     }
     switch (key) {
     case KEY_JSON: arguments->json = true; break;
+    case KEY_ONLY: vector_push(&arguments->onlys, text); break;
     case CLI_SET: take_set(arguments, text); break;
     case ARGP_KEY_ARG:
         if (arguments->folder != NULL) {
@@ -73,8 +75,11 @@ int cli_plot(int argc, char **argv) {
                                                            .with_trace = true,
                                                            .sets = arguments.sets.items,
                                                            .set_count = arguments.sets.count,
+                                                           .onlys = arguments.onlys.items,
+                                                           .only_count = arguments.onlys.count,
                                                            .list = files.stream});
     jsonout_files_close(&files);
     vector_free(&arguments.sets);
+    vector_free(&arguments.onlys);
     return drawn != LAB_DONE ? (int)drawn : (int)plot_completeness(arguments.folder);
 }

@@ -211,6 +211,7 @@ static void check_html(const struct run_arguments *arguments) {
                         : arguments->style.formats != 0          ? "--format"
                         : arguments->style.size != NULL          ? "--size"
                         : arguments->style.no_title              ? "--no-title"
+                        : arguments->style.no_caption            ? "--no-caption"
                         : arguments->table.format == EXPORT_JSON ? "--json"
                         : arguments->table.format != EXPORT_NONE ? "--table"
                                                                  : NULL;

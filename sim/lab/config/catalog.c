@@ -104,6 +104,19 @@ static const struct option figure_rows[] = {
      "label of the x axis"},
     {"y_label", OPTION_TEXT, offsetof(struct figure_settings, y_label), "commits/s", 0, 0, NULL, OPTION_OPTIONAL,
      "label of the y axis"},
+    {"only", OPTION_TEXT, offsetof(struct figure_settings, only), "2pl occ", 0, 0, NULL, OPTION_OPTIONAL,
+     "values of the axes to draw, by default all; KEY=VALUE names the axis"},
+    {"names", OPTION_TEXT, offsetof(struct figure_settings, names), "2pl: Locks | occ: No locks", 0, 0, NULL,
+     OPTION_OPTIONAL, "plain names for values of axes and for metrics"},
+    {"finding", OPTION_TEXT, offsetof(struct figure_settings, finding),
+     "It commits {commits(occ)} times {if commits(occ) > 0}", 0, 0, NULL, OPTION_OPTIONAL,
+     "replaces the title if each {if CONDITION} in it holds"},
+    {"note", OPTION_TEXT, offsetof(struct figure_settings, note), "Most abort {if abort_rate(occ, 8) > 0.5}", 0, 0,
+     NULL, OPTION_OPTIONAL, "text that points at note_at if each {if CONDITION} in it holds"},
+    {"note_at", OPTION_TEXT, offsetof(struct figure_settings, note_at), "occ, 8", 0, 0, NULL, OPTION_OPTIONAL,
+     "the point of the note, as values of the axes"},
+    {"caption", OPTION_TEXT, offsetof(struct figure_settings, caption), "{system.cpus} CPUs", 0, 0, NULL,
+     OPTION_OPTIONAL, "one line under the figure"},
 };
 
 #define TABLE(rows, type) \

@@ -3,6 +3,7 @@
 #define CCSIM_LAB_CONFIG_FIGURE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 /* The file from which a figure is drawn. */
 enum figure_source {
@@ -21,6 +22,12 @@ static inline bool figure_is_stacked(enum figure_kind kind) { return kind == FIG
  * empty y_label is then derived from the metrics of each graph. */
 enum { FIGURE_UNITS_MOST = 3 };
 
+/* A section [algorithm NAME]. */
+struct figure_variant {
+    const char *name;
+    const struct cc_ops *type;
+};
+
 struct figure {
     enum figure_kind kind;
     char *name, *title; /* the title defaults to the experiment's title */
@@ -30,6 +37,13 @@ struct figure {
     bool lowest;         /* is the lowest value the best? */
     bool log_x, log_y;
     char *x_label, *y_label; /* NULL: derived from the column's name and unit */
+    /* Only a figure of a loaded config has the rest. Each may be NULL. */
+    char *only;                     /* selection.h */
+    char *names;                    /* VALUE: name | VALUE: name */
+    char *finding, *note, *caption; /* patterns of finding.h; drawing.h gets them filled in */
+    char *note_at;                  /* selects the point of the note */
+    struct figure_variant *variants;
+    size_t variant_count;
 };
 
 #endif

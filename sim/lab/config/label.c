@@ -139,3 +139,22 @@ void label_add_value(const char *column, const char *workload, const char *cell,
         text_add(out, "%s", strcmp(cell, "inf") == 0 ? "unlimited" : cell);
     }
 }
+
+void label_add_number(double value, struct text *out) {
+    static const char *const words[] = {"million", "billion", "trillion"};
+    char digits[32];
+    double size = fabs(value);
+    for (int i = 0; i < 3; i++) {
+        double unit = pow(1000, i + 2), hundredths = size / unit * 100;
+        if (size >= unit && size < 1000 * unit && fabs(hundredths - round(hundredths)) < 1e-6) {
+            text_add(out, "%s %s", text_number(digits, value / unit), words[i]);
+            return;
+        }
+    }
+    const char *at = text_number(digits, value);
+    bool is_grouped = size >= 10000 && strchr(at, 'e') == NULL;
+    for (size_t left = strcspn(at, "."); *at != '\0'; at++) {
+        left -= left > 0;
+        text_add(out, "%c%s", *at, is_grouped && *at != '-' && left > 0 && left % 3 == 0 ? "," : "");
+    }
+}

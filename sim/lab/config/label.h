@@ -26,4 +26,7 @@ const char *label_short(const char *column);
 /* The short name, or the whole name if another key in the header has the same short name. */
 const char *label_distinct(const char *column, char *const *header, size_t count);
 
+/* Adds a number for a reader: 0.5, 6000, 20,000 or 20 million. */
+void label_add_number(double value, struct text *out);
+
 #endif

@@ -200,7 +200,7 @@ static void line_free(struct caption_line *line) {
 /* Returns the caption line for a summary row, and creates it if needed. Returns NULL if the caption is full. */
 static struct caption_line *line_of(struct caption *caption, size_t row, const struct starvation *starvation) {
     struct caption_line wanted = {0};
-    drawing_add_label(caption->summary, caption->keys.items, caption->keys.count, row, &wanted.curve);
+    drawing_add_label(NULL, caption->summary, caption->keys.items, caption->keys.count, row, true, &wanted.curve);
     starvation_add_sentence(starvation, &wanted.sentence);
     size_t i = 0;
     while (i < caption->count &&

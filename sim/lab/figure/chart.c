@@ -176,7 +176,6 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
             chart->has_zeros = curve->has_zeros = true;
             continue;
         }
-        chart->has_intervals |= point.half > 0;
         chart->has_wide_intervals |= chart->figure->log_y && point.half >= CHART_WIDE_INTERVAL * point.y;
         curve->points.items[kept++] = point;
     }
@@ -187,14 +186,37 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
 static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     size_t row = chart->groups.items[curve->group];
     if (chart->form != CHART_STACKS && (chart->groups.count > 1 || chart->metrics.count == 1)) {
-        drawing_add_label(chart->data, chart->keys.items, chart->keys.count, row, &curve->name);
+        bool is_brief = chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
+        drawing_add_label(chart->figure, chart->data, chart->keys.items, chart->keys.count, row, is_brief,
+                          &curve->name);
     }
     if (chart->form == CHART_STACKS || chart->metrics.count > 1) {
         text_add(&curve->name, "%s", curve->name.length > 0 ? ": " : "");
-        label_add_words(chart->metrics.items[curve->metric], NULL, &curve->name);
+        if (!drawing_add_given_name(chart->figure, chart->metrics.items[curve->metric], &curve->name)) {
+            label_add_words(chart->metrics.items[curve->metric], NULL, &curve->name);
+        }
     }
     bool is_marked = chart->figure->source != FIGURE_SUMMARY && drawing_misleads(chart->data, row);
     text_add(&curve->name, "%s%s", curve->has_zeros && curve->points.count == 0 ? " (0)" : "", is_marked ? " *" : "");
+}
+
+/* The curves of one group share a colour. If there is only one group, or a stack, each metric has a colour instead. */
+static void looks_choose(struct chart *chart) {
+    size_t metrics = chart->metrics.count;
+    bool by_metric = chart->form == CHART_STACKS || (chart->groups.count == 1 && metrics > 1);
+    bool by_algorithm = false;
+    for (size_t g = 1; g < chart->groups.count; g++) {
+        by_algorithm |= chart->x_column != 0 && !same_cell(chart, 0, chart->groups.items[g], chart->groups.items[0]);
+    }
+    by_algorithm = !by_metric && (by_algorithm || chart->groups.count == 1);
+    struct drawing_look *looks = drawing_looks(chart->figure, chart->data, chart->groups.items,
+                                               by_metric ? metrics : chart->groups.count, by_algorithm);
+    for (size_t i = 0; i < chart->curves.count; i++) {
+        struct chart_curve *curve = &chart->curves.items[i];
+        curve->look = looks[by_metric ? curve->metric : curve->group];
+        curve->look.repeat = by_metric ? curve->look.repeat : curve->look.repeat * metrics + curve->metric;
+    }
+    mem_free(looks);
 }
 
 void chart_read(struct chart *chart) {
@@ -217,6 +239,7 @@ void chart_read(struct chart *chart) {
         curve_name(chart, &curve);
         vector_push(&chart->curves, curve);
     }
+    looks_choose(chart);
 }
 
 double chart_bar_width(const struct chart *chart) {

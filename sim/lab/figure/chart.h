@@ -9,7 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/lab/figure/drawing.h"
 
-enum { CHART_CURVES_MOST = 40 };
+enum { CHART_CURVES_MOST = 40, CHART_CURVES_FEW = 8 /* more curves get brief names and thin lines */ };
 
 /* On a logarithmic axis, an error bar has no lower half if its half-width reaches this share of the mean. */
 #define CHART_WIDE_INTERVAL 0.9
@@ -33,7 +33,8 @@ struct chart_curve {
     VECTOR(struct chart_point) points; /* only the points that the axes can show */
     struct text name;                  /* one line for this curve and for each curve that it represents */
     size_t leader;                     /* the curve that represents this one; normally its own index */
-    bool has_zeros;                    /* a logarithmic axis omits some points */
+    struct drawing_look look;
+    bool has_zeros; /* a logarithmic axis omits some points */
 };
 
 struct chart_tic {
@@ -68,6 +69,7 @@ struct chart {
     bool has_points, has_intervals, has_wide_intervals, has_zeros, has_merged;
     struct chart_axis x, y;
     struct chart_box graph;
+    struct chart_box legend; /* empty unless the legend stands inside the graph */
 };
 
 /* ---- chart.c ---- */
@@ -86,8 +88,11 @@ double chart_bar_width(const struct chart *chart);
 void chart_choose_ranges(struct chart *chart);
 /* Returns 0 for the start of the axis and 1 for its end. */
 double chart_fraction(const struct chart_axis *axis, double value);
-/* Adds the y axis and its label. Returns the left margin that they need. */
-double chart_add_y_axis(struct chart *chart, const char *label, struct text *out);
+/* Return the place of a value on the canvas. */
+double chart_x(const struct chart *chart, double value);
+double chart_y(const struct chart *chart, double value);
+/* Adds the y axis. Returns the left margin that it needs. */
+double chart_add_y_axis(struct chart *chart, struct text *out);
 /* Adds the x axis and its label, which may be NULL. Raises graph.bottom to make room for them. */
 void chart_add_x_axis(struct chart *chart, const char *label, struct text *out);
 /* Adds a `set label` command without its line end. */
@@ -104,12 +109,23 @@ void chart_add_legend(struct chart *chart, struct text *out);
 /* Adds the curve's name, with as many merged names on each line as fit in `width`. Returns the widest line's width. */
 double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out);
 size_t chart_line_count(const struct text *text);
+/* Whether no curve, bar, error bar or legend touches the box. */
+bool chart_is_free(const struct chart *chart, struct chart_box box);
+/* Adds a white rectangle that hides the grid. */
+void chart_add_paper(const struct chart *chart, struct chart_box box, struct text *out);
+
+/* ---- chart_note.c ---- */
+
+/* Returns the point that the figure's note_at selects, or NULL. */
+const struct chart_point *chart_note_point(const struct chart *chart);
+/* Extends the y axis if the note then gets a much better place. Needs chart->graph. */
+void chart_make_room_for_note(struct chart *chart);
+void chart_add_note(const struct chart *chart, struct text *out);
 
 /* ---- chart_plot.c ---- */
 
-const char *chart_colour(const struct chart *chart, const struct chart_curve *curve);
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out);
-void chart_add_fill_style(const struct chart *chart, const struct chart_curve *curve, struct text *out);
+void chart_add_fill_style(const struct chart_curve *curve, struct text *out);
 /* Adds a command that draws the curve's point symbol, if it has one. */
 void chart_add_symbol(const struct chart *chart, const struct chart_curve *curve, double x, double y, struct text *out);
 void chart_add_plot(const struct chart *chart, struct text *out);

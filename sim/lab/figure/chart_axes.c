@@ -6,7 +6,8 @@
 #include "sim/lab/csv/rows.h"
 #include "sim/lab/figure/chart.h"
 
-static const double TIC_FONT = 0.9; /* relative to the canvas's font */
+static const double TIC_FONT = 0.9,
+                    TIC_DROP = 1.24; /* size, and distance below the axis, relative to the canvas's font */
 
 void chart_add_position(const struct chart *chart, double x, double y, struct text *out) {
     text_add(out, "screen %.4f, %.4f", x / chart->data->canvas.width, y / chart->data->canvas.height);
@@ -23,6 +24,14 @@ void chart_add_label(const struct chart *chart, const char *words, double x, dou
 double chart_fraction(const struct chart_axis *axis, double value) {
     return axis->log_base > 0 ? log(value / axis->from) / log(axis->to / axis->from)
                               : (value - axis->from) / (axis->to - axis->from);
+}
+
+double chart_x(const struct chart *chart, double value) {
+    return chart->graph.left + (chart->graph.right - chart->graph.left) * chart_fraction(&chart->x, value);
+}
+
+double chart_y(const struct chart *chart, double value) {
+    return chart->graph.bottom + (chart->graph.top - chart->graph.bottom) * chart_fraction(&chart->y, value);
 }
 
 /* ---- Ranges ---- */
@@ -75,6 +84,20 @@ static struct chart_axis x_range(const struct chart *chart, double low, double h
     return (struct chart_axis){.from = low - margin, .to = high + margin};
 }
 
+/* Whether an error bar would reach beyond the symbol of its point. */
+static bool has_visible_intervals(const struct chart *chart) {
+    double least = chart->form == CHART_BARS ? 0 : 0.02;
+    for (size_t c = 0; c < chart->curves.count; c++) {
+        for (size_t i = 0; i < chart->curves.items[c].points.count; i++) {
+            struct chart_point p = chart->curves.items[c].points.items[i];
+            if (chart_fraction(&chart->y, p.y + p.half) - chart_fraction(&chart->y, p.y) > least) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void chart_choose_ranges(struct chart *chart) {
     const struct figure *figure = chart->figure;
     struct chart_box box = extremes(chart);
@@ -85,6 +108,8 @@ void chart_choose_ranges(struct chart *chart) {
         chart->y.to = box.top > 0 && figure->kind != FIGURE_SHARES ? 1.05 * box.top : 1;
         chart->y.from = fmin(0, 1.05 * box.bottom);
     }
+    chart->has_intervals = has_visible_intervals(chart);
+    chart->has_wide_intervals &= chart->has_intervals;
     chart->x.is_percent = label_is_share(figure->x, cells_at(chart->data, 1, 1));
     chart->y.is_percent = figure->kind == FIGURE_SHARES || figure->source == FIGURE_HISTOGRAMS ||
                           label_is_share(chart->metrics.items[0], NULL);
@@ -93,8 +118,8 @@ void chart_choose_ranges(struct chart *chart) {
 /* ---- Tics ---- */
 
 static void add_number(const struct chart_axis *axis, double value, struct text *out) {
-    char number[32];
-    text_add(out, "%s%s", text_number(number, axis->is_percent ? 100 * value : value), axis->is_percent ? "%" : "");
+    label_add_number(axis->is_percent ? 100 * value : value, out);
+    text_add(out, "%s", axis->is_percent ? "%" : "");
 }
 
 static void tic_add(struct chart_axis *axis, double value) {
@@ -120,7 +145,7 @@ static void linear_tics(struct chart_axis *axis, double most) {
     }
 }
 
-/* Chooses at most about `most` tics. A logarithmic axis gets the powers of its base, and 2 and 5 if there is room. */
+/* Chooses at most about `most` tics. A logarithmic axis gets the powers of its base, and 2 and 5, or 3, if there is room. */
 static void numeric_tics(struct chart_axis *axis, double most) {
     most = fmin(fmax(most, 3), axis->log_base > 0 ? 12 : 9);
     if (axis->log_base == 0 || (axis->log_base == 10 && axis->to < 6 * axis->from)) {
@@ -128,25 +153,36 @@ static void numeric_tics(struct chart_axis *axis, double most) {
         return;
     }
     double low = log(axis->from) / log(axis->log_base), high = log(axis->to) / log(axis->log_base);
-    bool has_digits = axis->log_base == 10 && high - low < fmax(fmin(most / 3, 3), 2);
+    bool has_digits = axis->log_base == 10 && high - low < fmax(fmin(most / 3.5, 3), 1.5);
     int stride = 1 + (int)((high - low) / most);
     for (int power = (int)ceil(low) - stride; power <= (int)floor(high); power += stride) {
         tic_add(axis, pow(axis->log_base, power));
         if (has_digits) {
             tic_add(axis, 2 * pow(10, power));
             tic_add(axis, 5 * pow(10, power));
+        } else if (axis->log_base == 10 && high - low < most / 2) {
+            tic_add(axis, 3 * pow(10, power));
         }
     }
 }
 
 /* Adds a tic for each value of x, and repeats them for each group of stacks. Returns whether all are numbers. */
-static bool numbered_tics(struct chart *chart) {
+static bool numbered_tics(struct chart *chart, bool is_brief) {
     bool are_numbers = true;
     for (size_t g = 0; g < (chart->form == CHART_STACKS ? chart->groups.count : 1); g++) {
         for (size_t i = 0; i < chart->x_rows.count; i++) {
             const char *cell = cells_at(chart->data, chart->x_rows.items[i], chart->x_column);
             struct chart_tic tic = {.value = (double)(g * (chart->x_rows.count + 1) + i + 1)};
-            if (isfinite(rows_value(cell))) {
+            if (!is_brief && (chart->x_column == 0 || drawing_add_given_name(chart->figure, cell, &tic.label))) {
+                text_clear(&tic.label);
+                drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], false,
+                                  &tic.label);
+                char *blank = strstr(text_string(&tic.label), " (");
+                if (blank != NULL) {
+                    *blank = '\n';
+                }
+                are_numbers = false;
+            } else if (isfinite(rows_value(cell))) {
                 add_number(&chart->x, rows_value(cell), &tic.label);
             } else {
                 text_add(&tic.label, "%s", drawing_shown(cell));
@@ -161,7 +197,11 @@ static bool numbered_tics(struct chart *chart) {
 static double widest_tic(const struct chart_axis *axis, double font) {
     double width = 0;
     for (size_t i = 0; i < axis->tics.count; i++) {
-        width = fmax(width, canvas_text_width(text_string(&axis->tics.items[i].label), font));
+        char *label = mem_string(text_string(&axis->tics.items[i].label));
+        for (char *rest = label; rest != NULL;) {
+            width = fmax(width, canvas_text_width(strsep(&rest, "\n"), font));
+        }
+        mem_free(label);
     }
     return width;
 }
@@ -172,7 +212,7 @@ static void add_axis(const struct chart_axis *axis, char name, const char *style
     if (axis->log_base > 0) {
         text_add(out, "set logscale %c %d\n", name, axis->log_base);
     }
-    text_add(out, "set %ctics out scale 0.4 %s font ',%.1f' (", name, style, font);
+    text_add(out, "set %ctics scale 0 %s font ',%.1f' (", name, style, font);
     for (size_t i = 0; i < axis->tics.count; i++) {
         text_add(out, i > 0 ? ", " : "");
         drawing_add_tic(out, text_string(&axis->tics.items[i].label));
@@ -188,33 +228,11 @@ static double fitting_font(const char *words, double font, double width) {
     return font * fmin(1, width / fmax(canvas_text_width(words, font), 1));
 }
 
-/* Cuts the words at the blank nearest to their middle. Returns the second part, or NULL if there is no blank. */
-static char *halve(char *words) {
-    size_t middle = strlen(words) / 2;
-    for (size_t i = 0; i < middle; i++) {
-        char *at = words[middle + i] == ' ' ? &words[middle + i] : &words[middle - i];
-        if (*at == ' ') {
-            *at = '\0';
-            return at + 1;
-        }
-    }
-    return NULL;
-}
-
-double chart_add_y_axis(struct chart *chart, const char *label, struct text *out) {
+double chart_add_y_axis(struct chart *chart, struct text *out) {
     double font = chart->data->canvas.font, height = chart->graph.top - chart->graph.bottom;
-    char *lines[2] = {mem_string(label), NULL};
-    lines[1] = fitting_font(label, font, height + font) < 0.9 * font ? halve(lines[0]) : NULL;
-    int count = lines[1] != NULL ? 2 : 1;
-    double size = fitting_font(lines[count - 1], fitting_font(lines[0], font, height + font), height + font);
-    for (int i = 0; i < count; i++) {
-        chart_add_label(chart, lines[i], (0.9 + 1.15 * i) * font, chart->graph.bottom + height / 2, size, out);
-        text_add(out, " center rotate by 90\n");
-    }
-    mem_free(lines[0]);
-    numeric_tics(&chart->y, height / (1.4 * font));
-    add_axis(&chart->y, 'y', "offset 0.4, 0", TIC_FONT * font, out);
-    double margin = (1.6 + 1.15 * count) * font + widest_tic(&chart->y, TIC_FONT * font);
+    numeric_tics(&chart->y, fmin(height / (1.9 * font), chart->y.log_base > 0 ? 7 : 5.5));
+    add_axis(&chart->y, 'y', "offset 0.2, 0", TIC_FONT * font, out);
+    double margin = DRAWING_MARGIN * chart->data->canvas.width + 0.6 * font + widest_tic(&chart->y, TIC_FONT * font);
     tics_free(&chart->y);
     return margin;
 }
@@ -224,7 +242,8 @@ static void add_group_names(struct chart *chart, struct text *out) {
     double font = chart->data->canvas.font, width = chart->graph.right - chart->graph.left, size = 2 * font;
     struct text *names = mem_new(chart->groups.count, sizeof *names);
     for (size_t g = 0; g < chart->groups.count; g++) {
-        drawing_add_label(chart->data, chart->keys.items, chart->keys.count, chart->groups.items[g], &names[g]);
+        drawing_add_label(chart->figure, chart->data, chart->keys.items, chart->keys.count, chart->groups.items[g],
+                          chart->groups.count > 4, &names[g]);
         size = fitting_font(text_string(&names[g]), size, width / (double)chart->groups.count);
     }
     size_t lines = size < 0.65 * font ? 2 : 1;
@@ -241,10 +260,22 @@ static void add_group_names(struct chart *chart, struct text *out) {
     mem_free(names);
 }
 
-/* Adds the tics of a numbered axis. If they do not fit, numbers are thinned out, and words are slanted. */
+/* Adds the tics of a numbered axis. If they do not fit, names are brief, numbers are thinned out, and words are slanted. */
 static void add_numbered_axis(struct chart *chart, double font, struct text *out) {
-    bool are_numbers = numbered_tics(chart);
+    bool are_numbers = numbered_tics(chart, false);
     double pitch = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
+    double fitting = 0.92 * pitch / fmax(widest_tic(&chart->x, 1), 1);
+    if (!are_numbers && fitting >= 0.62 * font) {
+        bool has_two_lines = false;
+        for (size_t i = 0; i < chart->x.tics.count; i++) {
+            has_two_lines |= chart_line_count(&chart->x.tics.items[i].label) > 1;
+        }
+        chart->graph.bottom += has_two_lines ? CANVAS_LINE * fmin(font, fitting) : 0;
+        add_axis(&chart->x, 'x', "norotate offset 0, 0.1", fmin(font, fitting), out);
+        return;
+    }
+    tics_free(&chart->x);
+    are_numbers = numbered_tics(chart, true);
     font *= widest_tic(&chart->x, font) + font / 2 > pitch ? 0.85 : 1;
     size_t stride = (size_t)ceil((widest_tic(&chart->x, font) + font / 2) / pitch), count = chart->x_rows.count;
     for (size_t i = 0; are_numbers && i < chart->x.tics.count; i++) {
@@ -258,16 +289,21 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
         font = fmin(0.7 * pitch, font * fmin(1, room / widest_tic(&chart->x, font)));
         chart->graph.bottom += 0.7 * widest_tic(&chart->x, font);
     }
-    add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : "norotate offset 0, 0.3", font, out);
+    add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : "norotate offset 0, 0.1", font, out);
 }
 
 void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) {
     double font = chart->data->canvas.font, width = chart->graph.right - chart->graph.left;
-    if (label != NULL) {
-        double middle = chart->graph.left + width / 2, room = 2 * fmin(middle, chart->data->canvas.width - middle);
-        chart_add_label(chart, label, middle, chart->graph.bottom + font, fitting_font(label, font, room - font), out);
-        text_add(out, " center\n");
-        chart->graph.bottom += 1.6 * font;
+    double beside = chart->graph.right + 1.3 * font;
+    bool is_beside = label != NULL && !chart->is_numbered && chart->x.to < 1e4 &&
+                     beside + canvas_text_width(label, TIC_FONT * font) < chart->data->canvas.width - font / 2;
+    if (is_beside) {
+        chart_add_label(chart, label, beside, chart->graph.bottom + (DRAWING_TICS_FONTS - TIC_DROP) * font,
+                        TIC_FONT * font, out);
+        text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
+    } else if (label != NULL) {
+        chart->graph.bottom +=
+            drawing_add_x_label(&chart->data->canvas, label, chart->graph.right, chart->graph.bottom, out);
     }
     if (chart->form == CHART_STACKS && chart->keys.count > 0) {
         add_group_names(chart, out);
@@ -275,10 +311,11 @@ void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) 
     if (chart->is_numbered) {
         add_numbered_axis(chart, TIC_FONT * font, out);
     } else {
-        double digits = fmax(3, ceil(fabs(log10(fabs(chart->x.to))))) + chart->x.is_percent;
+        double size = fabs(chart->x.to),
+               digits = size >= 1e6 ? 10 : fmax(3, ceil(fabs(log10(size)))) + (size >= 1e4) + chart->x.is_percent;
         numeric_tics(&chart->x, width / ((0.55 * digits + 0.4) * font));
-        add_axis(&chart->x, 'x', "offset 0, 0.3", TIC_FONT * font, out);
+        add_axis(&chart->x, 'x', "offset 0, 0.1", TIC_FONT * font, out);
     }
     tics_free(&chart->x);
-    chart->graph.bottom += 2.1 * font;
+    chart->graph.bottom += DRAWING_TICS_FONTS * font;
 }

@@ -26,7 +26,11 @@ static void add_sample(const struct chart *chart, const struct chart_curve *curv
         text_add(out, " to ");
         chart_add_position(chart, x + width, y + half, out);
         text_add(out, has_bars(chart) ? " front noclip" : " front nohead");
-        (has_bars(chart) ? chart_add_fill_style : chart_add_line_style)(chart, curve, out);
+        if (has_bars(chart)) {
+            chart_add_fill_style(curve, out);
+        } else {
+            chart_add_line_style(chart, curve, out);
+        }
         text_add(out, "\n");
     }
     if (!has_bars(chart)) {
@@ -58,7 +62,7 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
             add_sample(chart, curve, legend->left + x, y, sample, out);
             for (char *rest = name.bytes; rest != NULL;) {
                 chart_add_label(chart, strsep(&rest, "\n"), legend->left + x + indent, y, font, out);
-                text_add(out, "\n");
+                text_add(out, " textcolor rgb '%s'\n", look_colours[curve->look.hue].text);
                 y -= LINE * font;
             }
         }
@@ -75,21 +79,33 @@ static bool touches(const struct chart_box *box, double x1, double y1, double x2
     return left <= right && fmax(a, b) >= box->bottom && fmin(a, b) <= box->top;
 }
 
-/* Whether no curve or error bar touches the box, which is given in fractions of the graph. */
-static bool is_free(const struct chart *chart, const struct chart_box *box) {
-    for (size_t c = 0; c < chart->curves.count; c++) {
+bool chart_is_free(const struct chart *chart, struct chart_box box) {
+    const struct chart_box *legend = &chart->legend;
+    bool is_free = box.right <= legend->left || box.left >= legend->right || box.top <= legend->bottom ||
+                   box.bottom >= legend->top;
+    for (size_t c = 0; is_free && c < chart->curves.count; c++) {
         const struct chart_curve *curve = &chart->curves.items[c];
-        for (size_t i = 0; i < curve->points.count; i++) {
+        for (size_t i = 0; is_free && i < curve->points.count; i++) {
             const struct chart_point *p = &curve->points.items[i], *before = i > 0 ? p - 1 : p;
-            double x = chart_fraction(&chart->x, p->x), y = chart_fraction(&chart->y, p->y);
-            double low = chart_fraction(&chart->y, fmax(p->y - p->half, chart->y.from));
-            if (touches(box, x, low, x, chart_fraction(&chart->y, p->y + p->half)) ||
-                touches(box, x, y, chart_fraction(&chart->x, before->x), chart_fraction(&chart->y, before->y))) {
-                return false;
+            double x = chart_x(chart, p->x), high = chart_y(chart, p->y + p->half);
+            if (has_bars(chart)) {
+                double half = chart_x(chart, p->x + chart_bar_width(chart) / 2) - x;
+                is_free = box.right < x - half || box.left > x + half || box.bottom > high;
+            } else {
+                is_free = !touches(&box, x, chart_y(chart, fmax(p->y - p->half, chart->y.from)), x, high) &&
+                          !touches(&box, x, chart_y(chart, p->y), chart_x(chart, before->x), chart_y(chart, before->y));
             }
         }
     }
-    return true;
+    return is_free;
+}
+
+void chart_add_paper(const struct chart *chart, struct chart_box box, struct text *out) {
+    text_add(out, "set object rectangle from ");
+    chart_add_position(chart, box.left, box.bottom, out);
+    text_add(out, " to ");
+    chart_add_position(chart, box.right, box.top, out);
+    text_add(out, " front fillcolor rgb '#FFFFFF' fillstyle solid noborder\n");
 }
 
 /* Tries the corners of the graph, then the middles of its sides. */
@@ -100,10 +116,11 @@ static bool place_inside(const struct chart *chart, struct legend *legend) {
     legend_lay_out(chart, legend, NULL);
     double pad = 0.5 * legend->font, wide = (legend->width + 2 * pad) / width, high = (legend->height + pad) / height;
     for (size_t i = 0; wide < 1 && high < 1 && i < sizeof places / sizeof places[0]; i++) {
-        double left = places[i][0] * (1 - wide), bottom = places[i][1] * (1 - high);
-        if (is_free(chart, &(struct chart_box){left, left + wide, bottom, bottom + high})) {
-            legend->left = chart->graph.left + left * width + pad;
-            legend->top = chart->graph.bottom + (bottom + high) * height - pad / 2;
+        double left = chart->graph.left + places[i][0] * (1 - wide) * width;
+        double bottom = chart->graph.bottom + places[i][1] * (1 - high) * height;
+        if (chart_is_free(chart, (struct chart_box){left, left + wide * width, bottom, bottom + high * height})) {
+            legend->left = left + pad;
+            legend->top = bottom + high * height - pad / 2;
             return true;
         }
     }
@@ -121,7 +138,7 @@ static void place_above(struct chart *chart, struct legend *legend) {
         legend->font *= 0.95;
         legend_lay_out(chart, legend, NULL);
     }
-    legend->left = chart->graph.left + (legend->room - legend->width) / 2;
+    legend->left = chart->graph.left;
     chart->graph.top -= legend->height;
 }
 
@@ -130,11 +147,9 @@ void chart_add_legend(struct chart *chart, struct text *out) {
     if (chart->form != CHART_LINES || !place_inside(chart, &legend)) {
         place_above(chart, &legend);
     } else if (legend.height > 0) {
-        text_add(out, "set object rectangle from "); /* hides the grid */
-        chart_add_position(chart, legend.left, legend.top - legend.height, out);
-        text_add(out, " to ");
-        chart_add_position(chart, legend.left + legend.width, legend.top, out);
-        text_add(out, " front fillcolor rgb '#FFFFFF' fillstyle solid noborder\n");
+        chart->legend =
+            (struct chart_box){legend.left, legend.left + legend.width, legend.top - legend.height, legend.top};
+        chart_add_paper(chart, chart->legend, out);
     }
     legend_lay_out(chart, &legend, out);
 }

@@ -1,16 +1,15 @@
 /* chart_names.c - writes the names of curves at their right ends.
  *
- * Names that would overlap move apart, and a thin line joins each name to its curve. */
+ * Names that would overlap move apart, and a thin line then joins each name to its curve. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/lab/figure/chart.h"
 
-static const double NAME_FONT = 0.9;          /* relative to the canvas's font */
-static const double LINE = 1.2, INDENT = 0.8; /* in units of the names' font */
-static const double SHIFT_MOST = 4;           /* distance of a name from its curve, in the same unit */
-static const double WIDTH_MOST = 0.27;        /* share of the canvas */
+static const double LINE = 1.25, INDENT = 0.6; /* in units of the names' font */
+static const double SHIFT_MOST = 4;            /* distance of a name from its curve, in the same unit */
+static const double WIDTH_MOST = 0.25;         /* share of the canvas */
 
 struct name {
     const struct chart_curve *curve;
@@ -32,21 +31,41 @@ size_t chart_line_count(const struct text *text) {
     return count;
 }
 
+/* Adds one name. If it is too wide, a new line starts at its bracket, or else at the last blank that fits. */
+static void add_broken(char *name, double font, double width, struct text *out) {
+    while (canvas_text_width(name, font) > width && strchr(name, ' ') != NULL) {
+        char *cut = strchr(name, ' ');
+        for (char *blank = cut; blank != NULL && cut[1] != '('; blank = strchr(blank + 1, ' ')) {
+            *blank = '\0';
+            cut = canvas_text_width(name, font) <= width ? blank : cut;
+            *blank = ' ';
+        }
+        text_add(out, "%.*s\n", (int)(cut - name), name);
+        name = cut + 1;
+    }
+    text_add(out, "%s", name);
+}
+
+static double last_line_width(const struct text *text, double font) {
+    const char *end = strrchr(text_string(text), '\n');
+    return canvas_text_width(end != NULL ? end + 1 : text_string(text), font);
+}
+
 double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out) {
     char *copy = mem_string(text_string(&curve->name)), *rest = copy;
     const char *separator = strchr(copy, ',') != NULL ? ";" : ",";
-    double widest = 0, used = 0;
-    size_t start = 0;
     while (rest != NULL) {
-        const char *part = strsep(&rest, "\n");
+        char *part = strsep(&rest, "\n");
         if (part != copy) {
-            bool fits = used + canvas_text_width(part, font) + font <= width;
-            text_add(out, fits ? " " : "\n");
-            start = fits ? start : out->length;
+            text_add(out, last_line_width(out, font) + canvas_text_width(part, font) + font <= width ? " " : "\n");
         }
-        text_add(out, "%s%s", part, rest != NULL ? separator : "");
-        used = canvas_text_width(text_string(out) + start, font);
-        widest = fmax(widest, used);
+        add_broken(part, font, width - (rest != NULL ? font / 3 : 0), out);
+        text_add(out, "%s", rest != NULL ? separator : "");
+    }
+    mem_free(copy);
+    double widest = 0;
+    for (rest = copy = mem_string(text_string(out)); rest != NULL;) {
+        widest = fmax(widest, canvas_text_width(strsep(&rest, "\n"), font));
     }
     mem_free(copy);
     return widest;
@@ -58,13 +77,12 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
         return false;
     }
     const struct chart_point *end = &curve->points.items[curve->points.count - 1];
-    const struct chart_box *graph = &chart->graph;
     struct text wrapped = {0};
     double room = names->width_most - INDENT * names->font;
-    names->width = fmax(names->width, chart_wrap_name(curve, names->font, room, &wrapped));
+    names->width = fmax(names->width, chart_wrap_name(curve, CANVAS_BOLD * names->font, room, &wrapped));
     struct name name = {.curve = curve,
-                        .end_x = graph->left + (graph->right - graph->left) * chart_fraction(&chart->x, end->x),
-                        .end_y = graph->bottom + (graph->top - graph->bottom) * chart_fraction(&chart->y, end->y),
+                        .end_x = chart_x(chart, end->x),
+                        .end_y = chart_y(chart, end->y),
                         .height = LINE * names->font * (double)chart_line_count(&wrapped)};
     text_free(&wrapped);
     size_t i = names->count++;
@@ -91,8 +109,8 @@ static double block_place(struct name *first, const struct name *last, double lo
 }
 
 /* Returns whether the names fit. */
-static bool names_place(const struct chart *chart, struct curve_names *names) {
-    *names = (struct curve_names){.font = NAME_FONT * chart->data->canvas.font,
+static bool names_try(const struct chart *chart, double size, struct curve_names *names) {
+    *names = (struct curve_names){.font = size * chart->data->canvas.font,
                                   .width_most = WIDTH_MOST * chart->data->canvas.width};
     bool fit = chart->form == CHART_LINES && chart->figure->source != FIGURE_HISTOGRAMS;
     for (size_t i = 0; fit && i < chart->curves.count; i++) {
@@ -113,15 +131,13 @@ static bool names_place(const struct chart *chart, struct curve_names *names) {
     return fit && names->width + INDENT * names->font <= names->width_most;
 }
 
-double chart_names_width(const struct chart *chart) {
-    struct curve_names names;
-    return names_place(chart, &names) ? names.width + (INDENT + 0.4) * names.font : 0;
+static bool names_place(const struct chart *chart, struct curve_names *names) {
+    return names_try(chart, 0.9, names) || names_try(chart, 0.78, names) || names_try(chart, 0.68, names);
 }
 
-/* Takes a quarter off each channel of #RRGGBB. Text in the paler colours is hard to read. */
-static unsigned long darker(const char *colour) {
-    unsigned long rgb = strtoul(colour + 1, NULL, 16);
-    return rgb - (rgb >> 2 & 0x3F3F3F);
+double chart_names_width(const struct chart *chart) {
+    struct curve_names names;
+    return names_place(chart, &names) ? names.width + (INDENT + 0.8) * names.font : 0;
 }
 
 void chart_add_names(const struct chart *chart, struct text *out) {
@@ -129,19 +145,23 @@ void chart_add_names(const struct chart *chart, struct text *out) {
     names_place(chart, &names);
     double font = names.font, right = chart->graph.right;
     for (const struct name *name = names.items; name < names.items + names.count; name++) {
-        unsigned long colour = darker(chart_colour(chart, name->curve));
-        text_add(out, "set arrow from ");
-        chart_add_position(chart, name->end_x + 0.5 * font, name->end_y, out);
-        text_add(out, " to ");
-        chart_add_position(chart, right + 0.55 * font, name->y, out);
-        text_add(out, " nohead linewidth 1 linecolor rgb '#888888'\n");
+        if (fabs(name->y - name->end_y) > name->height / 2) {
+            text_add(out, "set arrow from ");
+            chart_add_position(chart, name->end_x + 0.5 * font, name->end_y, out);
+            text_add(out, " to ");
+            chart_add_position(chart, right + (INDENT - 0.15) * font, name->y, out);
+            text_add(out, " nohead linewidth 1 linecolor rgb '%s'\n", look_colours[name->curve->look.hue].light);
+        }
         struct text wrapped = {0};
-        chart_wrap_name(name->curve, font, names.width_most - INDENT * font, &wrapped);
+        chart_wrap_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
         double y = name->y + (name->height + LINE * font) / 2;
         for (char *rest = wrapped.bytes; rest != NULL;) {
             y -= LINE * font;
-            chart_add_label(chart, strsep(&rest, "\n"), right + INDENT * font, y, font, out);
-            text_add(out, " textcolor rgb '#%06lX'\n", colour);
+            text_add(out, "set label ");
+            drawing_add_quoted(out, strsep(&rest, "\n"));
+            text_add(out, " at ");
+            chart_add_position(chart, right + INDENT * font, y, out);
+            text_add(out, " font bold . ',%.1f' textcolor rgb '%s'\n", font, look_colours[name->curve->look.hue].text);
         }
         text_free(&wrapped);
     }

@@ -1,41 +1,40 @@
 /* chart_plot.c - the styles of a chart's curves, and its gnuplot `plot` command.
  *
- * Curves differ in symbol and dashes as well as in colour, for print and for colour-blind readers. */
+ * Each colour has its own symbol, for print and for colour-blind readers. Curves of one colour differ in dashes. */
 #include <string.h>
 
 #include "sim/lab/figure/chart.h"
 #include "sim/lab/stats/starvation.h"
 
-static const int point_types[] = {7, 5, 9, 13, 11, 4, 6, 8, 12, 10};
+static const int point_types[] = {7, 5, 13, 9, 11, 4, 6, 8, 12, 10};
 static const char *const dashes[] = {"solid", "(10, 4)", "(3, 4)", "(12, 4, 3, 4)", "(6, 6)"};
 enum { POINT_TYPES = sizeof point_types / sizeof point_types[0], DASHES = sizeof dashes / sizeof dashes[0] };
 
-/* Lines of one group share colour and symbol, and their dashes distinguish the metrics. */
-static size_t style_of(const struct chart *chart, const struct chart_curve *curve) {
-    return chart->form == CHART_LINES && chart->groups.count > 1 ? chart->curves.items[curve->leader].group
-                                                                 : curve->leader;
-}
+static const char *colour_of(const struct chart_curve *curve) { return look_colours[curve->look.hue].light; }
 
-const char *chart_colour(const struct chart *chart, const struct chart_curve *curve) {
-    return drawing_colours[style_of(chart, curve) % DRAWING_COLOURS];
-}
-
+/* Distributions have neither symbols nor names at their ends, so each has its own dashes. */
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    text_add(out, " linecolor rgb '%s' linewidth 3 dashtype %s", chart_colour(chart, curve),
-             dashes[(chart->metrics.count > 1 ? curve->metric : curve->group) % DASHES]);
+    bool is_thin = chart->curves.count > CHART_CURVES_FEW || chart->figure->source == FIGURE_SERIES;
+    size_t dash = chart->figure->source == FIGURE_HISTOGRAMS ? curve->group : curve->look.repeat;
+    text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %s", colour_of(curve),
+             (is_thin ? 0.13 : 0.215) * chart->data->canvas.font, dashes[dash % DASHES]);
 }
 
-/* The colours become paler each time they repeat. Black is paler from the start, to keep its error bars visible. */
-void chart_add_fill_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    size_t round = (style_of(chart, curve) + 1) / DRAWING_COLOURS;
-    text_add(out, " fillcolor rgb '%s' fillstyle solid %.2f border rgb '#FFFFFF' linewidth 0.5",
-             chart_colour(chart, curve), 1 / (1 + 1.5 * (double)round));
+/* A colour becomes paler each time it repeats. Ink is paler from the start, to keep its error bars visible. */
+void chart_add_fill_style(const struct chart_curve *curve, struct text *out) {
+    text_add(out, " fillcolor rgb '%s' fillstyle solid %.2f border rgb '#FFFFFF' linewidth 0.5", colour_of(curve),
+             (curve->look.hue == LOOK_INK ? 0.75 : 1) / (1 + 1.2 * (double)curve->look.repeat));
 }
 
 static void add_point_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    size_t style = style_of(chart, curve);
-    text_add(out, " pointtype %d pointsize %s linewidth 1.8 linecolor rgb '%s'", point_types[style % POINT_TYPES],
-             style == 1 ? "0.65" : "0.8", chart_colour(chart, curve));
+    size_t repeat = curve->look.repeat / (chart->form == CHART_LINES ? chart->metrics.count : 1);
+    int type = point_types[((size_t)curve->look.hue + 3 * repeat) % POINT_TYPES];
+    text_add(out, " pointtype %d pointsize %.2f linewidth 1.8 linecolor rgb '%s'", type,
+             (type == 5   ? 0.8
+              : type == 7 ? 0.86
+                          : 1) *
+                 (chart->curves.count > CHART_CURVES_FEW ? 0.75 : 1),
+             colour_of(curve));
 }
 
 void chart_add_symbol(const struct chart *chart, const struct chart_curve *curve, double x, double y,
@@ -126,6 +125,18 @@ static void add_using(const struct chart *chart, const struct chart_curve *curve
     }
 }
 
+/* If x is the algorithm and each has one bar, the bars get the algorithms' colours. */
+static void add_coloured_bars(const struct chart *chart, struct text *out) {
+    struct drawing_look *looks =
+        drawing_looks(chart->figure, chart->data, chart->x_rows.items, chart->x_rows.count, true);
+    text_add(out, ":(%g):(", chart_bar_width(chart));
+    for (size_t i = 0; i < chart->x_rows.count; i++) {
+        text_add(out, "x_of(0) == %zu ? 0x%s : ", i + 1, look_colours[looks[i].hue].light + 1);
+    }
+    text_add(out, "0) with boxes linecolor rgb variable fillstyle solid noborder");
+    mem_free(looks);
+}
+
 /* Series are averaged over the replications. Histograms become cumulative shares. */
 static void add_curve(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     static const char *const smooth[] = {"", " smooth unique", " smooth cnormal"};
@@ -133,9 +144,11 @@ static void add_curve(const struct chart *chart, const struct chart_curve *curve
     if (chart->form == CHART_LINES) {
         text_add(out, "%s with lines", smooth[chart->figure->source]);
         chart_add_line_style(chart, curve, out);
+    } else if (chart->form == CHART_BARS && chart->x_column == 0 && chart->curves.count == 1) {
+        add_coloured_bars(chart, out);
     } else {
         text_add(out, ":(%g) with boxes", chart_bar_width(chart));
-        chart_add_fill_style(chart, curve, out);
+        chart_add_fill_style(curve, out);
     }
     text_add(out, " title ");
     drawing_add_quoted(out, text_string(&curve->name));
@@ -152,7 +165,7 @@ static void add_error_bars(const struct chart *chart, const struct chart_curve *
     const char *metric = chart->metrics.items[curve->metric];
     add_using(chart, curve, NULL, out);
     text_add(out, ":(low('%s')):(high('%s')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '%s' notitle",
-             metric, metric, chart->form == CHART_BARS ? "#000000" : chart_colour(chart, curve));
+             metric, metric, chart->form == CHART_BARS ? "#000000" : colour_of(curve));
 }
 
 /* Crosses out the misleading points of a curve. */

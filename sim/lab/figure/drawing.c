@@ -8,10 +8,6 @@
 #include "sim/lab/config/label.h"
 #include "sim/lab/figure/chart.h"
 
-/* The colours of Okabe and Ito (Color Universal Design, 2008) without yellow, which is hard to see on a projector. */
-const char *const drawing_colours[DRAWING_COLOURS] = {"#0072B2", "#D55E00", "#009E73", "#CC79A7",
-                                                      "#E69F00", "#56B4E9", "#000000"};
-
 bool drawing_varies(const struct cells *data, size_t column) {
     for (size_t r = 2; r < data->rows; r++) {
         if (strcmp(cells_at(data, r, column), cells_at(data, 1, column)) != 0) {
@@ -73,17 +69,14 @@ static void add_explanations(const struct panels *panels, struct text *out) {
         merged |= chart->has_merged;
         omitted += chart->groups_omitted * (chart->form == CHART_STACKS ? 1 : chart->metrics.count);
     }
-    text_add(out, "%s%s%s%s", intervals ? "Error bars: 95% confidence intervals of the mean. " : "",
-             wide ? "A bar that would end near or below 0 has no lower half. " : "",
-             zeros ? "The logarithmic axis omits zeros. " : "",
-             merged ? "Curves named together differ by less than 1% of the axis. " : "");
     if (omitted > 0) {
         text_add(out, "Further %s not shown: %zu. ", panels->charts[0].form == CHART_LINES ? "curves" : "groups",
                  omitted);
     }
-    if (out->length > 0) {
-        out->bytes[out->length - 1] = '\n';
-    }
+    text_add(out, "%s%s%s%s", intervals ? "Error bars: 95% confidence intervals of the mean. " : "",
+             wide ? "A bar that would end near or below 0 has no lower half. " : "",
+             zeros ? "The logarithmic axis omits zeros. " : "",
+             merged ? "Curves named together differ by less than 1% of the axis. " : "");
 }
 
 /* Returns words that describe all metrics of the chart. */
@@ -116,18 +109,18 @@ static void add_y_label(const struct chart *chart, bool is_first, struct text *o
         bool is_time = strcmp(label_unit(chart->metrics.items[0], NULL), "ms") == 0;
         text_add(out, "%s%s", common_words(chart), is_time ? " (ms)" : "");
     }
+    if (chart->y.log_base > 0) {
+        text_add(out, out->length > 0 && out->bytes[out->length - 1] == ')' ? ", log scale" : " (log scale)");
+    }
 }
 
 /* Adds the y axes, and chooses the left and right edges, which all charts share. */
 static void add_y_axes(struct panels *panels, struct text *commands) {
     const struct canvas *canvas = &panels->charts[0].data->canvas;
-    double left = 0, right = 1.5 * canvas->font;
+    double left = 0, right = 1.8 * canvas->font;
     for (size_t i = 0; i < panels->count; i++) {
-        struct text label = {0};
-        add_y_label(&panels->charts[i], i == 0, &label);
-        left = fmax(left, chart_add_y_axis(&panels->charts[i], text_string(&label), &commands[i]));
+        left = fmax(left, chart_add_y_axis(&panels->charts[i], &commands[i]));
         right = fmax(right, chart_names_width(&panels->charts[i]));
-        text_free(&label);
     }
     for (size_t i = 0; i < panels->count; i++) {
         panels->charts[i].graph.left = left;
@@ -135,27 +128,34 @@ static void add_y_axes(struct panels *panels, struct text *commands) {
     }
 }
 
-/* Divides the height among the charts, and adds their x axes. */
+/* Divides the height among the charts, and adds their x axes and the labels of their y axes. */
 static void add_x_axes(struct panels *panels, struct drawing_room room, struct text *commands) {
     const struct canvas *canvas = &panels->charts[0].data->canvas;
     double top = room.top * canvas->height, bottom = room.bottom * canvas->height;
-    double height = (top - bottom - 1.6 * canvas->font) / (double)panels->count;
+    double height = (top - bottom - 1.2 * canvas->font) / (double)panels->count;
     for (size_t i = 0; i < panels->count; i++) {
         struct chart *chart = &panels->charts[i];
         bool is_last = i + 1 == panels->count;
         chart->graph.top = top - (double)i * height;
-        chart->graph.bottom = is_last ? bottom : chart->graph.top - height + 0.4 * canvas->font;
+        chart->graph.bottom = is_last ? bottom : chart->graph.top - height;
+        struct text label = {0};
+        add_y_label(chart, i == 0, &label);
+        chart->graph.top -= drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
+        text_free(&label);
         chart_add_x_axis(chart, is_last ? chart->figure->x_label : NULL, &commands[i]);
         chart->graph.bottom = fmin(chart->graph.bottom, chart->graph.top - canvas->font);
     }
 }
 
-static void add_chart(struct chart *chart, struct text *out) {
+static void add_chart(struct chart *chart, bool is_first, struct text *out) {
     const struct canvas *canvas = &chart->data->canvas;
     if (chart_names_width(chart) > 0) {
         chart_add_names(chart, out);
     } else {
         chart_add_legend(chart, out);
+    }
+    if (is_first) {
+        chart_add_note(chart, out);
     }
     text_add(out, "set lmargin at screen %.4f\nset rmargin at screen %.4f\n", chart->graph.left / canvas->width,
              chart->graph.right / canvas->width);
@@ -173,21 +173,26 @@ static void add_panels(struct panels *panels, struct drawing_room room, struct t
         chart->graph.right = chart->data->canvas.width - 1.5 * chart->data->canvas.font;
     }
     add_x_axes(panels, room, draft);
+    add_y_axes(panels, draft);
+    add_x_axes(panels, room, draft);
+    chart_make_room_for_note(&panels->charts[0]);
     add_y_axes(panels, axes);
     add_x_axes(panels, room, axes);
-    text_add(out, "unset key\nunset xlabel\nunset ylabel\nset errorbars 0.6\n");
+    text_add(out, "unset key\nset errorbars 0.6\n");
     text_add(out, "set pointintervalbox 0.001\n"); /* gnuplot erases a disc of this size behind each error bar */
-    text_add(out, "set grid ytics linetype 1 linecolor rgb '#E4E4E4'\n%s", panels->count > 1 ? "set multiplot\n" : "");
+    text_add(out, "set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'\n%s",
+             panels->count > 1 ? "set multiplot\n" : "");
     for (size_t i = 0; i < panels->count; i++) {
         text_add(out, "%s%s", i > 0 ? "unset label\nunset arrow\nunset object\nunset logscale\n" : "", axes[i].bytes);
-        add_chart(&panels->charts[i], out);
+        add_chart(&panels->charts[i], i == 0, out);
         text_free(&draft[i]);
         text_free(&axes[i]);
     }
     text_add(out, "%s", panels->count > 1 ? "unset multiplot\n" : "");
 }
 
-static void panels_draw(struct panels *panels, const struct figure *figure, struct cells data, struct text *script) {
+static void panels_draw(struct panels *panels, const struct figure *figure, const struct cells *data,
+                        struct text *script) {
     bool has_points = false;
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
         chart_read(chart);
@@ -195,17 +200,15 @@ static void panels_draw(struct panels *panels, const struct figure *figure, stru
         chart_merge(chart);
         has_points |= chart->has_points;
     }
-    struct text caption = {0};
-    add_explanations(panels, &caption);
-    text_add(&caption, "%s", data.caption != NULL ? data.caption : "");
-    data.caption = caption.bytes;
-    struct drawing_room room = drawing_head(figure, &data, figure->title, script);
+    struct text explanation = {0};
+    add_explanations(panels, &explanation);
+    struct drawing_room room = drawing_head(figure, data, text_string(&explanation), script);
     if (has_points) {
         add_panels(panels, room, script);
     } else {
         drawing_add_empty_plot(script);
     }
-    text_free(&caption);
+    text_free(&explanation);
 }
 
 static bool charts_script(const struct figure *figure, const struct cells *data, struct text *script,
@@ -218,7 +221,7 @@ static bool charts_script(const struct figure *figure, const struct cells *data,
         good = has_column(figure, data, metric, error) && panels_add(&panels, figure, data, metric, error);
     }
     if (good) {
-        panels_draw(&panels, figure, *data, script);
+        panels_draw(&panels, figure, data, script);
     }
     for (size_t i = 0; i < panels.count; i++) {
         chart_free(&panels.charts[i]);
@@ -229,7 +232,7 @@ static bool charts_script(const struct figure *figure, const struct cells *data,
 
 bool drawing_script(const struct figure *figure, const struct cells *data, struct text *script, struct text *error) {
     if (data->rows == 0) {
-        drawing_head(figure, data, figure->title, script);
+        drawing_head(figure, data, "", script);
         drawing_add_empty_plot(script);
         return true;
     }

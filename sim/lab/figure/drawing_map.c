@@ -111,6 +111,20 @@ static void add_lead(const struct map *map, size_t best, size_t second, struct t
     }
 }
 
+/* Adds the winner's name as a cell of the data block, which has no way to write a double quote. */
+static void add_name(const struct map *map, size_t row, struct text *out) {
+    enum { COLUMNS_FEW = 4 }; /* narrower cells get brief names */
+    size_t start = out->length;
+    if (map->group == 0) {
+        drawing_add_label(map->figure, map->data, &map->group, 1, row, map->x_rows.count > COLUMNS_FEW, out);
+    } else if (!drawing_add_given_name(map->figure, cells_at(map->data, row, map->group), out)) {
+        text_add(out, "%s", drawing_shown(cells_at(map->data, row, map->group)));
+    }
+    for (char *at = out->bytes + start; (at = strpbrk(at, "\"\n")) != NULL;) {
+        *at = *at == '"' ? '\'' : ' ';
+    }
+}
+
 static void add_cells(struct map *map, struct text *out) {
     text_add(out, "$cells << END\nx,y,number of the best group,its name,by how much\n");
     for (size_t y = 0; y < map->y_rows.count; y++) {
@@ -120,12 +134,13 @@ static void add_cells(struct map *map, struct text *out) {
             if (best > 0) {
                 size_t group = map->group_places[best];
                 map->wins[group] = true;
-                text_add(out, "%zu,%zu,%zu,\"%s\",\"", x + 1, y + 1, group + 1,
-                         drawing_shown(cells_at(map->data, best, map->group)));
+                text_add(out, "%zu,%zu,%zu,\"", x + 1, y + 1, group + 1);
+                size_t name = out->length;
+                add_name(map, best, out);
+                map->name_width = fmax(map->name_width, canvas_text_width(out->bytes + name, 1));
+                text_add(out, "\",\"");
                 size_t lead = out->length;
                 add_lead(map, best, second, out);
-                double name_width = canvas_text_width(drawing_shown(cells_at(map->data, best, map->group)), 1);
-                map->name_width = fmax(map->name_width, name_width);
                 map->lead_width = fmax(map->lead_width, canvas_text_width(out->bytes + lead, 1));
                 text_add(out, "\"\n");
             }
@@ -137,11 +152,18 @@ static void add_cells(struct map *map, struct text *out) {
 /* Shares are percentages. Other units stand in the label of the axis. */
 static const char *tic_text(const struct map *map, size_t row, size_t column, struct text *buffer) {
     const char *name = cells_at(map->data, 0, column), *workload = cells_at(map->data, row, 1);
-    if (!label_is_share(name, workload)) {
-        return drawing_shown(cells_at(map->data, row, column));
-    }
+    const char *cell = cells_at(map->data, row, column);
     text_clear(buffer);
-    label_add_value(name, workload, cells_at(map->data, row, column), buffer);
+    if (drawing_add_given_name(map->figure, cell, buffer)) {
+        return text_string(buffer);
+    }
+    if (label_is_share(name, workload)) {
+        label_add_value(name, workload, cell, buffer);
+    } else if (isfinite(rows_value(cell))) {
+        label_add_number(rows_value(cell), buffer);
+    } else {
+        return drawing_shown(cell);
+    }
     return text_string(buffer);
 }
 
@@ -172,16 +194,21 @@ static void add_tics(const struct map *map, const char *axis, const size_t *rows
 /* Sets the margins and chooses fonts that fit into a cell. The cells carry names, so a map has no legend. */
 static void add_layout(struct map *map, struct drawing_room room, struct text *out) {
     const struct canvas *canvas = &map->data->canvas;
-    double left =
-        fmin((5 + tics_width(map, map->y_rows.items, map->y_rows.count, map->y)) * canvas->font, canvas->width / 2);
-    double width = (0.98 * canvas->width - left) / (double)map->x_rows.count;
-    double height =
-        ((room.top - room.bottom) * canvas->height - DRAWING_X_AXIS_FONTS * canvas->font) / (double)map->y_rows.count;
+    double tics = (0.8 + 0.9 * tics_width(map, map->y_rows.items, map->y_rows.count, map->y)) * canvas->font;
+    double left = fmin(DRAWING_MARGIN * canvas->width + tics, canvas->width / 2),
+           right = (1 - DRAWING_MARGIN) * canvas->width;
+    double top = room.top * canvas->height, bottom = room.bottom * canvas->height;
+    top -= drawing_add_unit(canvas, map->figure->y_label, top, out) - 0.3 * canvas->font;
+    bottom += drawing_add_x_label(canvas, map->figure->x_label, right, bottom, out) + DRAWING_TICS_FONTS * canvas->font;
+    top = fmax(top, bottom + canvas->font);
+    double width = (right - left) / (double)map->x_rows.count, height = (top - bottom) / (double)map->y_rows.count;
     double x_font = 0.9 * width / tics_width(map, map->x_rows.items, map->x_rows.count, map->x);
-    text_add(out, "set ylabel offset -1, 0\n");
-    text_add(out, "unset key\nset lmargin at screen %.3f\nset rmargin at screen 0.98\n", left / canvas->width);
-    text_add(out, "set xtics font ',%.0f'\nset ytics font ',%.0f'\n", ceil(fmin(canvas->font, x_font)),
-             ceil(fmin(canvas->font, height)));
+    text_add(out, "unset key\nunset border\nset lmargin at screen %.3f\nset rmargin at screen %.3f\n",
+             left / canvas->width, right / canvas->width);
+    text_add(out, "set bmargin at screen %.3f\nset tmargin at screen %.3f\n", bottom / canvas->height,
+             top / canvas->height);
+    text_add(out, "set xtics font ',%.0f'\nset ytics font ',%.0f'\n", ceil(fmin(0.9 * canvas->font, x_font)),
+             ceil(fmin(0.9 * canvas->font, height)));
     double font = fmin(0.9 * canvas->font, height / 2.4);
     map->name_font = fmax(1, fmin(font, 0.94 * width / fmax(map->name_width, 1)));
     map->lead_font = fmax(1, fmin(0.85 * font, width / fmax(map->lead_width, 1)));
@@ -192,20 +219,27 @@ static void add_plots(const struct map *map, struct text *out) {
         drawing_add_empty_plot(out);
         return;
     }
+    VECTOR(size_t) rows = {0};
+    for (size_t i = 0; i < map->groups.count; i++) {
+        if (map->wins[i]) {
+            vector_push(&rows, map->groups.items[i]);
+        }
+    }
+    struct drawing_look *looks = drawing_looks(map->figure, map->data, rows.items, rows.count, map->group == 0);
     text_add(out, "plot ");
     for (size_t i = 0, winners = 0; i < map->groups.count; i++) {
         if (map->wins[i]) {
-            /* With more groups than colours, only the winners use up colours. */
-            size_t colour = map->groups.count > DRAWING_COLOURS ? winners++ % DRAWING_COLOURS : i;
             text_add(
                 out,
                 "$cells using ($3 == %zu ? $1 : NaN):2:($1 - 0.5):($1 + 0.5):($2 - 0.5):($2 + 0.5) with boxxyerror "
-                "fillstyle solid 0.45 border linecolor rgb 'white' fillcolor rgb '%s' title ",
-                i + 1, drawing_colours[colour]);
+                "fillstyle solid 0.4 border linecolor rgb 'white' fillcolor rgb '%s' title ",
+                i + 1, look_colours[looks[winners++].hue].light);
             drawing_add_quoted(out, drawing_shown(cells_at(map->data, map->groups.items[i], map->group)));
             text_add(out, ", \\\n    ");
         }
     }
+    mem_free(looks);
+    vector_free(&rows);
     double offset = 0.28 * (map->name_font + map->lead_font) / map->data->canvas.height;
     text_add(out,
              "$cells using 1:2:4 with labels offset screen 0,%.4f font ',%.0f' notitle, \\\n"
@@ -214,15 +248,11 @@ static void add_plots(const struct map *map, struct text *out) {
 }
 
 static struct drawing_room add_head(const struct map *map, struct text *out) {
-    struct cells data = *map->data;
     struct text caption = {0};
     text_add(&caption, "Cells: the %s ", map->figure->lowest ? "lowest" : "highest");
-    label_add_words(map->figure->value, cells_at(&data, 1, 1), &caption);
-    text_add(&caption,
-             " and its lead over the second best. \"=\" marks a tie within the 95%% confidence intervals.\n%s",
-             data.caption != NULL ? data.caption : "");
-    data.caption = caption.bytes;
-    struct drawing_room room = drawing_head(map->figure, &data, map->figure->title, out);
+    label_add_words(map->figure->value, cells_at(map->data, 1, 1), &caption);
+    text_add(&caption, " and its lead over the second best. \"=\" marks a tie within the 95%% confidence intervals.");
+    struct drawing_room room = drawing_head(map->figure, map->data, text_string(&caption), out);
     text_free(&caption);
     return room;
 }

@@ -1,9 +1,8 @@
-/* drawing_text.c - text in gnuplot scripts: quoting, titles, captions and the names of curves. */
+/* drawing_text.c - text in gnuplot scripts: quoting, titles, captions and the labels of axes. */
 #include <math.h>
 #include <string.h>
 
 #include "sim/base/memory.h"
-#include "sim/lab/config/label.h"
 #include "sim/lab/figure/drawing.h"
 #include "sim/lab/picture/picture.h"
 
@@ -24,7 +23,13 @@ void drawing_add_quoted(struct text *out, const char *words) {
 void drawing_add_tic(struct text *out, const char *label) {
     struct text format = {0};
     for (; *label != '\0'; label++) {
-        text_add(&format, "%c%s", *label, *label == '%' ? "%" : "");
+        if (*label == '\n') {
+            drawing_add_quoted(out, text_string(&format));
+            text_add(out, " . \"\\n\" . ");
+            text_clear(&format);
+        } else {
+            text_add(&format, "%c%s", *label, *label == '%' ? "%" : "");
+        }
     }
     drawing_add_quoted(out, text_string(&format));
     text_free(&format);
@@ -44,24 +49,8 @@ int drawing_add_lines(const char *words, double font, double width, struct text 
     return count;
 }
 
-struct block {
-    double font, height;
-};
-
-/* Adds wrapped text and its font. The font shrinks from `font` until the text fits into `width` and `height`. */
-static struct block add_block(const char *words, double font, double width, double height, struct text *out) {
-    enum { FONT_LEAST = 6 };
-    struct text trial = {0};
-    int size = (int)lround(font);
-    while (size > FONT_LEAST && canvas_wrap(words, size, width, &trial) * CANVAS_LINE * size > height) {
-        text_clear(&trial);
-        size--;
-    }
-    text_free(&trial);
-    int lines = drawing_add_lines(words, size, width, out);
-    text_add(out, " font ',%d'", size);
-    return (struct block){size, fmin(lines * CANVAS_LINE * size, height)};
-}
+/* The width between the margins. The right margin is narrower, because text is seldom as wide as its estimate. */
+static double text_room(const struct canvas *canvas) { return (1 - 1.5 * DRAWING_MARGIN) * canvas->width; }
 
 /* The smallest font for notes: 6 points, or less on a picture so small that its axes have less than 8 points. */
 static double note_font_least(const struct canvas *canvas) {
@@ -71,43 +60,74 @@ static double note_font_least(const struct canvas *canvas) {
 static double note_height_least(const struct canvas *canvas, const char *words) {
     struct text unused = {0};
     double font = note_font_least(canvas);
-    int lines = canvas_wrap(words, font, 0.97 * canvas->width, &unused);
+    int lines = canvas_wrap(words, font, text_room(canvas), &unused);
     text_free(&unused);
     return lines * CANVAS_LINE * font;
 }
 
-/* Adds text across the picture. `font` and `share` are relative to the canvas's font and height. The text takes up to
- * twice its share before it shrinks below note_font_least. */
-static struct block add_note(const struct canvas *canvas, const char *words, double font, double share,
-                             struct text *out) {
-    double least = note_font_least(canvas), width = 0.97 * canvas->width, height = share * canvas->height;
-    double one_line = floor(width / fmax(canvas_text_width(words, 1), 1));
-    font = fmax(round(font * canvas->font), least);
-    if (one_line < font && one_line >= fmax(0.82 * font, least)) { /* avoids a second line with only a word or two */
+/* Text across the picture. `font` and `share` are relative to the canvas's font and height. */
+struct block {
+    const char *words;
+    double font, share;
+    bool is_title;
+};
+
+/* Adds a label at the left margin, which starts at `y` and runs down, or ends there if `is_above`. Returns its height.
+ * The font shrinks to avoid a second line, or to fit the share. The text takes up to twice its share before it shrinks
+ * below note_font_least. */
+static double add_block(const struct canvas *canvas, struct block block, double y, bool is_above, struct text *out) {
+    enum { FONT_LEAST = 6 };
+    double least = note_font_least(canvas), width = text_room(canvas) / (block.is_title ? CANVAS_BOLD : 1);
+    double share = block.share * canvas->height,
+           height = fmin(fmax(share, note_height_least(canvas, block.words)), 2 * share);
+    double font = fmax(round(block.font * canvas->font), least),
+           one_line = floor(width / fmax(canvas_text_width(block.words, 1), 1));
+    if (one_line < font && one_line >= fmax((block.is_title ? 0.72 : 0.8) * font, least)) {
         font = one_line;
     }
-    return add_block(words, font, width, fmin(fmax(height, note_height_least(canvas, words)), 2 * height), out);
+    struct text lines = {0};
+    while (font > FONT_LEAST && canvas_wrap(block.words, font, width, &lines) * CANVAS_LINE * font > height) {
+        text_clear(&lines);
+        font--;
+    }
+    text_free(&lines);
+    text_add(out, "set label ");
+    height = fmin(height, drawing_add_lines(block.words, font, width, out) * CANVAS_LINE * font);
+    text_add(out, " at screen %g, %.3f left font %s',%g' textcolor rgb '%s'\n", DRAWING_MARGIN,
+             (y + (is_above ? height : 0) - CANVAS_LINE / 2 * font) / canvas->height, block.is_title ? "bold . " : "",
+             font, block.is_title ? DRAWING_INK : DRAWING_SOFT);
+    return height;
 }
 
-/* Draws the title as a label that is centred on the picture. gnuplot centres its own title on the graph, so a wide
- * legend would push that title off the picture. */
 double drawing_add_title(const struct canvas *canvas, const char *title, const char *changes, struct text *out) {
-    const struct {
-        const char *words;
-        double font, height;
-    } parts[] = {{canvas->has_title ? title : NULL, 1.15, 0.14}, {changes, 0.75, 0.1}};
-    double used = 0.3 * canvas->font;
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        if (parts[i].words != NULL && parts[i].words[0] != '\0') {
-            text_add(out, "set label %zu ", i + 1);
-            struct block block = add_note(canvas, parts[i].words, parts[i].font, parts[i].height, out);
-            text_add(out, " at screen 0.5, %.3f center\n", 1 - (used + CANVAS_LINE / 2 * block.font) / canvas->height);
-            used += block.height;
+    const struct block blocks[] = {{canvas->has_title ? title : NULL, 1.4, 0.14, true}, {changes, 0.72, 0.1, false}};
+    double used = (canvas->has_title ? 0.9 : 0.3) * canvas->font;
+    for (size_t i = 0; i < sizeof blocks / sizeof blocks[0]; i++) {
+        if (blocks[i].words != NULL && blocks[i].words[0] != '\0') {
+            used += add_block(canvas, blocks[i], canvas->height - used, false, out);
         }
     }
-    used += 0.6 * canvas->font;
-    text_add(out, "set tmargin at screen %.3f\n", 1 - used / canvas->height);
-    return used;
+    return used + 0.5 * canvas->font;
+}
+
+double drawing_add_unit(const struct canvas *canvas, const char *label, double top, struct text *out) {
+    return add_block(canvas, (struct block){label, 0.9, 0.08, false}, top, false, out) + 0.6 * canvas->font;
+}
+
+double drawing_add_x_label(const struct canvas *canvas, const char *label, double right, double bottom,
+                           struct text *out) {
+    double room = right - DRAWING_MARGIN * canvas->width;
+    text_add(out, "set label ");
+    drawing_add_quoted(out, label);
+    text_add(out, " at screen %.4f, %.4f right font ',%.1f' textcolor rgb '" DRAWING_SOFT "'\n", right / canvas->width,
+             (bottom + 0.7 * canvas->font) / canvas->height,
+             fmin(0.9 * canvas->font, room / fmax(canvas_text_width(label, 1), 1)));
+    return 1.2 * canvas->font;
+}
+
+void drawing_add_frame(struct text *out) {
+    text_add(out, "set border 1 linewidth 1.4 linecolor rgb '" DRAWING_SOFT "'\n"
+                  "set tics nomirror textcolor rgb '" DRAWING_SOFT "'\n");
 }
 
 /* Removes the reason from each line about starved points. */
@@ -135,52 +155,70 @@ static void add_shortened(const struct canvas *canvas, const char *whole, struct
     mem_free(caption);
 }
 
-/* Returns the caption's height. */
-static double add_caption(const struct canvas *canvas, const char *caption, struct text *out) {
-    if (caption == NULL || caption[0] == '\0') {
-        return 0;
+static const double CAPTION_FONT = 0.75;
+
+/* Adds as many of the caption's sentences as fit on one line. The first sentence is cut if it is too long. */
+static void add_one_line(const struct canvas *canvas, const char *whole, struct text *out) {
+    double font = ceil(0.8 * round(CAPTION_FONT * canvas->font));
+    char *caption = mem_string(whole);
+    reasons_remove(caption);
+    for (char *at = strchr(caption, '\n'); at != NULL; at = strchr(at, '\n')) {
+        *at = ' ';
     }
-    text_add(out, "set label 3 ");
-    struct text shown = {0};
-    add_shortened(canvas, caption, &shown);
-    struct block block = add_note(canvas, text_string(&shown), 0.72, 0.2, out);
-    text_free(&shown);
-    text_add(out, " at screen 0.015, %.3f left\n", (block.height - 0.5 * block.font) / canvas->height);
-    return block.height + 0.25 * block.font;
+    text_trim(caption);
+    for (char *end = caption + strlen(caption); end > caption && canvas_text_width(caption, font) > text_room(canvas);
+         end--) {
+        if (end[-1] == '.' && end[0] == ' ') {
+            *end = '\0';
+        }
+    }
+    bool is_cut = canvas_text_width(caption, font) > text_room(canvas);
+    canvas_wrap(caption, font, text_room(canvas) - (is_cut ? font : 0), out);
+    if (is_cut) {
+        out->length = strcspn(text_string(out), "\n");
+        text_add(out, "...");
+    }
+    mem_free(caption);
 }
 
-struct drawing_room drawing_head(const struct figure *figure, const struct cells *data, const char *title,
+/* Returns the caption's height. Warnings come first on a slide, which has room for little else. */
+static double add_caption(const struct figure *figure, const struct cells *data, const char *explanation,
+                          struct text *out) {
+    const struct canvas *canvas = &data->canvas;
+    const char *own = figure->caption != NULL ? figure->caption : "",
+               *warnings = data->caption != NULL ? data->caption : "";
+    struct text whole = {0}, shown = {0};
+    if (canvas->is_slide) {
+        text_add(&whole, "%s%s%s", warnings, own, own[0] == '\0' ? explanation : "");
+        add_one_line(canvas, text_string(&whole), &shown);
+    } else {
+        text_add(&whole, "%s%s%s\n%s", own, own[0] != '\0' ? "\n" : "", explanation, warnings);
+        add_shortened(canvas, text_string(&whole), &shown);
+    }
+    double height = 0.3 * canvas->font;
+    if (canvas->has_caption && text_string(&shown)[strspn(text_string(&shown), "\n")] != '\0') {
+        height = 0.6 * canvas->font;
+        height += add_block(canvas, (struct block){shown.bytes, CAPTION_FONT, 0.2, false}, height, true, out) +
+                  0.3 * canvas->font;
+    }
+    text_free(&whole);
+    text_free(&shown);
+    return height;
+}
+
+struct drawing_room drawing_head(const struct figure *figure, const struct cells *data, const char *explanation,
                                  struct text *out) {
     const struct canvas *canvas = &data->canvas;
     picture_head(canvas, figure->name, figure_sources[figure->source], out);
     text_add(out, "set key autotitle columnheader\n"); /* gnuplot 5.2 has no `set datafile columnheaders` */
-    double top = drawing_add_title(canvas, title, data->changes, out), bottom = add_caption(canvas, data->caption, out);
-    double axis = bottom + DRAWING_X_AXIS_FONTS * canvas->font, line = CANVAS_LINE * canvas->font;
-    text_add(out, "set bmargin at screen %.3f\nset xlabel ", axis / canvas->height);
-    add_block(figure->x_label, canvas->font, 0.8 * canvas->width, line, out);
-    text_add(out, " offset 0, 0.4\nset ylabel ");
-    add_block(figure->y_label, canvas->font, canvas->height - top - axis + line, 2 * line, out);
-    text_add(out, "\nset border 3 linewidth 1.5\nset tics nomirror\n");
+    double top =
+        drawing_add_title(canvas, figure->finding != NULL ? figure->finding : figure->title, data->changes, out);
+    double bottom = add_caption(figure, data, explanation, out);
+    drawing_add_frame(out);
     return (struct drawing_room){bottom / canvas->height, 1 - top / canvas->height};
 }
 
-const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
-
-void drawing_add_label(const struct cells *data, const size_t *columns, size_t count, size_t row, struct text *label) {
-    for (size_t k = 0; k < count; k++) {
-        size_t column = columns[k];
-        const char *name = cells_at(data, 0, column), *value = cells_at(data, row, column);
-        text_add(label, "%s", k > 0 ? ", " : "");
-        if (strcmp(name, "algorithm") != 0 && strcmp(name, "workload") != 0) {
-            for (const char *at = label_distinct(name, data->cells, data->width); *at != '\0'; at++) {
-                text_add_bytes(label, *at == '_' ? " " : at, 1);
-            }
-            text_add(label, " ");
-        }
-        label_add_value(name, cells_at(data, row, 1), value, label);
-    }
-}
-
 void drawing_add_empty_plot(struct text *out) {
-    text_add(out, "set label 4 'no values' at graph 0.5, 0.5 center\nunset tics\nplot [0:1] [0:1] -1 notitle\n");
+    text_add(out,
+             "set label 'no values' at graph 0.5, 0.5 center\nunset tics\nunset border\nplot [0:1] [0:1] -1 notitle\n");
 }

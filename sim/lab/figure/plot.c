@@ -12,7 +12,9 @@
 
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
+#include "sim/lab/config/finding.h"
 #include "sim/lab/config/label.h"
+#include "sim/lab/config/selection.h"
 #include "sim/lab/csv/csv.h"
 #include "sim/lab/csv/rows.h"
 #include "sim/lab/figure/caption.h"
@@ -30,8 +32,9 @@ struct plot {
     VECTOR(char *) sets;           /* the --set arguments of `ccsim run`, then those of `ccsim plot` */
     VECTOR(char *) onlys;          /* the --only arguments of `ccsim run` */
     struct csv data[FIGURE_SOURCES];
-    struct starvation *judged; /* by row of summary.csv */
-    bool is_unreadable;        /* a CSV file could not be read */
+    struct starvation *judged;  /* by row of summary.csv */
+    struct selection selection; /* the rows of the figure that is being drawn */
+    bool is_unreadable;         /* a CSV file could not be read, or --only does not fit it */
 };
 
 /* ---- What --set changed ---- */
@@ -73,6 +76,14 @@ static bool is_set_from(const struct plot *plot, size_t first, const char *key) 
     return first < plot->sets.count;
 }
 
+static bool has_set(const struct plot *plot, const struct figure *figure, const char *key) {
+    struct text full = {0};
+    text_add(&full, "figure.%s.%s", figure->name, key);
+    bool found = is_set_from(plot, 0, text_string(&full));
+    text_free(&full);
+    return found;
+}
+
 static bool is_plotted(const struct figure *figure, const char *set) {
     return same_key(set, figure->x) || same_key(set, figure->y) || same_key(set, figure->group);
 }
@@ -80,9 +91,7 @@ static bool is_plotted(const struct figure *figure, const char *set) {
 /* Adds the run's --set, --seed and --only, except for keys that the figure plots. Adds nothing if the title
  * itself comes from --set. */
 static void add_changes(const struct plot *plot, const struct figure *figure, struct text *out) {
-    struct text title_key = {0};
-    text_add(&title_key, "figure.%s.title", figure->name);
-    bool has_new_title = is_set_from(plot, 0, text_string(&title_key));
+    bool has_new_title = has_set(plot, figure, "title");
     for (size_t i = 0; !has_new_title && i < plot->sets.count; i++) {
         const char *set = plot->sets.items[i];
         if (!is_plotted(figure, set) && !is_set_from(plot, i + 1, set)) {
@@ -96,7 +105,95 @@ static void add_changes(const struct plot *plot, const struct figure *figure, st
             before = "; ";
         }
     }
-    text_free(&title_key);
+}
+
+/* ---- Selected rows and checked sentences ---- */
+
+/* If the experiment is as its author wrote it, a part that is left out is a mistake in the config. */
+static void warn_left_out(const struct plot *plot, const struct figure *figure, const char *key, struct text *reason) {
+    bool is_changed = plot->onlys.count > 0 || plot->request->only_count > 0;
+    for (size_t i = 0; i < plot->sets.count; i++) {
+        is_changed |= strncasecmp(plot->sets.items[i], "figure.", strlen("figure.")) != 0;
+    }
+    if (reason->length > 0 && !is_changed) {
+        fprintf(stderr, "ccsim: warning: [figure %s] %s: %s\n", figure->name, key, text_string(reason));
+    }
+    text_free(reason);
+}
+
+static bool selection_choose(struct plot *plot, const struct figure *figure) {
+    const struct cells *summary = &plot->data[FIGURE_SUMMARY].parts;
+    struct selection own = {0}, given = {0};
+    struct text error = {0};
+    bool good = true;
+    plot->selection.terms.count = 0;
+    for (size_t i = 0; good && i < plot->request->only_count; i++) {
+        good = selection_add(&plot->selection, summary, plot->request->onlys[i], &error);
+    }
+    if (!good) {
+        fprintf(stderr, "ccsim: --only: %s\n", text_string(&error));
+        text_free(&error);
+    } else if (figure->only != NULL) {
+        selection_add(&own, summary, figure->only, &error);
+        warn_left_out(plot, figure, "only", &error);
+    }
+    for (size_t i = 0; i < own.terms.count; i++) {
+        if (!selection_mentions(&plot->selection, own.terms.items[i].column)) {
+            vector_push(&given.terms, own.terms.items[i]);
+        }
+    }
+    for (size_t i = 0; i < given.terms.count; i++) {
+        vector_push(&plot->selection.terms, given.terms.items[i]);
+    }
+    vector_free(&own.terms);
+    vector_free(&given.terms);
+    return good;
+}
+
+/* Returns the header and the selected rows, or no rows at all if none is selected. Free `cells` with mem_free. */
+static struct cells rows_selected(const struct plot *plot, const struct cells *all) {
+    struct cells data = {.cells = mem_new(all->rows * all->width + 1, sizeof *data.cells), .width = all->width};
+    for (size_t row = 0; row < all->rows; row++) {
+        if (row == 0 || selection_has(&plot->selection, all, row)) {
+            memcpy(&data.cells[data.rows++ * data.width], &all->cells[row * all->width],
+                   all->width * sizeof *data.cells);
+        }
+    }
+    data.rows = data.rows == 1 && all->rows > 1 ? 0 : data.rows;
+    return data;
+}
+
+/* Returns the sentence if it holds, else NULL. The config's sentences do not describe a figure whose axes --set has
+ * replaced. Only a caption may speak of rows that are not drawn. */
+static char *sentence_fill(const struct plot *plot, const struct figure *figure, const char *key, const char *pattern) {
+    bool is_replaced = has_set(plot, figure, "x") || has_set(plot, figure, "y") || has_set(plot, figure, "value") ||
+                       (strcmp(key, "finding") == 0 && has_set(plot, figure, "title"));
+    if (pattern == NULL || (is_replaced && !has_set(plot, figure, key))) {
+        return NULL;
+    }
+    struct cells drawn = rows_selected(plot, &plot->data[FIGURE_SUMMARY].parts);
+    struct text reason = {0};
+    char *sentence = drawn.rows > 0 ? finding_fill(pattern, &drawn, &reason) : NULL;
+    if (sentence == NULL && strcmp(key, "caption") == 0) {
+        text_clear(&reason);
+        sentence = finding_fill(pattern, &plot->data[FIGURE_SUMMARY].parts, &reason);
+    }
+    warn_left_out(plot, figure, key, &reason);
+    mem_free(drawn.cells);
+    return sentence;
+}
+
+/* Adds the starved points among the selected rows. */
+static void add_starved(const struct plot *plot, const struct figure *figure, struct text *caption) {
+    const struct cells *summary = &plot->data[FIGURE_SUMMARY].parts;
+    struct starvation *judged = mem_new(summary->rows + 1, sizeof *judged);
+    for (size_t row = 1; row < summary->rows; row++) {
+        if (selection_has(&plot->selection, summary, row)) {
+            judged[row] = plot->judged[row];
+        }
+    }
+    caption_add(figure, summary, judged, caption);
+    mem_free(judged);
 }
 
 /* ---- Drawing ---- */
@@ -108,6 +205,10 @@ static void add_command(const struct plot_request *request, struct text *out) {
     for (size_t i = 0; i < request->set_count; i++) {
         text_add(out, " --set ");
         text_add_shell_word(out, request->sets[i]);
+    }
+    for (size_t i = 0; i < request->only_count; i++) {
+        text_add(out, " --only ");
+        text_add_shell_word(out, request->onlys[i]);
     }
 }
 
@@ -166,15 +267,22 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     bool *misleading = caption_misleading_rows(figure, &data, summary, plot->judged);
     add_changes(plot, figure, &changes);
     note_missing_times(plot, figure, &caption);
-    caption_add(figure, summary, plot->judged, &caption);
+    add_starved(plot, figure, &caption);
+    struct figure filled = *figure;
+    filled.finding = sentence_fill(plot, figure, "finding", figure->finding);
+    filled.note = sentence_fill(plot, figure, "note", figure->note);
+    filled.caption = sentence_fill(plot, figure, "caption", figure->caption);
     data.canvas = picture_canvas(&plot->request->style);
     data.misleading = misleading;
     data.changes = changes.bytes;
     data.caption = caption.bytes;
-    bool good = drawing_script(figure, &data, script, &error);
+    bool good = drawing_script(&filled, &data, script, &error);
     if (!good) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
+    mem_free(filled.finding);
+    mem_free(filled.note);
+    mem_free(filled.caption);
     mem_free(misleading);
     text_free(&changes);
     text_free(&caption);
@@ -241,12 +349,13 @@ static bool files_write(const struct plot_request *request, const struct figure 
 static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure) {
     const struct plot_request *request = plot->request;
     enum lab_exit end = sources_load(plot, figure->source);
+    end = end == LAB_DONE && !selection_choose(plot, figure) ? LAB_USAGE : end;
     if (end != LAB_DONE) {
         plot->is_unreadable = true;
         return end;
     }
-    struct cells data = plot->data[figure->source].parts;
-    char **sorted = rows_along(figure, &data);
+    struct cells data = rows_selected(plot, &plot->data[figure->source].parts);
+    char **selected = data.cells, **sorted = data.rows > 0 ? rows_along(figure, &data) : NULL;
     data.cells = sorted != NULL ? sorted : data.cells;
     struct text script = {0};
     end = LAB_USAGE;
@@ -256,6 +365,7 @@ static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure)
     }
     text_free(&script);
     mem_free(sorted);
+    mem_free(selected);
     return end;
 }
 
@@ -282,8 +392,17 @@ static enum lab_exit stored_figure_draw(struct plot *plot, size_t index) {
     if (facts == NULL || index >= facts->figure_count || strcmp(facts->figures[index].name, figure.name) != 0) {
         return figure_draw(plot, &figure);
     }
-    figure.x_label = facts->figures[index].x_label;
-    figure.y_label = facts->figures[index].y_label;
+    const struct figure *loaded = &facts->figures[index];
+    figure.x_label = loaded->x_label;
+    figure.y_label = loaded->y_label;
+    figure.only = loaded->only;
+    figure.names = loaded->names;
+    figure.finding = loaded->finding;
+    figure.note = loaded->note;
+    figure.note_at = loaded->note_at;
+    figure.caption = loaded->caption;
+    figure.variants = loaded->variants;
+    figure.variant_count = loaded->variant_count;
     return figure_complete_and_draw(plot, figure);
 }
 
@@ -322,6 +441,7 @@ static void plot_free(struct plot *plot) {
     for (size_t i = 0; i < plot->onlys.count; i++) {
         mem_free(plot->onlys.items[i]);
     }
+    vector_free(&plot->selection.terms);
     vector_free(&plot->onlys);
     vector_free(&plot->sets);
     mem_free(plot->judged);
@@ -355,6 +475,9 @@ static enum lab_exit folder_draw(const struct plot_request *request) {
         if (!has_trace || end != LAB_DONE) {
             return end;
         }
+    } else if (request->only_count > 0) {
+        fprintf(stderr, "ccsim: --only %s: a trace has no curves to select.\n", request->onlys[0]);
+        return LAB_USAGE;
     } else if (request->set_count > 0) {
         fprintf(stderr, "ccsim: --set %s: a trace has no [figure] sections. To change its title, edit %s/trace.json.\n",
                 request->sets[0], request->folder);

@@ -15,6 +15,8 @@ struct plot_request {
     struct picture_style style;
     const char *const *sets; /* figure.NAME.KEY=VALUE */
     size_t set_count;
+    const char *const *onlys; /* selection.h; for its axes, it replaces a figure's `only` */
+    size_t only_count;
     bool with_trace;
     FILE *list; /* receives the path of each picture; may be NULL */
 };

@@ -9,7 +9,7 @@ enum { MESSAGES_NAMED = 30, MARKS_FIRST = TRACE_COMMIT };
 
 /* ---- The timeline ---- */
 
-/* The style of each state's bars, in Okabe and Ito's colours. The heights differ too, for print and for colour-blind
+/* The style of each state's bars, in colours like those of look.h. The heights differ too, for print and for colour-blind
  * readers. */
 static const struct {
     const char *title, *colour;
@@ -19,8 +19,8 @@ static const struct {
     [TRACE_ADMISSION] = {"queued for admission", "#999999", 0.10},
     [TRACE_RUN] = {"runs", "#0072B2", 0.36},
     [TRACE_QUEUE] = {"queued for CPU or disk", "#56B4E9", 0.22},
-    [TRACE_WAIT] = {"blocked", "#D55E00", 0.14},
-    [TRACE_CLIENT] = {"application's time", "#E69F00", 0.28},
+    [TRACE_WAIT] = {"blocked", "#EE9A00", 0.14},
+    [TRACE_CLIENT] = {"application's time", "#8A5A33", 0.28},
     [TRACE_LOG] = {"log force", "#009E73", 0.36},
     [TRACE_DELAY] = {"restart delay", "#CC79A7", 0.06},
     [TRACE_REMOTE] = {"waits for a message", "#BBBBBB", 0.06},
@@ -121,9 +121,9 @@ static double add_lanes(const struct timeline_view *view, int lanes, double lane
     text_add(out, "set yrange [%d.6:0.4]\n", lanes);
     if (!view->has_sites) {
         double step = ceil(1.1 * view->canvas.font / lane_height);
-        text_add(out, "set ylabel '%s'\nset ytics %g\n", view->is_closed ? "terminal" : "place",
-                 step > 2 ? 5 * ceil(step / 5) : step);
-        return 4 * view->canvas.font;
+        text_add(out, "set ytics %g scale 0 font ',%g'\n", step > 2 ? 5 * ceil(step / 5) : step,
+                 round(0.9 * view->canvas.font));
+        return 1.2 * view->canvas.font;
     }
     double font = ceil(fmin(small_font(view), 0.85 * lane_height)), width = 0;
     text_add(out, "set style textbox opaque noborder margins 0.3,0.3\nset ytics font ',%g' (", font);
@@ -136,7 +136,7 @@ static double add_lanes(const struct timeline_view *view, int lanes, double lane
 }
 
 /* Sets the x axis, with ticks at multiples of 1, 2 or 5 that leave room for their numbers. */
-static void add_time_axis(const struct timeline_view *view, double left, struct text *out) {
+static void add_time_axis(const struct timeline_view *view, double left, double bottom, struct text *out) {
     const struct canvas *canvas = &view->canvas;
     double length = view->to_ms - view->from_ms;
     double digits = ceil(log10(view->to_ms + 2)) + (length < 10 ? 2 - floor(log10(length)) : 0);
@@ -145,9 +145,9 @@ static void add_time_axis(const struct timeline_view *view, double left, struct 
     int factor = least <= power ? 1 : least <= 2 * power ? 2 : least <= 5 * power ? 5 : 10;
     text_add(out, "set lmargin at screen %.3f\nset rmargin at screen %.3f\n", left / canvas->width,
              right / canvas->width);
-    text_add(out, "set xlabel 'simulated time (ms)' offset 0, 0.4\nset xrange [%.6f:%.6f]\n", view->from_ms,
-             view->to_ms);
-    text_add(out, "set format x '%%.10g'\nset xtics %g\n", factor * power);
+    drawing_add_x_label(canvas, "simulated time (ms)", right, bottom, out);
+    text_add(out, "set xrange [%.6f:%.6f]\n", view->from_ms, view->to_ms);
+    text_add(out, "set format x '%%.10g'\nset xtics %g font ',%g'\n", factor * power, round(0.9 * canvas->font));
 }
 
 void timeline_script(const struct timeline_view *view, struct text *out) {
@@ -162,13 +162,16 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
     picture_head(canvas, "timeline", "trace", out);
     struct timeline_legend legend = {0, legend_top(view)};
     double top = drawing_add_title(canvas, text_string(&title), text_string(&note), out);
-    double bottom = legend.y + small_font(view) + DRAWING_X_AXIS_FONTS * canvas->font;
-    double left = canvas->font + add_lanes(view, lanes, (canvas->height - top - bottom) / lanes, out);
-    add_time_axis(view, left, out);
-    text_add(out,
-             "set border 3 linewidth 1.5\nset tics nomirror\nset bmargin at screen %.3f\n"
-             "set key Left reverse samplen 1 font ',%g'\n",
-             bottom / canvas->height, small_font(view));
+    if (!view->has_sites) {
+        top += drawing_add_unit(canvas, view->is_closed ? "terminal" : "place", canvas->height - top, out) -
+               canvas->font / 2;
+    }
+    double keys = legend.y + small_font(view), bottom = keys + (1.2 + DRAWING_TICS_FONTS) * canvas->font;
+    double lanes_width = add_lanes(view, lanes, (canvas->height - top - bottom) / lanes, out);
+    add_time_axis(view, DRAWING_MARGIN * canvas->width + 0.6 * canvas->font + lanes_width, keys, out);
+    drawing_add_frame(out);
+    text_add(out, "set tmargin at screen %.3f\nset bmargin at screen %.3f\nset key Left reverse samplen 1 font ',%g'\n",
+             1 - top / canvas->height, bottom / canvas->height, small_font(view));
     if (!view->has_sites || view->graph[0] != '\0') {
         text_add(out, "set arrow from %.6f, graph 0 to %.6f, graph 1 nohead dashtype 2 linecolor rgb '#000000'\n",
                  view->at_ms, view->at_ms);

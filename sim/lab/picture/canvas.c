@@ -16,7 +16,8 @@ const struct canvas canvas_default = {.width = 1280,
                                       .png_pixels = 1,
                                       .pdf_inches = 0.01,
                                       .is_elastic = true,
-                                      .has_title = true};
+                                      .has_title = true,
+                                      .has_caption = true};
 
 /* Makes a canvas from a size in pixels. Text grows with the area, from 8 points in print and 14 pixels on a screen.
  * It is smaller only if the graph would otherwise have no room. */
@@ -29,7 +30,8 @@ static struct canvas canvas_of(double width, double height, bool is_print) {
                            .svg_pixels = scale,
                            .png_pixels = is_print ? scale * PRINT_DOTS_PER_INCH / PIXELS_PER_INCH : scale,
                            .pdf_inches = scale / PIXELS_PER_INCH,
-                           .has_title = true};
+                           .has_title = true,
+                           .has_caption = true};
 }
 
 /* Removes the unit from a length. Returns the pixels per unit, or `otherwise` if the length has no unit. */
@@ -76,6 +78,7 @@ bool canvas_parse(const char *size, struct canvas *canvas, struct text *error) {
         *canvas = canvas_default;
         canvas->height = 720;
         canvas->font = 28;
+        canvas->is_slide = true;
         canvas->png_pixels = 1.5;
         canvas->pdf_inches = 1.0 / PIXELS_PER_INCH;
     } else if (strcmp(size, "paper") == 0) {

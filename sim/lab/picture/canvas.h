@@ -13,11 +13,13 @@ struct canvas {
     double width, height, font;
     double svg_pixels, png_pixels, pdf_inches; /* the length of one unit */
     bool is_elastic;                           /* an SVG file takes the size of the viewer's window */
-    bool has_title;
+    bool is_slide;                             /* the caption has one line at most */
+    bool has_title, has_caption;
 };
 extern const struct canvas canvas_default;
 
-#define CANVAS_LINE 1.5 /* gnuplot's distance between lines of text, in font sizes */
+#define CANVAS_LINE 1.5  /* gnuplot's distance between lines of text, in font sizes */
+#define CANVAS_BOLD 1.13 /* the width of bold text, relative to normal text */
 
 /* Parses `slide`, `paper`, or a size such as 1600x900 or 12x8cm. Returns false with a message. */
 bool canvas_parse(const char *size, struct canvas *canvas, struct text *error);

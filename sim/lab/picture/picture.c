@@ -24,6 +24,7 @@ struct canvas picture_canvas(const struct picture_style *style) {
     bool is_valid = style->size == NULL || canvas_parse(style->size, &canvas, &error);
     CHECK(is_valid);
     canvas.has_title = !style->no_title;
+    canvas.has_caption = !style->no_caption;
     return canvas;
 }
 
@@ -40,6 +41,7 @@ void picture_add_flags(const struct picture_style *style, struct text *out) {
         text_add_shell_word(out, style->size);
     }
     text_add(out, style->no_title ? " --no-title" : "");
+    text_add(out, style->no_caption ? " --no-caption" : "");
 }
 
 /* gnuplot cannot scale an SVG picture as a whole, so svg_resize adds the size afterwards. */
@@ -77,6 +79,7 @@ void picture_head(const struct canvas *canvas, const char *name, const char *sou
     text_add(out, "if (!exists('picture')) picture = '%s.svg'\n", name);
     text_add(out, "%s%s.csv'\n", data_note, source);
     add_terminals(canvas, out);
+    text_add(out, "bold = strstrt(picture, '.svg') > 0 ? 'Helvetica Bold' : 'Sans Bold'\n");
     text_add(out, "set output picture\nset datafile separator comma\nset datafile missing NaN\n");
 }
 

@@ -16,7 +16,7 @@ extern const char *const picture_formats[PICTURE_FORMATS];
 struct picture_style {
     unsigned formats; /* bit i selects picture_formats[i] */
     const char *size; /* valid for canvas_parse, or NULL */
-    bool no_title;
+    bool no_title, no_caption;
 };
 /* The formats of an experiment's figures. */
 static inline unsigned picture_figure_formats(const struct picture_style *style) {

@@ -64,8 +64,10 @@ static void free_results(struct experiment *sweep) {
     }
     for (size_t i = 0; i < sweep->figures.count; i++) {
         const struct figure *figure = &sweep->figures.items[i];
-        char *const strings[] = {figure->name,  figure->title, figure->x,       figure->y,
-                                 figure->group, figure->value, figure->x_label, figure->y_label};
+        char *const strings[] = {figure->name,    figure->title,   figure->x,       figure->y,      figure->group,
+                                 figure->value,   figure->x_label, figure->y_label, figure->only,   figure->names,
+                                 figure->finding, figure->note,    figure->caption, figure->note_at};
+        mem_free(figure->variants);
         for (size_t k = 0; k < sizeof strings / sizeof strings[0]; k++) {
             mem_free(strings[k]);
         }

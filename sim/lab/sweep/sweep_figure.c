@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/lab/config/finding.h"
 #include "sim/lab/config/label.h"
 #include "sim/lab/csv/rows.h"
 #include "sim/lab/stats/metrics.h"
@@ -201,15 +202,22 @@ static const char *value_of(const struct experiment *sweep, const char *key) {
     return setting != NULL ? setting->value : has_default ? target.option->fallback : NULL;
 }
 
-/* Replaces each {section.key} by the key's value. Other text in braces stays. */
-static char *title_of(const struct experiment *sweep, const char *pattern) {
+/* Replaces each {section.key} by the key's value, or by `instead` unless that is NULL. Other text in braces stays. */
+static char *keys_replace(const struct experiment *sweep, const char *pattern, const char *instead) {
     struct text title = {0}, key = {0};
     for (const char *at = pattern; *at != '\0'; at++) {
         const char *end = *at == '{' ? strchr(at, '}') : NULL, *value = NULL;
         if (end != NULL) {
             text_clear(&key);
             text_add_bytes(&key, at + 1, (size_t)(end - at - 1));
-            value = value_of(sweep, text_string(&key));
+            const char *name = text_string(&key);
+            bool is_key = strchr(name, '.') != NULL && strpbrk(name, "{( ") == NULL;
+            struct target target;
+            struct text unused = {0};
+            value = instead == NULL                                      ? value_of(sweep, name)
+                    : is_key && sweep_key(sweep, name, &target, &unused) ? instead
+                                                                         : NULL;
+            text_free(&unused);
         }
         if (value != NULL) {
             text_add(&title, "%s", value);
@@ -220,6 +228,54 @@ static char *title_of(const struct experiment *sweep, const char *pattern) {
     }
     text_free(&key);
     return title.bytes != NULL ? title.bytes : mem_string("");
+}
+
+static char *title_of(const struct experiment *sweep, const char *pattern) {
+    return keys_replace(sweep, pattern, NULL);
+}
+
+/* Returns the checked pattern (finding.h) with the values of keys filled in, or NULL if it is empty. */
+static char *sentence_of(struct experiment *sweep, const char *section, const char *key, const char *pattern) {
+    if (pattern[0] == '\0') {
+        return NULL;
+    }
+    char *sentence = title_of(sweep, pattern);
+    struct text error = {0};
+    /* --set can give a key a value that is not a number, so the check reads each {section.key} as 1. */
+    char *neutral = keys_replace(sweep, pattern, "1");
+    if (!finding_check(neutral, strcmp(key, "caption") != 0, &error)) {
+        mistakes_add(&sweep->mistakes, sweep_find(sweep, section, key)->place, "%s: %s", key, text_string(&error));
+    }
+    mem_free(neutral);
+    text_free(&error);
+    return sentence;
+}
+
+static void add_words(struct experiment *sweep, const char *section, const struct figure_settings *settings,
+                      struct figure *figure) {
+    figure->only = text_or_null(settings->only);
+    figure->names = text_or_null(settings->names);
+    figure->finding = sentence_of(sweep, section, "finding", settings->finding);
+    figure->note = sentence_of(sweep, section, "note", settings->note);
+    figure->caption = sentence_of(sweep, section, "caption", settings->caption);
+    figure->note_at = settings->note_at[0] != '\0' ? title_of(sweep, settings->note_at) : NULL;
+    figure->variant_count = sweep->variants.count;
+    figure->variants = mem_new(figure->variant_count + 1, sizeof *figure->variants);
+    for (size_t i = 0; i < figure->variant_count; i++) {
+        figure->variants[i] = (struct figure_variant){sweep->variants.items[i].name, sweep->variants.items[i].ops};
+    }
+    for (const char *entry = figure->names; entry != NULL; entry = strchr(entry + 1, '|')) {
+        const char *start = entry + (*entry == '|');
+        if (start[strcspn(start, ":|")] != ':') {
+            mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "names")->place,
+                         "names: each entry needs a colon, as in `2pl: Locks | occ: No locks`");
+            break;
+        }
+    }
+    if (figure->note != NULL && figure->kind == FIGURE_MAP) {
+        mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "note")->place,
+                     "note: a map takes no note. Use caption");
+    }
 }
 
 static void add_figure(struct experiment *sweep, const char *section, const char *name,
@@ -245,6 +301,7 @@ static void add_figure(struct experiment *sweep, const char *section, const char
     if (figure.y_label == NULL && (has_several || figure.kind == FIGURE_SHARES)) {
         figure.y_label = mem_string("");
     }
+    add_words(sweep, section, settings, &figure);
     vector_push(&sweep->figures, figure);
 }
 
@@ -286,6 +343,7 @@ static void make_figure(struct experiment *sweep, const struct sweep_section *se
     check_given(sweep, section, "x", settings->source == FIGURE_SUMMARY);
     check_given(sweep, section, "y", settings->source != FIGURE_HISTOGRAMS);
     check_given(sweep, section, "group", is_map);
+    check_given(sweep, section, "note_at", settings->note[0] != '\0' && !is_map);
     check_column(sweep, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
     if (is_map) {
         check_column(sweep, section->header, "y", &an_axis);
