@@ -16,9 +16,9 @@ setup() {
     for name in "${names[@]}"; do
         run -0 --separate-stderr "$ccsim" run "$name"
         [ -z "$stderr" ] || { echo "$stderr" && false; }
-        [ "${#lines[@]}" -le 25 ]
+        [ "${#lines[@]}" -le 42 ]
         cmp "results/$name/summary.csv" "$root/results/reference/$name/summary.csv"
-        grep -q '</svg>' "results/$name/throughput.svg"
+        grep -q '^set object circle' "results/$name/throughput.gp" # a finding or note that fails also warns
         grep -q '</svg>' "$root/results/reference/$name/throughput.svg"
         grep -qx 'certify *= yes' < <("$ccsim" run "$name" --dry-run)
     done

@@ -77,8 +77,8 @@ png_size() { od -An -j16 -N8 -tu4 --endian=big "$1" | xargs; }
         'workload.rows = 50 100' 'workload.read_fraction = 90%' \
         '[figure f]' 'kind = map' 'x = system.terminals' 'y = workload.rows' 'group = algorithm' >small.ini
     small
-    grep -q ',1,"2pl"' out/f.gp
-    grep -q ',8,"mvcc-rc"' out/f.gp
+    grep -q ',1,"Locking (2pl)"' out/f.gp
+    grep -q ',8,"Read committed (mvcc-rc)"' out/f.gp
     [ "$(grep -o "fillcolor rgb '[^']*'" out/f.gp | sort -u | wc -l)" -eq 2 ]
 }
 

@@ -169,15 +169,15 @@ only_fonts() { # FILE...
     rm hot.ini
     "$ccsim" plot out
     [[ "$(words out/response.svg)" == *"Crossed-out"*"si: one terminal made nearly all commits"* ]]
-    grep -q '>si \*<' out/shares.svg
-    grep -q '>2pl<' out/shares.svg
+    grep -q '>Snapshots (si) \*<' out/shares.svg
+    grep -q '>Locking (2pl)<' out/shares.svg
 }
 
 @test "a starved point cannot win a map of response times" {
     printf '%s\n' 'workload.rows = 1000 2000' '[figure best]' 'kind = map' 'x = system.terminals' 'y = workload.rows' \
         'group = algorithm' 'value = response_p95_ms' 'lowest = yes' >>swept.ini
     "$ccsim" run swept.ini -o out --quiet
-    [ "$(grep -c '^[23],[12],1,"2pl"' out/best.gp)" -eq 4 ]
+    [ "$(grep -c '^[23],[12],1,"Locking (2pl)"' out/best.gp)" -eq 4 ]
     grep -q 'are left out' out/best.svg
 }
 

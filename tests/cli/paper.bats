@@ -41,7 +41,7 @@ setup() {
     "$ccsim" run "$BATS_TEST_DIRNAME/../../configs/hot_row.ini" -q -o out --size paper --set experiment.duration=1s \
         --set experiment.warmup=100ms --set experiment.replications=2 --set 'system.terminals=8 16'
     # The picture is 640 units and 240 points wide, so 6 points are 16 units.
-    [ "$(grep -c "^set label [23] .* font ',16'" out/response.gp)" -eq 2 ]
+    [ "$(grep -c "^set label .* left font ',16'" out/response.gp)" -eq 2 ]
     grep -q 'Crossed-out points' out/response.svg
     "$ccsim" report out
     [ "$(grep -c '<table' out/report.html)" -eq 2 ]

@@ -53,7 +53,7 @@ absent() { ! grep "$@"; }
     small --quiet
     grep -q "It&#39;s a &quot;small&quot; hot_row\|It's a &quot;small&quot; hot_row\|It's a \"small\" hot_row" out/throughput.svg
     grep -q 'How long it takes' out/response.svg
-    for words in 'throughput (commits/s)' '>terminals<' '>2pl<' '>occ<'; do
+    for words in 'throughput (commits/s)' '>terminals<' '>Locking (2pl)<' '>Optimistic (occ)<'; do
         grep -q "$words" out/throughput.svg
     done
     grep -q 'response time, 99th percentile (ms)' out/response.svg
@@ -71,9 +71,9 @@ absent() { ! grep "$@"; }
 @test "what a logarithmic axis has no place for is told in the legend" {
     sed -i 's/response_p99_ms/abort_rate/' small.ini
     small --quiet
-    grep -q ">2pl (0)<" out/response.svg
-    grep -q ">occ<" out/response.svg
-    grep -q ">2pl<" out/throughput.svg
+    grep -q ">Locking (2pl) (0)<" out/response.svg
+    grep -q ">Optimistic (occ)<" out/response.svg
+    grep -q ">Locking (2pl)<" out/throughput.svg
 }
 
 @test "powers of two are labelled in plain digits" {
@@ -102,7 +102,7 @@ absent() { ! grep "$@"; }
 
 @test "who edits a script keeps it, in every format" {
     small --quiet
-    sed -i "s/^set label 1 .*/set title 'By hand'/" out/throughput.gp
+    sed -i "s/^set label .* font bold.*/set title 'By hand'/" out/throughput.gp
     cp out/throughput.gp mine.gp
     run "$ccsim" plot out --format png
     [ "$status" -eq 0 ]
@@ -135,8 +135,8 @@ absent() { ! grep "$@"; }
 
 @test "more axes than the figure shows give more curves" {
     small --quiet --set 'system.cpus=2 4'
-    grep -qi '2pl, cpus 2[;<]' out/throughput.svg
-    grep -qi 'occ, cpus 4[;<]' out/throughput.svg
+    grep -q "title 'Locking (2pl), cpus 2" out/throughput.gp
+    grep -q 'Optimistic (occ), cpus 4' out/throughput.gp
 }
 
 @test "gnuplot is missing" {
@@ -271,7 +271,7 @@ INI
         { cell = $at["workload.rows"] "," $at["system.terminals"]; tps = $at["throughput_tps"] + 0
           if (!(cell in most) || tps > most[cell]) { most[cell] = tps; name[cell] = $1 } }
         END { for (cell in name) print name[cell] }' out/summary.csv | sort >expected
-    sed -n '/^\$cells/,/^END/p' out/best.gp | awk -F'"' 'NF > 1 { print $2 }' | sort | diff expected -
+    sed -n '/^\$cells/,/^END/p' out/best.gp | awk -F'[()]' 'NF > 1 { print $2 }' | sort | diff expected -
     [ "$(wc -l <expected)" -eq 6 ]
     [ "$(grep -cE '<text>(=|\+|&gt;) ?' out/best.svg)" -eq 6 ] # by how much, in the picture
     run "$ccsim" run small.ini map.ini --set workload.rows='8 1000' --set system.cpus='2 4' -o open
@@ -301,7 +301,7 @@ INI
     sed -i '/^group/d' small.ini
     "$ccsim" run small.ini -o out --quiet --only algorithm=2pl 2>errors
     [ ! -s errors ]
-    [ "$(grep -o 'delay backoff(1ms, 2, [24]0ms)' out/throughput.svg | sort -u | wc -l)" -eq 2 ]
+    [ "$(grep -o 'backoff(1ms, 2, [24]0ms)' out/throughput.svg | sort -u | wc -l)" -eq 2 ]
     # the points that gnuplot draws, curve after curve, are those of the file
     (cd out && gnuplot -e "set table 'points'" throughput.gp)
     awk '/^# Curve/ { curve++ } $NF == "i" && NF == 5 { if (curve != last) n++; last = curve; printf "%d %s %.3f\n", n, $1, $2 }' out/points | sort >drawn

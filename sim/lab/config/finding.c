@@ -10,7 +10,7 @@
 #include "sim/lab/csv/rows.h"
 #include "sim/lab/stats/metrics.h"
 
-struct finding {
+struct finding_reader {
     const char *at;
     const struct cells *summary; /* NULL: only the syntax is checked */
     struct text *error;
@@ -19,7 +19,7 @@ struct finding {
 };
 
 /* Only the first failure is reported. */
-static double fail(struct finding *finding, const char *what, const char *words, size_t length) {
+static double fail(struct finding_reader *finding, const char *what, const char *words, size_t length) {
     if (!finding->failed) {
         text_add(finding->error, "%s `%.*s`", what, (int)length, words);
     }
@@ -27,19 +27,19 @@ static double fail(struct finding *finding, const char *what, const char *words,
     return (double)NAN;
 }
 
-static bool take(struct finding *finding, const char *token) {
+static bool take(struct finding_reader *finding, const char *token) {
     finding->at += strspn(finding->at, " \t\n");
     bool found = !finding->failed && strncmp(finding->at, token, strlen(token)) == 0;
     finding->at += found ? strlen(token) : 0;
     return found;
 }
 
-static double fail_here(struct finding *finding, const char *what) {
+static double fail_here(struct finding_reader *finding, const char *what) {
     return fail(finding, what, *finding->at != '\0' ? finding->at : "the end",
                 *finding->at != '\0' ? strlen(finding->at) : 7);
 }
 
-static double value_at(struct finding *finding, const char *metric, const char *point) {
+static double value_at(struct finding_reader *finding, const char *metric, const char *point) {
     const struct cells *summary = finding->summary;
     struct selection selection = {0};
     finding->failed = !selection_add(&selection, summary, point, finding->error);
@@ -56,7 +56,7 @@ static double value_at(struct finding *finding, const char *metric, const char *
 }
 
 /* Reads `metric(point)`. */
-static double read_metric(struct finding *finding) {
+static double read_metric(struct finding_reader *finding) {
     size_t length = strspn(finding->at, "abcdefghijklmnopqrstuvwxyz0123456789_");
     if (length == 0) {
         return fail_here(finding, "expected a number or a metric at");
@@ -81,9 +81,9 @@ static double read_metric(struct finding *finding) {
     return value;
 }
 
-static double read_sum(struct finding *finding);
+static double read_sum(struct finding_reader *finding);
 
-static double read_factor(struct finding *finding) {
+static double read_factor(struct finding_reader *finding) {
     if (take(finding, "-")) {
         return -read_factor(finding);
     }
@@ -104,7 +104,7 @@ static double read_factor(struct finding *finding) {
     return value;
 }
 
-static double read_product(struct finding *finding) {
+static double read_product(struct finding_reader *finding) {
     double value = read_factor(finding);
     for (bool times; (times = take(finding, "*")) || take(finding, "/");) {
         double factor = read_factor(finding);
@@ -113,7 +113,7 @@ static double read_product(struct finding *finding) {
     return value;
 }
 
-static double read_sum(struct finding *finding) {
+static double read_sum(struct finding_reader *finding) {
     double value = read_product(finding);
     for (bool plus; (plus = take(finding, "+")) || take(finding, "-");) {
         value += plus ? read_product(finding) : -read_product(finding);
@@ -122,7 +122,7 @@ static double read_sum(struct finding *finding) {
 }
 
 /* A comparison with a missing value is false. */
-static bool read_condition(struct finding *finding) {
+static bool read_condition(struct finding_reader *finding) {
     double left = read_sum(finding);
     bool less = take(finding, "<"), more = !less && take(finding, ">"), equal = take(finding, "=");
     double right = less || more || equal ? read_sum(finding) : fail_here(finding, "expected <, > or = at");
@@ -136,7 +136,7 @@ static void add_rounded(double value, struct text *out) {
     label_add_number(round(value / unit) * unit, out);
 }
 
-static void read_braces(struct finding *finding, struct text *out) {
+static void read_braces(struct finding_reader *finding, struct text *out) {
     const char *start = finding->at++;
     bool is_condition = take(finding, "if ");
     double value = is_condition ? read_condition(finding) : read_sum(finding);
@@ -150,7 +150,7 @@ static void read_braces(struct finding *finding, struct text *out) {
     }
 }
 
-static char *read_sentence(struct finding *finding) {
+static char *read_sentence(struct finding_reader *finding) {
     struct text out = {0};
     while (!finding->failed && *finding->at != '\0') {
         if (*finding->at == '{') {
@@ -166,7 +166,7 @@ static char *read_sentence(struct finding *finding) {
 }
 
 bool finding_check(const char *pattern, bool is_claim, struct text *error) {
-    struct finding finding = {.at = pattern, .error = error};
+    struct finding_reader finding = {.at = pattern, .error = error};
     mem_free(read_sentence(&finding));
     if (!finding.failed && is_claim && finding.conditions == 0) {
         text_add(error, "a claim needs a condition that checks it, such as {if commits(occ, 8) > commits(2pl, 8)}");
@@ -176,6 +176,6 @@ bool finding_check(const char *pattern, bool is_claim, struct text *error) {
 }
 
 char *finding_fill(const char *pattern, const struct cells *summary, struct text *reason) {
-    struct finding finding = {.at = pattern, .summary = summary, .error = reason};
+    struct finding_reader finding = {.at = pattern, .summary = summary, .error = reason};
     return read_sentence(&finding);
 }

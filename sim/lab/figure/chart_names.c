@@ -31,11 +31,19 @@ size_t chart_line_count(const struct text *text) {
     return count;
 }
 
+/* Returns the first blank outside brackets, or NULL. */
+static char *next_blank(char *at) {
+    for (int depth = 0; *at != '\0' && (depth > 0 || *at != ' '); at++) {
+        depth += (*at == '(') - (*at == ')');
+    }
+    return *at != '\0' ? at : NULL;
+}
+
 /* Adds one name. If it is too wide, a new line starts at its bracket, or else at the last blank that fits. */
 static void add_broken(char *name, double font, double width, struct text *out) {
-    while (canvas_text_width(name, font) > width && strchr(name, ' ') != NULL) {
-        char *cut = strchr(name, ' ');
-        for (char *blank = cut; blank != NULL && cut[1] != '('; blank = strchr(blank + 1, ' ')) {
+    while (canvas_text_width(name, font) > width && next_blank(name) != NULL) {
+        char *cut = next_blank(name);
+        for (char *blank = cut; blank != NULL && cut[1] != '('; blank = next_blank(blank + 1)) {
             *blank = '\0';
             cut = canvas_text_width(name, font) <= width ? blank : cut;
             *blank = ' ';

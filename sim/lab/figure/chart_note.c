@@ -10,6 +10,7 @@
 
 static const double NOTE_FONT = 0.95;                                           /* relative to the canvas's font */
 static const double LINE = 1.35, RING = 0.64, LEADER = 2.4;                     /* in units of the note's font */
+static const double WIDTH_LEAST = 9;                                            /* a short note stays on one line */
 static const double CROSSING_COST = 15, COVERING_COST = 100, GROWTH_COST = 2.5; /* as distances in the same unit */
 
 struct note {
@@ -94,7 +95,7 @@ static void place_try(const struct chart *chart, struct note note, struct note *
 /* Sets `wrap` for about `lines` lines of equal length, and gives the box its size. */
 static void shape(const char *words, int lines, struct note *note) {
     struct text wrapped = {0};
-    note->wrap = canvas_text_width(words, note->font) / lines;
+    note->wrap = fmax(canvas_text_width(words, note->font) / lines, WIDTH_LEAST * note->font);
     while (canvas_wrap(words, note->font, note->wrap, &wrapped) > lines) {
         text_clear(&wrapped);
         note->wrap += note->font / 2;

@@ -68,6 +68,8 @@ struct drawing_look *drawing_looks(const struct figure *figure, const struct cel
     struct drawing_look *looks = mem_new(count + 1, sizeof *looks);
     bool *has_look = mem_new(count + 1, sizeof *has_look);
     size_t uses[LOOK_HUES] = {0};
+    /* Readers take blue and amber for locking and optimistic control if a figure names algorithms. */
+    size_t first_free = figure_is_stacked(figure->kind) ? LOOK_GREEN : by_algorithm ? LOOK_INK : LOOK_BLUE;
     for (int round = 0; round < ROUNDS; round++) {
         for (size_t i = 0; i < count; i++) {
             const char *name = by_algorithm ? cells_at(data, rows[i], 0) : "";
@@ -79,9 +81,7 @@ struct drawing_look *drawing_looks(const struct figure *figure, const struct cel
             bool may_share = round == ALGORITHMS && figure->kind != FIGURE_MAP;
             bool has_own = ops != NULL && (may_share || uses[look_of(ops).hue] == 0);
             if (!has_look[i] && (twin < i || has_own || round == OTHERS)) {
-                looks[i].hue = twin < i  ? looks[twin].hue
-                               : has_own ? look_of(ops).hue
-                                         : least_used(uses, by_algorithm ? LOOK_INK : LOOK_BLUE);
+                looks[i].hue = twin < i ? looks[twin].hue : has_own ? look_of(ops).hue : least_used(uses, first_free);
                 looks[i].repeat = uses[looks[i].hue]++;
                 has_look[i] = true;
             }
