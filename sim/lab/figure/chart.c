@@ -187,8 +187,10 @@ static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     size_t row = chart->groups.items[curve->group];
     if (chart->form != CHART_STACKS && (chart->groups.count > 1 || chart->metrics.count == 1)) {
         bool is_brief = chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
-        drawing_add_label(chart->figure, chart->data, chart->keys.items, chart->keys.count, row, is_brief,
-                          &curve->name);
+        static const size_t algorithm[] = {0}; /* names the only curve of a chart */
+        bool is_alone = chart->keys.count == 0 && chart->form == CHART_LINES;
+        drawing_add_label(chart->figure, chart->data, is_alone ? algorithm : chart->keys.items,
+                          is_alone ? 1 : chart->keys.count, row, is_brief, &curve->name);
     }
     if (chart->form == CHART_STACKS || chart->metrics.count > 1) {
         text_add(&curve->name, "%s", curve->name.length > 0 ? ": " : "");
