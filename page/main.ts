@@ -3,6 +3,7 @@ import { lessonAddress, parseAddress, type Address } from "./ui/address";
 import { button, el, fill } from "./ui/dom";
 import { licences, loadSimulator, type NamedText } from "./runtime/embedded";
 import { ExperimentView } from "./experiment/experiment";
+import { LiveView } from "./live/live";
 import { messageOf } from "./runtime/instance";
 import { icon } from "./ui/icon";
 import { LessonView } from "./lesson";
@@ -21,6 +22,7 @@ interface Content {
 }
 
 const TABS = {
+  live: "Watch it run",
   schedule: "You are the scheduler",
   lessons: "Lessons",
   experiment: "Experiment",
@@ -115,7 +117,8 @@ class Shell {
     const given = content?.kind === address.view ? content : undefined;
     switch (address.view) {
       case "start":
-        if (!content || !parseLesson(content.text).question) return this.viewAt({ view: content?.kind ?? "lessons" });
+        if (!content) return this.viewAt({ view: "live", scene: "" });
+        if (!parseLesson(content.text).question) return this.viewAt({ view: content.kind });
         return [
           "lessons",
           new LessonView(simulator, {
@@ -124,6 +127,7 @@ class Shell {
           }),
         ];
       case "live":
+        return ["live", new LiveView(simulator, address.scene)];
       case "orders":
       case "lessons":
         return ["lessons", this.list()];

@@ -16,7 +16,7 @@ WASM_LAB := config/* csv/cells csv/outcome csv/rows* results/advice results/resu
 WASM_SOURCES := $(filter-out sim/lab/% sim/cli/%,$(SOURCES)) $(wildcard $(WASM_LAB:%=sim/lab/%.c)) $(call below,page,*.c)
 WASM_OBJECTS := $(WASM_SOURCES:%.c=$(WASM_BUILD)/%.o)
 PAGE_FILES := $(filter-out page/tests/%,$(foreach kind,ts css mjs,$(call below,page,*.$(kind)))) page/page.html LICENSE \
-              $(wildcard configs/lessons/* configs/schedules/* configs/sql/*)
+              $(wildcard configs/lessons/* configs/schedules/* configs/sql/* configs/lecture_*.ini)
 
 page/ccsim.html: $(WASM_BUILD)/ccsim.wasm $(PAGE_FILES) $(WASM_BUILD)/files page/node_modules/.installed
 	$(call say,bundle)node page/bundle.mjs $< $@

@@ -1,5 +1,6 @@
 // embedded.ts - what bundle.mjs puts into the page: the simulator, the lessons, the examples and the licences.
-import type { JobWorker, Outcome } from "./runner";
+import type { Call } from "./instance";
+import type { Job, JobWorker } from "./runner";
 import { Simulator } from "./simulator";
 
 export interface NamedText {
@@ -13,6 +14,7 @@ declare const EMBEDDED_WORKER: string;
 declare const EMBEDDED_LESSONS: NamedText[];
 declare const EMBEDDED_SCHEDULES: NamedText[];
 declare const EMBEDDED_SQL: NamedText[];
+declare const EMBEDDED_LECTURES: NamedText[];
 declare const EMBEDDED_LICENCES: (NamedText & { licence: string })[];
 
 /** The files of configs/lessons, sorted by name. */
@@ -21,6 +23,8 @@ export const lessons = EMBEDDED_LESSONS;
 export const schedules = EMBEDDED_SCHEDULES;
 /** The files of configs/sql, sorted by name. */
 export const sqlExamples = EMBEDDED_SQL;
+/** The configs that "Watch it run" animates. */
+export const lectures = EMBEDDED_LECTURES;
 /** Each work inside the page, with the short name and the text of its licence. */
 export const licences = EMBEDDED_LICENCES;
 
@@ -47,16 +51,18 @@ function startWorker(script: string, module: WebAssembly.Module): JobWorker {
     fail("The browser could not run the simulator in a worker. Reload the page, or try another browser.");
   };
   worker.postMessage(module);
+  const send = <Answer>(job: Job | Call) =>
+    new Promise<Answer>((resolve, reject) => {
+      if (failure) throw failure;
+      rejectJob = reject;
+      worker.onmessage = ({ data }: MessageEvent<Answer>) => {
+        resolve(data);
+      };
+      worker.postMessage(job);
+    });
   return {
-    run: (job) =>
-      new Promise((resolve, reject) => {
-        if (failure) throw failure;
-        rejectJob = reject;
-        worker.onmessage = ({ data }: MessageEvent<Outcome>) => {
-          resolve(data);
-        };
-        worker.postMessage(job);
-      }),
+    run: send,
+    call: send,
     stop() {
       fail("The experiment was cancelled.");
     },

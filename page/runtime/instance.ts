@@ -2,7 +2,7 @@
 //
 // The module needs little of WASI: a place for its messages, and an exit. It has no files, clock or environment.
 
-type Entry = "algorithms" | "play" | "open" | "label" | "run" | "summary";
+export type Entry = "algorithms" | "play" | "open" | "label" | "run" | "summary" | "rates" | "trace";
 type Exports = Record<`page_${Entry}`, (...values: (number | bigint)[]) => number> & {
   memory: WebAssembly.Memory;
   _initialize(): void;
@@ -68,6 +68,21 @@ export class Instance {
     const exports = new WebAssembly.Instance(this.module, { wasi_snapshot_preview1: wasi }).exports as Exports;
     exports._initialize();
     return exports;
+  }
+}
+
+/** A call that a worker makes, and its result. */
+export interface Call {
+  entry: Entry;
+  values: (string | number)[];
+}
+export type Reply = { answer: unknown } | { problem: string };
+
+export function replyTo(instance: Instance, { entry, values }: Call): Reply {
+  try {
+    return { answer: instance.call(entry, ...values) };
+  } catch (error) {
+    return { problem: messageOf(error) };
   }
 }
 

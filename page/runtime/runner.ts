@@ -2,7 +2,7 @@
 //
 // A job is one run. Its number is (replication - 1) * points + point, as in sim/lab. Rows are kept in job order, so the
 // files have the same bytes as those of `ccsim run`.
-import { type Instance, messageOf } from "./instance";
+import { type Call, type Instance, messageOf, type Reply } from "./instance";
 
 type RunTable = "runs.csv" | "types.csv" | "series.csv" | "histograms.csv" | "batches.csv";
 export type Table = RunTable | "summary.csv";
@@ -67,6 +67,7 @@ export interface Outcome {
 
 export interface JobWorker {
   run(job: Job): Promise<Outcome>;
+  call(call: Call): Promise<Reply>;
   /** Also rejects the running job. */
   stop(): void;
 }

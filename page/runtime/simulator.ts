@@ -1,7 +1,7 @@
 // simulator.ts - the simulator as the views see it: it plays schedules and opens experiments. It uses no DOM.
 import { Instance, messageOf } from "./instance";
 import type { Play } from "./play";
-import { Experiment, type Facts, type StartWorker } from "./runner";
+import { Experiment, type Facts, type JobWorker, type StartWorker } from "./runner";
 
 export type { Experiment, Facts, Figure, Row, Summary, Table } from "./runner";
 
@@ -65,6 +65,11 @@ export class Simulator {
     } catch (error) {
       return { mistakes: [failure(error)], warnings: [], schedules: [] };
     }
+  }
+
+  /** For many short calls. The caller stops the workers. */
+  startWorkers(count: number): JobWorker[] {
+    return Array.from({ length: count }, () => this.startWorker(this.module));
   }
 
   /** Reads and checks a config. Nothing is computed before `experiment.run`. */

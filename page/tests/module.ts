@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
-import { Instance } from "../runtime/instance";
+import { Instance, replyTo } from "../runtime/instance";
 import { type JobWorker, runJob } from "../runtime/runner";
 import { type Experiment, Simulator } from "../runtime/simulator";
 
@@ -33,6 +33,7 @@ function startWorker(): JobWorker {
       for (let turn = job.point % 3; turn < 3; turn++) await setImmediate();
       return runJob(instance, job);
     },
+    call: (call) => Promise.resolve(replyTo(instance, call)),
     stop() {},
   };
 }

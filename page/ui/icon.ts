@@ -1,7 +1,7 @@
 // icon.ts - small symbols in the colour of the text. Screen readers skip them, so words must stand beside them.
 import { svg } from "./dom";
 
-const PATHS = {
+export const PATHS = {
   lock: "M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4",
   wait: "M6 3h12M6 21h12M7 3c0 7 10 11 10 18M17 3c0 7-10 11-10 18",
   yes: "M4 13l5 5L20 6",

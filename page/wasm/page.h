@@ -30,6 +30,13 @@ char *PAGE_EXPORT(page_algorithms)(void);
 /* Each line of `algorithms` is a name, and each line of `options` is KEY=VALUE. */
 char *PAGE_EXPORT(page_play)(const char *text, char *algorithms, char *options);
 
+/* --- page_live.c --- */
+
+/* Both simulate the first replication of a config. Each line of `sets` is KEY=VALUE, and together they leave one point.
+ * page_trace records the measured window. */
+char *PAGE_EXPORT(page_rates)(const char *config, char *sets);
+char *PAGE_EXPORT(page_trace)(const char *config, char *sets);
+
 /* --- page_experiment.c --- */
 
 char *PAGE_EXPORT(page_open)(const char *config);

@@ -31,6 +31,12 @@ static struct trace_name node_of(const struct txn *txn) {
     return name;
 }
 
+/* A silent plain access (plain.h) adds its row to the attempt, but does not set actor.row. */
+static int64_t latest_key(const struct actor *actor) {
+    size_t row = actor->phase == PHASE_PLAIN_DONE ? actor->txn.rows.count - 1 : actor->row;
+    return row < actor->txn.rows.count ? actor->txn.rows.items[row].key : TRACE_NO_KEY;
+}
+
 static struct trace_open *lane_of(struct trace *trace, const struct actor *actor) {
     size_t index = actor->txn.slot - SLOT_ACTORS;
     while (trace->open.count <= index) {
@@ -162,7 +168,8 @@ void trace_pauses(struct world *world, struct actor *actor) {
     open->span = (struct trace_span){.who = name_of(actor),
                                      .what = state_of(world, actor),
                                      .attempt = actor->live || actor->txn.family != NULL ? actor->attempts : 0,
-                                     .from_ns = world->agenda.now_ns};
+                                     .from_ns = world->agenda.now_ns,
+                                     .latest_key = latest_key(actor)};
     if (actor->txn.family != NULL) {
         open->span.what = trace_sites_state(world, actor, open->span.what);
     }
@@ -179,7 +186,8 @@ void trace_ends(struct world *world, const struct actor *actor, enum trace_what 
                               .attempt = actor->attempts,
                               .from_ns = world->agenda.now_ns,
                               .to_ns = world->agenda.now_ns,
-                              .reason = reason};
+                              .reason = reason,
+                              .latest_key = latest_key(actor)};
     add(world->trace, &mark);
 }
 

@@ -480,9 +480,9 @@ static bool phase_abort(struct world *world, struct actor *actor) {
         return true;
     }
     uint32_t writes = actor->txn.writes.count;
+    note_end(world, actor, TRACE_ABORT, reason_texts[reason].name); /* while the attempt still has its rows */
     undo_attempt(world, actor);
     tally_abort(world, actor, reason);
-    note_end(world, actor, TRACE_ABORT, reason_texts[reason].name);
     actor->phase = PHASE_RESTART;
     return price_cpu(world, actor, price_undo(world, actor, writes - actor->txn.writes.count));
 }

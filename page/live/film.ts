@@ -1,0 +1,110 @@
+// film.ts - turns the spans of a trace into attempts. All times are simulated milliseconds.
+import { type Span, spansOf, type Trace } from "../runtime/live";
+
+export interface Attempt {
+  client: number;
+  start: number;
+  /** Infinity if the trace ends first. */
+  end: number;
+  /** A rollback counts as failed, like an abort. */
+  outcome: "open" | "committed" | "failed";
+  /** In order of time. The mark that ends the attempt is the last. */
+  spans: Span[];
+}
+
+export interface Film {
+  /** In order of their starts. */
+  attempts: Attempt[];
+  /** In order of their ends. */
+  commits: Attempt[];
+  failures: Attempt[];
+  /** The pauses between a failed attempt and the next. */
+  delays: Span[];
+}
+
+export function filmOf(trace: Trace): Film {
+  const film: Film = { attempts: [], commits: [], failures: [], delays: [] };
+  const open = new Map<number, Attempt>();
+  const hasFailed = new Set<number>();
+  for (const span of spansOf(trace)) {
+    const { client, state } = span;
+    if (state === "think" || state === "delay") {
+      if (state === "delay" || hasFailed.has(client)) film.delays.push(span);
+      continue;
+    }
+    let attempt = open.get(client);
+    if (!attempt) {
+      attempt = { client, start: span.from, end: Infinity, outcome: "open", spans: [] };
+      open.set(client, attempt);
+      film.attempts.push(attempt);
+    }
+    attempt.spans.push(span);
+    if (state === "commit" || state === "abort" || state === "rollback") {
+      const isCommit = state === "commit";
+      attempt.end = span.to;
+      attempt.outcome = isCommit ? "committed" : "failed";
+      (isCommit ? film.commits : film.failures).push(attempt);
+      hasFailed[isCommit ? "delete" : "add"](client);
+      open.delete(client);
+    }
+  }
+  film.attempts.sort((a, b) => a.start - b.start);
+  return film;
+}
+
+/** A frame shows the state just before its time, so the frame of a deadlock still shows the victim. */
+export const covers = (from: number, to: number, time: number) => from < time && time <= to;
+export const spanAt = ({ spans }: Attempt, time: number) => spans.find(({ from, to }) => covers(from, to, time));
+export const isWork = ({ state }: Span) => state === "run" || state === "queue" || state === "client";
+
+/** Gives each interval the lowest place that is free at its start. The intervals are in order of their starts. */
+export function placesOf(intervals: readonly { from: number; to: number }[]): number[] {
+  const freeFrom: number[] = [];
+  return intervals.map(({ from, to }) => {
+    const free = freeFrom.findIndex((time) => time <= from);
+    const place = free < 0 ? freeFrom.length : free;
+    freeFrom[place] = to;
+    return place;
+  });
+}
+
+/** A transfer holds the account `holds` from `from`, and asks for `wants` at `asks`. */
+export interface Link {
+  attempt: Attempt;
+  holds: number;
+  wants: number;
+  from: number;
+  asks: number;
+}
+
+export interface Deadlock {
+  time: number;
+  victim: Attempt;
+  /** Each transfer waits for the next, and the last for the first. */
+  cycle: Link[];
+}
+
+/** `wants` is -1 if the trace does not show the second account. Undefined if the transfer never gets its first. */
+export function linkOf(attempt: Attempt): Link | undefined {
+  const first = attempt.spans.find((span) => isWork(span) && span.row >= 0);
+  if (!first) return undefined;
+  const second = attempt.spans.find(({ row, from }) => row >= 0 && row !== first.row && from >= first.to);
+  return { attempt, holds: first.row, wants: second?.row ?? -1, from: first.from, asks: second?.from ?? attempt.end };
+}
+
+/** Finds the cycle behind each victim of the bank. It follows the accounts: the transfer that closes a cycle may never
+ * wait, because the victim is aborted in the same instant. */
+export function deadlocksOf({ attempts, failures }: Film): Deadlock[] {
+  return failures.flatMap((victim) => {
+    const mark = victim.spans.at(-1);
+    if (!mark?.isVictim) return [];
+    const time = victim.end;
+    const alive = attempts.filter(({ start, end }) => covers(start, end, time));
+    const stuck = alive.flatMap((attempt) => linkOf(attempt) ?? []).filter(({ asks }) => asks <= time);
+    const path: Link[] = [];
+    let link = stuck.find(({ holds }) => holds === mark.row);
+    for (; link && !path.includes(link); link = stuck.find(({ holds }) => holds === path.at(-1)?.wants))
+      path.push(link);
+    return link ? [{ time, victim, cycle: path.slice(path.indexOf(link)) }] : [];
+  });
+}

@@ -1,0 +1,142 @@
+// lane.ts - one of the two cards: the choice of an algorithm, its throughput, and its animation.
+import type { Rates } from "../runtime/live";
+import type { Algorithm } from "../runtime/simulator";
+import { el, fill } from "../ui/dom";
+import { bankStage } from "./bank";
+import type { Deadlock, Film } from "./film";
+import { count, failedShare, percent, throughput, wastedShare } from "./finding";
+import { hotRowStage } from "./hot_row";
+import { claimTime, jobQueueStage } from "./job_queue";
+import { Pen } from "./pen";
+import { drawPiles, type Piles, type Stage } from "./piles";
+import type { Choice, Scene } from "./scenes";
+import { firstWork, gatesOf, mottoOf } from "./track";
+
+/** A list that looks like a heading. The native list lies invisibly over its words. */
+function picker(
+  label: string,
+  kind: string,
+  options: [value: string, words: string][],
+  onPick: (value: string) => void,
+) {
+  const select = el(
+    "select",
+    { "aria-label": label },
+    ...options.map(([value, words]) => el("option", { value }, words)),
+  );
+  const words = el("span", { "aria-hidden": "true" });
+  select.addEventListener("change", () => onPick(select.value));
+  return { select, words, element: el("span", { class: `picker ${kind}` }, words, select) };
+}
+
+function footOf(scene: Scene, rates: Rates, small: boolean): string {
+  if (scene.name === "hot_row") return `${percent(wastedShare(rates))} of ${small ? "" : "all "}work`;
+  const isByDeadlock = scene.name === "bank" && rates.victims === rates.failures;
+  return isByDeadlock
+    ? `${count(rates.victims / rates.seconds)} deadlocks/s`
+    : `${percent(failedShare(rates))} of ${small ? "tries" : "attempts"}`;
+}
+
+export class Lane {
+  readonly element: HTMLElement;
+  private readonly canvas = el("canvas", { role: "img", "aria-label": "The simulator is running." });
+  private readonly motto = el("span", { class: "motto" });
+  private readonly rate = el("output", { "aria-live": "off" });
+  private readonly problem = el("p", { class: "problem" });
+  private readonly algorithmPicker;
+  private readonly wayPicker;
+  private rates: Rates | undefined;
+  private shown: { stage: Stage; piles: Omit<Piles, "foot"> } | undefined;
+
+  constructor(
+    side: string,
+    private readonly scene: Scene,
+    private readonly algorithms: readonly Algorithm[],
+    public choice: Choice,
+    onChoice: () => void,
+  ) {
+    const pick = (change: Partial<Choice>) => {
+      this.choice = { ...this.choice, ...change };
+      this.shown = undefined;
+      onChoice();
+    };
+    const names = algorithms.map(({ name, title }): [string, string] => [name, `${title} (${name})`]);
+    const { ways } = scene;
+    this.algorithmPicker = picker(`${side} algorithm`, ways ? "minor" : "major", names, (algorithm) =>
+      pick({ algorithm }),
+    );
+    this.wayPicker =
+      ways && picker(`${side}: ${ways.label}`, "major", Object.entries(ways.names), (way) => pick({ way }));
+    const header = el(
+      "div",
+      { class: "lane-head" },
+      this.wayPicker?.element,
+      this.algorithmPicker.element,
+      !ways && this.motto,
+      this.rate,
+    );
+    this.element = el(
+      "section",
+      { class: "lane card own", "aria-label": `${side} lane` },
+      header,
+      this.problem,
+      this.canvas,
+    );
+  }
+
+  get algorithm(): Algorithm {
+    return this.algorithms.find(({ name }) => name === this.choice.algorithm) as Algorithm;
+  }
+
+  /** CSS for an element of the class `own`. */
+  get style(): string {
+    const { colour, colourText, colourDark } = this.algorithm;
+    return `--light:${colour};--light-text:${colourText};--dark:${colourDark}`;
+  }
+
+  /** The shortest name that tells this lane from the other. */
+  nameBeside(other: Lane): string {
+    const { name, title } = this.algorithm;
+    const way = this.scene.ways?.names[this.choice.way ?? ""];
+    if (way && this.choice.way !== other.choice.way) return name === other.algorithm.name ? way : `${way} (${name})`;
+    return title === other.algorithm.title && name !== other.algorithm.name ? name : title;
+  }
+
+  showRates(clients: number, rates: Rates | undefined, problem = ""): void {
+    const { scene, choice, algorithmPicker, wayPicker } = this;
+    this.rates = rates;
+    this.element.setAttribute("style", this.style);
+    algorithmPicker.select.value = choice.algorithm;
+    algorithmPicker.words.textContent = this.algorithm.title;
+    if (wayPicker && choice.way) {
+      wayPicker.select.value = choice.way;
+      wayPicker.words.textContent = scene.ways?.names[choice.way] ?? "";
+    }
+    this.problem.textContent = problem;
+    if (problem) this.shown = undefined;
+    this.rate.className = rates?.isBroken ? "broken" : "";
+    fill(this.rate, el("b", {}, rates ? count(throughput(rates)) : "…"), ` ${scene.unit}`);
+    if (!rates) return;
+    this.canvas.ariaLabel = `On average, ${count(rates.blocked)} of ${clients} wait. ${percent(failedShare(rates))} of the attempts are thrown away.`;
+  }
+
+  /** `usual` is the film with the scene's first number of clients. It shows the gates that one client never meets. */
+  showFilm(film: Film, usual: Film, clients: number, deadlocks: Deadlock[], piles: Omit<Piles, "foot">): void {
+    const { name } = this.scene;
+    const gates = gatesOf(name === "bank" ? [] : [film, usual], name === "hot_row" ? firstWork : claimTime);
+    this.motto.textContent =
+      gates.before && !gates.after && usual.failures.length > 0 ? "get the row, or try again" : mottoOf(gates);
+    const stage =
+      name === "bank"
+        ? bankStage(film, deadlocks)
+        : (name === "hot_row" ? hotRowStage : jobQueueStage)(film, clients, gates);
+    this.shown = { stage, piles };
+  }
+
+  draw(time: number): void {
+    const pen = new Pen(this.canvas);
+    if (!this.shown || pen.width < 100) return; // a hidden or squeezed frame has no room for a layout
+    const foot = this.rates ? footOf(this.scene, this.rates, pen.small) : "";
+    drawPiles(pen, { ...this.shown.piles, foot }, time, this.shown.stage(pen, time));
+  }
+}

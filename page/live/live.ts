@@ -1,0 +1,263 @@
+// live.ts - "Watch it run": two algorithms run the same workload side by side, in slow motion.
+//
+// A frame is a function of a trace and a time. The numbers and the headline come from longer runs without a trace.
+import { lectures } from "../runtime/embedded";
+import type { Simulator } from "../runtime/simulator";
+import { button, choiceSwitch, el, fill } from "../ui/dom";
+import { icon } from "../ui/icon";
+import type { View } from "../ui/view";
+import { SPOTLIGHT } from "./bank";
+import { Curve } from "./curve";
+import { type Attempt, type Deadlock, deadlocksOf, type Film } from "./film";
+import { findingOf, type Side, throughput } from "./finding";
+import { Lane } from "./lane";
+import { type Need, Runs } from "./runs";
+import { CLIENTS, type Scene, SCENES } from "./scenes";
+
+/** Real milliseconds. The tour rests at the first stop, climbs to the last, rests there and starts again. */
+const TOUR = { first: 4500, step: 450, last: 8500 };
+/** A deadlock ends in the instant in which it forms, so the animation stands still for this many real milliseconds. */
+const DEADLOCK_HOLD = 2200;
+
+/** The deadlock that the loop begins with. A cycle of three whose waits all begin in the spotlight is easiest to follow. */
+function clearest(deadlocks: readonly Deadlock[]): Deadlock | undefined {
+  const blur = ({ cycle, time }: Deadlock) =>
+    Math.abs(cycle.length - 3.2) + cycle.filter(({ asks }) => asks < time - SPOTLIGHT).length;
+  return [...deadlocks].sort((a, b) => blur(a) - blur(b))[0];
+}
+
+export class LiveView implements View {
+  readonly element: HTMLElement;
+  readonly chooser: HTMLElement;
+  private readonly scene: Scene;
+  private readonly lanes: [Lane, Lane];
+  private readonly runs: Runs;
+  private readonly curve: Curve;
+  private readonly headline = el("h1", { id: "finding" });
+  private readonly pause = button("", () => this.setPlaying(!this.isPlaying), { id: "pause", title: "Space" });
+  private readonly resizes = new ResizeObserver(() => this.update());
+  private readonly themes = new MutationObserver(() => this.draw());
+  private position: number;
+  private isPlaying = !matchMedia("(prefers-reduced-motion: reduce)").matches;
+  /** The real time that the tour has spent at this stop. Undefined after the user's first touch. */
+  private tour = this.isPlaying ? 0 : undefined;
+  /** The films on the screen, the start of their loop, and the deadlocks in it. */
+  private films: (Film | undefined)[] = [];
+  private start = 0;
+  private holds: number[] = [];
+  private time = 0;
+  private holdLeft = 0;
+  private frameRequest = 0;
+
+  constructor(simulator: Simulator, sceneName: string) {
+    const scene = (this.scene = SCENES.find(({ name }) => name === sceneName) ?? SCENES[0]);
+    const config = lectures.find(({ name }) => name === `lecture_${scene.name}.ini`)?.text ?? "";
+    const touched = () => {
+      this.tour = undefined;
+      this.request();
+    };
+    const lane = (side: 0 | 1) =>
+      new Lane(side ? "Right" : "Left", scene, simulator.algorithms, scene.choices[side], touched);
+    this.lanes = [lane(0), lane(1)];
+    this.position = CLIENTS.indexOf(scene.start);
+    this.curve = new Curve(scene);
+    this.runs = new Runs(scene, config, simulator.startWorkers(2), () => this.update());
+    this.chooser = choiceSwitch(
+      "Example",
+      SCENES.map(({ name, label }) => [name, label]),
+      scene.name,
+      (name) => {
+        location.hash = `#live=${name}`;
+      },
+    );
+    const lanes = el("div", { class: "lanes" }, ...this.lanes.map(({ element }) => element));
+    this.element = el(
+      "div",
+      { class: "live" },
+      el("div", { class: "head" }, this.headline, this.pause),
+      lanes,
+      this.curve.element,
+    );
+    this.curve.input.addEventListener("input", () => this.slideTo(+this.curve.input.value));
+    for (const type of ["pointerdown", "focusin"]) {
+      for (const part of [lanes, this.curve.element]) part.addEventListener(type, () => (this.tour = undefined));
+    }
+    this.resizes.observe(this.curve.element);
+    this.themes.observe(document.documentElement, { attributeFilter: ["data-theme"] });
+    this.setPlaying(this.isPlaying);
+    this.request();
+    this.headline.textContent = scene.label; // the shell takes the window's title from it
+  }
+
+  onKey(event: KeyboardEvent): void {
+    if (event.key === "ArrowLeft" || event.key === "ArrowRight") {
+      this.slideTo(this.position + (event.key === "ArrowLeft" ? -1 : 1));
+    } else if (event.key === " " && !(event.target instanceof HTMLButtonElement)) this.setPlaying(!this.isPlaying);
+    else if (event.key === ".") {
+      this.setPlaying(false);
+      this.holdLeft = 0;
+      this.advance(120);
+    } else return;
+    event.preventDefault();
+  }
+
+  stop(): void {
+    cancelAnimationFrame(this.frameRequest);
+    this.runs.stop();
+    this.resizes.disconnect();
+    this.themes.disconnect();
+  }
+
+  private get clients(): number {
+    return CLIENTS[this.position] ?? 1;
+  }
+
+  private slideTo(position: number): void {
+    this.tour = undefined;
+    this.position = Math.max(0, Math.min(CLIENTS.length - 1, position));
+    this.request();
+  }
+
+  /** Asks for the current stop first, then for the curves, then for the other stops' traces. */
+  private request(): void {
+    const needs = (kind: Need[0], stops: number[]) =>
+      stops.flatMap((clients) => this.lanes.map(({ choice }): Need => [kind, choice, clients]));
+    const { clients } = this;
+    const nearby = [
+      ...CLIENTS.filter((other) => other > clients),
+      ...CLIENTS.filter((other) => other < clients).reverse(),
+    ];
+    this.runs.want([
+      ...needs("trace", [clients, this.scene.start]),
+      ...needs("rates", [clients, ...nearby]),
+      ...needs("trace", nearby),
+    ]);
+    this.update();
+  }
+
+  /** Shows the results that have arrived. */
+  private update(): void {
+    const { runs, clients, lanes } = this;
+    const [left, right] = lanes;
+    const lines = lanes.map((lane) => ({
+      name: lane.nameBeside(lane === left ? right : left),
+      style: lane.style,
+      isDashed: lane === left && left.style === right.style,
+      values: CLIENTS.map((stop) => runs.rates(lane.choice, stop)).map((rates) => rates && throughput(rates)),
+    }));
+    const [a, b] = lanes.map((lane, index): Side | undefined => {
+      const rates = runs.rates(lane.choice, clients);
+      const { name = "", values = [] } = lines[index] ?? {};
+      lane.showRates(clients, rates, runs.problem(lane.choice, clients));
+      return rates && { name, rates, peak: Math.max(0, ...values.slice(0, this.position).map((value) => value ?? 0)) };
+    });
+    const hasProblem = lanes.some(({ choice }) => runs.problem(choice, clients));
+    const [verdict, reason] =
+      a && b
+        ? findingOf(this.scene, clients, a, b)
+        : [`${this.scene.label}.`, hasProblem ? "One of the runs is not possible." : "The simulator is running."];
+    fill(
+      this.headline,
+      el("b", { class: (a?.rates.isBroken || b?.rates.isBroken) && "broken" }, verdict),
+      ` ${reason}`,
+    );
+    this.headline.style.setProperty("--letters", String(verdict.length + reason.length));
+    this.curve.input.ariaValueText = `${clients} ${this.scene.client}s`;
+    if (this.element.isConnected) this.curve.draw(lines, this.position);
+    this.loadFilms();
+    this.element.dataset.state = runs.isDone ? "done" : this.films.length > 0 && a && b ? "shown" : "waiting";
+    this.draw();
+  }
+
+  private loadFilms(): void {
+    const { runs, clients, scene, lanes } = this;
+    const [films = [], usual = []] = [clients, scene.start].map((stop) =>
+      lanes.map(({ choice }) => runs.film(choice, stop)),
+    );
+    const isReady = lanes.every(
+      ({ choice }, index) =>
+        (films[index] && usual[index]) ?? [clients, scene.start].some((stop) => runs.problem(choice, stop)),
+    );
+    if (!isReady || films.every((film, index) => film === this.films[index])) return;
+    const { margin, length, loop } = scene.trace;
+    const deadlocks = films.map((film) => (film && scene.name === "bank" ? deadlocksOf(film) : []));
+    const first = clearest(deadlocks.flat().filter(({ time }) => margin < time && time < length - margin));
+    const start = first ? first.time - SPOTLIGHT - 1 : margin;
+    const isInLoop = ({ end }: Attempt) => start <= end && end < start + loop;
+    const piles = films.map((film) => ({
+      commits: film?.commits.filter(isInLoop) ?? [],
+      failures: film?.failures.filter(isInLoop) ?? [],
+    }));
+    const most = (pile: "commits" | "failures") => Math.max(...piles.map((lane) => lane[pile].length));
+    const scale = { commitsMost: most("commits"), failuresMost: most("failures"), flight: 420 / scene.slower };
+    for (const [index, lane] of lanes.entries()) {
+      const [film, pile] = [films[index], piles[index]];
+      if (film && pile)
+        lane.showFilm(film, usual[index] ?? film, clients, deadlocks[index] ?? [], { ...pile, ...scale });
+    }
+    // The piles are partly filled at once, except where the loop begins with a deadlock.
+    if (first) this.time = this.isPlaying ? start : first.time;
+    else if (this.films.length === 0 || start !== this.start) this.time = start + loop * (this.isPlaying ? 0.27 : 0.77);
+    this.holds = deadlocks
+      .flat()
+      .map(({ time }) => time)
+      .sort((a, b) => a - b);
+    this.holdLeft = 0;
+    this.films = films;
+    this.start = start;
+  }
+
+  private setPlaying(isPlaying: boolean): void {
+    this.isPlaying = isPlaying;
+    fill(
+      this.pause,
+      icon(isPlaying ? "pause" : "play"),
+      el("span", { class: "wide" }, ` ${this.scene.slower}× slower`),
+    );
+    this.pause.ariaLabel = `${isPlaying ? "Pause" : "Play"}, ${this.scene.slower}× slower`;
+    cancelAnimationFrame(this.frameRequest);
+    let before: number | undefined;
+    const frame = (now: number) => {
+      const passed = Math.min(100, now - (before ?? now));
+      before = now;
+      this.frameRequest = requestAnimationFrame(frame);
+      if (this.films.length === 0) return;
+      this.advance(passed);
+      this.travel(passed);
+    };
+    if (isPlaying) this.frameRequest = requestAnimationFrame(frame);
+  }
+
+  /** `passed` is real time. */
+  private advance(passed: number): void {
+    if (this.holdLeft > 0) {
+      this.holdLeft -= passed;
+      return;
+    }
+    const next = this.time + passed / this.scene.slower;
+    const hold = this.holds.find((time) => this.time < time && time <= next);
+    if (hold !== undefined) this.holdLeft = DEADLOCK_HOLD;
+    this.time = hold ?? (next < this.start + this.scene.trace.loop ? next : this.start);
+    this.draw();
+  }
+
+  /** Moves the slider by itself. It waits for results that are missing, and stays longer at each stop of the bank. */
+  private travel(passed: number): void {
+    if (this.tour === undefined) return;
+    const [home, last] = [CLIENTS.indexOf(this.scene.start), CLIENTS.length - 1];
+    const next = this.position === last ? home : this.position + 1;
+    const rest =
+      this.position === last || this.holds.length > 0 ? TOUR.last : this.position === home ? TOUR.first : TOUR.step;
+    const clients = CLIENTS[next] ?? 1;
+    this.tour += passed;
+    if (this.tour < rest || this.holdLeft > 0) return;
+    if (!this.lanes.every(({ choice }) => this.runs.film(choice, clients) && this.runs.rates(choice, clients))) return;
+    this.tour = 0;
+    this.position = next;
+    this.request();
+  }
+
+  private draw(): void {
+    if (this.element.isConnected) for (const lane of this.lanes) lane.draw(this.time);
+  }
+}

@@ -1,0 +1,140 @@
+// pen.ts - draws on a lane's canvas, and divides it into the stage and the two piles.
+import { PATHS } from "../ui/icon";
+
+export const clamp = (x: number) => Math.max(0, Math.min(1, x));
+export const ease = (x: number) => clamp(x) ** 2 * (3 - 2 * clamp(x));
+export const mix = (a: number, b: number, share: number) => a + (b - a) * share;
+
+export type Point = [x: number, y: number];
+const TOKENS = ["ink", "soft", "card", "groove", "line", "waste", "own", "own-text"] as const;
+const glyphs = new Map<string, Path2D>();
+
+export class Pen {
+  readonly g: CanvasRenderingContext2D;
+  readonly colour: Record<(typeof TOKENS)[number], string>;
+  readonly small = matchMedia("(max-width: 1000px)").matches;
+  /** With reduced motion, nothing flies or flashes. */
+  readonly calm = matchMedia("(prefers-reduced-motion: reduce)").matches;
+  /** The size of text. The units are pixels at 1280x720, and grow with the root font. */
+  readonly size = this.small ? 13 : 18;
+  readonly width: number;
+  readonly height: number;
+  /** The stage lies between `top` and `bottom`, left of `pileX`. Labels stand above it, and the legend below. */
+  readonly top = this.size * 2.1;
+  readonly labelY = this.size * 1.2;
+  readonly bottom: number;
+  readonly footY: number;
+  readonly pileX: number;
+  private readonly font: string;
+
+  /** Clears the canvas. */
+  constructor(canvas: HTMLCanvasElement) {
+    const style = getComputedStyle(canvas);
+    const unit = this.small ? 1 : parseFloat(style.fontSize) / 16;
+    const [width, height] = [canvas.clientWidth, canvas.clientHeight].map((px) =>
+      Math.round(px * devicePixelRatio),
+    ) as Point;
+    if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
+    this.colour = Object.fromEntries(
+      TOKENS.map((name) => [name, style.getPropertyValue(`--${name}`)]),
+    ) as Pen["colour"];
+    this.font = style.fontFamily;
+    this.width = canvas.clientWidth / unit;
+    this.height = canvas.clientHeight / unit;
+    this.bottom = this.height - this.size * 1.8;
+    this.footY = this.height - this.size * 0.7;
+    this.pileX = this.width * 0.71;
+    this.g = canvas.getContext("2d") as CanvasRenderingContext2D;
+    this.g.setTransform(unit * devicePixelRatio, 0, 0, unit * devicePixelRatio, 0, 0);
+    this.g.clearRect(0, 0, this.width + 1, this.height + 1);
+    this.g.textBaseline = "middle";
+    this.g.lineCap = this.g.lineJoin = "round";
+  }
+
+  /** Returns the width of the text. */
+  text(words: string, [x, y]: Point, fill: string, align: CanvasTextAlign = "left", weight = 400, scale = 1): number {
+    const { g } = this;
+    g.font = `${weight} ${this.size * scale}px ${this.font}`;
+    g.fillStyle = fill;
+    g.textAlign = align;
+    g.fillText(words, x, y);
+    return g.measureText(words).width;
+  }
+
+  box(x: number, y: number, width: number, height: number, radius: number, fill: string): void {
+    this.g.fillStyle = fill;
+    this.g.beginPath();
+    this.g.roundRect(x, y, width, height, radius);
+    this.g.fill();
+  }
+
+  dot([x, y]: Point, radius: number, fill: string): void {
+    this.g.fillStyle = fill;
+    this.g.beginPath();
+    this.g.arc(x, y, Math.max(0, radius), 0, 7);
+    this.g.fill();
+  }
+
+  /** A transaction that does not work at the moment. */
+  hollow(at: Point, radius: number, stroke: string): void {
+    this.dot(at, radius, stroke);
+    this.dot(at, radius * 0.55, this.colour.card);
+  }
+
+  /** A transaction that will be thrown away. */
+  loser(at: Point, radius: number, fill = this.colour.waste): void {
+    this.dot(at, radius, fill);
+    if (radius > 5) this.glyph("no", at, radius * 1.35, this.colour.card);
+  }
+
+  glyph(name: keyof typeof PATHS, [x, y]: Point, size: number, stroke: string): void {
+    const { g } = this;
+    const path = glyphs.get(name) ?? new Path2D(PATHS[name]);
+    glyphs.set(name, path);
+    g.save();
+    g.translate(x - size / 2, y - size / 2);
+    g.scale(size / 24, size / 24);
+    g.strokeStyle = stroke;
+    g.lineWidth = 3;
+    g.stroke(path);
+    g.restore();
+  }
+
+  line(from: Point, to: Point, width: number, stroke: string, isDashed = false): void {
+    const { g } = this;
+    g.strokeStyle = stroke;
+    g.lineWidth = width;
+    g.setLineDash(isDashed ? [width * 1.5, width * 2.5] : []);
+    g.beginPath();
+    g.moveTo(...from);
+    g.lineTo(...to);
+    g.stroke();
+    g.setLineDash([]);
+  }
+
+  faint(alpha: number, draw: () => void): void {
+    this.g.globalAlpha = alpha;
+    draw();
+    this.g.globalAlpha = 1;
+  }
+
+  /** Words on a dark plate, which stays on the stage. */
+  tag(words: string, [x, y]: Point, scale = 0.95): void {
+    const width = this.text(words, [x, y], "transparent", "center", 700, scale) + this.size * 0.8;
+    const height = this.size * scale * 1.42;
+    const centre = Math.max(width / 2, Math.min(x, this.pileX - this.size * 0.5 - width / 2));
+    this.box(centre - width / 2, y - height / 2, width, height, 5, this.colour.ink);
+    this.text(words, [centre, y + 1], this.colour.card, "center", 700, scale);
+  }
+
+  /** Explains symbols below the stage. Entries that do not fit are left out. */
+  legend(...entries: [draw: (at: Point, radius: number) => void, words: string][]): void {
+    const { size, footY } = this;
+    let x = 0;
+    for (const [draw, words] of entries) {
+      if (x + size + this.text(words, [0, 0], "transparent", "left", 400, 0.95) > this.pileX) return;
+      draw([x + size * 0.5, footY], size * 0.42);
+      x += size * 2.1 + this.text(words, [x + size * 1.25, footY], this.colour.soft, "left", 400, 0.95);
+    }
+  }
+}

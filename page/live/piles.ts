@@ -1,0 +1,76 @@
+// piles.ts - the right side of a lane: the commits in rows, and the heap of failed attempts.
+import type { Attempt } from "./film";
+import { clamp, mix, type Pen, type Point } from "./pen";
+
+/** Draws one frame of a lane's left side. Returns where an attempt leaves it. */
+export type Stage = (pen: Pen, time: number) => (attempt: Attempt) => Point;
+
+export interface Piles {
+  /** The attempts that end during the loop. */
+  commits: Attempt[];
+  failures: Attempt[];
+  /** The larger counts of the two lanes. They size the dots, so that the lanes can be compared. */
+  commitsMost: number;
+  failuresMost: number;
+  /** How long a flight to a pile lasts, in simulated milliseconds. */
+  flight: number;
+  foot: string;
+}
+
+/** Above this number, a dot stands for several attempts. */
+const DOTS_MOST = 1600;
+let heap = { key: "", places: [] as Point[], pitch: 0 };
+
+/** The places of a heap, in the order in which it fills. Heights count from the floor. */
+function heapOf(width: number, height: number, dots: number): typeof heap {
+  const key = [width, height, dots].join();
+  if (heap.key === key) return heap;
+  const pitch = Math.sqrt((width * height) / (dots * 1.25) / 0.87);
+  const places: { at: Point; rank: number }[] = [];
+  for (let row = 0, y = pitch / 2; y < height * 1.2; row++, y += pitch * 0.87) {
+    for (let x = (pitch / 2) * (1 + (row % 2)); x < width - pitch / 2; x += pitch) {
+      places.push({ at: [x, y], rank: y + 0.55 * Math.abs(x - width / 2) + Math.sin(x * 7 + row) * pitch * 0.3 });
+    }
+  }
+  return (heap = { key, pitch, places: places.sort((a, b) => a.rank - b.rank).map(({ at }) => at) });
+}
+
+export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt: Attempt) => Point): void {
+  const { colour, size, pileX, top, bottom, labelY } = pen;
+  const width = pen.width - pileX;
+  const height = width * 0.42;
+  const heapTop = top + height + size * 1.6;
+
+  function pile(attempts: Attempt[], most: number, radius: number, fill: string, placeOf: (dot: number) => Point) {
+    const ended = attempts.filter(({ end }) => end < time);
+    const each = Math.ceil(most / DOTS_MOST) || 1;
+    for (let index = 0; index < ended.length; index += each) {
+      const attempt = ended[index] as Attempt;
+      const flown = pen.calm ? 1 : clamp((time - attempt.end) / piles.flight);
+      const place = placeOf(index / each);
+      const [x, y] = flown < 1 ? exitOf(attempt) : place;
+      const at: Point = [mix(x, place[0], 1 - (1 - flown) ** 2), mix(y, place[1], 1 - (1 - flown) ** 2.5)];
+      pen.dot(at, mix(Math.min(size * 0.42, radius * 1.6), radius, flown), fill);
+    }
+    return String(ended.length);
+  }
+
+  const across = Math.max(12, Math.ceil(Math.sqrt((Math.min(piles.commitsMost, DOTS_MOST) * width) / height)));
+  const cell = width / across;
+  const commits = pile(piles.commits, piles.commitsMost, cell * 0.43, colour.own, (dot) => [
+    pileX + cell * ((dot % across) + 0.5),
+    top + cell * (Math.floor(dot / across) + 0.6),
+  ]);
+  const { places, pitch } = heapOf(width, bottom - heapTop, Math.min(DOTS_MOST, Math.max(100, piles.failuresMost)));
+  const failures = pile(piles.failures, piles.failuresMost, pitch * 0.46, colour.waste, (dot) => {
+    const [x, y] = places[dot] ?? [width / 2, bottom - heapTop];
+    return [pileX + x, bottom - 2 - y];
+  });
+  pen.text("committed", [pileX, labelY], colour.ink);
+  pen.text(commits, [pen.width, labelY], colour["own-text"], "right", 700, commits.length > 3 ? 1 : 1.25);
+  pen.text(pen.small ? "wasted" : "thrown away", [pileX, heapTop - size * 0.7], colour.ink);
+  pen.text(failures, [pen.width, heapTop - size * 0.7], colour.ink, "right", 700, failures.length > 3 ? 1 : 1.25);
+  pen.box(pileX, bottom - 2, width, 2, 1, colour.line);
+  const weight = piles.foot.startsWith("0") && !piles.foot.startsWith("0.") ? 400 : 700;
+  pen.text(piles.foot, [pileX + width / 2, pen.footY], colour.ink, "center", weight, piles.foot.length > 17 ? 0.88 : 1);
+}

@@ -1,0 +1,80 @@
+// runs.ts - computes a scene's traces and rates in workers, and keeps them. The view says what it needs first.
+import { messageOf } from "../runtime/instance";
+import { type Kind, type LiveAnswer, liveCall, type Rates } from "../runtime/live";
+import type { JobWorker } from "../runtime/runner";
+import { type Film, filmOf } from "./film";
+import { type Choice, type Scene, setsOf } from "./scenes";
+
+export type Need = [kind: Kind, choice: Choice, clients: number];
+
+export class Runs {
+  /** By the job's arguments. A running job has no value yet. A string is the reason why a run failed. */
+  private readonly results = new Map<string, Film | Rates | string | undefined>();
+  private readonly idle: JobWorker[];
+  private needs: readonly Need[] = [];
+  private isStopped = false;
+
+  constructor(
+    private readonly scene: Scene,
+    private readonly config: string,
+    private readonly workers: readonly JobWorker[],
+    private readonly onResult: () => void,
+  ) {
+    this.idle = [...workers];
+  }
+
+  /** Replaces the list of runs that the workers take from its front. Traces that it does not name are dropped. */
+  want(needs: readonly Need[]): void {
+    this.needs = needs;
+    const keys = new Set(needs.map((need) => this.keyOf(need)));
+    for (const key of this.results.keys()) if (key.startsWith("trace") && !keys.has(key)) this.results.delete(key);
+    for (const worker of this.idle.splice(0)) void this.work(worker);
+  }
+
+  get isDone(): boolean {
+    return this.idle.length === this.workers.length;
+  }
+
+  film(choice: Choice, clients: number): Film | undefined {
+    const result = this.results.get(this.keyOf(["trace", choice, clients]));
+    return typeof result === "object" ? (result as Film) : undefined;
+  }
+
+  rates(choice: Choice, clients: number): Rates | undefined {
+    const result = this.results.get(this.keyOf(["rates", choice, clients]));
+    return typeof result === "object" ? (result as Rates) : undefined;
+  }
+
+  problem(choice: Choice, clients: number): string | undefined {
+    const results = (["rates", "trace"] as const).map((kind) => this.results.get(this.keyOf([kind, choice, clients])));
+    return results.find((result) => typeof result === "string");
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    for (const worker of this.workers) worker.stop();
+  }
+
+  private keyOf([kind, { algorithm, way }, clients]: Need): string {
+    return [kind, algorithm, way, clients].join();
+  }
+
+  private async work(worker: JobWorker): Promise<void> {
+    const next = () => this.needs.find((need) => !this.results.has(this.keyOf(need)));
+    for (let need = next(); need; need = next()) {
+      const [kind, choice, clients] = need;
+      this.results.set(this.keyOf(need), undefined);
+      const call = liveCall(kind, this.config, setsOf(this.scene, choice, clients, kind));
+      const reply = await worker.call(call).catch((error: unknown) => ({ problem: messageOf(error) }));
+      const outcome = "answer" in reply ? (reply.answer as LiveAnswer) : reply;
+      if (this.isStopped) return;
+      this.results.set(
+        this.keyOf(need),
+        "problem" in outcome ? outcome.problem : "numbers" in outcome ? filmOf(outcome) : outcome,
+      );
+      if (next()) this.onResult();
+    }
+    this.idle.push(worker);
+    this.onResult();
+  }
+}

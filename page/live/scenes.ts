@@ -1,0 +1,108 @@
+// scenes.ts - the three examples, and the runs that each needs. The settings are those of configs/lecture_NAME.ini.
+
+/** The stops of the slider. */
+export const CLIENTS = [1, 2, 4, 8, 16, 32, 64, 128];
+
+/** What runs in a lane. `way` is a value of the scene's `ways.key`. */
+export interface Choice {
+  algorithm: string;
+  way?: string;
+}
+
+export interface Scene {
+  name: "hot_row" | "bank" | "job_queue";
+  label: string;
+  /** The singular of what the slider counts, and the unit of the throughput. */
+  client: string;
+  unit: string;
+  choices: [Choice, Choice];
+  /** An option of the workload that each lane sets for itself. */
+  ways?: { key: string; label: string; names: Record<string, string> };
+  /** The number of clients with which the view opens. */
+  start: number;
+  /** The top of the throughput's axis. Only a higher curve raises it. */
+  top: number;
+  /** Real time divided by simulated time. */
+  slower: number;
+  /** Simulated milliseconds: the warm-up and the length of a trace, and the part of it that the animation loops.
+   * The margins before and after the loop show how its attempts begin and end. */
+  trace: { warmup: number; length: number; margin: number; loop: number };
+  /** The warm-up and the duration of the run that gives the rates, in simulated milliseconds. */
+  run: (choice: Choice, clients: number) => [number, number];
+}
+
+export const HOT_ROW = { cpus: 8, accesses: 8 };
+export const BANK = { accounts: 100 };
+
+export const SCENES: [Scene, Scene, Scene] = [
+  {
+    name: "hot_row",
+    label: "Hot row",
+    client: "client",
+    unit: "commits/s",
+    choices: [{ algorithm: "2pl" }, { algorithm: "occ" }],
+    start: 8,
+    top: 150,
+    slower: 60,
+    trace: { warmup: 2000, length: 900, margin: 250, loop: 400 },
+    run: () => [5000, 30000],
+  },
+  {
+    name: "bank",
+    label: "Bank",
+    client: "client",
+    unit: "transfers/s",
+    choices: [
+      { algorithm: "2pl", way: "random" },
+      { algorithm: "2pl", way: "by_id" },
+    ],
+    ways: { key: "order", label: "Order of the accounts", names: { random: "Payer first", by_id: "Lower id first" } },
+    start: 32,
+    top: 7500,
+    slower: 500,
+    trace: { warmup: 500, length: 700, margin: 100, loop: 30 },
+    run: () => [1000, 5000],
+  },
+  {
+    name: "job_queue",
+    label: "Job queue",
+    client: "worker",
+    unit: "jobs/s",
+    choices: [
+      { algorithm: "mvcc-rc", way: "for_update" },
+      { algorithm: "mvcc-rc", way: "skip_locked" },
+    ],
+    ways: {
+      key: "claim",
+      label: "Way of claiming a job",
+      names: {
+        for_update: "FOR UPDATE",
+        skip_locked: "SKIP LOCKED",
+        nowait: "NOWAIT",
+        update_returning: "One UPDATE",
+        optimistic: "Read, then UPDATE",
+      },
+    },
+    start: 8,
+    top: 5500,
+    slower: 60,
+    trace: { warmup: 200, length: 420, margin: 60, loop: 300 },
+    // A claim that skips visits every locked job. Such runs cost more, and reach the same precision sooner.
+    run: ({ way }, clients) =>
+      way === "for_update" || way === "update_returning" || clients <= 8 ? [1000, 20000] : [300, 160000 / clients],
+  },
+];
+
+/** The arguments of --set that select a lane's run from the scene's config. */
+export function setsOf(scene: Scene, choice: Choice, clients: number, kind: "rates" | "trace"): string[] {
+  const [warmup, duration] = kind === "rates" ? scene.run(choice, clients) : [scene.trace.warmup, scene.trace.length];
+  return [
+    `algorithm=${choice.algorithm}`,
+    `system.terminals=${clients}`,
+    `experiment.warmup=${warmup}ms`,
+    `experiment.duration=${duration}ms`,
+    "experiment.replications=1",
+    "experiment.certify=no",
+    ...(scene.ways ? [`workload.${scene.ways.key}=${choice.way}`] : []),
+  ];
+}

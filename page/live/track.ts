@@ -1,0 +1,176 @@
+// track.ts - what the hot row and the job queue share: a waiting room, gates, and runners in grooves.
+import { type Attempt, covers, type Film, isWork } from "./film";
+import { clamp, ease, mix, type Pen, type Point } from "./pen";
+
+export const GROOVES = 8;
+
+/** Where an algorithm stops its transactions: before their work, after it, or both. */
+export interface Gates {
+  before: boolean;
+  after: boolean;
+}
+
+/** When an attempt passes the gate before the work. Its end if it never does. */
+export type Entry = (attempt: Attempt) => number;
+
+export function gatesOf(films: readonly Film[], entryOf: Entry): Gates {
+  const attempts = films.flatMap((film) => film.attempts).filter(({ start }) => start > 0);
+  const isStopped = (attempt: Attempt) => {
+    const entry = entryOf(attempt);
+    return (
+      (attempt.outcome === "failed" && entry === attempt.end) ||
+      attempt.spans.some(({ state, to }) => state === "wait" && to <= entry)
+    );
+  };
+  const isChecked = (attempt: Attempt) => attempt.outcome === "failed" && entryOf(attempt) < attempt.end;
+  return { before: attempts.some(isStopped), after: attempts.some(isChecked) };
+}
+
+export function mottoOf({ before, after }: Gates): string {
+  if (before) return after ? "wait, work, maybe fail" : "wait first, then work";
+  return after ? "work first, then check" : "nobody waits";
+}
+
+export const firstWork: Entry = (attempt) => attempt.spans.find(isWork)?.from ?? attempt.end;
+
+export interface Runner {
+  /** The start of its tail, and its position. */
+  fromX: number;
+  at: Point;
+  radius: number;
+  state: "works" | "waits" | "lost";
+}
+
+/** The layout of one frame. */
+export class Track {
+  readonly pitch: number;
+  /** The grooves lie between these two. */
+  readonly left: number;
+  readonly right: number;
+  private readonly gateWidth: number;
+  private readonly roomWidth: number;
+
+  constructor(
+    private readonly pen: Pen,
+    private readonly gates: Gates,
+    hasRoom: boolean,
+  ) {
+    this.pitch = (pen.bottom - pen.top) / GROOVES;
+    this.gateWidth = this.pitch * 0.72;
+    this.roomWidth = hasRoom || gates.before ? this.pitch * 4 : 0;
+    this.left = this.roomWidth + (gates.before ? this.gateWidth + 8 : hasRoom ? 6 : 0);
+    this.right = pen.pileX - pen.size * 0.8 - (gates.after ? this.gateWidth + 4 : 0);
+  }
+
+  grooveY(groove: number): number {
+    return this.pen.top + this.pitch * (groove + 0.5);
+  }
+
+  /** Where an attempt leaves that has not passed the first gate. */
+  get door(): Point {
+    return [this.roomWidth, this.grooveY(GROOVES - 1)];
+  }
+
+  /** Where an attempt leaves that has worked. It passes the second gate, if it has reached it. */
+  exit([x, y]: Point): Point {
+    return [this.gates.after && x > this.right - this.pitch ? this.pen.pileX - this.pen.size * 0.4 : x, y];
+  }
+
+  /** `flash` falls from 1 to 0 after a commit. */
+  drawGates(before: string, after: string, flash: number): void {
+    const { pen, gateWidth } = this;
+    const { g, colour, top, bottom } = pen;
+    const draw = (x: number, glyph: "lock" | "yes", words: string) => {
+      pen.faint(pen.calm ? 0 : flash * 0.45, () =>
+        pen.box(x - 4, top - 3, gateWidth + 8, bottom - top + 6, 10, colour.own),
+      );
+      pen.box(x, top + 1, gateWidth, bottom - top - 2, 7, colour.ink);
+      pen.glyph(glyph, [x + gateWidth / 2, this.grooveY(0)], gateWidth * 0.76, colour.card);
+      g.save();
+      g.translate(x + gateWidth / 2, (top + bottom) / 2 + this.pitch / 3);
+      g.rotate(-Math.PI / 2);
+      pen.text(words, [0, 1], colour.card, "center", 700, 0.92);
+      g.restore();
+    };
+    if (this.gates.before) draw(this.roomWidth + 3, "lock", before);
+    if (this.gates.after) draw(this.right + 4, "yes", after);
+  }
+
+  /** The blocked attempts stand in order of arrival. Clients that pause after a failure stand behind them.
+   * `waiters` are in order of `from`. `step` is the time that the queue needs to move up. */
+  drawRoom(
+    waiters: readonly { from: number; to: number }[],
+    film: Film,
+    clients: number,
+    time: number,
+    step: number,
+  ): void {
+    const { pen, roomWidth } = this;
+    if (!roomWidth) return;
+    const tall = clients <= 32 ? 8 : clients <= 64 ? 12 : 16;
+    const cell = (pen.bottom - pen.top) / tall;
+    const last = tall * Math.floor(roomWidth / cell + 0.01) - 1;
+    const placeOf = (index: number): Point => {
+      const [column, row] = [Math.floor(index / tall), index % tall];
+      return [roomWidth - cell * (column + 0.5), pen.top + cell * (0.5 + (column % 2 ? tall - 1 - row : row))];
+    };
+    let [ahead, blocked] = [0, 0];
+    for (const { from, to } of waiters) {
+      if (from >= time) break;
+      if (to >= time) {
+        const index = Math.min(ahead, last);
+        const [[x0, y0], [x1, y1]] = [placeOf(Math.floor(index)), placeOf(Math.ceil(index))];
+        pen.dot(
+          [mix(x0, x1, index % 1), mix(y0, y1, index % 1)],
+          cell * 0.3 * ease((time - from) / step + 0.3),
+          pen.colour.own,
+        );
+        blocked++;
+      }
+      ahead += to >= time ? 1 : (1 - ease((time - to) / step)) * clamp((to - from) / step);
+    }
+    const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
+    for (let index = 0; index < pausing; index++)
+      pen.hollow(placeOf(Math.min(last, blocked + index)), cell * 0.3, pen.colour.waste);
+    const [number, verb] = pausing > blocked || !waiters.length ? [pausing, "pause"] : [blocked, "wait"];
+    pen.text(`${number} ${verb}${number === 1 ? "s" : ""}`, [roomWidth - 4, pen.labelY], pen.colour.ink, "right", 700);
+  }
+
+  /** A runner's tail is the work that it has done. */
+  drawRunners(runners: readonly Runner[], tailAlpha: number): void {
+    const { pen } = this;
+    const { g, colour } = pen;
+    const lostFirst = [...runners].sort((a, b) => +(b.state === "lost") - +(a.state === "lost"));
+    for (const { fromX, at, radius, state } of lostFirst) {
+      g.globalAlpha = tailAlpha * (state === "lost" ? 0.4 : 0.55);
+      g.fillStyle = state === "lost" ? colour.waste : colour.own;
+      g.beginPath();
+      g.moveTo(fromX, at[1]);
+      g.lineTo(at[0], at[1] - radius * 0.9);
+      g.lineTo(at[0], at[1] + radius * 0.9);
+      g.fill();
+    }
+    g.globalAlpha = 1;
+    for (const { at, radius, state } of lostFirst) {
+      if (state === "lost") pen.loser(at, radius);
+      else if (state === "waits") pen.hollow(at, radius * 1.08, colour.own);
+      else pen.dot(at, radius * 1.08, colour.own);
+    }
+  }
+
+  /** Gives the eye one runner to follow in a crowd. */
+  drawFavourite([x, y]: Point, words: string): void {
+    const { pen, pitch } = this;
+    const radius = pitch * 0.3;
+    const tagY = y + (y < pen.top + pitch * 1.2 ? 1 : -1) * (radius + pen.size * 1.3);
+    pen.line([x, y], [x, tagY], 3, pen.colour.ink);
+    pen.dot([x, y], radius * 1.3, pen.colour.ink);
+    pen.dot([x, y], radius * 0.98, pen.colour.own);
+    pen.tag(words, [Math.min(x, this.right - pen.size * words.length * 0.3), tagY]);
+  }
+}
+
+/** 1 at a commit, and 0 when `fade` has passed. */
+export function flashOf({ commits }: Film, time: number, fade: number): number {
+  return 1 - clamp((time - (commits.findLast(({ end }) => end < time)?.end ?? -Infinity)) / fade);
+}

@@ -1,0 +1,54 @@
+// live.ts - the two kinds of run behind the animation (page_live.c). Workers compute them.
+import type { Call } from "./instance";
+
+export type Kind = "rates" | "trace";
+export type LiveAnswer = Rates | Trace | { problem: string };
+
+/** `sets` are written as for --set. They leave one point of the config. */
+export function liveCall(entry: Kind, config: string, sets: readonly string[]): Call {
+  return { entry, values: [config, sets.join("\n")] };
+}
+
+export interface Rates {
+  seconds: number;
+  commits: number;
+  /** The attempts that were aborted or rolled back. */
+  failures: number;
+  /** The attempts that were aborted to end a deadlock. */
+  victims: number;
+  /** The mean number of admitted transactions, and of the blocked ones among them. */
+  active: number;
+  blocked: number;
+  /** The mean number of busy CPUs, and of those that work for an attempt that commits. */
+  busyCpus: number;
+  usefulCpus: number;
+  /** The workload's audit has failed. */
+  isBroken: boolean;
+}
+
+export interface Trace {
+  /** The values of the column `what` of trace.csv. */
+  states: string[];
+  /** Six numbers for each span, in the order of trace.csv. `spansOf` reads them. */
+  numbers: number[];
+}
+
+export interface Span {
+  client: number;
+  state: string;
+  /** In milliseconds from the start of the trace. */
+  from: number;
+  to: number;
+  /** The key of the row that the attempt waits for, or has turned to last. -1 if there is none. */
+  row: number;
+  /** The span is the abort of a deadlock's victim. */
+  isVictim: boolean;
+}
+
+export function* spansOf({ states, numbers }: Trace): Generator<Span> {
+  const at = (index: number) => numbers[index] ?? 0;
+  for (let i = 0; i < numbers.length; i += 6) {
+    const state = states[at(i + 1)] ?? "";
+    yield { client: at(i), state, from: at(i + 2) / 1e6, to: at(i + 3) / 1e6, row: at(i + 4), isVictim: at(i + 5) > 0 };
+  }
+}

@@ -1,0 +1,93 @@
+/* page_live.c - simulates one run for the animation: its counts as in `ccsim run`, or its spans as in `ccsim trace`. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "page/wasm/page.h"
+#include "sim/base/assertion.h"
+#include "sim/exec/measure/trace.h"
+#include "sim/exec/run.h"
+#include "sim/lab/sweep/experiment.h"
+
+enum { LIVE_SPANS_MOST = 400000 };
+
+/* `trace` may be NULL. Returns false and fills `problem` if the config or the run is refused. */
+static bool simulate(const char *config, char *lines, struct trace *trace, struct run_result *result,
+                     struct text *problem) {
+    static const char *const files[] = {"experiment.ini"};
+    VECTOR(const char *) sets = {0};
+    while (lines != NULL) {
+        vector_push(&sets, strsep(&lines, "\n"));
+    }
+    struct experiment_request request = {
+        .files = files, .file_count = 1, .text = config, .sets = sets.items, .set_count = sets.count};
+    struct experiment *experiment = experiment_load(&request, problem);
+    if (experiment != NULL) {
+        struct point point;
+        CHECK(experiment_facts(experiment)->points == 1);
+        experiment_point(experiment, 0, &point);
+        point.spec.replication = 1;
+        point.spec.trace = trace;
+        run_simulate(&point.spec, result);
+        text_add(problem, "%s", result->status == RUN_OK ? "" : text_string(&result->message));
+        point_free(&point);
+        experiment_free(experiment);
+    }
+    vector_free(&sets);
+    return problem->length == 0;
+}
+
+static char *refuse(struct text *problem) { return page_answer(json_pack("{s:o}", "problem", page_string(problem))); }
+
+char *page_rates(const char *config, char *sets) {
+    struct run_result result = {0};
+    struct text problem = {0}, out = {0};
+    if (simulate(config, sets, NULL, &result, &problem)) {
+        uint64_t failures = result.rollbacks;
+        for (int reason = 0; reason < REASON_COUNT; reason++) {
+            failures += result.aborts_by_reason[reason];
+        }
+        text_add(&out,
+                 "{\"seconds\":%.17g,\"commits\":%" PRIu64 ",\"failures\":%" PRIu64 ",\"victims\":%" PRIu64
+                 ",\"active\":%.17g,\"blocked\":%.17g,\"busyCpus\":%.17g,\"usefulCpus\":%.17g,\"isBroken\":%s}",
+                 result.sim_seconds, result.commits, failures, result.aborts_by_reason[REASON_DEADLOCK],
+                 result.active_area_ns / 1e9 / result.sim_seconds, result.blocked_area_ns / 1e9 / result.sim_seconds,
+                 result.cpu_busy_ns / 1e9 / result.sim_seconds, result.cpu_useful_ns / 1e9 / result.sim_seconds,
+                 result.audit == RUN_AUDIT_BROKEN ? "true" : "false");
+        text_free(&problem);
+    }
+    run_result_free(&result);
+    return out.bytes != NULL ? out.bytes : refuse(&problem);
+}
+
+/* A span is six numbers (runtime/live.ts). They are written as text, because a trace has up to millions of them. */
+static void add_spans(const struct trace *trace, struct text *out) {
+    text_add(out, "{\"states\":[");
+    for (int what = 0; what < TRACE_WHAT_COUNT; what++) {
+        text_add(out, "%s\"%s\"", what > 0 ? "," : "", trace_words[what]);
+    }
+    text_add(out, "],\"numbers\":[");
+    for (size_t i = 0; i < trace->spans.count; i++) {
+        const struct trace_span *span = &trace->spans.items[i];
+        bool has_row = span->latest_key != TRACE_NO_KEY && (span->what != TRACE_WAIT || span->table != NULL);
+        bool is_victim = span->reason != NULL && strcmp(span->reason, reason_texts[REASON_DEADLOCK].name) == 0;
+        text_add(out, "%s%" PRIu32 ",%d,%" PRId64 ",%" PRId64 ",%" PRId64 ",%d", i > 0 ? "," : "", span->who.lane,
+                 (int)span->what, span->from_ns - trace->from_ns, span->to_ns - trace->from_ns,
+                 has_row ? span->latest_key : -1, is_victim);
+    }
+    text_add(out, "]}");
+}
+
+char *page_trace(const char *config, char *sets) {
+    struct trace trace = {.at_ns = -1, .spans_max = LIVE_SPANS_MOST};
+    struct run_result result = {0};
+    struct text problem = {0}, out = {0};
+    if (simulate(config, sets, &trace, &result, &problem) && !trace.full) {
+        add_spans(&trace, &out);
+        text_free(&problem);
+    } else if (trace.full) {
+        text_add(&problem, "The run has more than %d spans of time, which is too many to draw.", LIVE_SPANS_MOST);
+    }
+    run_result_free(&result);
+    trace_free(&trace);
+    return out.bytes != NULL ? out.bytes : refuse(&problem);
+}
