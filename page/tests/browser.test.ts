@@ -129,6 +129,6 @@ inBrowsers(() => {
   void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);
   void test("arrow keys step to the end and back", () => withPage("#lesson=04_deadlock", stepsForwardAndBack));
   void test("an edited schedule is compared with an engine", () => withPage("#schedule", editsAndCompares));
-  void test("every lesson runs to its explanation", () => withPage("", finishesEveryLesson));
+  void test("every lesson runs to its explanation", () => withPage("#lessons", finishesEveryLesson));
   void test("play --html opens with its schedule", opensWrittenSchedule);
 });

@@ -72,7 +72,8 @@ test("a cancelled experiment takes no further results", async () => {
 
 test("a failed worker stops the experiment and all workers", async () => {
   let stopped = 0;
-  const broken = () => ({ run: () => Promise.reject(new Error("no worker")), stop: () => stopped++ });
+  const fail = () => Promise.reject(new Error("no worker"));
+  const broken = () => ({ run: fail, call: fail, stop: () => stopped++ });
   const { experiment } = new Simulator(module, broken, 2).open(config("bank", "system.cpus = 1..8 +1"));
   assert.ok(experiment);
   await assert.rejects(experiment.run(), /no worker/);
