@@ -23,14 +23,15 @@ int cli_trace(int argc, char **argv);
 int cli_check(int argc, char **argv);
 int cli_play(int argc, char **argv);
 int cli_explore(int argc, char **argv);
+int cli_exercises(int argc, char **argv);
 int cli_storm(int argc, char **argv);
 int cli_copy(int argc, char **argv);
 int cli_list(int argc, char **argv);
 int cli_help(int argc, char **argv);
 
 extern const struct argp cli_run_parser, cli_merge_parser, cli_plot_parser, cli_report_parser, cli_calibrate_parser,
-    cli_plan_parser, cli_trace_parser, cli_play_parser, cli_explore_parser, cli_check_parser, cli_storm_parser,
-    cli_list_parser, cli_copy_parser, cli_help_parser;
+    cli_plan_parser, cli_trace_parser, cli_play_parser, cli_explore_parser, cli_check_parser, cli_exercises_parser,
+    cli_storm_parser, cli_list_parser, cli_copy_parser, cli_help_parser;
 
 /* The commands, for help, man pages, completion and suggestions. */
 struct cli_command {

@@ -49,6 +49,8 @@ const struct cli_command cli_commands[] = {
      "doctors.sql --algorithm postgres"},
     {"check", cli_check, &cli_check_parser, "judge a written schedule: serializability, recovery, anomalies",
      "'r1(x) r2(x) w1(x) w2(x) c1 c2'"},
+    {"exercises", cli_exercises, &cli_exercises_parser, "write homework with solutions, and mark the answers",
+     "--topic serializability --count 6 --seed 7"},
     {"storm", cli_storm, &cli_storm_parser, "test the algorithms in small random simulations",
      "--algorithm ssi --seconds 5"},
     {"copy", cli_copy, &cli_copy_parser, "copy an experiment or a schedule into the current folder", "hot_row"},

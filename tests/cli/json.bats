@@ -107,3 +107,11 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
     answers explore explore "$configs/sql/doctors.sql" --save examples --fix
     answers explore explore 'r1(x) w1(x) c1 r2(x) w2(x) c2' -a postgres --fix
 }
+
+@test "exercises" {
+    ccsim exercises --json >sheets
+    jq -e '.files == ["exercises.html", "solutions.html"]' sheets
+    echo '1. yes' >ann.txt
+    ccsim exercises --mark exercises.html ann.txt --json | cat sheets - >answer
+    has_shape exercises
+}

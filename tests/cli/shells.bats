@@ -64,6 +64,7 @@ names() { ccsim list "$1" --json | jq -r '[.[].name] | join(" ")'; }
     offers 'run --set restart.delay=dis' ''
     offers 'plan --vary system.log_' system.log_devices
     offers 'storm --set vict' victim=
+    offers 'exercises --topic locking,dea' locking,deadlocks
     offers 'explore --switch ' 'steps statements'
     offers 'explore --set 2pl.vict' 2pl.victim=
     offers 'explore doctors.s' doctors.sql

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/cli/shipped.h"
+#include "sim/exercise/exercise.h"
 #include "sim/lab/manual/manual.h"
 
 void completion_offer(struct completion *completion, const char *candidate, const char *summary) {
@@ -64,6 +65,12 @@ static void offer_placeholder(struct completion *completion, const char *placeho
     mem_free(copy);
 }
 
+static void offer_topics(struct completion *completion) {
+    for (size_t i = 0; i < EXERCISE_TOPICS; i++) {
+        completion_offer(completion, exercise_topics[i].name, exercise_topics[i].title);
+    }
+}
+
 static void offer_value(struct completion *completion, const struct argp_option *flag) {
     static const struct {
         const char *flag;
@@ -74,6 +81,7 @@ static void offer_value(struct completion *completion, const struct argp_option 
         {"only", completion_offer_axes},
         {"set", completion_offer_settings},
         {"slo", completion_offer_metrics},
+        {"topic", offer_topics},
         {"vary", completion_offer_numeric_keys},
     };
     offer_placeholder(completion, flag->arg);

@@ -32,6 +32,7 @@ static const struct ownership_mark {
     {OWNERSHIP_PAGE, "", "<script type=\"application/json\" id=\"content\">{\"kind\":", WHOLE_BYTES},
     {OWNERSHIP_HISTORY, "ccsim-history ", "\nsealed\n", HEAD_BYTES}, /* a handwritten history lacks this line */
     {OWNERSHIP_CALIBRATION, "; Written by ccsim calibrate.", "", HEAD_BYTES},
+    {OWNERSHIP_SHEET, "", " Written by ccsim exercises.", HEAD_BYTES},
 };
 
 static bool has_mark(const char *path, size_t size, const struct ownership_mark *mark) {
@@ -71,7 +72,8 @@ bool ownership_holds(const char *path, enum ownership_kind kind) {
     }
     for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
         if (marks[i].kind == kind && has_mark(path, (size_t)facts.st_size, &marks[i])) {
-            return kind != OWNERSHIP_CALIBRATION || seal_is_intact(path); /* users edit their configs */
+            return (kind != OWNERSHIP_CALIBRATION && kind != OWNERSHIP_SHEET) ||
+                   seal_is_intact(path); /* users edit these */
         }
     }
     return false;

@@ -19,6 +19,7 @@ enum ownership_kind {
     OWNERSHIP_PAGE,
     OWNERSHIP_HISTORY,
     OWNERSHIP_CALIBRATION,
+    OWNERSHIP_SHEET,  /* of exercises or solutions */
     OWNERSHIP_EXAMPLE /* of explore */
 };
 

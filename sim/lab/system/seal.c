@@ -48,6 +48,8 @@ static void add_tail(const char *format, const char *body, size_t length, struct
         text_add_bytes(out, png_end, sizeof png_end - 1);
     } else if (strcmp(format, "svg") == 0) {
         text_add(out, "<!-- %s -->\n%s\n", words.bytes, svg_end);
+    } else if (strcmp(format, "html") == 0) {
+        text_add(out, "<!-- %s -->\n", words.bytes);
     } else {
         const char *comment = strcmp(format, "pdf") == 0   ? "%"
                               : strcmp(format, "sql") == 0 ? "\n--"
@@ -99,7 +101,8 @@ bool seal_is_intact(const char *path) {
     bool intact = stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= SEALED_BYTES_MOST &&
                   outfile_load_bytes(path, &content) &&
                   (has_tail(&content, "svg") || has_tail(&content, "png") || has_tail(&content, "pdf") ||
-                   has_tail(&content, "ini") || has_tail(&content, "sql") || has_tail(&content, "txt"));
+                   has_tail(&content, "ini") || has_tail(&content, "sql") || has_tail(&content, "txt") ||
+                   has_tail(&content, "html"));
     text_free(&content);
     return intact;
 }

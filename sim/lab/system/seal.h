@@ -7,7 +7,7 @@
 
 #include "sim/base/text/text.h"
 
-/* Seals the complete content of a file. `format` is svg, png, pdf, ini, sql or txt. */
+/* Seals the complete content of a file. `format` is svg, png, pdf, html, ini, sql or txt. */
 void seal_add(struct text *content, const char *format);
 
 /* Whether `path` leads to a regular file whose seal matches its content. */

@@ -1,0 +1,210 @@
+/* exercises_command.c - `ccsim exercises`: writes a sheet and its solutions, or marks answers. */
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/cli/cli.h"
+#include "sim/cli/exercises/exercises_marks.h"
+#include "sim/exercise/exercise_sheet.h"
+#include "sim/lab/manual/manual.h"
+#include "sim/lab/system/jsonout.h"
+#include "sim/lab/system/outfile.h"
+#include "sim/lab/system/ownership.h"
+#include "sim/lab/system/seal.h"
+
+enum { KEY_TOPIC = 256, KEY_TXNS, KEY_STEPS, KEY_SEED, KEY_FORMAT, KEY_MARK, KEY_JSON };
+
+struct exercises_arguments {
+    const char *command, *folder, *sheet;
+    struct exercise_request request;
+    enum exercise_format format;
+    VECTOR(const char *) answers;
+    bool json, has_drawing_flag;
+};
+
+static const struct argp_option options[] = {
+    {"topic", KEY_TOPIC, "TOPIC,...", 0,
+     "serializability, recoverability, locking (two-phase), deadlocks, timestamps, validation, snapshots, or all "
+     "(the default)",
+     0},
+    {"count", 'n', "N", 0, "the number of exercises (default: 14)", 0},
+    {"transactions", KEY_TXNS, "N", 0, "transactions in a schedule, from 2 to 6 (default: 3)", 0},
+    {"steps", KEY_STEPS, "N", 0,
+     "reads and writes in a schedule, 2 to 4 times the transactions (default: twice, plus 2)", 0},
+    {"seed", KEY_SEED, "N", 0, "another seed gives other exercises (default: 1)", 0},
+    {"format", KEY_FORMAT, "html|latex|markdown", 0, "the format of both sheets (default: html)", 0},
+    {"out", 'o', "DIR", 0, "the folder for both sheets (default: the current folder)", 0},
+    {"mark", KEY_MARK, "FILE", 0, "mark the ANSWERS to the exercises on this saved sheet", 0},
+    {"json", KEY_JSON, NULL, 0, "print the names of the sheets, or the marks, as one JSON object", 0},
+    {0}};
+
+static unsigned topic_named(const char *command, const char *word) {
+    static const char *const others[EXERCISE_TOPICS] = {
+        "serialisability", "recovery", "2pl", "deadlock", "to", "occ", "si"};
+    const char *names[EXERCISE_TOPICS];
+    for (unsigned i = 0; i < EXERCISE_TOPICS; i++) {
+        names[i] = exercise_topics[i].name;
+        if (manual_same_name(word, names[i]) || manual_same_name(word, exercise_topics[i].title) ||
+            manual_same_name(word, others[i])) {
+            return 1U << i;
+        }
+    }
+    char suggestion[64];
+    if (!manual_same_name(word, "all")) {
+        cli_bad_usage(command, "--topic: there is no topic `%s'%s", word,
+                      text_suggestion(suggestion, sizeof suggestion, word, names, EXERCISE_TOPICS));
+    }
+    return (1U << EXERCISE_TOPICS) - 1;
+}
+
+static enum exercise_format format_named(const char *command, const char *word) {
+    for (int i = 0; i < EXERCISE_FORMATS; i++) {
+        if (manual_same_name(word, exercise_format_names[i]) || manual_same_name(word, exercise_format_endings[i])) {
+            return (enum exercise_format)i;
+        }
+    }
+    cli_bad_usage(command, "--format: `%s' is not html, latex or markdown", word);
+}
+
+static error_t parse(int key, char *text, struct argp_state *state) {
+    struct exercises_arguments *arguments = state->input;
+    struct exercise_request *request = &arguments->request;
+    const char *command = arguments->command;
+    switch (key) {
+    case KEY_JSON: arguments->json = true; return 0;
+    case KEY_MARK: arguments->sheet = cli_named(command, "--mark: the sheet's", text); return 0;
+    case ARGP_KEY_ARG: vector_push(&arguments->answers, text); return 0;
+    case KEY_TOPIC:
+        while (text != NULL) {
+            request->topics |= topic_named(command, text_trim(strsep(&text, ",")));
+        }
+        break;
+    case 'n': request->count = (int)cli_whole(command, "--count", text, 1, EXERCISE_COUNT_MOST); break;
+    case KEY_TXNS: request->txns = (int)cli_whole(command, "--transactions", text, 2, EXERCISE_TXNS_MOST); break;
+    case KEY_STEPS: request->accesses = (int)cli_whole(command, "--steps", text, 1, 1000); break;
+    case KEY_SEED: request->seed = (uint64_t)cli_whole(command, "--seed", text, 0, INT64_MAX); break;
+    case KEY_FORMAT: arguments->format = format_named(command, text); break;
+    case 'o': arguments->folder = cli_named(command, "-o: the folder's", text); break;
+    default: return ARGP_ERR_UNKNOWN;
+    }
+    arguments->has_drawing_flag = true;
+    return 0;
+}
+
+const struct argp cli_exercises_parser = {
+    .options = options,
+    .parser = parse,
+    .args_doc = "[ANSWERS_FILE...]",
+    .doc = "Writes a sheet of exercises and a sheet of solutions: exercises.html and solutions.html. About half of the "
+           "answers are yes. With --mark, it reads a saved sheet and marks one file of answers for each student. Every "
+           "valid serial order or cycle is accepted."};
+
+static void complete_request(const char *command, struct exercise_request *request) {
+    int least = request->txns * EXERCISE_ACCESSES_LEAST, most = request->txns * EXERCISE_ACCESSES_MOST;
+    unsigned all = topic_named(command, "all"), impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
+    if (request->topics == 0 || request->topics == all) {
+        request->topics = all & ~impossible;
+    }
+    if ((request->topics & impossible) != 0) {
+        cli_bad_usage(command, "snapshots need at least 3 transactions. If only 2 overlap, the order of their steps "
+                               "does not change the answer");
+    }
+    if (request->accesses == 0) {
+        request->accesses = least + 2;
+    }
+    if (request->accesses < least || request->accesses > most) {
+        cli_bad_usage(command, "--steps: %d transactions need from %d to %d steps. --transactions changes their number",
+                      request->txns, least, most);
+    }
+}
+
+/* Adds the command in lines that fit a printed page. */
+static void add_command(const struct exercise_request *request, struct text *out) {
+    text_add(out, "ccsim exercises --seed %" PRIu64 " --count %d --transactions %d --steps %d", request->seed,
+             request->count, request->txns, request->accesses);
+    int named = 0;
+    for (int i = 0; i < EXERCISE_TOPICS && request->topics + 1 != 1U << EXERCISE_TOPICS; i++) {
+        if ((request->topics >> i & 1) != 0) {
+            text_add(out, "%s%s", named++ % 4 == 0 ? " \\\n  --topic " : ",", exercise_topics[i].name);
+        }
+    }
+}
+
+/* Writes neither file unless both may be written. */
+static enum lab_exit save(const struct exercises_arguments *arguments, struct text contents[2]) {
+    static const char *const names[] = {"exercises", "solutions"};
+    const char *folder = arguments->folder != NULL ? arguments->folder : "";
+    struct text paths[2] = {{0}}, error = {0};
+    enum lab_exit end = LAB_DONE;
+    for (int i = 0; i < 2; i++) {
+        text_add(&paths[i], "%s%s%s.%s", folder, *folder == '\0' || folder[strlen(folder) - 1] == '/' ? "" : "/",
+                 names[i], exercise_format_endings[arguments->format]);
+        if (end == LAB_DONE && !ownership_allows(paths[i].bytes, OWNERSHIP_SHEET, &error)) {
+            fprintf(stderr, "ccsim: %s\n", error.bytes);
+            end = LAB_USAGE;
+        }
+    }
+    bool created;
+    if (end == LAB_DONE && *folder != '\0' && !outfile_make_folder(folder, &created)) {
+        fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", folder, strerror(errno));
+        end = LAB_INCOMPLETE;
+    }
+    for (int i = 0; i < 2 && end == LAB_DONE; i++) {
+        seal_add(&contents[i], arguments->format == EXERCISE_LATEX ? "pdf" : "html"); /* % begins a comment in both */
+        end = ownership_save(paths[i].bytes, OWNERSHIP_SHEET, &contents[i]);
+    }
+    if (end == LAB_DONE) {
+        struct jsonout_files files;
+        jsonout_files_open(&files, arguments->json);
+        fprintf(files.stream, "%s\n%s\n", paths[0].bytes, paths[1].bytes);
+        jsonout_files_close(&files);
+    }
+    text_free(&paths[0]);
+    text_free(&paths[1]);
+    text_free(&error);
+    return end;
+}
+
+static enum lab_exit write_sheets(const struct exercises_arguments *arguments) {
+    struct exercise_sheet sheet = {0};
+    struct text error = {0}, command = {0}, contents[2] = {{0}};
+    enum lab_exit end = LAB_USAGE;
+    if (exercise_draw(&arguments->request, &sheet, &error)) {
+        add_command(&arguments->request, &command);
+        exercise_sheet_write(&sheet, arguments->format, &contents[0]);
+        exercise_sheet_write_solutions(&sheet, arguments->format, command.bytes, &contents[1]);
+        end = save(arguments, contents);
+    } else {
+        fprintf(stderr, "ccsim: %s. Ask for fewer, or raise --steps or --transactions\n", error.bytes);
+    }
+    vector_free(&sheet);
+    text_free(&error);
+    text_free(&command);
+    text_free(&contents[0]);
+    text_free(&contents[1]);
+    return end;
+}
+
+int cli_exercises(int argc, char **argv) {
+    struct exercises_arguments arguments = {.command = argv[0], .request = {.seed = 1, .count = 14, .txns = 3}};
+    cli_parse(&cli_exercises_parser, argc, argv, &arguments);
+    if (arguments.sheet == NULL && arguments.answers.count > 0) {
+        cli_bad_usage(argv[0],
+                      "unexpected argument `%s'. Choose a topic with --topic, or mark answers with --mark SHEET",
+                      arguments.answers.items[0]);
+    }
+    if (arguments.sheet == NULL) {
+        complete_request(argv[0], &arguments.request);
+        return (int)write_sheets(&arguments);
+    }
+    if (arguments.answers.count == 0) {
+        cli_bad_usage(argv[0], "--mark needs the sheet and then the answers: --mark exercises.html answers.txt");
+    }
+    if (arguments.has_drawing_flag) {
+        cli_bad_usage(argv[0], "--mark reads the exercises from the sheet, and takes no other flag but --json");
+    }
+    enum lab_exit end =
+        exercises_mark(arguments.sheet, arguments.answers.items, arguments.answers.count, arguments.json);
+    vector_free(&arguments.answers);
+    return (int)end;
+}

@@ -1,0 +1,115 @@
+/* exercises_marks.c - loads the sheet and the answers, and prints the marks as text or JSON. */
+#include "sim/cli/exercises/exercises_marks.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "sim/base/text/encoding.h"
+#include "sim/base/text/terminal.h"
+#include "sim/exercise/exercise_answer.h"
+#include "sim/exercise/exercise_sheet.h"
+#include "sim/lab/system/jsonout.h"
+#include "sim/lab/system/outfile.h"
+
+static bool load(const char *path, struct text *content) {
+    if (!outfile_load_bytes(strcmp(path, "-") == 0 ? "/dev/stdin" : path, content)) {
+        fprintf(stderr, "ccsim: cannot read %s: %s\n", path, strerror(errno));
+        return false;
+    }
+    const char *problem = encoding_problem(text_string(content), content->length);
+    if (problem == NULL &&
+        (strlen(text_string(content)) < content->length || strncmp(text_string(content), "%PDF", 4) == 0)) {
+        problem = "the file is not plain text. Save it as text, not as a document or PDF";
+    }
+    if (problem != NULL) {
+        fprintf(stderr, "%s:1: %s\n", path, problem);
+    }
+    return problem == NULL;
+}
+
+/* Appends the file's marks to `marks`, or prints them if `marks` is NULL. */
+static void report(const struct exercise_sheet *sheet, const struct exercise_solution *solutions, const char *path,
+                   const struct exercise_answer *answers, json_t *marks) {
+    int totals[MARK_KINDS] = {0};
+    struct text lines = {0}, why = {0};
+    json_t *list = json_array();
+    for (size_t i = 0; i < sheet->count; i++) {
+        text_clear(&why);
+        enum exercise_mark mark = exercise_mark(&sheet->items[i], &solutions[i], &answers[i], &why);
+        totals[mark]++;
+        json_array_append_new(list, json_pack("{sisissss}", "exercise", sheet->items[i].number, "line", answers[i].line,
+                                              "mark", exercise_mark_names[mark], "reason", text_string(&why)));
+        if (mark != MARK_RIGHT) {
+            text_add(&lines, "%4d  %-*s", sheet->items[i].number, why.length > 0 ? 9 : 0, exercise_mark_names[mark]);
+            terminal_add_wrapped(&lines, text_string(&why), 15, terminal_width(stdout));
+            text_add(&lines, "\n");
+        }
+    }
+    json_t *file = json_pack("{soso}", "file", jsonout_string(path), "answers", list);
+    for (int mark = 0; mark < MARK_KINDS; mark++) {
+        json_object_set_new(file, exercise_mark_names[mark], json_integer(totals[mark]));
+    }
+    if (marks != NULL) {
+        json_array_append(marks, file);
+    } else {
+        printf("%s: %d of %zu right", path, totals[MARK_RIGHT], sheet->count);
+        for (int mark = MARK_PARTLY; mark < MARK_KINDS; mark++) {
+            if (totals[mark] > 0) {
+                printf(", %d %s", totals[mark], exercise_mark_names[mark]);
+            }
+        }
+        printf("\n%s", text_string(&lines));
+    }
+    json_decref(file);
+    text_free(&lines);
+    text_free(&why);
+}
+
+static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_solution *solutions, const char *path,
+                      json_t *marks) {
+    struct text content = {0}, notes = {0};
+    struct exercise_answer *answers = mem_new(sheet->count, sizeof *answers);
+    fflush(stdout);
+    bool is_read = load(path, &content) && exercise_answers_read(sheet, path, text_string(&content), answers, &notes);
+    fputs(text_string(&notes), stderr);
+    if (is_read) {
+        report(sheet, solutions, path, answers, marks);
+    }
+    mem_free(answers);
+    text_free(&content);
+    text_free(&notes);
+    return is_read;
+}
+
+enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
+    struct text content = {0}, error = {0};
+    struct exercise_sheet sheet = {0};
+    bool is_read = load(sheet_path, &content) && exercise_sheet_read(&sheet, sheet_path, text_string(&content), &error);
+    if (error.length > 0) {
+        fprintf(stderr, "%s\n", error.bytes);
+    }
+    text_free(&content);
+    text_free(&error);
+    if (!is_read) {
+        vector_free(&sheet);
+        return LAB_USAGE;
+    }
+    struct exercise_solution *solutions = mem_new(sheet.count, sizeof *solutions);
+    for (size_t i = 0; i < sheet.count; i++) {
+        exercise_solve(&sheet.items[i], &solutions[i]);
+    }
+    json_t *marks = as_json ? json_array() : NULL;
+    enum lab_exit end = LAB_DONE;
+    for (size_t i = 0; i < count; i++) {
+        end = mark_file(&sheet, solutions, paths[i], marks) ? end : LAB_USAGE;
+    }
+    if (as_json) {
+        jsonout_print(json_pack("{so}", "marks", marks));
+    }
+    for (size_t i = 0; i < sheet.count; i++) {
+        text_free(&solutions[i].reason);
+    }
+    mem_free(solutions);
+    vector_free(&sheet);
+    return end;
+}

@@ -1,0 +1,302 @@
+/* exercise_answer.c - reads answers. An answer begins with the number of its exercise, and continues on the next lines
+ * until it is complete. Its words are a yes or a no, a list of transactions, or a step. Other words are skipped, and so
+ * is an explanation that follows a complete answer. */
+#include "sim/exercise/exercise_answer.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/text/spelling.h"
+
+#define LETTERS "abcdefghijklmnopqrstuvwxyz"
+#define DIGITS  "0123456789"
+
+/* Returns the text in lower-case ASCII as far as possible, without markup, and with \n at the end of each line. */
+static char *simplified(const char *text) {
+    struct text plain = {0};
+    for (const char *at = text; *at != '\0'; at++) {
+        if (strncmp(at, "\xe2\x82", 2) == 0 && (unsigned char)at[2] >= 0x80 && (unsigned char)at[2] <= 0x89) {
+            text_add(&plain, "%d", (unsigned char)at[2] - 0x80); /* a subscript */
+            at += 2;
+        } else if (strncmp(at, "\xe2\x86\x90", 3) == 0) {
+            text_add(&plain, "<-");
+            at += 2;
+        } else if (strncmp(at, "\xef\xbc", 2) == 0 && (unsigned char)at[2] > 0x80 && (unsigned char)at[2] < 0xc0) {
+            text_add(&plain, "%c", (unsigned char)at[2] - 0x80 + ' '); /* a full-width digit, sign or capital */
+            at += 2;
+        } else if (*at == '\r') {
+            text_add_bytes(&plain, "\n", at[1] != '\n');
+        } else if (strchr("$_{}*`", *at) == NULL) {
+            text_add_bytes(&plain, at, 1);
+        }
+    }
+    char *ascii = spelling_ascii(text_string(&plain));
+    text_free(&plain);
+    spelling_lower(ascii, strlen(ascii));
+    return ascii;
+}
+
+/* Whether the first `length` bytes of `word` are one of the `words`, which each have a blank on both sides. */
+static bool is_among(const char *word, size_t length, const char *words) {
+    for (const char *at = words; at[1] != '\0'; at = strchr(at + 1, ' ')) {
+        if (strncmp(at + 1, word, length) == 0 && at[1 + length] == ' ') {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct answer_reader {
+    struct exercise_answer *answer;
+    bool skips_txns;   /* the answer needs no list, so transactions are only part of a sentence */
+    bool is_first;     /* no word has been read on this line */
+    bool in_list;      /* the last word belongs to the list of transactions */
+    bool denies;       /* a "no" or "not" stands before another word, as in "no cycle" */
+    bool was_negation; /* the last word was such a "no" or "not" */
+};
+
+static void take_txn(struct answer_reader *reader, int txn) {
+    struct exercise_txns *txns = &reader->answer->txns;
+    if (reader->skips_txns) {
+        return;
+    }
+    if (txns->count > 0 && !reader->in_list) {
+        reader->answer->doubt = "it has more than one list of transactions";
+    } else if (txns->count < EXERCISE_STEPS_MOST && (txns->count == 0 || txns->items[txns->count - 1] != txn)) {
+        txns->items[txns->count++] = txn; /* T1 -> T2, T2 -> T1 names T2 once */
+    }
+    reader->in_list = true;
+}
+
+static bool has_evidence(const struct exercise_answer *answer) { return answer->has_step || answer->txns.count > 0; }
+
+/* Returns false if the rest of the line is an explanation. */
+static bool take_word(struct answer_reader *reader, const char *word, size_t length) {
+    struct exercise_answer *answer = reader->answer;
+    bool was_negation = reader->was_negation;
+    reader->was_negation = false;
+    if (is_among(word, length, " because since as ")) {
+        return !has_evidence(answer) && !answer->says_yes;
+    }
+    if (is_among(word, length, " yes true ") || (reader->is_first && is_among(word, length, " y "))) {
+        answer->says_yes = true;
+    } else if (is_among(word, length, " no not ") && word[length] == ' ' &&
+               (!reader->is_first || strncmp(word, "no cycle", strlen("no cycle")) == 0)) {
+        reader->denies = reader->was_negation = true;
+    } else if (is_among(word, length, " no not false ") || (reader->is_first && is_among(word, length, " n "))) {
+        answer->says_no = reader->was_negation = true;
+    } else if (is_among(word, length, " cycle deadlock ")) {
+        answer->says_cycle |= !was_negation;
+        answer->says_no_cycle |= was_negation && word[0] == 'c' && !answer->says_no;
+    } else if (reader->in_list && is_among(word, length, " after leftarrow gets ")) {
+        answer->doubt = "its transactions may be in reverse order";
+    } else if (is_among(word, length, " or ") && has_evidence(answer)) {
+        answer->doubt = "it offers alternatives";
+    }
+    reader->in_list &= is_among(word, length, " and then before to rightarrow waits for ");
+    return true;
+}
+
+/* Digits without a T are transactions only if the line has nothing else that could be evidence. */
+static bool has_only_bare_numbers(const char *line) {
+    struct exercise_step step;
+    for (const char *at = line; *at != '\0'; at++) {
+        if ((at[0] == 't' && at[1] >= '0' && at[1] <= '9') || exercise_read_step(at, &step) > 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns the step that words such as "step 4" name, or NULL. */
+static const struct exercise_step *numbered_step(const struct exercise *exercise, const char *at) {
+    long number = strncmp(at, "step ", strlen("step ")) == 0 ? strtol(at + strlen("step "), NULL, 10) : 0;
+    return number >= 1 && number <= exercise->count ? &exercise->steps[number - 1] : NULL;
+}
+
+static void read_words(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
+    const struct exercise_question *question = &exercise_questions[exercise->kind];
+    struct answer_reader reader = {.answer = answer, .is_first = true};
+    bool takes_digits = has_only_bare_numbers(line);
+    for (const char *at = line; *at != '\0';) {
+        struct exercise_step step;
+        size_t length = exercise_read_step(at, &step), letters = strspn(at, LETTERS), digits = strspn(at, DIGITS);
+        reader.skips_txns = question->if_no == EVIDENCE_STEP ? answer->says_no || question->if_yes == EVIDENCE_NONE
+                                                             : answer->says_yes && question->if_yes == EVIDENCE_NONE;
+        if (length > 0) {
+            if (question->if_no == EVIDENCE_STEP && !answer->says_yes) {
+                answer->has_more_steps = answer->has_step;
+                answer->step = answer->has_step ? answer->step : step;
+                answer->has_step = true;
+            } else if (step.action == ACT_COMMIT) {
+                take_txn(&reader, step.txn);
+            }
+        } else if (question->if_no == EVIDENCE_STEP && !has_evidence(answer) && numbered_step(exercise, at) != NULL) {
+            answer->has_step = true;
+            answer->step = *numbered_step(exercise, at);
+            length = strlen("step ") + strspn(at + strlen("step "), DIGITS);
+        } else if (at[0] == 't' && at[1] >= '0' && at[1] <= '9') {
+            length = 1 + strspn(at + 1, DIGITS);
+            take_txn(&reader, length > 4 ? 0 : (int)strtol(at + 1, NULL, 10));
+        } else if (letters > 0) {
+            length = letters;
+            if (!is_among(at, length, " t ") && !take_word(&reader, at, length)) {
+                break;
+            }
+        } else if (digits > 0 && takes_digits) {
+            length = 1;
+            take_txn(&reader, *at - '0');
+        } else if (reader.in_list && strncmp(at, "<-", 2) == 0 && at[2] != '>') {
+            answer->doubt = "its transactions may be in reverse order";
+        } else if (answer->txns.count > 1 && (at[0] == '(' || (at[0] == '.' && at[1] == ' ')) && at[1] != 't' &&
+                   exercise_read_step(at + 1, &step) == 0) {
+            break; /* a remark follows the list */
+        }
+        reader.was_negation &= length > 0 || *at == ' ';
+        reader.is_first &= length == 0;
+        at += length > 0 ? length : 1;
+    }
+    answer->says_no |= reader.denies && !answer->says_yes;
+}
+
+static bool is_empty(const struct exercise_answer *answer) {
+    return !answer->says_yes && !answer->says_no && !has_evidence(answer);
+}
+
+static bool is_complete(const struct exercise *exercise, const struct exercise_answer *answer) {
+    return has_evidence(answer) || (answer->says_yes && exercise_questions[exercise->kind].if_yes == EVIDENCE_NONE);
+}
+
+/* Reads "3.", "(3)", "| 3 |" or "Exercise 3 (strict):". Returns the rest of the line, or NULL if it has no number. */
+static const char *after_number(const char *line, long *number) {
+    const char *at = line + strspn(line, " \t\"'|-+#([,;>");
+    size_t letters = strspn(at, LETTERS);
+    if (letters > 0 && !is_among(at, letters, " exercise ex e question q answer a problem task nr ")) {
+        return NULL;
+    }
+    at += letters;
+    at += strspn(at, " .#");
+    size_t digits = strspn(at, DIGITS);
+    if (digits == 0 || digits > 6) {
+        return NULL;
+    }
+    *number = strtol(at, NULL, 10);
+    at += digits;
+    if (strchr("-/:", at[0]) != NULL && at[0] != '\0' && strspn(at + 1, DIGITS) == 2) {
+        return NULL; /* a date or a time */
+    }
+    if (at[0] == '.' && at[1] == '0') {
+        at += 1 + strspn(at + 1, "0"); /* a spreadsheet's 3.0 */
+    }
+    return at;
+}
+
+static bool looks_like_answer(const struct exercise *exercise, const char *line) {
+    struct exercise_answer answer = {0};
+    line += strspn(line, " \t\"-+");
+    read_words(exercise, line, &answer);
+    struct exercise_step step;
+    return !is_empty(&answer) && (is_among(line, strspn(line, LETTERS), " yes no not y n true false t cycle ") ||
+                                  exercise_read_step(line, &step) > 0);
+}
+
+struct answer_lines {
+    char **items;
+    size_t count, capacity;
+};
+
+/* Without numbers, the answers count only if there is one for each exercise. */
+static bool read_in_order(const struct exercise_sheet *sheet, const struct answer_lines *lines,
+                          struct exercise_answer *answers) {
+    size_t found = 0;
+    for (size_t i = 0; i < lines->count; i++) {
+        if (looks_like_answer(&sheet->items[found < sheet->count ? found : 0], lines->items[i]) &&
+            found++ < sheet->count) {
+            answers[found - 1] = (struct exercise_answer){.line = (int)i + 1};
+            read_words(&sheet->items[found - 1], lines->items[i], &answers[found - 1]);
+        }
+    }
+    return found == sheet->count;
+}
+
+static bool is_same(const struct exercise_answer *a, const struct exercise_answer *b) {
+    return a->says_yes == b->says_yes && a->says_no == b->says_no && memcmp(&a->txns, &b->txns, sizeof a->txns) == 0 &&
+           memcmp(&a->step, &b->step, sizeof a->step) == 0;
+}
+
+/* Reads the answer that begins with `rest` on line `first`, from 0. */
+static struct exercise_answer read_answer(const struct exercise *exercise, const struct answer_lines *lines,
+                                          size_t first, const char *rest) {
+    struct exercise_answer answer = {.line = (int)first + 1};
+    read_words(exercise, rest, &answer);
+    long number;
+    for (size_t i = first + 1; i < lines->count && after_number(lines->items[i], &number) == NULL; i++) {
+        if (!is_complete(exercise, &answer)) {
+            read_words(exercise, lines->items[i], &answer);
+        }
+    }
+    if (is_empty(&answer) && strpbrk(rest, LETTERS) == NULL) {
+        answer.line = 0;
+    }
+    return answer;
+}
+
+/* If an answer is missing, names the first line that has a yes or a no but no number. */
+static void note_stray(const struct exercise_sheet *sheet, const char *source, const struct answer_lines *lines,
+                       const struct exercise_answer *answers, struct text *notes) {
+    bool is_missing = false;
+    for (size_t k = 0; k < sheet->count; k++) {
+        is_missing |= answers[k].line == 0;
+    }
+    for (size_t i = 0; is_missing && i < lines->count; i++) {
+        struct exercise_answer answer = {0};
+        long number;
+        read_words(&sheet->items[0], lines->items[i], &answer);
+        if ((answer.says_yes || answer.says_no) && after_number(lines->items[i], &number) == NULL) {
+            text_add(notes, "%s:%zu: this line has no number, and may be one of the missing answers\n", source, i + 1);
+            return;
+        }
+    }
+}
+
+bool exercise_answers_read(const struct exercise_sheet *sheet, const char *source, const char *text,
+                           struct exercise_answer *answers, struct text *notes) {
+    char *plain = simplified(text);
+    struct answer_lines lines = {0};
+    for (char *rest = plain; rest != NULL;) {
+        vector_push(&lines, strsep(&rest, "\n"));
+    }
+    bool found = false;
+    for (size_t i = 0; i < lines.count; i++) {
+        long number;
+        const char *rest = after_number(lines.items[i], &number);
+        if (rest == NULL) {
+            continue;
+        }
+        size_t k = 0;
+        while (k < sheet->count && sheet->items[k].number != number) {
+            k++;
+        }
+        struct exercise_answer answer = read_answer(&sheet->items[k < sheet->count ? k : 0], &lines, i, rest);
+        if (k == sheet->count) {
+            if (answer.says_yes || answer.says_no) {
+                text_add(notes, "%s:%zu: the sheet has no exercise %ld\n", source, i + 1, number);
+            }
+        } else if (is_empty(&answers[k])) {
+            answers[k] = answer;
+            found |= !is_empty(&answer);
+        } else if (!is_empty(&answer) && !is_same(&answers[k], &answer)) {
+            answers[k].doubt = "a later line has another answer with this number";
+        }
+    }
+    found = found || read_in_order(sheet, &lines, answers);
+    if (found) {
+        note_stray(sheet, source, &lines, answers, notes);
+    } else {
+        text_add(notes, "%s:1: found no answers. Begin each with the number of its exercise, as in `1. yes T2 T1'\n",
+                 source);
+    }
+    vector_free(&lines);
+    mem_free(plain);
+    return found;
+}

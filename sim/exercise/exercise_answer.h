@@ -1,0 +1,33 @@
+/* exercise_answer.h - reads a student's answers as people type them, and marks them.
+ *
+ * The reader never guesses: an answer that can be read in two ways is marked "unclear", for a person to decide. */
+#ifndef CCSIM_EXERCISE_EXERCISE_ANSWER_H
+#define CCSIM_EXERCISE_EXERCISE_ANSWER_H
+
+#include "sim/exercise/exercise.h"
+
+struct exercise_answer {
+    int line; /* 0: no answer */
+    bool says_yes, says_no;
+    bool says_cycle;           /* the word occurs, and is not negated */
+    bool says_no_cycle;        /* either "no, a cycle" or "there is no cycle" */
+    struct exercise_txns txns; /* as written, so a cycle may repeat its first transaction */
+    bool has_step, has_more_steps;
+    struct exercise_step step; /* the first one */
+    const char *doubt;         /* why the answer is unclear, or NULL */
+};
+
+/* Reads the answers into `answers`, which has a zeroed entry for each exercise. Adds a line to `notes` for each answer
+ * that belongs to no exercise. Returns false, with a line in `notes`, if it finds no answer. */
+bool exercise_answers_read(const struct exercise_sheet *sheet, const char *source, const char *text,
+                           struct exercise_answer *answers, struct text *notes);
+
+/* MARK_PARTLY: the yes or no is right, but the evidence is missing or wrong. */
+enum exercise_mark { MARK_RIGHT, MARK_PARTLY, MARK_WRONG, MARK_MISSING, MARK_UNCLEAR, MARK_KINDS };
+extern const char *const exercise_mark_names[MARK_KINDS];
+
+/* Adds the reason to `why`, unless the answer is right or missing. */
+enum exercise_mark exercise_mark(const struct exercise *exercise, const struct exercise_solution *solution,
+                                 const struct exercise_answer *answer, struct text *why);
+
+#endif

@@ -1,0 +1,82 @@
+#!/usr/bin/env bats
+# `ccsim exercises`: its files, its refusals and its marks. tests/exercise checks the solutions.
+
+bats_require_minimum_version 1.5.0
+
+load common
+
+# Writes the printed solutions as a file of answers.
+key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
+
+@test "the solutions get full marks against the sheet in each format" {
+    for format in markdown html latex; do "$ccsim" exercises --seed 9 --count 28 --format $format; done
+    key solutions.md >key.txt
+    for sheet in exercises.{md,html,tex}; do
+        [ "$("$ccsim" exercises --mark "$sheet" key.txt)" = 'key.txt: 28 of 28 right' ]
+    done
+    run ! grep -i seed exercises.*
+}
+
+@test "the command on the solutions writes the same sheet, and another seed does not" {
+    "$ccsim" exercises --seed 4 --topic 2pl,'Snapshot isolation' -n 5 --transactions 4 --format md -o first
+    command=$(sed -n '/^ccsim exercises/,/^  --topic/p' first/solutions.md)
+    PATH=$build:$PATH bash -c "$command --format md"
+    cmp exercises.md first/exercises.md
+    PATH=$build:$PATH bash -c "$command --format md --seed 5"
+    run ! cmp -s exercises.md first/exercises.md
+}
+
+@test "a foreign or edited file stays, and neither sheet is written" {
+    echo mine >solutions.html
+    run -2 "$ccsim" exercises
+    [ "$(cat solutions.html)" = mine ]
+    [ ! -e exercises.html ]
+    for ending in tex md; do
+        "$ccsim" exercises -n 2 --format $ending
+        "$ccsim" exercises -n 3 --format $ending
+        sed -i 's/Concurrency control/Week 3/' exercises.$ending
+        run -2 "$ccsim" exercises --format $ending
+        grep -q 'Week 3' exercises.$ending
+    done
+}
+
+@test "impossible requests are refused" {
+    run -2 "$ccsim" exercises --topic serializability --transactions 2 --steps 4 -n 500
+    [[ $output == *'found only '*' of 500 different exercises'* ]]
+    run -2 "$ccsim" exercises --topic snapshots --transactions 2
+    run -2 "$ccsim" exercises --steps 5
+    [[ $output == *'from 6 to 12'* ]]
+    run -2 "$ccsim" exercises --topic deadlok
+    [[ $output == *'did you mean deadlocks'* ]]
+    run -2 "$ccsim" exercises --mark exercises.html
+    [ -z "$(find . -name 'exercises.*')" ]
+}
+
+@test "marks give reasons, and a bad file does not stop the others" {
+    printf '%s\n' 'Exercise 1 (precedence graph)' 'r1(z) r2(x) w1(x)' 'Exercise 4 (strict)' 'w1(x) w2(x) c1 c2' >sheet.md
+    printf 'Ann\r\n1) yes T1 T2\r\n4) yes\r\n9) no\r\n' >ann.txt
+    printf 'T2->T1\nw2(x)\n' >ben.txt
+    printf 'yes T2 T1\n' >short.txt
+    iconv -t UTF-16 ann.txt >wide.txt
+    run -2 --separate-stderr "$ccsim" exercises --mark sheet.md ann.txt short.txt wide.txt none.txt ben.txt
+    [ "${lines[0]}" = 'ann.txt: 0 of 2 right, 1 partly, 1 wrong' ]
+    [ "${lines[1]}" = '   1  partly   T2 must come before T1: r2(x) before w1(x). Solution: yes, T2 T1.' ]
+    [[ ${lines[2]} == '   4  wrong    Solution: no, w2(x). T2 '* ]]
+    [ "${lines[3]}" = 'ben.txt: 2 of 2 right' ]
+    # shellcheck disable=SC2154
+    [[ $stderr == *'ann.txt:4: the sheet has no exercise 9'*'short.txt:1: found no answers'*'wide.txt:1: '*none.txt* ]]
+    printf '1. yes T2 T1\nfour: no w2(x)\n' >cem.txt
+    run -0 "$ccsim" exercises --mark sheet.md cem.txt
+    [[ $output == 'cem.txt:2: this line has no number'*'1 of 2 right, 1 missing'* ]]
+}
+
+@test "a sheet that cannot be marked is refused with its line" {
+    echo '1. yes' >ann.txt
+    for steps in 'w1(x) w2(x) c1' 'w1(x) w1(x) c1' 'w1(x) a1' 'xl1(x) w1(x) c1' '' 'w1(x) w2(x) w3(x) c1 c2 c3'; do
+        printf '\nExercise 1 (wait-for graph)\n%s\n' "$steps" >sheet.md
+        run -2 "$ccsim" exercises --mark sheet.md ann.txt
+        [[ $output == 'sheet.md:2: exercise 1 '* ]]
+    done
+    run -2 "$ccsim" exercises --mark ann.txt sheet.md
+    [[ $output == *'found no exercise'* ]]
+}
