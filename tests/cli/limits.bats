@@ -135,3 +135,30 @@ SQL
     "$ccsim" run base.ini counter.sql -o out --json --set algorithm=postgres-rc |
         jq -e '.limits[0] | debug | .limit == "hot_row" and .share > 0.9 and (.sentence | test("counter.*2|2.*counter"))'
 }
+
+@test "limits = yes writes the limit of each drawn curve, at its last point" {
+    sed -i '/^terminals/d' base.ini
+    cat >>base.ini <<'INI'
+[workload]
+name   = bank
+rows   = 100
+access = for_update
+[sweep]
+algorithm        = 2pl occ
+system.terminals = 32 2
+[figure throughput]
+x     = system.terminals
+y     = throughput_tps
+group = algorithm
+INI
+    "$ccsim" run base.ini -q -o out
+    words() { sed -n 's/^set label .\(.*\). at .*/\1/p' out/throughput.gp | tr '\n' ' '; }
+    [[ "$(words)" != *limit:* ]]
+    "$ccsim" plot out --set figure.throughput.limits=yes
+    [[ "$(words)" == *"(occ) limit: one commit for each log force"* && "$(words)" == *"(2pl) limit: lock waits"* ]]
+    "$ccsim" plot out --set figure.throughput.limits=yes --only occ
+    [[ "$(words)" == *"limit: one commit"* && "$(words)" != *"lock waits"* ]]
+    run "$ccsim" plot out --set figure.throughput.limits=yes --set figure.throughput.kind=bars
+    [ "$status" -eq 2 ]
+    [[ "$output" == *"limits: needs kind = curves"* ]]
+}

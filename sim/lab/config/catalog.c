@@ -117,6 +117,8 @@ static const struct option figure_rows[] = {
      "the point of the note, as values of the axes"},
     {"caption", OPTION_TEXT, offsetof(struct figure_settings, caption), "{system.cpus} CPUs", 0, 0, NULL,
      OPTION_OPTIONAL, "one line under the figure"},
+    {"limits", OPTION_BOOL, offsetof(struct figure_settings, limits), "no", 0, 0, NULL, 0,
+     "write under each curve's name what limits its throughput at the last point"},
 };
 
 #define TABLE(rows, type) \

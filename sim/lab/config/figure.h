@@ -42,6 +42,7 @@ struct figure {
     char *names;                    /* VALUE: name | VALUE: name */
     char *finding, *note, *caption; /* patterns of finding.h; drawing.h gets them filled in */
     char *note_at;                  /* selects the point of the note */
+    bool limits;                    /* write what limits each curve */
     struct figure_variant *variants;
     size_t variant_count;
 };

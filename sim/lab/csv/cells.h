@@ -11,6 +11,7 @@ struct cells {
     char **cells; /* row after row, the header first */
     size_t width, rows;
     const bool *misleading;        /* true for each row that starvation makes misleading; may be NULL */
+    char *const *limits;           /* for each row, what limits its curve, or NULL; may be NULL */
     const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
     struct canvas canvas;
 };

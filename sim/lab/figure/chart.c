@@ -198,6 +198,9 @@ static void curve_name(const struct chart *chart, struct chart_curve *curve) {
             label_add_words(chart->metrics.items[curve->metric], NULL, &curve->name);
         }
     }
+    if (chart->data->limits != NULL && curve->points.count > 0) {
+        curve->limit = chart->data->limits[curve->points.items[curve->points.count - 1].row];
+    }
     bool is_marked = chart->figure->source != FIGURE_SUMMARY && drawing_misleads(chart->data, row);
     text_add(&curve->name, "%s%s", curve->has_zeros && curve->points.count == 0 ? " (0)" : "", is_marked ? " *" : "");
 }
@@ -288,7 +291,8 @@ static bool coincide(const struct chart *chart, const struct chart_curve *a, con
         return lies_on(chart, a, b) && lies_on(chart, b, a);
     }
     /* The peaks keep low curves apart: a few anomalies are not the same as none. */
-    bool same = a->points.count == b->points.count && fabs(peak_of(a) - peak_of(b)) <= 0.1 * peak_of(a);
+    bool same = strcmp(a->limit != NULL ? a->limit : "", b->limit != NULL ? b->limit : "") == 0 &&
+                a->points.count == b->points.count && fabs(peak_of(a) - peak_of(b)) <= 0.1 * peak_of(a);
     for (size_t i = 0; same && i < a->points.count; i++) {
         const struct chart_point *p = &a->points.items[i], *q = &b->points.items[i];
         same = is_close(&chart->x, p->x, q->x) && is_close(&chart->y, p->y, q->y) &&

@@ -32,6 +32,7 @@ struct chart_curve {
     size_t group, metric;              /* indices in the chart's vectors */
     VECTOR(struct chart_point) points; /* only the points that the axes can show */
     struct text name;                  /* one line for this curve and for each curve that it represents */
+    const char *limit;                 /* words under the name (cells.limits), or NULL */
     size_t leader;                     /* the curve that represents this one; normally its own index */
     struct drawing_look look;
     bool has_zeros; /* a logarithmic axis omits some points */

@@ -59,7 +59,8 @@ static double last_line_width(const struct text *text, double font) {
     return canvas_text_width(end != NULL ? end + 1 : text_string(text), font);
 }
 
-double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out) {
+/* Adds the lines of the name, without the limit. */
+static void add_name(const struct chart_curve *curve, double font, double width, struct text *out) {
     char *copy = mem_string(text_string(&curve->name)), *rest = copy;
     const char *separator = strchr(copy, ',') != NULL ? ";" : ",";
     while (rest != NULL) {
@@ -71,8 +72,21 @@ double chart_wrap_name(const struct chart_curve *curve, double font, double widt
         text_add(out, "%s", rest != NULL ? separator : "");
     }
     mem_free(copy);
+}
+
+double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out) {
+    add_name(curve, font, width, out);
+    char *limit = curve->limit != NULL ? mem_string(curve->limit) : NULL;
+    for (char *rest = limit; rest != NULL;) {
+        struct text lines = {0};
+        canvas_wrap(strsep(&rest, "\n"), font, width, &lines);
+        text_add(out, "\n%s", text_string(&lines));
+        text_free(&lines);
+    }
+    mem_free(limit);
     double widest = 0;
-    for (rest = copy = mem_string(text_string(out)); rest != NULL;) {
+    char *copy = mem_string(text_string(out));
+    for (char *rest = copy; rest != NULL;) {
         widest = fmax(widest, canvas_text_width(strsep(&rest, "\n"), font));
     }
     mem_free(copy);
@@ -161,6 +175,9 @@ void chart_add_names(const struct chart *chart, struct text *out) {
             text_add(out, " nohead linewidth 1 linecolor rgb '%s'\n", look_colours[name->curve->look.hue].light);
         }
         struct text wrapped = {0};
+        add_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
+        size_t bold_lines = chart_line_count(&wrapped), line = 0;
+        text_clear(&wrapped);
         chart_wrap_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
         double y = name->y + (name->height + LINE * font) / 2;
         for (char *rest = wrapped.bytes; rest != NULL;) {
@@ -169,7 +186,8 @@ void chart_add_names(const struct chart *chart, struct text *out) {
             drawing_add_quoted(out, strsep(&rest, "\n"));
             text_add(out, " at ");
             chart_add_position(chart, right + INDENT * font, y, out);
-            text_add(out, " font bold . ',%.1f' textcolor rgb '%s'\n", font, look_colours[name->curve->look.hue].text);
+            text_add(out, " font %s',%.1f' textcolor rgb '%s'\n", line++ < bold_lines ? "bold . " : "", font,
+                     look_colours[name->curve->look.hue].text);
         }
         text_free(&wrapped);
     }

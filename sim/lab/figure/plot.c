@@ -21,6 +21,7 @@
 #include "sim/lab/figure/drawing.h"
 #include "sim/lab/figure/timeline.h"
 #include "sim/lab/picture/picture.h"
+#include "sim/lab/results/ceiling.h"
 #include "sim/lab/results/manifest.h"
 #include "sim/lab/results/reload.h"
 #include "sim/lab/system/outfile.h"
@@ -261,6 +262,31 @@ static char **rows_along(const struct figure *figure, const struct cells *data) 
     return sorted;
 }
 
+/* Returns cells.limits for the rows of `data`. Free each string and the array. */
+static char **limits_find(const struct plot *plot, const struct figure *figure, const struct cells *data) {
+    char **limits = mem_new(data->rows + 1, sizeof *limits);
+    struct reload_source from = {plot->request->folder, &plot->manifest, plot->experiment};
+    struct csv waits = {0};
+    if (figure->limits && data->rows > 0 && reload_optional(&waits, &from, "waits") == LAB_DONE) {
+        struct cells drawn = rows_selected(plot, &plot->data[FIGURE_SUMMARY].parts);
+        struct ceilings ceilings =
+            ceilings_find(&(struct ceiling_source){plot->experiment, &drawn, &waits.parts}, figure->x);
+        for (size_t i = 0; i < ceilings.curves.count; i++) {
+            const struct ceiling *curve = &ceilings.curves.items[i];
+            for (size_t row = 1; row < data->rows; row++) {
+                if (limits[row] == NULL &&
+                    caption_same_point(data, row, &drawn, curve->row, cells_column(data, "replications"))) {
+                    limits[row] = ceiling_label(&curve->verdict);
+                }
+            }
+        }
+        ceilings_free(&ceilings);
+        mem_free(drawn.cells);
+    }
+    csv_free(&waits);
+    return limits;
+}
+
 static bool script_make(const struct plot *plot, const struct figure *figure, struct cells data, struct text *script) {
     const struct cells *summary = &plot->data[FIGURE_SUMMARY].parts;
     struct text changes = {0}, caption = {0}, error = {0};
@@ -273,6 +299,8 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     filled.note = sentence_fill(plot, figure, "note", figure->note);
     filled.caption = sentence_fill(plot, figure, "caption", figure->caption);
     data.canvas = picture_canvas(&plot->request->style);
+    char **limits = limits_find(plot, figure, &data);
+    data.limits = limits;
     data.misleading = misleading;
     data.changes = changes.bytes;
     data.caption = caption.bytes;
@@ -283,6 +311,10 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     mem_free(filled.finding);
     mem_free(filled.note);
     mem_free(filled.caption);
+    for (size_t row = 0; row < data.rows; row++) {
+        mem_free(limits[row]);
+    }
+    mem_free(limits);
     mem_free(misleading);
     text_free(&changes);
     text_free(&caption);
@@ -401,6 +433,7 @@ static enum lab_exit stored_figure_draw(struct plot *plot, size_t index) {
     figure.note = loaded->note;
     figure.note_at = loaded->note_at;
     figure.caption = loaded->caption;
+    figure.limits = loaded->limits;
     figure.variants = loaded->variants;
     figure.variant_count = loaded->variant_count;
     return figure_complete_and_draw(plot, figure);

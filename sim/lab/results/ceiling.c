@@ -145,15 +145,19 @@ static bool is_numeric_axis(const struct cells *summary, size_t column) {
 static size_t find_axis(const struct ceiling_source *source, const char *wanted, size_t *load) {
     static const char *const loads[] = {"system.terminals", "system.arrival_rate", "system.mpl"};
     const struct experiment_facts *facts = experiment_facts(source->experiment);
+    if (wanted != NULL) {
+        *load = cells_column(source->summary, wanted);
+        return is_numeric_axis(source->summary, *load) ? *load : 0;
+    }
     for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++) {
         *load = cells_column(source->summary, loads[i]);
-        if ((wanted == NULL || strcmp(wanted, loads[i]) == 0) && is_numeric_axis(source->summary, *load)) {
+        if (is_numeric_axis(source->summary, *load)) {
             return *load;
         }
     }
     *load = cells_column(source->summary, "in_system_ms");
     for (size_t i = 0; i < facts->figure_count && *load < source->summary->width; i++) {
-        const char *x = wanted != NULL ? wanted : facts->figures[i].x;
+        const char *x = facts->figures[i].x;
         if (x != NULL && is_numeric_axis(source->summary, cells_column(source->summary, x))) {
             return cells_column(source->summary, x);
         }
@@ -222,6 +226,20 @@ void ceiling_add_sentence(const struct limit_verdict *verdict, double most, stru
     } else if (words->before[0] != '\0') {
         text_add(out, " %s.", words->before);
     }
+}
+
+char *ceiling_label(const struct limit_verdict *verdict) {
+    const struct limit_words *words = &limit_words[verdict->cause];
+    struct text label = {0};
+    if (verdict->cause == CAUSE_SERIAL_LOG) {
+        text_add(&label, "limit: one commit for each log force");
+    } else if (words->after != NULL) {
+        const char *name = limit_words[verdict->cause == CAUSE_MANY_ROWS ? CAUSE_LOCKS : verdict->cause].name;
+        text_add(&label, "limit: %s,\n%.0f%%%s", name, round(100 * verdict->share), words->after);
+    } else if (verdict->cause != CAUSE_UNCLEAR) {
+        text_add(&label, "no limit yet");
+    }
+    return label.bytes;
 }
 
 static bool agree(const struct ceiling *a, const struct ceiling *b) {

@@ -26,7 +26,8 @@ struct ceilings {
     VECTOR(struct ceiling) curves;
 };
 
-/* `axis` names the column along which the curves run. NULL chooses the load, or else the x of a figure. */
+/* `axis` names the column along which the curves run, and its largest value is judged. NULL chooses the load. Without
+ * an axis of load, it chooses the x of a figure, at the value where commits take longest. */
 struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis);
 void ceilings_free(struct ceilings *ceilings);
 
@@ -36,6 +37,8 @@ void ceilings_add(const struct ceilings *ceilings, struct text *out);
 void ceilings_add_wrapped(const struct ceiling_source *source, struct text *out);
 /* Adds `the hot row (row 0 of hot). Waits for it take 99% of the time.` The share is a range if `most` is larger. */
 void ceiling_add_sentence(const struct limit_verdict *verdict, double most, struct text *out);
+/* Returns one or two lines for a figure, or NULL if the verdict is unclear. The caller frees them. */
+char *ceiling_label(const struct limit_verdict *verdict);
 
 /* Adds up the waits of SQL at one row of the summary. Free the result with blames_free. */
 struct blames ceiling_blames(const struct cells *summary, size_t point, const struct cells *waits);

@@ -259,6 +259,12 @@ static void add_words(struct experiment *sweep, const char *section, const struc
     figure->note = sentence_of(sweep, section, "note", settings->note);
     figure->caption = sentence_of(sweep, section, "caption", settings->caption);
     figure->note_at = settings->note_at[0] != '\0' ? title_of(sweep, settings->note_at) : NULL;
+    figure->limits = settings->limits;
+    if (settings->limits &&
+        (settings->kind != FIGURE_CURVES || settings->source != FIGURE_SUMMARY || metric_find(settings->x) != NULL)) {
+        mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "limits")->place,
+                     "limits: needs kind = curves, source = summary, and an axis of the sweep as x");
+    }
     figure->variant_count = sweep->variants.count;
     figure->variants = mem_new(figure->variant_count + 1, sizeof *figure->variants);
     for (size_t i = 0; i < figure->variant_count; i++) {
