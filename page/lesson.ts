@@ -1,17 +1,19 @@
 // lesson.ts - one lesson: the question, the prediction, the run and the explanation, in this order.
 import type { ScheduleSetup } from "./ui/address";
-import { button, download, el, fill, paragraphs, scroller, type Child } from "./ui/dom";
+import { button, download, el, fill, paragraphs, type Child } from "./ui/dom";
 import type { NamedText } from "./runtime/embedded";
 import { ExperimentView } from "./experiment/experiment";
 import { parseLesson, type Lesson } from "./ui/lesson_file";
 import { askPrediction } from "./ui/prediction";
-import { explanation, ScheduleView } from "./schedule/schedule";
-import { stepTable } from "./schedule/schedule_table";
+import { ScheduleView } from "./schedule/schedule";
 import type { Simulator } from "./runtime/simulator";
-import { sceneAt } from "./schedule/story";
 import type { View } from "./ui/view";
 
 export type LessonSource = NamedText & Partial<Pick<ScheduleSetup, "algorithms" | "options">>;
+
+function explanation(texts: string[]): Child {
+  return texts.length > 0 && el("section", { class: "explanation" }, el("h2", {}, "Explanation"), ...paragraphs(texts));
+}
 
 export class LessonView implements View {
   readonly element = el("div");
@@ -53,25 +55,14 @@ export class LessonView implements View {
       const prediction = askPrediction(question, (feedback) => {
         this.run(feedback);
       });
-      fill(
-        this.body,
-        el("div", { class: "opening" }, el("div", {}, ...paragraphs(situation), prediction), this.preview()),
-      );
+      fill(this.body, el("div", { class: "opening" }, el("div", {}, ...paragraphs(situation), prediction)));
     } else {
       this.run();
     }
   }
 
   onKey(event: KeyboardEvent): void {
-    this.schedule?.stepper.onKey(event);
-  }
-
-  /** The steps without their results. */
-  private preview(): Child {
-    if (this.lesson.kind !== "schedule") return false;
-    const { text, algorithms } = this.setup;
-    const play = this.simulator.play(text, [algorithms[0] ?? "2pl"]).schedules[0]?.plays[0];
-    return play && scroller("Steps", stepTable(sceneAt(play, -1)));
+    this.schedule?.onKey(event);
   }
 
   private run(feedback?: HTMLElement): void {
@@ -97,10 +88,9 @@ export class LessonView implements View {
     const isChanged = () => setup.text !== lesson.text || setup.algorithms[0] !== algorithm || setup.options.length > 0;
     const note = el("p", { class: "note" }, `The question is about the original schedule under ${algorithm}.`);
     this.schedule = new ScheduleView(this.simulator, setup, {
-      feedback: feedback && (() => el("div", {}, isChanged() && note, feedback)),
+      explanation: () => el("div", {}, isChanged() && note, feedback, explanation(lesson.explanation)),
     });
     this.body.append(this.schedule.element);
-    this.schedule.stepper.focus();
   }
 
   private runExperiment(feedback?: HTMLElement): void {

@@ -1,20 +1,26 @@
 -- Can the last seat be sold twice?
 --
--- Both clerks see a free seat before either sells it. At READ COMMITTED, bob's UPDATE waits and then goes ahead.
--- With --level 'repeatable read' it fails instead. FOR UPDATE on the SELECT also repairs it.
-CREATE TABLE concert (id int PRIMARY KEY, free_seats int NOT NULL);
-CREATE TABLE ticket (concert_id int, buyer text);
-INSERT INTO concert VALUES (1, 1);
+-- goal: sell the last seat twice
+--
+-- explanation: Both clerks see a free seat before either sells it. At READ COMMITTED, Bob's UPDATE waits and then
+-- goes ahead. With --level 'repeatable read' it fails instead. FOR UPDATE on the SELECT also repairs it.
+CREATE TABLE train (id int PRIMARY KEY, name text, seats int NOT NULL);
+CREATE TABLE ticket (train_id int, clerk text);
+INSERT INTO train VALUES (7, 'Night Owl', 1);
 
-alice: BEGIN;
-alice: SELECT free_seats AS free FROM concert WHERE id = 1 \gset
-bob:   BEGIN;
-bob:   SELECT free_seats AS free FROM concert WHERE id = 1 \gset
-alice: UPDATE concert SET free_seats = :free - 1 WHERE id = 1 AND :free > 0;
-alice: INSERT INTO ticket SELECT 1, 'alice' WHERE :free > 0;
-bob:   UPDATE concert SET free_seats = :free - 1 WHERE id = 1 AND :free > 0;
-alice: COMMIT;
-bob:   INSERT INTO ticket SELECT 1, 'bob' WHERE :free > 0;
-bob:   COMMIT;
+Alice: BEGIN;
+Alice: SELECT seats FROM train WHERE id = 7 \gset
+Bob:   BEGIN;
+Bob:   SELECT seats FROM train WHERE id = 7 \gset
+Alice: \if :seats > 0
+Alice: UPDATE train SET seats = seats - 1 WHERE id = 7;
+Bob:   \if :seats > 0
+Bob:   UPDATE train SET seats = seats - 1 WHERE id = 7;
+Alice: INSERT INTO ticket VALUES (7, 'Alice');
+Alice: \endif
+Alice: COMMIT;
+Bob:   INSERT INTO ticket VALUES (7, 'Bob');
+Bob:   \endif
+Bob:   COMMIT;
 
 -- invariant one seat, one ticket: SELECT count(*) <= 1 FROM ticket

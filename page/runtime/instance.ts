@@ -2,7 +2,8 @@
 //
 // The module needs little of WASI: a place for its messages, and an exit. It has no files, clock or environment.
 
-export type Entry = "algorithms" | "play" | "open" | "label" | "run" | "summary" | "rates" | "trace";
+export type Entry =
+  "algorithms" | "play" | "sql" | "sql_algorithm" | "open" | "label" | "run" | "summary" | "rates" | "trace";
 type Exports = Record<`page_${Entry}`, (...values: (number | bigint)[]) => number> & {
   memory: WebAssembly.Memory;
   _initialize(): void;

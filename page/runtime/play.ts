@@ -125,6 +125,8 @@ export interface Verdict {
 
 export interface Play {
   algorithm: string;
+  /** "READ COMMITTED", if the algorithm has the option `level`. */
+  level: string | null;
   steps: Step[];
   /** The site of each row, if there are several sites. */
   sites?: Record<string, string>;

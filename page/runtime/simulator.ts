@@ -2,6 +2,7 @@
 import { Instance, messageOf } from "./instance";
 import type { Play } from "./play";
 import { Experiment, type Facts, type JobWorker, type StartWorker } from "./runner";
+import type { SqlAnswer } from "./sql";
 
 export type { Experiment, Facts, Figure, Row, Summary, Table } from "./runner";
 
@@ -16,6 +17,10 @@ export interface Algorithm {
   colour: string;
   colourText: string;
   colourDark: string;
+  /** The values of a product's option `level`, the weakest first. */
+  levels: string[];
+  /** The names of its options. */
+  options: string[];
 }
 
 /** Lines and columns count from 1. Line 0 is the whole input, and column 0 is the whole line. */
@@ -58,10 +63,24 @@ export class Simulator {
     this.algorithms = this.instance.call("algorithms") as Algorithm[];
   }
 
-  /** `options` are written as for --set: "victim=oldest" or "2pl.victim=oldest". */
-  play(text: string, algorithms: readonly string[], options: readonly string[] = []): Played {
+  /** `options` are written as for --set: "victim=oldest" or "2pl.victim=oldest". With `only`, one schedule is played.
+   * `order` then has the number of a transaction for each of its steps. */
+  play(
+    text: string,
+    algorithms: readonly string[],
+    options: readonly string[] = [],
+    only = -1,
+    order: number[] = [],
+  ): Played {
     try {
-      return this.instance.call("play", text, algorithms.join("\n"), options.join("\n")) as Played;
+      return this.instance.call(
+        "play",
+        text,
+        algorithms.join("\n"),
+        options.join("\n"),
+        only,
+        order.join(" "),
+      ) as Played;
     } catch (error) {
       return { mistakes: [failure(error)], warnings: [], schedules: [] };
     }
@@ -70,6 +89,20 @@ export class Simulator {
   /** For many short calls. The caller stops the workers. */
   startWorkers(count: number): JobWorker[] {
     return Array.from({ length: count }, () => this.startWorker(this.module));
+  }
+
+  /** The default algorithm for SQL, or null if the text is not SQL. */
+  sqlAlgorithm(text: string): string | null {
+    return this.instance.call("sql_algorithm", text) as string | null;
+  }
+
+  /** `order` has the number of a session for each click. With `isWritten`, the clicks follow the file's own order. */
+  playSql(text: string, algorithm: string, options: readonly string[], order: number[], isWritten: boolean): SqlAnswer {
+    try {
+      return this.instance.call("sql", text, algorithm, options.join("\n"), order.join(" "), +isWritten) as SqlAnswer;
+    } catch (error) {
+      return { mistake: failure(error) };
+    }
   }
 
   /** Reads and checks a config. Nothing is computed before `experiment.run`. */

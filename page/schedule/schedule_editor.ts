@@ -1,4 +1,4 @@
-// schedule_editor.ts - the text of a schedule with its mistakes underlined, and the algorithms' options.
+// schedule_editor.ts - SQL or a schedule with its mistakes underlined, and the algorithms' options.
 import type { ScheduleSetup } from "../ui/address";
 import { button, el, fill } from "../ui/dom";
 import { rangeOf, splitAtMistakes } from "./schedule_marks";
@@ -19,11 +19,21 @@ const NOTATION = [
   ["# text", "a comment; the first one is the title"],
 ];
 
-function notation(): HTMLElement {
-  const rows = NOTATION.map(([code, meaning]) =>
+const SQL = [
+  ["CREATE TABLE ...; INSERT ...;", "the set-up comes first"],
+  ["Alice: UPDATE ...;", "a statement of the session Alice"],
+  ["-- session Bob", "the statements below belong to Bob"],
+  ["SELECT n FROM t \\gset", "keeps the result in the variable :n"],
+  ["\\if :n > 0 ... \\endif", "runs the statements between them only if the condition holds"],
+  ["-- invariant NAME: SELECT ...", "must be true after each commit"],
+  ["-- goal: TEXT", "among the first comments: the headline"],
+];
+
+function help(title: string, entries: string[][]): HTMLElement {
+  const rows = entries.map(([code, meaning]) =>
     el("tr", {}, el("th", { scope: "row" }, el("code", {}, code)), el("td", {}, meaning)),
   );
-  return el("details", {}, el("summary", {}, "Notation"), el("table", {}, ...rows));
+  return el("details", {}, el("summary", {}, title), el("table", {}, ...rows));
 }
 
 export function describeMistake({ line, sentence }: Mistake): string {
@@ -31,12 +41,12 @@ export function describeMistake({ line, sentence }: Mistake): string {
 }
 
 export class Editor {
-  readonly element: HTMLDetailsElement;
+  readonly element: HTMLElement;
   private readonly area = el("textarea", {
     id: "editor",
     spellcheck: "false",
     autocapitalize: "off",
-    "aria-label": "Schedule",
+    "aria-label": "SQL or schedule",
     "aria-describedby": "mistakes",
   });
   private readonly options = el("input", {
@@ -49,16 +59,22 @@ export class Editor {
   private readonly messages = el("div", { id: "mistakes", role: "status" });
 
   /** Edits `setup` in place. `onChange` is called after a pause in typing. */
-  constructor(setup: ScheduleSetup, onChange: () => void) {
-    this.area.value = setup.text;
-    this.options.value = setup.options.join(" ");
+  constructor(
+    private readonly setup: ScheduleSetup,
+    onChange: () => void,
+  ) {
     this.element = el(
-      "details",
-      { id: "edit" },
-      el("summary", {}, "Edit the schedule"),
-      el("div", { class: "editor" }, this.marks, this.area),
+      "div",
+      { id: "edit", class: "card", hidden: true },
+      el("div", { class: "sheet" }, el("div", { class: "editor" }, this.marks, this.area)),
       this.messages,
-      el("div", { class: "bar note" }, el("label", { class: "field" }, "Options", this.options), notation()),
+      el(
+        "div",
+        { class: "bar note" },
+        el("label", { class: "field" }, "Options", this.options),
+        help("SQL", SQL),
+        help("Short notation", NOTATION),
+      ),
     );
     let timer: number | undefined;
     this.element.addEventListener("input", () => {
@@ -73,11 +89,19 @@ export class Editor {
     });
   }
 
-  mark(mistakes: Mistake[]): void {
+  toggle(): void {
+    this.element.hidden = !this.element.hidden;
+    this.area.focus();
+  }
+
+  /** A mistake opens the editor. */
+  show(mistakes: Mistake[]): void {
+    if (this.area.value !== this.setup.text) this.area.value = this.setup.text;
+    if (document.activeElement !== this.options) this.options.value = this.setup.options.join(" ");
     this.underline(mistakes);
     this.area.setAttribute("aria-invalid", String(mistakes.length > 0));
     fill(this.messages, ...mistakes.map((mistake) => this.message(mistake)));
-    if (mistakes.length > 0) this.element.open = true;
+    if (mistakes.length > 0) this.element.hidden = false;
   }
 
   private underline(mistakes: Mistake[]): void {

@@ -1,26 +1,35 @@
-// schedule_tab.ts - a schedule outside a lesson, with examples, a download and an address that follows the edits.
-import { scheduleAddress, type ScheduleSetup } from "../ui/address";
-import { button, download, el } from "../ui/dom";
-import { schedules } from "../runtime/embedded";
-import { parseLesson } from "../ui/lesson_file";
-import { ScheduleView } from "./schedule";
+// schedule_tab.ts - the scheduler outside a lesson, with examples, a download and an address that follows the clicks.
+import { schedules, sqlExamples, type NamedText } from "../runtime/embedded";
 import type { Simulator } from "../runtime/simulator";
+import { scheduleAddress, type ScheduleSetup } from "../ui/address";
+import { button, download, el, fill, paragraphs } from "../ui/dom";
+import { parseLesson } from "../ui/lesson_file";
 import type { View } from "../ui/view";
+import { ScheduleView } from "./schedule";
 
-const FIRST = `# Can two opposite transfers both commit?
-init alice=100 bob=100
-w1(alice,-=10) w2(bob,-=20) w1(bob,+=10) w2(alice,+=20) c1 c2`;
+const FIRST = "last_seat.sql";
 
-function setupOf(text: string): ScheduleSetup {
-  return { text, algorithms: [], options: [], index: 0 };
+function setupOf({ text }: Pick<NamedText, "text"> = { text: "" }): ScheduleSetup {
+  return { text: text.replace(/^#\s+(expect|ccsim) .*\n/gm, ""), algorithms: [], options: [], index: 0 };
 }
 
-function examples(): HTMLElement {
-  const links = schedules.map(({ name, text }) => {
-    const href = scheduleAddress(setupOf(text.replace(/^#\s+(expect|ccsim) .*\n/gm, "")));
-    return el("li", {}, el("a", { href }, parseLesson(text).title || name));
-  });
-  return el("details", { id: "examples" }, el("summary", {}, "Examples"), el("ul", {}, ...links));
+function examples(): HTMLSelectElement {
+  const group = (label: string, files: NamedText[]) =>
+    el(
+      "optgroup",
+      { label },
+      ...files.map((file) => {
+        const words = file.name.replace(/\.\w+$/, "").replaceAll("_", " ");
+        return el("option", { value: setupOf(file).text, title: parseLesson(file.text).title }, words);
+      }),
+    );
+  return el(
+    "select",
+    { id: "examples", "aria-label": "Example" },
+    el("option", { value: "", hidden: true }, "Examples"),
+    group("SQL", sqlExamples),
+    group("Short notation", schedules),
+  );
 }
 
 function linkButton(setup: ScheduleSetup, status: HTMLElement): HTMLElement {
@@ -38,34 +47,45 @@ function linkButton(setup: ScheduleSetup, status: HTMLElement): HTMLElement {
   return button("Copy link", () => void copy(), { id: "copy-link" });
 }
 
-export function scheduleTab(simulator: Simulator, setup = setupOf(FIRST)): View {
-  const title = el("h1", { dir: "auto" });
+export function scheduleTab(
+  simulator: Simulator,
+  setup = setupOf(sqlExamples.find(({ name }) => name === FIRST)),
+): View {
+  const headline = el("h1", { dir: "auto" });
   const status = el("span", { role: "status" });
-  const onChange = () => {
-    title.textContent = parseLesson(setup.text).title || "A schedule";
+  const chooser = examples();
+  const onState = () => {
+    const { goal, title } = parseLesson(setup.text);
+    if (goal) fill(headline, el("b", {}, "Your goal:"), ` ${goal.replace(/[^.!?]$/u, "$&.")}`);
+    else fill(headline, title || "You are the scheduler");
+    headline.classList.toggle("long", headline.textContent.length > 38);
     status.textContent = "";
-    if (title.isConnected) history.replaceState(null, "", scheduleAddress(setup));
+    chooser.value = setup.text;
+    if (chooser.selectedIndex < 0) chooser.selectedIndex = 0;
+    if (headline.isConnected) history.replaceState(null, "", scheduleAddress(setup));
   };
-  const view = new ScheduleView(simulator, setup, { onChange });
-  view.editor.element.open ||= setup.text === FIRST;
+  const explanation = () => {
+    const texts = parseLesson(setup.text).explanation;
+    return texts.length > 0 && el("div", { class: "explanation" }, el("h2", {}, "Explanation"), ...paragraphs(texts));
+  };
+  const view = new ScheduleView(simulator, setup, { headline, onState, explanation });
+  chooser.addEventListener("change", () => {
+    Object.assign(setup, setupOf({ text: chooser.value }), { order: undefined });
+    view.reload();
+  });
   const save = button(
-    "Download the schedule",
+    "Download",
     () => {
-      download("schedule.txt", new Blob([setup.text]));
+      download(simulator.sqlAlgorithm(setup.text) ? "sessions.sql" : "schedule.txt", new Blob([setup.text]));
     },
     { id: "download-schedule" },
   );
+  view.editor.element.append(el("div", { class: "bar" }, save, linkButton(setup, status), status));
   return {
-    element: el(
-      "div",
-      {},
-      title,
-      view.element,
-      el("div", { class: "bar onward" }, save, linkButton(setup, status), status),
-      examples(),
-    ),
+    element: view.element,
+    chooser,
     onKey: (event) => {
-      view.stepper.onKey(event);
+      view.onKey(event);
     },
   };
 }

@@ -1,6 +1,7 @@
 /* json.c - replaces the functions of jansson with which the page builds and prints JSON. Debian has no jansson for
  * WebAssembly. A missing function is an error of the linker. */
 #include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/assertion.h"
@@ -15,6 +16,7 @@ struct json_member {
 struct json_node {
     json_t head;
     struct text literal; /* the JSON text of a value that is neither an object nor an array */
+    struct text plain;   /* for json_string_value */
     VECTOR(struct json_member) members;
 };
 
@@ -74,6 +76,17 @@ json_t *json_string(const char *value) {
     json_t *json = new_node(JSON_STRING, "");
     add_quoted(&node_of(json)->literal, value);
     return json;
+}
+
+/* Undoes add_quoted. */
+const char *json_string_value(const json_t *string) {
+    struct json_node *node = node_of(string);
+    text_clear(&node->plain);
+    for (const char *at = node->literal.bytes + 1; *at != '"'; at += *at == '\\' ? 6 : 1) {
+        char byte = *at == '\\' ? (char)strtol((char[]){at[4], at[5], '\0'}, NULL, 16) : *at;
+        text_add_bytes(&node->plain, &byte, 1);
+    }
+    return text_string(&node->plain);
 }
 
 int json_array_append_new(json_t *array, json_t *value) {
@@ -169,5 +182,6 @@ void json_delete(json_t *json) {
     }
     vector_free(&node->members);
     text_free(&node->literal);
+    text_free(&node->plain);
     mem_free(node);
 }

@@ -9,6 +9,7 @@
 #include <jansson.h>
 #include <stdint.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text/text.h"
 
 #ifdef __wasm__
@@ -26,9 +27,33 @@ json_t *page_string(struct text *text);
 
 /* --- page_play.c --- */
 
-char *PAGE_EXPORT(page_algorithms)(void);
+struct page_choice {
+    const struct cc_ops *algorithm;
+    void *options;
+};
+
+struct page_request {
+    VECTOR(struct page_choice) choices;
+    struct text error; /* the first mistake that has no place in the text */
+};
+
 /* Each line of `algorithms` is a name, and each line of `options` is KEY=VALUE. */
-char *PAGE_EXPORT(page_play)(const char *text, char *algorithms, char *options);
+void page_request_read(struct page_request *request, char *algorithms, char *options);
+void page_request_free(struct page_request *request);
+/* Takes the first of a list of numbers with blanks between them. Returns false at its end. */
+bool page_next_number(const char **list, size_t *number);
+json_t *page_mistake(uint32_t line, uint32_t column, json_t *sentence);
+
+char *PAGE_EXPORT(page_algorithms)(void);
+/* Plays the schedule number `only`, or all if that is negative. An empty `order` means the written one. */
+char *PAGE_EXPORT(page_play)(const char *text, char *algorithms, char *options, int only, const char *order);
+
+/* --- page_sql.c --- */
+
+/* The default algorithm for the text, or null if the text is not SQL. */
+char *PAGE_EXPORT(page_sql_algorithm)(const char *text);
+/* `order` has the number of a session for each click. With `is_written`, the clicks follow the order of the file. */
+char *PAGE_EXPORT(page_sql)(const char *text, char *algorithm, char *options, const char *order, bool is_written);
 
 /* --- page_live.c --- */
 

@@ -1,24 +1,37 @@
 /* page_play.c - plays schedules for the page, as `ccsim play --json --sql` does. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "page/wasm/page.h"
 #include "sim/base/memory.h"
 #include "sim/cc/cc.h"
+#include "sim/cc/product.h"
 #include "sim/lab/config/look.h"
 #include "sim/play/show/play.h"
 
 /* The page plays after each edit and cannot react meanwhile. The time grows faster than the size of a schedule. */
 enum { STEPS_MAX = 500, TXNS_MAX = 50, ALL_STEPS_MAX = 2000 };
 
-struct page_choice {
-    const struct cc_ops *algorithm;
-    void *options;
-};
+/* The values of the option `level`. READ UNCOMMITTED is left out where it is another name of READ COMMITTED. */
+static json_t *list_levels(const struct cc_ops *ops) {
+    const struct option *option = ops->product != NULL ? option_find(ops->options, "level") : NULL;
+    json_t *list = json_array();
+    for (size_t i = 0; option != NULL && option->choices[i] != NULL; i++) {
+        if (strcmp(option->choices[i], "read_uncommitted") != 0 ||
+            product_promise(ops, NULL, LEVEL_RU) != product_promise(ops, NULL, LEVEL_RC)) {
+            json_array_append_new(list, json_string(option->choices[i]));
+        }
+    }
+    return list;
+}
 
-struct page_request {
-    VECTOR(struct page_choice) choices;
-    struct text error; /* the first mistake that has no place in the text */
-};
+static json_t *list_options(const struct cc_ops *ops) {
+    json_t *list = json_array();
+    for (size_t i = 0; ops->options != NULL && i < ops->options->count; i++) {
+        json_array_append_new(list, json_string(ops->options->options[i].name));
+    }
+    return list;
+}
 
 char *page_algorithms(void) {
     json_t *list = json_array();
@@ -30,6 +43,8 @@ char *page_algorithms(void) {
                                               ops->summary, "engine", ops->engine != NULL || ops->distributed != NULL,
                                               "title", look.title, "colour", colour->light, "colourText", colour->text,
                                               "colourDark", colour->dark));
+        json_object_set_new(json_array_get(list, i), "levels", list_levels(ops));
+        json_object_set_new(json_array_get(list, i), "options", list_options(ops));
     }
     return page_answer(list);
 }
@@ -89,6 +104,27 @@ static void take_lines(struct page_request *request, char *lines, void (*take)(s
     }
 }
 
+void page_request_read(struct page_request *request, char *algorithms, char *options) {
+    take_lines(request, algorithms, choose_algorithm);
+    take_lines(request, options, set_option);
+}
+
+void page_request_free(struct page_request *request) {
+    for (size_t i = 0; i < request->choices.count; i++) {
+        mem_free(request->choices.items[i].options);
+    }
+    vector_free(&request->choices);
+    text_free(&request->error);
+}
+
+bool page_next_number(const char **list, size_t *number) {
+    char *rest;
+    *number = strtoul(*list, &rest, 10);
+    bool found = rest != *list;
+    *list = rest;
+    return found;
+}
+
 static void check_size(struct page_request *request, const struct schedule_book *book) {
     size_t steps = 0;
     for (size_t i = 0; i < book->count && request->error.length == 0; i++) {
@@ -103,20 +139,20 @@ static void check_size(struct page_request *request, const struct schedule_book 
     }
 }
 
-static json_t *mistake_at(uint32_t line, uint32_t column, json_t *sentence) {
+json_t *page_mistake(uint32_t line, uint32_t column, json_t *sentence) {
     return json_pack("{s:i, s:i, s:o}", "line", (int)line, "column", (int)column, "sentence", sentence);
 }
 
 static json_t *list_mistakes(const struct schedule_mistake *items, size_t count) {
     json_t *list = json_array();
     for (size_t i = 0; i < count; i++) {
-        json_array_append_new(list, mistake_at(items[i].line, items[i].column, json_string(items[i].sentence)));
+        json_array_append_new(list, page_mistake(items[i].line, items[i].column, json_string(items[i].sentence)));
     }
     return list;
 }
 
 static json_t *refusal_at(uint32_t line, uint32_t column, const char *algorithm, struct text *sentence) {
-    json_t *mistake = mistake_at(line, column, page_string(sentence));
+    json_t *mistake = page_mistake(line, column, page_string(sentence));
     json_object_set_new(mistake, "algorithm", json_string(algorithm));
     return mistake;
 }
@@ -158,27 +194,57 @@ static json_t *play_all(const struct page_request *request, const struct schedul
     return json_pack("{s:i, s:o, s:o}", "line", (int)schedule->line, "plays", plays, "unsupported", unsupported);
 }
 
-char *page_play(const char *text, char *algorithms, char *options) {
+/* `order` has the number of a transaction for each step. A transaction without a further step commits. */
+static json_t *play_in_order(const struct page_request *request, const struct schedule *written, const char *order) {
+    struct schedule schedule = *written;
+    VECTOR(struct schedule_step) steps = {0};
+    uint32_t *places = mem_new(written->step_count + 1, sizeof *places); /* of the written steps, from 1 */
+    for (size_t number; page_next_number(&order, &number);) {
+        struct schedule_step step = {.kind = SCHEDULE_COMMIT, .predicate = SCHEDULE_NONE, .line = written->line};
+        while (step.txn + 1 < written->txn_count && written->txns[step.txn] != (int64_t)number) {
+            step.txn++;
+        }
+        size_t at = 0;
+        while (at < written->step_count && (places[at] > 0 || written->steps[at].txn != step.txn)) {
+            at++;
+        }
+        if (at < written->step_count) {
+            step = written->steps[at];
+            step.target = step.kind == SCHEDULE_ROLLBACK_TO ? places[step.target] - 1 : step.target;
+            places[at] = (uint32_t)steps.count + 1;
+        } else {
+            step.text = "commit";
+            step.length = (uint32_t)strlen(step.text);
+        }
+        vector_push(&steps, step);
+    }
+    schedule.steps = steps.items;
+    schedule.step_count = steps.count;
+    json_t *plays = play_all(request, steps.count > 0 ? &schedule : written);
+    vector_free(&steps);
+    mem_free(places);
+    return plays;
+}
+
+char *page_play(const char *text, char *algorithms, char *options, int only, const char *order) {
     struct page_request request = {0};
     struct schedule_book book = {0};
-    take_lines(&request, algorithms, choose_algorithm);
-    take_lines(&request, options, set_option);
+    page_request_read(&request, algorithms, options);
     schedule_parse(&book, "editor", text, strlen(text), NULL);
     check_size(&request, &book);
     bool good = book.mistake_count == 0 && request.error.length == 0;
     json_t *mistakes = list_mistakes(book.mistakes, book.mistake_count), *schedules = json_array();
     json_t *warnings = list_mistakes(book.warnings.items, good ? book.warnings.count : 0);
     if (request.error.length > 0) {
-        json_array_append_new(mistakes, mistake_at(0, 0, page_string(&request.error)));
+        json_array_append_new(mistakes, page_mistake(0, 0, page_string(&request.error)));
     }
     for (size_t i = 0; good && i < book.count; i++) {
-        json_array_append_new(schedules, play_all(&request, &book.schedules[i]));
+        if (only < 0 || i == (size_t)only) {
+            json_array_append_new(schedules, play_in_order(&request, &book.schedules[i], order));
+        }
     }
     schedule_book_free(&book);
-    for (size_t i = 0; i < request.choices.count; i++) {
-        mem_free(request.choices.items[i].options);
-    }
-    vector_free(&request.choices);
+    page_request_free(&request);
     return page_answer(
         json_pack("{s:o, s:o, s:o}", "mistakes", mistakes, "warnings", warnings, "schedules", schedules));
 }

@@ -81,8 +81,8 @@ outcome() {
         # shellcheck disable=SC2086
         [ "$(outcome $arguments)" = "$expected" ] || { echo "$arguments: $(outcome $arguments)" && false; }
     done <<'CASES'
-last_seat.sql|[[7],[],1,false]
-last_seat.sql --level rr|[[7],["40001","25P02"],0,true]
+last_seat.sql|[[8],[],1,false]
+last_seat.sql --level rr|[[8],["40001","25P02"],0,true]
 opposite_transfers.sql|[[5],["40P01"],0,true]
 doctors.sql --level rr|[[],[],1,false]
 doctors.sql --level serializable|[[],["40001"],0,true]

@@ -1,0 +1,83 @@
+// sql.ts - the types of page_sql's answer. A step is a statement that was sent: an index into `play.steps`.
+import type { Mistake } from "./simulator";
+
+export type Verb = "select" | "update" | "delete" | "insert" | "commit" | "rollback" | "client" | "other";
+
+export interface SqlStatement {
+  text: string;
+  gset: string | null;
+  verb: Verb;
+  line: number;
+  column: number;
+  /** It ends a turn. A click sends one turn. */
+  last: boolean;
+}
+
+export interface SqlStep {
+  session: string;
+  outcome: "not run" | "ok" | "error" | "waits" | "skipped";
+  code: string | null;
+  message: string | null;
+  why: string | null;
+  count: number | null;
+  columns: string[] | null;
+  rows: unknown[][] | null;
+}
+
+export interface SqlEvent {
+  kind: "done" | "waits" | "resumed" | "put off" | "deadlock" | "timer" | "killed" | "broken" | "pauses";
+  step: number | null;
+  sentence: string;
+}
+
+/** The output of `ccsim play --json`. */
+export interface SqlPlay {
+  /** "READ COMMITTED" */
+  level: string;
+  steps: SqlStep[];
+  events: SqlEvent[];
+  final: Record<string, unknown[][]>;
+  broken: string[];
+  note: string | null;
+  anomalies: string[];
+  serializable: boolean | null;
+}
+
+export interface SqlLock {
+  session: number;
+  /** "a shared lock" */
+  mode: string;
+  /** "the gap before id = 5 in orders" */
+  on: string;
+  waits: boolean;
+  /** It covers a whole table. */
+  whole: boolean;
+}
+
+export interface SqlVersion {
+  /** null: the version deletes the row. */
+  cells: string[] | null;
+  /** The step that wrote it, or null for the set-up. */
+  writer: number | null;
+  committed: boolean;
+  readers: (number | null)[];
+}
+
+export interface SqlGame {
+  play: SqlPlay;
+  sessions: { name: string; statements: SqlStatement[] }[];
+  invariants: string[];
+  /** For each step. `first` is the first row of its result. An ignored step follows the end of its transaction. */
+  details: { verb: Verb; first: string[]; ignored: boolean; rollsBack: boolean; staysOpen: boolean }[];
+  tables: { name: string; columns: string[]; rows: { versions: SqlVersion[]; locks: SqlLock[] }[]; omitted: number }[];
+  /** The locks that belong to no row of `tables`. */
+  locks: SqlLock[];
+  /** Steps, and their transactions. With `range`, a search has missed a new row, which may not match its condition. */
+  conflicts: { from: number; to: number; first: number; second: number; range: boolean }[];
+  /** The steps of each deadlock. Each waits for the next. */
+  deadlocks: number[][];
+  /** "yes", or "no: write skew (T1, T2)" */
+  verdict: string;
+}
+
+export type SqlAnswer = SqlGame | { mistake: Mistake };

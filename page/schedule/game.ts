@@ -1,0 +1,167 @@
+// game.ts - the state of the scheduler: a text, an algorithm and the clicks so far. It uses no DOM.
+import type { Mistake, Simulator } from "../runtime/simulator";
+import type { ScheduleSetup } from "../ui/address";
+import { parseLesson } from "../ui/lesson_file";
+import { canRun, count, remainder, type Scene, type Script } from "./scene";
+import { readNotation } from "./scene_notation";
+import { readSql } from "./scene_sql";
+
+const NOTATION_ALGORITHMS = ["2pl", "postgres-rc", "si", "ssi", "occ"];
+const SQL_ALGORITHMS = ["postgres", "mysql", "sqlserver", "oracle"];
+
+/** What has happened so far. */
+export interface ScheduleState {
+  /** Every session has sent its last statement. */
+  ended: boolean;
+  /** The names of the broken invariants. */
+  broken: string[];
+  deadlocks: number;
+  /** The statements that have waited. */
+  waits: number;
+  /** The transactions that the database has rolled back. */
+  aborts: number;
+  commits: number;
+  /** As in `ccsim play --json`: "lost_update" for SQL, "G-single" for the short notation. */
+  anomalies: string[];
+  serializable: boolean | null;
+}
+
+export class Game {
+  /** Both are missing if there is a mistake. */
+  script: Script | undefined;
+  scene: Scene | undefined;
+  mistakes: Mistake[] = [];
+  warnings: Mistake[] = [];
+  /** The line of each schedule in the short notation. */
+  lines: number[] = [];
+  isSql = false;
+  algorithm = "";
+  /** The session of each click. */
+  order: number[] = [];
+  /** The number of leading clicks that followed the order of the text. */
+  private followed = 0;
+
+  /** The game keeps `setup` up to date. Call `load` after a change of its text, algorithms, options or index. */
+  constructor(
+    private readonly simulator: Simulator,
+    private readonly setup: ScheduleSetup,
+  ) {
+    this.load();
+  }
+
+  /** The chosen algorithm comes first. */
+  get compared(): string[] {
+    const { algorithms, text } = this.setup;
+    const named = algorithms.length > 0 ? algorithms : parseLesson(text).algorithms;
+    const defaults = this.isSql ? [this.simulator.sqlAlgorithm(text) ?? "", ...SQL_ALGORITHMS] : NOTATION_ALGORITHMS;
+    return [...new Set(named.length > 1 ? named : [...named, ...defaults])];
+  }
+
+  get levels(): string[] {
+    return this.find(this.algorithm)?.levels ?? [];
+  }
+
+  get state(): ScheduleState {
+    const { marks = [], broken = [], deadlocks = [], anomalies = [], serializable = null } = this.scene ?? {};
+    return {
+      ended: this.scene !== undefined && this.order.length === this.script?.written.length,
+      broken,
+      deadlocks: deadlocks.length,
+      waits: new Set(marks.flatMap(({ session, turn, brief }) => (brief === "waits" ? `${session} ${turn}` : []))).size,
+      aborts: count(marks, ({ ends }) => ends === "abort"),
+      commits: count(marks, ({ ends }) => ends === "commit"),
+      anomalies,
+      serializable,
+    };
+  }
+
+  /** Reads the text again, and replays the clicks that still fit. */
+  load(): void {
+    const { setup, simulator } = this;
+    this.isSql = simulator.sqlAlgorithm(setup.text) !== null;
+    this.algorithm = this.compared[0] ?? "";
+    const book = this.isSql ? undefined : simulator.play(setup.text, []);
+    this.lines = book?.schedules.map(({ line }) => line) ?? [];
+    this.warnings = book?.warnings ?? [];
+    if (this.lines.length > 0) setup.index = Math.min(setup.index, this.lines.length - 1);
+    const script = this.read(this.algorithm);
+    if (Array.isArray(script)) {
+      this.script = this.scene = undefined;
+      this.mistakes = script;
+      return;
+    }
+    this.script = script;
+    const order: number[] = [];
+    for (const name of setup.order ?? []) {
+      const session = script.sessions.findIndex((each) => each.name === name);
+      if (remainder(script, order).includes(session)) order.push(session);
+    }
+    if (order.slice(0, this.followed).some((session, index) => session !== script.written[index])) this.followed = 0;
+    this.play(order);
+  }
+
+  run(session: number): void {
+    const { script, scene, order } = this;
+    if (script && scene && canRun(script, scene, order, session)) this.play([...order, session]);
+  }
+
+  /** Sends the earliest turns of the text that are left. A waiting session puts its turn off. */
+  follow(turns: number): void {
+    if (!this.script) return;
+    const order = [...this.order, ...remainder(this.script, this.order).slice(0, turns)];
+    if (this.followed === this.order.length) this.followed = order.length;
+    this.play(order);
+  }
+
+  undo(clicks: number): void {
+    this.play(this.order.slice(0, -clicks));
+  }
+
+  setLevel(level: string): void {
+    this.setup.options = [...this.setup.options.filter((option) => !/(^|\.)level=/.test(option)), `level=${level}`];
+    this.load();
+  }
+
+  /** A level that the new algorithm lacks is dropped. */
+  choose(algorithm: string): void {
+    const { setup } = this;
+    const levels = this.find(algorithm)?.levels ?? [];
+    setup.algorithms = [...new Set([algorithm, ...this.compared])];
+    setup.options = setup.options.filter((option) => !option.startsWith("level=") || levels.includes(option.slice(6)));
+    this.load();
+  }
+
+  /** The same clicks under another algorithm. */
+  sceneUnder(algorithm: string): Scene | Mistake[] {
+    const script = this.read(algorithm);
+    return Array.isArray(script) ? script : script.play(this.order, this.followed === this.order.length);
+  }
+
+  private play(order: number[]): void {
+    const { script } = this;
+    if (!script) return;
+    this.order = order;
+    this.followed = Math.min(this.followed, order.length);
+    this.setup.order = order.length > 0 ? order.map((session) => script.sessions[session]?.name ?? "") : undefined;
+    const scene = script.play(order, this.followed === order.length);
+    [this.scene, this.mistakes] = Array.isArray(scene) ? [undefined, scene] : [scene, []];
+  }
+
+  private find(algorithm: string) {
+    return this.simulator.algorithms.find(({ name }) => name === algorithm);
+  }
+
+  /** An option that no compared algorithm has is passed on, so that the simulator reports it. */
+  private read(algorithm: string): Script | Mistake[] {
+    const { text, index } = this.setup;
+    const applies = (option: string, name: string) =>
+      this.find(name)?.options.some((key) => [key, `${name}.${key}`].includes(option.split("=")[0]?.trim() ?? ""));
+    const options = this.setup.options.filter(
+      (option) =>
+        applies(option, algorithm) === true ||
+        (algorithm === this.algorithm && !this.compared.some((name) => applies(option, name))),
+    );
+    if (this.isSql) return readSql(this.simulator, text, algorithm, options);
+    return readNotation(this.simulator, text, algorithm, options, index);
+  }
+}

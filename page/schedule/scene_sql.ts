@@ -1,0 +1,213 @@
+// scene_sql.ts - the scenes of SQL sessions.
+import type { Mistake, Simulator } from "../runtime/simulator";
+import type { SqlEvent, SqlGame, SqlLock, SqlStatement } from "../runtime/sql";
+import type { Lock, Mark, Scene, Script, Table } from "./scene";
+
+/** Every statement takes such a lock on its table. It is shown only while a session waits for that table. */
+const ROUTINE_LOCK = /intention|ACCESS SHARE|ROW (SHARE|EXCLUSIVE)|SHARED.(READ|WRITE)|Sch-S/;
+const PLAIN_MODES: [RegExp, string][] = [
+  [/^an? (NO KEY )?UPDATE lock$/, "a write lock"],
+  [/SIREAD/, "a read mark"],
+];
+
+function turnsOf(statements: SqlStatement[]): SqlStatement[][] {
+  const turns: SqlStatement[][] = [[]];
+  for (const statement of statements) {
+    turns.at(-1)?.push(statement);
+    if (statement.last) turns.push([]);
+  }
+  return turns.slice(0, -1);
+}
+
+/** The statement that counts in a turn. */
+function mainOf(turn: SqlStatement[]): SqlStatement | undefined {
+  return turn.filter(({ verb }) => verb !== "client").at(-1) ?? turn.at(-1);
+}
+
+/** The session and the turn of each step. */
+function placesOf({ sessions, play }: SqlGame) {
+  const queues = sessions.map(({ statements }, session) =>
+    turnsOf(statements).flatMap((own, turn) => own.map((each) => ({ session, turn, isMain: each === mainOf(own) }))),
+  );
+  return play.steps.map((step) => queues[sessions.findIndex(({ name }) => name === step.session)]?.shift());
+}
+
+/** The new value, if the step has changed one cell. */
+function changedCell({ tables }: SqlGame, step: number): string | undefined {
+  const cells = tables.flatMap(({ rows }) =>
+    rows.flatMap(({ versions }) =>
+      versions.flatMap(({ writer, cells }, i) =>
+        writer === step && cells ? cells.filter((cell, k) => cell !== versions[i - 1]?.cells?.[k]) : [],
+      ),
+    ),
+  );
+  return cells.length === 1 ? cells[0] : undefined;
+}
+
+const rowCount = (rows: number) => (rows === 1 ? "1 row" : `${rows || "no"} row${rows ? "s" : ""}`);
+
+function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" | "ends"> {
+  const [step, detail] = [game.play.steps[number], game.details[number]];
+  if (!step || !detail || step.outcome === "skipped") return { kind: "skipped", brief: "skipped" };
+  const { verb, first, ignored, rollsBack, staysOpen } = detail;
+  if (ignored) return { kind: "skipped", brief: "ignored" };
+  if (step.outcome === "error")
+    return rollsBack ? { kind: "failed", brief: "aborted", ends: "abort" } : { kind: "failed", brief: "fails" };
+  if (verb === "rollback" || rollsBack) return { kind: "done", brief: "rolls back", ends: "rollback" };
+  if (verb === "commit") return { kind: "done", brief: "commits", ends: "commit" };
+  const ends = staysOpen || verb === "client" || verb === "other" ? undefined : "commit";
+  if (step.count === null && step.rows && verb === "select") {
+    const seen = step.rows.length === 1 && first.length <= 2 ? first.join(", ") : rowCount(step.rows.length);
+    return { kind: "reads", brief: `sees ${seen}`, ends };
+  }
+  if (step.count === null) return { kind: "done", brief: "done", ends };
+  const value = verb === "update" ? changedCell(game, number) : undefined;
+  const rows = step.count === 1 && verb !== "update" ? " a row" : ` ${rowCount(step.count)}`;
+  return {
+    kind: "done",
+    brief: value === undefined ? `${verb === "insert" ? "add" : verb}s${rows}` : `sets ${value}`,
+    ends,
+  };
+}
+
+/** The view has no numbers of steps. */
+function tidy(sentence: string): string {
+  return `${sentence.replace(/ \(step \d+\)/g, "")}.`;
+}
+
+function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): string | undefined {
+  const step = game.play.steps[event.step ?? -1];
+  if (event.kind === "broken") return undefined;
+  if (event.kind === "deadlock") return `Deadlock: ${event.sentence.slice(10).replaceAll("->", "waits for")}.`;
+  if (!step) return tidy(event.sentence.charAt(0).toUpperCase() + event.sentence.slice(1));
+  if (event.kind === "put off") return `${step.session} still waits, so the statement is put off.`;
+  if (!mark) return undefined;
+  if (mark.kind === "waits") return tidy(event.sentence);
+  if (step.outcome === "error") return tidy(`${step.why ?? step.message ?? ""} (error ${step.code ?? ""})`);
+  if (mark.kind === "skipped") return `${step.session} skips the statement.`;
+  const words = mark.brief === "done" ? "runs the statement" : mark.brief.replace(/^sets/, "sets the value to");
+  return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${words}.`;
+}
+
+function lockOf({ session, mode, on, waits }: SqlLock): Lock {
+  return { session, on, waits, mode: PLAIN_MODES.find(([pattern]) => pattern.test(mode))?.[1] ?? mode };
+}
+
+function otherLocks({ locks }: SqlGame): Lock[] {
+  const isRoutine = ({ whole, mode, on }: SqlLock) =>
+    whole ? ROUTINE_LOCK.test(mode) || /SIREAD.*index/.test(mode) : on.startsWith("the entry");
+  return locks.filter((lock) => !isRoutine(lock) || locks.some(({ on, waits }) => waits && on === lock.on)).map(lockOf);
+}
+
+function tablesOf(game: SqlGame, sessionOf: (step: number | null) => number | undefined): Table[] {
+  const isQuery = (step: number | null) => game.details[step ?? -1]?.verb === "select";
+  return game.tables.map((table) => ({
+    ...table,
+    rows: table.rows.map(({ versions, locks }) => ({
+      locks: locks.map(lockOf),
+      versions: versions.map(({ cells, writer, committed, readers }) => ({
+        cells,
+        writer: sessionOf(writer),
+        state: committed ? "committed" : "not committed",
+        seenBy: [...new Set(readers.filter(isQuery).flatMap((step) => sessionOf(step) ?? []))],
+      })),
+    })),
+  }));
+}
+
+function verdictOf({ play, verdict }: SqlGame): string {
+  if (play.serializable === null) return "No transaction has committed.";
+  if (play.serializable) return "The run is serializable.";
+  return `Not serializable${verdict.slice(2).replace(/( \([^()]*\))+$/, "")}.`;
+}
+
+function finalOf({ tables }: SqlGame): string {
+  const rowsOf = ({ rows }: SqlGame["tables"][0]) =>
+    rows.flatMap(
+      ({ versions }) =>
+        versions
+          .filter(({ committed }) => committed)
+          .at(-1)
+          ?.cells?.join(", ") ?? [],
+    );
+  return tables.map((table) => `${table.name}: ${rowsOf(table).slice(0, 6).join("; ") || "no rows"}`).join("\n");
+}
+
+export function sqlScene(game: SqlGame, order: number[]): Scene {
+  const { play } = game;
+  const places = placesOf(game);
+  const marks: Mark[] = [];
+  const marksOf = play.steps.map((): number[] => []);
+  const clicked = places.filter((place) => place?.session === order.at(-1)).at(-1);
+  const sentences = [];
+  let fresh: number | undefined;
+  for (const event of play.events) {
+    const step = event.step ?? -1;
+    const place = places[step];
+    let mark: Mark | undefined;
+    if (place && (event.kind === "waits" || event.kind === "pauses")) {
+      mark = { ...place, kind: "waits", brief: event.kind };
+    } else if (place && (event.kind === "done" || event.kind === "resumed")) {
+      mark = { ...place, ...outcomeOf(game, step) };
+      if (!place.isMain && mark.kind !== "failed" && event.kind === "done") mark = undefined;
+    }
+    const isClicked = place && place.session === clicked?.session && place.turn === clicked.turn;
+    if (isClicked && (mark || place.isMain)) fresh ??= marks.length;
+    const sentence = sentenceOf(game, event, mark);
+    if (fresh !== undefined) sentences.push(sentence ?? []);
+    if (mark) marksOf[step]?.push(marks.push({ ...mark, sentence }) - 1);
+  }
+  const conflicts = game.conflicts
+    .filter(({ range }) => !range || play.serializable === false)
+    .filter(({ from, to }) => [from, to].every((step) => play.steps[step]?.outcome === "ok"))
+    .map((arrow) => ({ ...arrow, from: marksOf[arrow.from]?.at(-1) ?? -1, to: marksOf[arrow.to]?.at(-1) ?? -1 }));
+  return {
+    marks,
+    fresh: fresh ?? marks.length,
+    sentences: [...new Set(sentences.flat())],
+    tables: tablesOf(game, (step) => places[step ?? -1]?.session),
+    locks: otherLocks(game),
+    invariants: game.invariants,
+    broken: play.broken,
+    conflicts: conflicts.filter(({ from, to }) => from >= 0 && to >= 0),
+    deadlocks: game.deadlocks.map((steps) => steps.flatMap((step) => marksOf[step]?.[0] ?? [])),
+    level: play.level.toLowerCase().replace(" ", "_"),
+    serializable: play.serializable,
+    anomalies: play.anomalies,
+    verdict: verdictOf(game),
+    notes: play.note ? [`Note: ${play.note}.`] : [],
+    final: finalOf(game),
+  };
+}
+
+/** The editor counts the columns of a mistake in bytes, but SQL counts characters. */
+function inBytes(text: string, mistake: Mistake): Mistake[] {
+  const before = Array.from(text.split("\n")[mistake.line - 1] ?? "").slice(0, Math.max(0, mistake.column - 1));
+  return [{ ...mistake, column: mistake.column && new TextEncoder().encode(before.join("")).length + 1 }];
+}
+
+export function readSql(simulator: Simulator, text: string, algorithm: string, options: string[]): Script | Mistake[] {
+  const start = simulator.playSql(text, algorithm, options, [], false);
+  if ("mistake" in start) return inBytes(text, start.mistake);
+  const ends = start.sessions.flatMap(({ statements }, session) =>
+    statements.filter(({ last }) => last).map((statement) => ({ ...statement, session })),
+  );
+  const lineOf = ({ text, gset, verb }: SqlStatement) =>
+    gset ? `${text} ${gset}` : verb === "client" ? text : `${text};`;
+  const script: Script = {
+    sessions: start.sessions.map(({ name, statements }) => ({
+      name,
+      turns: turnsOf(statements).map((turn) =>
+        turn.map((each) => ({ text: lineOf(each), isMinor: each !== mainOf(turn) })),
+      ),
+    })),
+    written: ends.sort((a, b) => a.line - b.line || a.column - b.column).map(({ session }) => session),
+    play(order, isWritten) {
+      const game = simulator.playSql(text, algorithm, options, order, isWritten);
+      return "mistake" in game ? inBytes(text, game.mistake) : sqlScene(game, order);
+    },
+  };
+  // A statement is compiled when it runs, so only a whole play finds a wrong column.
+  const whole = script.play(script.written, true);
+  return Array.isArray(whole) ? whole : script;
+}

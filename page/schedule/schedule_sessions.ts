@@ -1,0 +1,75 @@
+// schedule_sessions.ts - a session's card: its button, and its statements with their results.
+import { button, el, type Child } from "../ui/dom";
+import { icon } from "../ui/icon";
+import { canRun, lastMark, sentTurns, type Scene, type Script, type Turn } from "./scene";
+
+/** The keys that run the first sessions. */
+export const SESSION_KEYS = "abcdefgh";
+const COLOURS = 6;
+const TURNS_SHOWN = 30;
+
+/** Sets the variable --c, which colours an element. */
+export function colourOf(session: number | undefined): string {
+  return session === undefined ? "--c:var(--ink)" : `--c:var(--session-${session % COLOURS})`;
+}
+
+/** Colours the names of the sessions in a sentence. */
+export function withNames(sentence: string, { sessions }: Script): Child[] {
+  return sentence.split(/([\p{L}\p{N}_]+)/u).map((word) => {
+    const session = sessions.findIndex(({ name }) => name === word);
+    return session < 0 || word.length < 2 ? word : el("b", { class: "name", style: colourOf(session) }, word);
+  });
+}
+
+/** Lets a line break before a clause rather than inside one. */
+function clauses(text: string): Child[] {
+  const [first, ...others] = text.split(/ (?=(?:FROM|WHERE|SET|VALUES|ORDER BY|FOR|ON|AND) )/);
+  return [first, ...others.flatMap((clause) => [" ", el("span", { class: "clause" }, clause)])];
+}
+
+function linesOf(turn: Turn, result: Child): HTMLElement[] {
+  return turn.map(({ text, isMinor }, index) => {
+    const [, first = "", rest = ""] = /^(\w*)(.*)$/s.exec(text.replace(/\n\s+/g, "\n")) ?? [];
+    const line = isMinor ? el("code", { class: "minor" }, text) : el("code", {}, el("b", {}, first), ...clauses(rest));
+    if (index === 0 && result) line.prepend(result);
+    return line;
+  });
+}
+
+function stateOf(name: string, scene: Scene, session: number): Child[] {
+  if (lastMark(scene, session)?.kind === "waits") return [icon("wait"), `${name} waits`];
+  const last = scene.marks.filter((mark) => mark.session === session && mark.kind !== "skipped").at(-1);
+  if (last?.ends === "commit") return [`${name} committed`];
+  return last?.ends ? [icon("back"), `${name} is rolled back`] : [`${name} has no more steps`];
+}
+
+export function sessionCard(script: Script, scene: Scene, order: number[], session: number, run: () => void) {
+  const { name = "", turns = [] } = script.sessions[session] ?? {};
+  const isReady = canRun(script, scene, order, session);
+  const sent = sentTurns(order, session);
+  const key = SESSION_KEYS[session]?.toUpperCase();
+  // A button with the `disabled` attribute would lose the keyboard focus.
+  const start = button("", run, { id: `run-${session}`, class: "run", "aria-disabled": String(!isReady) });
+  const label = isReady ? [icon("play"), `Run ${name}`, key && el("kbd", {}, key)] : stateOf(name, scene, session);
+  start.append(el("span", {}, ...label));
+  const first = Math.max(0, Math.min(sent - TURNS_SHOWN / 2, turns.length - TURNS_SHOWN));
+  const items = turns.slice(first, first + TURNS_SHOWN).map((lines, offset) => {
+    const turn = first + offset;
+    const mark = scene.marks.filter((each) => each.session === session && each.turn === turn).at(-1);
+    const state = mark?.kind ?? (turn < sent ? "waits" : turn === sent && isReady ? "next" : "later");
+    const isFresh = mark && scene.marks.indexOf(mark) >= scene.fresh;
+    const result =
+      turn < sent &&
+      el(
+        "span",
+        { class: `result${isFresh ? " fresh" : ""}` },
+        state === "reads" && icon("eye"),
+        mark?.brief ?? "put off",
+      );
+    const item = el("li", { "data-state": state, class: turn === sent - 1 && "latest" }, ...linesOf(lines, result));
+    if (state === "next") item.addEventListener("click", run);
+    return item;
+  });
+  const list = el("ol", { id: `turns-${session}`, tabindex: 0, "aria-label": `Statements of ${name}` }, ...items);
+  return el("div", { class: "session card", style: colourOf(session) }, start, list);
+}

@@ -1,0 +1,331 @@
+#include "page/wasm/page_ledger.h"
+
+#include <string.h>
+
+#include "page/wasm/page.h"
+#include "sim/base/attempt_id.h"
+#include "sim/play/sql_show/sql_words.h"
+#include "sim/sql/key/sql_key.h"
+#include "sim/sql/session/sql_audit.h"
+
+/* The ledger has the first rows of each table, and the rows that statements use, up to a limit. */
+enum { FIRST_ROWS = 6, ROWS_MAX = 400 };
+
+/* ---- Versions ---- */
+
+json_t *page_ledger_value(const struct sql_values *values, int64_t value, enum sql_kind kind) {
+    struct text words = {0};
+    if (value == SQL_NULL || kind == SQL_BOOLEAN) {
+        sql_literal_add(values, value, kind, &words);
+    } else {
+        sql_value_add(values, value, kind, &words);
+    }
+    json_t *string = sql_show_string(text_string(&words));
+    text_free(&words);
+    return string;
+}
+
+/* The relation whose rows are in the table. NULL for an index, and for a dropped table. */
+static const struct sql_relation *relation_of(const struct page_ledger *ledger, const struct table *table) {
+    const struct sql_index *index = sql_index_of(ledger->player->play->schema, table);
+    return index != NULL && index == index->relation->indexes.items[0] ? index->relation : NULL;
+}
+
+static json_t *cells_of(const struct page_ledger *ledger, const struct page_row *row, const struct version *version) {
+    const struct sql_relation *relation = relation_of(ledger, row->table);
+    const struct sql_values *values = &ledger->player->play->script->values;
+    if (relation == NULL || version->absent) {
+        return json_null();
+    }
+    int64_t columns[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
+    json_t *cells = json_array();
+    sql_row_unpack(values, relation, row->key, version->value, columns);
+    for (size_t i = 0; i < relation->shown.count; i++) {
+        int column = relation->shown.items[i];
+        json_array_append_new(cells,
+                              page_ledger_value(values, columns[column], relation->columns.items[column].type.kind));
+    }
+    return cells;
+}
+
+static void drop_version(struct page_row *row, size_t number) {
+    struct page_version *version = &row->versions.items[number];
+    json_decref(version->cells);
+    vector_free(&version->readers);
+    memmove(version, version + 1, (--row->versions.count - number) * sizeof *version);
+}
+
+static bool is_same(const struct page_version *known, const struct version *version) {
+    return version != NULL && known->writer.txn == attempt_serial(version->writer) && known->value == version->value &&
+           known->absent == version->absent;
+}
+
+/* Returns the number of the version. It is appended unless the row has it from number `first` on. */
+static size_t keep_version(struct page_ledger *ledger, struct page_row *row, size_t first,
+                           const struct version *version) {
+    for (size_t i = first; i < row->versions.count; i++) {
+        if (is_same(&row->versions.items[i], version)) {
+            return i;
+        }
+    }
+    struct page_actor writer = {attempt_serial(version->writer), SQL_PLAY_NONE};
+    if (writer.txn > 0) {
+        writer.statement = ledger->player->clients[ledger->player->attempts.items[writer.txn - 1].session].latest;
+    }
+    struct page_version kept = {.writer = writer, .value = version->value, .absent = version->absent};
+    kept.cells = cells_of(ledger, row, version);
+    vector_push(&row->versions, kept);
+    return row->versions.count - 1;
+}
+
+static const struct version *own_version(const struct sql_client *client, const struct page_row *row) {
+    const struct row *met = client->actor != NULL ? txn_find_row(&client->actor->txn, row->table, row->key) : NULL;
+    return met != NULL ? met->own : NULL;
+}
+
+static void update_row(struct page_ledger *ledger, struct page_row *row) {
+    struct sql_player *player = ledger->player;
+    struct store *store = player->server.store;
+    struct record *record = store_record(store, row->table, row->key);
+    const struct version *newest = store_committed(store, row->table, row->key, record);
+    const struct page_version *last = row->committed > 0 ? &row->versions.items[row->committed - 1] : NULL;
+    /* The store forgets the writer of an absent row when it frees the record. */
+    if (last == NULL || !(is_same(last, newest) || (last->absent && newest->absent))) {
+        size_t number = keep_version(ledger, row, row->committed, newest);
+        struct page_version committed = row->versions.items[number];
+        row->versions.items[number] = row->versions.items[row->committed];
+        row->versions.items[row->committed++] = committed;
+    }
+    store_release(store, row->table, row->key, record);
+    for (size_t i = row->versions.count; i-- > row->committed;) {
+        const struct page_version *draft = &row->versions.items[i];
+        if (!is_same(draft,
+                     own_version(&player->clients[player->attempts.items[draft->writer.txn - 1].session], row))) {
+            drop_version(row, i);
+        }
+    }
+    for (size_t i = 0; i < player->client_count; i++) {
+        const struct version *own = own_version(&player->clients[i], row);
+        if (own != NULL && own->stamp == 0) {
+            (void)keep_version(ledger, row, row->committed, own);
+        }
+    }
+}
+
+/* Returns the row in its present state, or NULL if the ledger is full. */
+static struct page_row *meet(struct page_ledger *ledger, struct table *table, int64_t key) {
+    size_t at = 0;
+    const struct page_row *rows = ledger->rows.items;
+    while (at < ledger->rows.count &&
+           (rows[at].table != table ? rows[at].table->index < table->index : rows[at].key < key)) {
+        at++;
+    }
+    if (at == ledger->rows.count || rows[at].table != table || rows[at].key != key) {
+        if (ledger->rows.count == ROWS_MAX) {
+            return NULL;
+        }
+        vector_push(&ledger->rows, (struct page_row){0});
+        memmove(&ledger->rows.items[at + 1], &ledger->rows.items[at], (ledger->rows.count - 1 - at) * sizeof *rows);
+        ledger->rows.items[at] = (struct page_row){.table = table, .key = key};
+    }
+    update_row(ledger, &ledger->rows.items[at]);
+    return &ledger->rows.items[at];
+}
+
+/* ---- The watcher ---- */
+
+static void on_step(void *context, struct sql_client *client) {
+    const struct step *step = &client->session.step;
+    if (step->kind != STEP_SELECT && step->kind <= STEP_INSERT && !step->scan) {
+        (void)meet(context, step->table, step->first);
+    }
+}
+
+/* A statement that waits may read a row again. Only its last read counts. */
+static void note_read(struct page_row *row, struct page_actor reader, int64_t value) {
+    bool is_noted = false;
+    for (size_t i = row->versions.count; i-- > 0;) {
+        struct page_version *version = &row->versions.items[i];
+        size_t kept = 0;
+        for (size_t k = 0; k < version->readers.count; k++) {
+            version->readers.items[kept] = version->readers.items[k];
+            kept += version->readers.items[k].statement != reader.statement;
+        }
+        version->readers.count = kept;
+        if (!is_noted && !version->absent && version->value == value) {
+            vector_push(&version->readers, reader);
+            is_noted = true;
+        }
+    }
+}
+
+static void on_reply(void *context, struct sql_client *client, const struct reply *reply) {
+    struct page_ledger *ledger = context;
+    const struct step *step = &client->session.step;
+    if (step->kind > STEP_INSERT || reply->status != REPLY_OK) {
+        return;
+    }
+    struct page_actor reader = {attempt_serial(client->actor->txn.id), client->current};
+    for (int64_t i = 0; step->kind != STEP_INSERT && reply->rows != NULL && i < reply->count; i++) {
+        struct page_row *row = meet(ledger, step->table, reply->rows[i].key);
+        if (row != NULL) {
+            note_read(row, reader, reply->rows[i].value);
+        }
+    }
+    if (step->kind == STEP_SELECT) {
+        vector_push(&ledger->searches, ((struct page_search){reader, step->table, step->first, step->last}));
+    }
+    on_step(ledger, client);
+}
+
+static void on_stop(void *context, struct sql_client *client) {
+    struct page_ledger *ledger = context;
+    (void)client;
+    for (size_t i = 0; i < ledger->rows.count; i++) {
+        update_row(ledger, &ledger->rows.items[i]);
+    }
+}
+
+struct sql_watcher page_ledger_watcher(struct page_ledger *ledger) {
+    return (struct sql_watcher){.context = ledger, .steps = on_step, .replies = on_reply, .stops = on_stop};
+}
+
+void page_ledger_free(struct page_ledger *ledger) {
+    for (struct page_row *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
+        while (row->versions.count > 0) {
+            drop_version(row, row->versions.count - 1);
+        }
+        vector_free(&row->versions);
+    }
+    vector_free(&ledger->rows);
+    vector_free(&ledger->searches);
+}
+
+/* ---- Tables ---- */
+
+static json_t *statement_json(uint32_t statement) {
+    return statement != SQL_PLAY_NONE ? json_integer(statement) : json_null();
+}
+
+static json_t *lock_json(const struct sql_play *play, const struct sql_play_lock *lock) {
+    struct text mode = {0}, target = {0};
+    sql_words_add_mode(play, lock, &mode);
+    sql_words_add_target(play, &lock->target, lock->gap, &target);
+    return json_pack("{si so so sb sb}", "session", lock->session, "mode", page_string(&mode), "on",
+                     page_string(&target), "waits", lock->waits, "whole", lock->target.scope == SQL_PLAY_ON_TABLE);
+}
+
+/* Takes the locks on the row out of play->locks, by clearing their sessions. */
+static json_t *row_json(struct sql_play *play, const struct page_row *row) {
+    json_t *versions = json_array(), *locks = json_array();
+    for (size_t i = row->versions.items[0].absent; i < row->versions.count; i++) {
+        const struct page_version *version = &row->versions.items[i];
+        json_t *readers = json_array();
+        for (size_t k = 0; k < version->readers.count; k++) {
+            json_array_append_new(readers, statement_json(version->readers.items[k].statement));
+        }
+        json_array_append_new(versions, json_pack("{so so sb so}", "cells", json_incref(version->cells), "writer",
+                                                  statement_json(version->writer.statement), "committed",
+                                                  i < row->committed, "readers", readers));
+    }
+    for (struct sql_play_lock *lock = play->locks.items; lock < play->locks.items + play->locks.count; lock++) {
+        const struct sql_play_target *target = &lock->target;
+        if (target->scope == SQL_PLAY_ON_KEY && !lock->gap && target->index->table == row->table &&
+            target->key == row->key) {
+            json_array_append_new(locks, lock_json(play, lock));
+            lock->session = -1;
+        }
+    }
+    return json_pack("{so so}", "versions", versions, "locks", locks);
+}
+
+static json_t *table_json(struct page_ledger *ledger, const struct sql_relation *relation) {
+    struct table *table = relation->indexes.items[0]->table;
+    json_t *columns = json_array(), *rows = json_array();
+    int64_t key = INT64_MIN + 1, value, omitted = table->committed_rows;
+    for (size_t i = 0; i < relation->shown.count; i++) {
+        json_array_append_new(columns, sql_show_string(relation->columns.items[relation->shown.items[i]].name));
+    }
+    for (int i = 0; i < FIRST_ROWS && sql_audit_next(ledger->player->server.store, table, &key, &value); i++) {
+        (void)meet(ledger, table, key++);
+    }
+    for (const struct page_row *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
+        if (row->table == table && row->versions.count > row->versions.items[0].absent) {
+            json_array_append_new(rows, row_json(ledger->player->play, row));
+            omitted -= !row->versions.items[row->committed - 1].absent;
+        }
+    }
+    return json_pack("{so so so sI}", "name", sql_show_string(relation->name), "columns", columns, "rows", rows,
+                     "omitted", (json_int_t)omitted);
+}
+
+json_t *page_ledger_tables(struct page_ledger *ledger, json_t *locks) {
+    struct sql_play *play = ledger->player->play;
+    json_t *tables = json_array();
+    play->moments = sql_arena_new(&play->arena, play->step_count + 1, sizeof *play->moments);
+    sql_player_note_moment(ledger->player);
+    play->moments = NULL;
+    for (size_t i = 0; i < play->schema->relations.count; i++) {
+        if (play->schema->relations.items[i]->indexes.items[0]->table != NULL) {
+            json_array_append_new(tables, table_json(ledger, play->schema->relations.items[i]));
+        }
+    }
+    for (size_t i = 0; i < play->locks.count; i++) {
+        if (play->locks.items[i].session >= 0) {
+            json_array_append_new(locks, lock_json(play, &play->locks.items[i]));
+        }
+    }
+    return tables;
+}
+
+/* ---- Conflicts ---- */
+
+static void add_conflict(json_t *list, struct page_actor from, struct page_actor to, bool is_range) {
+    if (from.txn != to.txn && from.statement != SQL_PLAY_NONE && to.statement != SQL_PLAY_NONE) {
+        json_array_append_new(list, json_pack("{si si si si sb}", "from", (int)from.statement, "to", (int)to.statement,
+                                              "first", (int)from.txn, "second", (int)to.txn, "range", is_range));
+    }
+}
+
+static bool has_read(const struct page_row *row, struct page_actor reader) {
+    for (size_t i = 0; i < row->versions.count; i++) {
+        for (size_t k = 0; k < row->versions.items[i].readers.count; k++) {
+            if (row->versions.items[i].readers.items[k].statement == reader.statement) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A search that has missed a new row precedes the insert, if the row would have matched its condition. */
+static void add_misses(const struct page_ledger *ledger, const struct page_row *row, json_t *list) {
+    for (size_t i = 0; i < ledger->searches.count && row->versions.items[0].absent && row->versions.count > 1; i++) {
+        const struct page_search *search = &ledger->searches.items[i];
+        if (search->table == row->table && search->first <= row->key && row->key <= search->last &&
+            !has_read(row, search->reader)) {
+            add_conflict(list, search->reader, row->versions.items[1].writer, true);
+        }
+    }
+}
+
+json_t *page_ledger_conflicts(const struct page_ledger *ledger) {
+    json_t *list = json_array();
+    for (const struct page_row *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
+        add_misses(ledger, row, list);
+        for (size_t i = 0; i < row->versions.count && relation_of(ledger, row->table) != NULL; i++) {
+            const struct page_version *version = &row->versions.items[i];
+            bool has_next = i + 1 < row->versions.count;
+            for (size_t k = 0; k < version->readers.count; k++) {
+                add_conflict(list, version->writer, version->readers.items[k], false);
+                if (has_next) {
+                    add_conflict(list, version->readers.items[k], version[1].writer, false);
+                }
+            }
+            if (has_next) {
+                add_conflict(list, version->writer, version[1].writer, false);
+            }
+        }
+    }
+    return list;
+}

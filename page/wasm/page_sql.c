@@ -1,0 +1,230 @@
+/* page_sql.c - plays the SQL sessions of a file in the order of a student's clicks.
+ *
+ * A click sends one turn, as in a search (explore_cast.h). Timers fire only when no session can run. */
+#include <string.h>
+
+#include "page/wasm/page.h"
+#include "page/wasm/page_ledger.h"
+#include "sim/check/certifier/flaw.h"
+#include "sim/explore/sql/explore_cast.h"
+#include "sim/play/sql/sql_level.h"
+#include "sim/play/sql_show/sql_words.h"
+
+enum { STATEMENTS_MAX = 500 };
+
+struct page_game {
+    struct sql_script script;
+    struct sql_mistake mistake;
+    struct explore_cast cast;
+    struct sql_player player;
+    struct sql_play play;
+    struct page_ledger ledger;
+    size_t sent[SQL_SESSIONS_MAX]; /* lines */
+};
+
+char *page_sql_algorithm(const char *text) {
+    bool is_sql = sql_script_is_sql("editor", text, strlen(text));
+    return page_answer(is_sql ? json_string(sql_level_algorithm(sql_script_dialect(text, strlen(text)))) : json_null());
+}
+
+/* ---- Playing ---- */
+
+static bool has_lines(const struct page_game *game, size_t session) {
+    return game->sent[session] < game->cast.roles[session].lines.count;
+}
+
+/* Returns whether the line ends a turn. */
+static bool send_line(struct page_game *game, size_t session) {
+    const struct explore_line *line = &game->cast.roles[session].lines.items[game->sent[session]++];
+    sql_player_send(&game->player, line->step);
+    return line->ends_turn;
+}
+
+static void send_clicks(struct page_game *game, const char *order) {
+    for (size_t session; page_next_number(&order, &session) && session < game->script.sessions.count;) {
+        while (!game->mistake.found && has_lines(game, session) && !send_line(game, session)) {}
+    }
+}
+
+/* As `ccsim play` does: a BEGIN stays at its place in the file, and the paces hold. */
+static void send_written(struct page_game *game, const char *order) {
+    const struct sql_script *script = &game->script;
+    if (script->paces.count > 0) {
+        sql_player_become_paced(&game->player);
+        game->player.written = script->paces;
+    }
+    for (size_t i = 0, unused; page_next_number(&order, &unused);) {
+        for (bool is_over = false; !is_over && i < script->steps.count && !game->mistake.found;) {
+            is_over = send_line(game, (size_t)script->steps.items[i++]->session);
+            sql_player_obey_paces(&game->player, i);
+        }
+    }
+}
+
+static bool can_run(const struct page_game *game) {
+    for (size_t i = 0; i < game->player.client_count; i++) {
+        if (has_lines(game, i) && (game->player.is_paced || game->player.clients[i].current == SQL_PLAY_NONE)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- The answer ---- */
+
+static const char *verb_of(const struct sql_statement *statement) {
+    static const char *const verbs[] = {[SQL_UPDATE] = "update", [SQL_DELETE] = "delete", [SQL_INSERT] = "insert"};
+    switch (statement->command) {
+    case SQL_QUERY: return sql_query_changes(statement->query) ? verbs[statement->query->verb] : "select";
+    case SQL_COMMIT: return "commit";
+    case SQL_ROLLBACK: return "rollback";
+    default: return statement->command >= SQL_ASSIGN ? "client" : "other";
+    }
+}
+
+static json_t *sessions_json(const struct page_game *game) {
+    json_t *sessions = json_array();
+    for (size_t i = 0; i < game->script.sessions.count; i++) {
+        const struct explore_role *role = &game->cast.roles[i];
+        json_t *statements = json_array();
+        for (const struct explore_line *line = role->lines.items; line < role->lines.items + role->lines.count;
+             line++) {
+            for (size_t k = 0; k < line->step.count; k++) {
+                const struct sql_statement *statement = line->step.statements[k];
+                json_array_append_new(statements,
+                                      json_pack("{so ss? ss si si sb}", "text", sql_show_string(statement->text),
+                                                "gset", statement->gset, "verb", verb_of(statement), "line",
+                                                (int)statement->place.line, "column", (int)statement->place.column,
+                                                "last", line->ends_turn && k + 1 == line->step.count));
+            }
+        }
+        json_array_append_new(sessions,
+                              json_pack("{so so}", "name", sql_show_string(game->script.sessions.items[i].name),
+                                        "statements", statements));
+    }
+    return sessions;
+}
+
+/* What `ccsim play --json` does not say about each statement. */
+static json_t *details_json(const struct sql_play *play) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *record = &play->statements.items[i];
+        const struct sql_play_rows *rows = &record->rows;
+        json_t *first = json_array();
+        for (size_t k = 0; k < rows->columns.count && rows->count > 0; k++) {
+            json_array_append_new(
+                first, page_ledger_value(&play->script->values, rows->values[k], rows->columns.items[k].type.kind));
+        }
+        bool is_failed = record->outcome == SQL_PLAY_FAILED;
+        bool is_ignored = record->is_dropped || (is_failed && record->failure.reason == REASON_EARLIER_ERROR);
+        json_array_append_new(list, json_pack("{so sb sb sb ss}", "first", first, "ignored", is_ignored, "rollsBack",
+                                              record->rolls_back, "staysOpen", record->stays_open, "verb",
+                                              verb_of(record->statement)));
+    }
+    return list;
+}
+
+static json_t *deadlocks_json(const struct sql_play *play) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct sql_play_event *event = &play->events.items[i];
+        json_t *cycle = event->kind == SQL_PLAY_DEADLOCK ? json_array() : NULL;
+        for (uint32_t k = 0; cycle != NULL && k < event->count; k++) {
+            json_array_append_new(cycle, json_integer(play->waits.items[event->first + k].statement));
+        }
+        (void)json_array_append_new(list, cycle);
+    }
+    return list;
+}
+
+static void add_state(struct page_game *game, json_t *answer) {
+    json_t *locks = json_array(), *rules = json_array();
+    for (size_t i = 0; i < game->script.invariants.count; i++) {
+        json_array_append_new(rules, sql_show_string(game->script.invariants.items[i].name));
+    }
+    json_object_set_new(answer, "invariants", rules);
+    json_object_set_new(answer, "sessions", sessions_json(game));
+    json_object_set_new(answer, "tables", page_ledger_tables(&game->ledger, locks));
+    json_object_set_new(answer, "locks", locks);
+    json_object_set_new(answer, "conflicts", page_ledger_conflicts(&game->ledger));
+}
+
+static void add_record(const struct sql_play *play, json_t *answer) {
+    struct text verdict = {0};
+    sql_words_add_verdict(play, &verdict);
+    json_object_set_new(answer, "play", sql_show_json(play));
+    json_object_set_new(answer, "details", details_json(play));
+    json_object_set_new(answer, "deadlocks", deadlocks_json(play));
+    json_object_set_new(answer, "verdict", page_string(&verdict));
+}
+
+static void play_game(struct page_game *game, const struct page_choice *choice, const char *order, bool is_written,
+                      json_t *answer) {
+    struct sql_watcher watcher = page_ledger_watcher(&game->ledger);
+    is_written = is_written && !game->script.is_spec && game->cast.types.count == 0;
+    struct sql_play_request request = {.script = &game->script,
+                                       .algorithm = choice->algorithm,
+                                       .options = choice->options,
+                                       .watcher = &watcher,
+                                       .purges = game->script.purges,
+                                       .gives_up = !is_written};
+    game->ledger.player = &game->player;
+    if (sql_player_begin(&game->player, &game->play, &request, &game->mistake)) {
+        (is_written ? send_written : send_clicks)(game, order);
+    }
+    if (!game->mistake.found && !can_run(game)) {
+        driver_check_wakes(&game->player.driver, true);
+        sql_player_finish_paces(&game->player);
+    }
+    if (!game->mistake.found) {
+        add_state(game, answer);
+    }
+    page_ledger_free(&game->ledger);
+    sql_player_end(&game->player, false);
+    if (!game->mistake.found) {
+        add_record(&game->play, answer);
+    }
+    sql_play_free(&game->play);
+}
+
+static void read_game(struct page_game *game, const struct page_choice *choice, const char *text) {
+    enum sql_dialect dialect = sql_play_dialect(choice->algorithm, choice->options);
+    if (!sql_script_read(&game->script, text, strlen(text), dialect, &game->mistake)) {
+        return;
+    }
+    if (game->script.steps.count == 0) {
+        sql_refuse(&game->mistake, (struct sql_place){1, 1}, SQL_NO_STEPS);
+    } else if (game->script.steps.count > STATEMENTS_MAX) {
+        sql_refuse(&game->mistake, game->script.steps.items[STATEMENTS_MAX]->place,
+                   "the page plays at most %d statements. Shorten the sessions, or use `ccsim play`", STATEMENTS_MAX);
+    } else {
+        explore_cast_init(&game->cast, &game->script, &game->mistake);
+    }
+}
+
+char *page_sql(const char *text, char *algorithm, char *options, const char *order, bool is_written) {
+    struct page_game *game = mem_new(1, sizeof *game);
+    struct page_request request = {0};
+    json_t *answer = json_object();
+    page_request_read(&request, algorithm, options);
+    if (request.error.length > 0 || request.choices.count == 0) {
+        sql_refuse(&game->mistake, (struct sql_place){0}, "%s", text_string(&request.error));
+    } else {
+        read_game(game, request.choices.items, text);
+    }
+    if (!game->mistake.found) {
+        play_game(game, request.choices.items, order, is_written, answer);
+    }
+    if (game->mistake.found) {
+        json_object_set_new(answer, "mistake",
+                            page_mistake(game->mistake.place.line, game->mistake.place.column,
+                                         sql_show_string(text_string(&game->mistake.message))));
+    }
+    explore_cast_free(&game->cast);
+    sql_script_free(&game->script);
+    text_free(&game->mistake.message);
+    page_request_free(&request);
+    mem_free(game);
+    return page_answer(answer);
+}
