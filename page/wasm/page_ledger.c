@@ -31,7 +31,7 @@ static const struct sql_relation *relation_of(const struct page_ledger *ledger, 
     return index != NULL && index == index->relation->indexes.items[0] ? index->relation : NULL;
 }
 
-static json_t *cells_of(const struct page_ledger *ledger, const struct page_row *row, const struct version *version) {
+static json_t *cells_of(const struct page_ledger *ledger, const struct page_entry *row, const struct version *version) {
     const struct sql_relation *relation = relation_of(ledger, row->table);
     const struct sql_values *values = &ledger->player->play->script->values;
     if (relation == NULL || version->absent) {
@@ -48,7 +48,7 @@ static json_t *cells_of(const struct page_ledger *ledger, const struct page_row 
     return cells;
 }
 
-static void drop_version(struct page_row *row, size_t number) {
+static void drop_version(struct page_entry *row, size_t number) {
     struct page_version *version = &row->versions.items[number];
     json_decref(version->cells);
     vector_free(&version->readers);
@@ -61,7 +61,7 @@ static bool is_same(const struct page_version *known, const struct version *vers
 }
 
 /* Returns the number of the version. It is appended unless the row has it from number `first` on. */
-static size_t keep_version(struct page_ledger *ledger, struct page_row *row, size_t first,
+static size_t keep_version(struct page_ledger *ledger, struct page_entry *row, size_t first,
                            const struct version *version) {
     for (size_t i = first; i < row->versions.count; i++) {
         if (is_same(&row->versions.items[i], version)) {
@@ -78,12 +78,12 @@ static size_t keep_version(struct page_ledger *ledger, struct page_row *row, siz
     return row->versions.count - 1;
 }
 
-static const struct version *own_version(const struct sql_client *client, const struct page_row *row) {
+static const struct version *own_version(const struct sql_client *client, const struct page_entry *row) {
     const struct row *met = client->actor != NULL ? txn_find_row(&client->actor->txn, row->table, row->key) : NULL;
     return met != NULL ? met->own : NULL;
 }
 
-static void update_row(struct page_ledger *ledger, struct page_row *row) {
+static void update_row(struct page_ledger *ledger, struct page_entry *row) {
     struct sql_player *player = ledger->player;
     struct store *store = player->server.store;
     struct record *record = store_record(store, row->table, row->key);
@@ -113,9 +113,9 @@ static void update_row(struct page_ledger *ledger, struct page_row *row) {
 }
 
 /* Returns the row in its present state, or NULL if the ledger is full. */
-static struct page_row *meet(struct page_ledger *ledger, struct table *table, int64_t key) {
+static struct page_entry *meet(struct page_ledger *ledger, struct table *table, int64_t key) {
     size_t at = 0;
-    const struct page_row *rows = ledger->rows.items;
+    const struct page_entry *rows = ledger->rows.items;
     while (at < ledger->rows.count &&
            (rows[at].table != table ? rows[at].table->index < table->index : rows[at].key < key)) {
         at++;
@@ -124,9 +124,9 @@ static struct page_row *meet(struct page_ledger *ledger, struct table *table, in
         if (ledger->rows.count == ROWS_MAX) {
             return NULL;
         }
-        vector_push(&ledger->rows, (struct page_row){0});
+        vector_push(&ledger->rows, (struct page_entry){0});
         memmove(&ledger->rows.items[at + 1], &ledger->rows.items[at], (ledger->rows.count - 1 - at) * sizeof *rows);
-        ledger->rows.items[at] = (struct page_row){.table = table, .key = key};
+        ledger->rows.items[at] = (struct page_entry){.table = table, .key = key};
     }
     update_row(ledger, &ledger->rows.items[at]);
     return &ledger->rows.items[at];
@@ -142,7 +142,7 @@ static void on_step(void *context, struct sql_client *client) {
 }
 
 /* A statement that waits may read a row again. Only its last read counts. */
-static void note_read(struct page_row *row, struct page_actor reader, int64_t value) {
+static void note_read(struct page_entry *row, struct page_actor reader, int64_t value) {
     bool is_noted = false;
     for (size_t i = row->versions.count; i-- > 0;) {
         struct page_version *version = &row->versions.items[i];
@@ -167,7 +167,7 @@ static void on_reply(void *context, struct sql_client *client, const struct repl
     }
     struct page_actor reader = {attempt_serial(client->actor->txn.id), client->current};
     for (int64_t i = 0; step->kind != STEP_INSERT && reply->rows != NULL && i < reply->count; i++) {
-        struct page_row *row = meet(ledger, step->table, reply->rows[i].key);
+        struct page_entry *row = meet(ledger, step->table, reply->rows[i].key);
         if (row != NULL) {
             note_read(row, reader, reply->rows[i].value);
         }
@@ -191,7 +191,7 @@ struct sql_watcher page_ledger_watcher(struct page_ledger *ledger) {
 }
 
 void page_ledger_free(struct page_ledger *ledger) {
-    for (struct page_row *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
+    for (struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
         while (row->versions.count > 0) {
             drop_version(row, row->versions.count - 1);
         }
@@ -216,7 +216,7 @@ static json_t *lock_json(const struct sql_play *play, const struct sql_play_lock
 }
 
 /* Takes the locks on the row out of play->locks, by clearing their sessions. */
-static json_t *row_json(struct sql_play *play, const struct page_row *row) {
+static json_t *row_json(struct sql_play *play, const struct page_entry *row) {
     json_t *versions = json_array(), *locks = json_array();
     for (size_t i = row->versions.items[0].absent; i < row->versions.count; i++) {
         const struct page_version *version = &row->versions.items[i];
@@ -249,7 +249,7 @@ static json_t *table_json(struct page_ledger *ledger, const struct sql_relation 
     for (int i = 0; i < FIRST_ROWS && sql_audit_next(ledger->player->server.store, table, &key, &value); i++) {
         (void)meet(ledger, table, key++);
     }
-    for (const struct page_row *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
+    for (const struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
         if (row->table == table && row->versions.count > row->versions.items[0].absent) {
             json_array_append_new(rows, row_json(ledger->player->play, row));
             omitted -= !row->versions.items[row->committed - 1].absent;
@@ -287,7 +287,7 @@ static void add_conflict(json_t *list, struct page_actor from, struct page_actor
     }
 }
 
-static bool has_read(const struct page_row *row, struct page_actor reader) {
+static bool has_read(const struct page_entry *row, struct page_actor reader) {
     for (size_t i = 0; i < row->versions.count; i++) {
         for (size_t k = 0; k < row->versions.items[i].readers.count; k++) {
             if (row->versions.items[i].readers.items[k].statement == reader.statement) {
@@ -299,7 +299,7 @@ static bool has_read(const struct page_row *row, struct page_actor reader) {
 }
 
 /* A search that has missed a new row precedes the insert, if the row would have matched its condition. */
-static void add_misses(const struct page_ledger *ledger, const struct page_row *row, json_t *list) {
+static void add_misses(const struct page_ledger *ledger, const struct page_entry *row, json_t *list) {
     for (size_t i = 0; i < ledger->searches.count && row->versions.items[0].absent && row->versions.count > 1; i++) {
         const struct page_search *search = &ledger->searches.items[i];
         if (search->table == row->table && search->first <= row->key && row->key <= search->last &&
@@ -311,7 +311,7 @@ static void add_misses(const struct page_ledger *ledger, const struct page_row *
 
 json_t *page_ledger_conflicts(const struct page_ledger *ledger) {
     json_t *list = json_array();
-    for (const struct page_row *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
+    for (const struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
         add_misses(ledger, row, list);
         for (size_t i = 0; i < row->versions.count && relation_of(ledger, row->table) != NULL; i++) {
             const struct page_version *version = &row->versions.items[i];

@@ -22,7 +22,7 @@ struct page_version {
     VECTOR(struct page_actor) readers;
 };
 
-struct page_row {
+struct page_entry {
     struct table *table;
     int64_t key;
     VECTOR(struct page_version) versions; /* the committed ones in the order of their commits, then the others */
@@ -37,7 +37,7 @@ struct page_search {
 
 struct page_ledger {
     struct sql_player *player;
-    VECTOR(struct page_row) rows; /* sorted by table and key */
+    VECTOR(struct page_entry) rows; /* sorted by table and key */
     VECTOR(struct page_search) searches;
 };
 
