@@ -37,12 +37,45 @@ json_t *schedule_input_warnings(const struct schedule_book *book) {
 }
 
 void schedule_input_add_steps(const struct schedule *schedule, size_t most, struct text *out) {
-    for (size_t i = 0; i < schedule->step_count && i < most; i++) {
-        text_add_bytes(out, " ", i > 0);
-        text_add_bytes(out, schedule->steps[i].text, schedule->steps[i].length);
+    struct schedule_cursor cursor = {0};
+    size_t count = 0;
+    for (const struct schedule_step *step, *last = NULL; (step = schedule_next_step(schedule, &cursor)) != NULL;
+         last = step) {
+        bool is_implied = last != NULL && last->lock != SCHEDULE_NO_LOCK && last->number == step->number;
+        if (!is_implied && count++ < most) {
+            text_add_bytes(out, " ", count > 1);
+            text_add_bytes(out, step->text, step->length);
+        }
     }
-    if (schedule->step_count > most) {
-        text_add(out, " ... (%zu steps)", schedule->step_count);
+    if (count > most) {
+        text_add(out, " ... (%zu steps)", count);
+    }
+}
+
+/* Says what the first step of each kind means. */
+static void show_locks(const struct schedule *schedule) {
+    static const char *const meanings[] = {[SCHEDULE_TAKE_SHARED] = "takes a shared lock",
+                                           [SCHEDULE_TAKE_UPDATE] = "takes an update lock",
+                                           [SCHEDULE_TAKE_EXCLUSIVE] = "takes an exclusive lock",
+                                           [SCHEDULE_UPGRADE] = "upgrades to an exclusive lock",
+                                           [SCHEDULE_DOWNGRADE] = "downgrades to a shared lock",
+                                           [SCHEDULE_RELEASE] = "unlocks",
+                                           [SCHEDULE_RELEASE_SHARED] = "releases a shared lock",
+                                           [SCHEDULE_RELEASE_EXCLUSIVE] = "releases an exclusive lock"};
+    unsigned shown = 0;
+    for (size_t i = 0; i < schedule->lock_count; i++) {
+        const struct schedule_step *step = &schedule->locks[i];
+        if ((shown & 1u << step->lock) == 0) {
+            printf("# %.*s %s\n", (int)step->length, step->text, meanings[step->lock]);
+        }
+        shown |= 1u << step->lock;
+    }
+}
+
+static void show_timestamps(const struct schedule *schedule) {
+    for (size_t i = 0; schedule->timestamps != NULL && i < schedule->txn_count; i++) {
+        printf("%s T%" PRId64 "=%" PRId64 "%s", i == 0 ? "ts" : "", schedule->txns[i], schedule->timestamps[i],
+               i + 1 == schedule->txn_count ? "\n" : "");
     }
 }
 
@@ -85,6 +118,8 @@ void schedule_input_show(const struct schedule_book *book) {
         printf("%s# schedule %zu, from line %" PRIu32 "\n", i > 0 ? "\n" : "", i + 1, schedule->line);
         show_names(schedule);
         show_tables(schedule);
+        show_locks(schedule);
+        show_timestamps(schedule);
         for (size_t k = 0; k < schedule->step_count; k++) {
             const struct schedule_step *step = &schedule->steps[k];
             if (step->kind == SCHEDULE_UPDATE_LOCK) {

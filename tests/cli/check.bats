@@ -127,8 +127,11 @@ END
     "$ccsim" check --dot 'r1(x) w2(x) w1(x) w3(y) c1 c2 c3' >out
     head -n 1 out | grep -Fx 'digraph schedule_1 {'
     grep -Fx '  T3;' out
-    grep -Fx '  T1 -> T2 [label="r1(x) before w2(x)"];' out
-    grep -Fx '  T2 -> T1 [label="w2(x) before w1(x)"];' out
+    grep -F '  T1 -> T2 [label="x", color=' out
+    grep -F '  T2 -> T1 [label="x", color=' out
+    "$ccsim" check --dot 'r1(x,y) w2(x) w2(y) r2(z) w1(z) r3(x)' >three
+    grep -F '  T1 -> T2 [label="x, y", color=' three
+    grep -Fx '  T2 -> T3 [label="x"];' three
     if command -v dot >/dev/null; then
         dot -Tsvg out | grep -q '<svg'
     fi
@@ -201,6 +204,6 @@ Try `ccsim check --help'\'' for more information.' --json --dot c1
     says 2 'many.txt:1:1: too much to judge: its steps touch more than 4000000 rows' many.txt
 }
 
-@test "--dot names each pair of conflicting steps once" {
-    [ "$("$ccsim" check --dot 'q1(P) i2(z,15) c2 q1(P) c1' | grep -o 'i2(z,15) before q1(P)' | wc -l)" -eq 1 ]
+@test "the conflict graph names each pair of conflicting steps once" {
+    [ "$("$ccsim" check 'q1(P) i2(z,15) c2 q1(P) c1' | grep -o 'i2(z,15) before q1(P)' | wc -l)" -eq 1 ]
 }

@@ -84,6 +84,7 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
 @test "check and play" {
     answers check check 'r1(x) r2(x) w1(x) w2(x) c1 c2'
     answers check check 'r1(x) c1' --require ser
+    answers check check 'sl1(x) r1(x) c1'
     ccsim run "${small[@]}" -q --no-plot --only algorithm=2pl --only replication=1 --history recorded
     answers 'check of a history' check recorded
     answers play play last_seat --algorithm all --sql

@@ -55,13 +55,16 @@ setup() {
     grep -q '^ 150  T150  w150(x) -> waits for T1, .* T8 and 141 more$' out
 }
 
+# A narrow terminal splits the table of R-TS and W-TS, and each part repeats the steps.
+steps_in() { sed '/^step  *R-TS/,/^$/d' "$1" | grep -o '[^ ]*([^ ]*)' | sort; }
+
 @test "tables fit the terminal and lose no outcome" {
     for schedule in 'r1(x) r2(y) r3(z) w1(y) w2(z) w3(x)' "$(seq -s ' ' -f 'w%g(x)' 9)"; do
         "$ccsim" play "$schedule" -a all --locks >wide
         for width in 40 80; do
             COLUMNS=$width "$ccsim" play "$schedule" -a all --locks >out
             [ "$(wc -L <out)" -le "$width" ]
-            diff <(grep -o '[^ ]*([^ ]*)' wide | sort) <(grep -o '[^ ]*([^ ]*)' out | sort)
+            diff <(steps_in wide) <(steps_in out)
         done
     done
 }

@@ -40,6 +40,7 @@ const struct cc_ops cc_wait_die = {
     .mixed = LEVEL_SER,
     .flags = CC_RESTART_ADAPTIVE | CC_SITES,
     .options = &table,
+    .display = &(const struct display){.timestamp = DISPLAY_AGE},
     .state_size = sizeof(struct locking),
     .start = start,
     .ignores_versions = true,

@@ -39,6 +39,7 @@ const struct cc_ops cc_wound_wait = {
     .mixed = LEVEL_SER,
     .flags = CC_SITES,
     .options = &table,
+    .display = &(const struct display){.timestamp = DISPLAY_AGE},
     .state_size = sizeof(struct locking),
     .start = start,
     .ignores_versions = true,

@@ -146,6 +146,10 @@ static void occ_blockers(struct cc *cc, const struct txn *waiting, struct txn_li
     }
 }
 
+static enum display_validation validation(const void *chosen) {
+    return ((const struct occ_options *)chosen)->check == CHECK_START ? DISPLAY_BACKWARD : DISPLAY_OWN_SETS;
+}
+
 const struct cc_ops cc_occ = {
     .name = "occ",
     .family = CC_FAMILY_OPTIMISTIC,
@@ -155,6 +159,7 @@ const struct cc_ops cc_occ = {
     .level = LEVEL_SER,
     .flags = CC_PRIVATE_WRITES | CC_KEEPS_TOMBSTONES,
     .options = &table,
+    .display = &(const struct display){.validation = validation},
     .state_size = sizeof(struct occ_state),
     .txn_size = sizeof(struct occ_txn),
     .statement = occ_statement,

@@ -161,6 +161,11 @@ static enum cc_status forward_prepare(struct cc *cc, struct txn *txn) {
     return CC_OK;
 }
 
+static enum display_validation validation(const void *chosen) {
+    (void)chosen;
+    return DISPLAY_FORWARD;
+}
+
 const struct cc_ops cc_occ_forward = {
     .name = "occ-forward",
     .family = CC_FAMILY_OPTIMISTIC,
@@ -170,6 +175,7 @@ const struct cc_ops cc_occ_forward = {
     .level = LEVEL_SER,
     .flags = CC_PRIVATE_WRITES | CC_RESTART_ADAPTIVE,
     .options = &table,
+    .display = &(const struct display){.validation = validation},
     .state_size = sizeof(struct active_state),
     .txn_size = sizeof(struct active_txn),
     .record_size = sizeof(struct active_head),

@@ -88,6 +88,11 @@ static void parallel_commit(struct cc *cc, struct txn *txn) {
 
 static void parallel_abort(struct cc *cc, struct txn *txn) { snapshot_close(cc, txn); }
 
+static enum display_validation validation(const void *chosen) {
+    (void)chosen;
+    return DISPLAY_BACKWARD;
+}
+
 const struct cc_ops cc_occ_parallel = {
     .name = "occ-parallel",
     .family = CC_FAMILY_OPTIMISTIC,
@@ -96,6 +101,7 @@ const struct cc_ops cc_occ_parallel = {
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,
     .flags = CC_PRIVATE_WRITES | CC_KEEPS_TOMBSTONES | CC_RESTART_ADAPTIVE,
+    .display = &(const struct display){.validation = validation},
     .state_size = sizeof(struct roster), /* the active set */
     .txn_size = sizeof(struct roster_link),
     .record_size = sizeof(struct parallel_head),

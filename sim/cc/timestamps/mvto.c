@@ -86,6 +86,12 @@ static void mvto_abort(struct cc *cc, struct txn *txn) {
     timestamp_end(cc, txn);
 }
 
+/* In textbooks, the R-TS of a new version is its W-TS. Only younger readers matter, so the algorithm starts at 0. */
+static uint64_t read_stamp(struct record *record, struct version *version) {
+    (void)record;
+    return timestamp_max(timestamp_version_of(version)->read, version->writer);
+}
+
 const struct cc_ops cc_mvto = {
     .name = "mvto",
     .family = CC_FAMILY_TIMESTAMPS,
@@ -95,6 +101,7 @@ const struct cc_ops cc_mvto = {
     .level = LEVEL_SER,
     .flags = CC_KEEPS_VERSIONS | CC_KEEPS_TOMBSTONES | CC_LOOKS_AGAIN,
     .options = &versions_only_options,
+    .display = &(const struct display){.timestamp = DISPLAY_ATTEMPT, .read_stamp = read_stamp},
     .state_size = sizeof(struct timestamp_state),
     .txn_size = sizeof(struct timestamp_txn),
     .record_size = sizeof(struct timestamp_mark),

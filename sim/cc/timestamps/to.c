@@ -51,6 +51,12 @@ bool to_bounds_gap(const struct record *record) {
     return (mark->gap | mark->erased) != 0;
 }
 
+static uint64_t read_stamp(struct record *record, struct version *version) {
+    (void)version;
+    return timestamp_mark_of(record)->read;
+}
+const struct display to_display = {.timestamp = DISPLAY_ATTEMPT, .read_stamp = read_stamp};
+
 static void stamp_read(struct txn *txn, struct row *row) {
     struct timestamp_mark *mark = timestamp_mark_of(row->record);
     mark->read = timestamp_max(mark->read, txn->id);

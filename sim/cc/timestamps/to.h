@@ -5,6 +5,8 @@
 #include "sim/cc/cc.h"
 #include "sim/kit/version/timestamp.h"
 
+extern const struct display to_display;
+
 bool to_bounds_gap(const struct record *record);
 enum cc_status to_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent, enum patience patience,
                        struct version **seen);
@@ -21,6 +23,6 @@ enum cc_status to_take(struct cc *cc, struct txn *txn, struct row *row, enum cha
 /* The fields of cc_ops that are the same for `to` and `to-thomas`. */
 #define TO_OPS                                                                                   \
     .levels = 1u << LEVEL_SER, .level = LEVEL_SER, .record_size = sizeof(struct timestamp_mark), \
-    .begin = timestamp_begin, .range = timestamp_range, .bounds_gap = to_bounds_gap
+    .begin = timestamp_begin, .range = timestamp_range, .bounds_gap = to_bounds_gap, .display = &to_display
 
 #endif

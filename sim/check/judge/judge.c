@@ -233,37 +233,66 @@ static int by_pair(const void *a, const void *b) {
     return 0;
 }
 
-static void visit_pairs(const struct judge_graph *graph, const struct pairs *pairs,
-                        void (*visit)(int64_t from, int64_t to, const char *steps, void *user), void *user) {
+/* Describes the conflicts from `pair` up to `end`, which form one edge. */
+typedef void pair_label(const struct operations *history, const struct pair *pair, const struct pair *end,
+                        struct text *out);
+typedef void edge_visit(int64_t from, int64_t to, const char *label, void *user);
+
+static void add_steps(const struct operations *history, const struct pair *pair, const struct pair *end,
+                      struct text *out) {
     enum { SHOWN_MAX = 4 };
-    const struct operations *history = graph->history;
-    for (size_t i = 0; i < pairs->count;) {
-        const struct pair *pair = &pairs->items[i];
-        struct text steps = {0};
-        size_t listed = 0, end = i;
-        const char *previous[2] = {"", ""};
-        for (; end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to; end++) {
-            const struct schedule_step *first = &history->schedule->steps[history->ops[pairs->items[end].first].step];
-            const struct schedule_step *second = &history->schedule->steps[history->ops[pairs->items[end].second].step];
-            /* Two steps may conflict in several ways. */
-            bool is_repeat = first->text == previous[0] && second->text == previous[1];
-            previous[0] = first->text;
-            previous[1] = second->text;
-            if (!is_repeat && listed++ < SHOWN_MAX) {
-                text_add(&steps, "%s%.*s before %.*s", listed > 1 ? ", " : "", (int)first->length, first->text,
-                         (int)second->length, second->text);
-            }
+    size_t listed = 0;
+    for (const char *previous[2] = {"", ""}; pair < end; pair++) {
+        const struct schedule_step *first = &history->schedule->steps[history->ops[pair->first].step];
+        const struct schedule_step *second = &history->schedule->steps[history->ops[pair->second].step];
+        /* Two steps may conflict in several ways. */
+        bool is_repeat = first->text == previous[0] && second->text == previous[1];
+        previous[0] = first->text;
+        previous[1] = second->text;
+        if (!is_repeat && listed++ < SHOWN_MAX) {
+            text_add(out, "%s%.*s before %.*s", listed > 1 ? ", " : "", (int)first->length, first->text,
+                     (int)second->length, second->text);
         }
-        text_add(&steps, listed > SHOWN_MAX ? ", ..." : "");
-        visit(history->schedule->txns[history->lives[graph->lives[pair->from]].txn],
-              history->schedule->txns[history->lives[graph->lives[pair->to]].txn], text_string(&steps), user);
-        text_free(&steps);
-        i = end;
+    }
+    text_add(out, listed > SHOWN_MAX ? ", ..." : "");
+}
+
+static void add_rows(const struct operations *history, const struct pair *pair, const struct pair *end,
+                     struct text *out) {
+    enum { SHOWN_MAX = 6 };
+    uint32_t listed[SHOWN_MAX + 1];
+    for (size_t count = 0; pair < end && count <= SHOWN_MAX; pair++) {
+        const struct operation *first = &history->ops[pair->first];
+        listed[count] = first->kind == OPERATION_WRITE ? first->row : history->ops[pair->second].row;
+        size_t place = 0;
+        while (listed[place] != listed[count]) {
+            place++;
+        }
+        if (place == count) {
+            text_add(out, "%s%s", count > 0 ? ", " : "",
+                     count < SHOWN_MAX ? history->schedule->rows[listed[count]].name : "...");
+            count++;
+        }
     }
 }
 
-void judge_each_conflict(const struct schedule *schedule,
-                         void (*visit)(int64_t from, int64_t to, const char *steps, void *user), void *user) {
+static void visit_pairs(const struct judge_graph *graph, const struct pairs *pairs, pair_label *add_label,
+                        edge_visit *visit, void *user) {
+    const struct operations *history = graph->history;
+    for (size_t i = 0, end = 0; i < pairs->count; i = end) {
+        const struct pair *pair = &pairs->items[i];
+        struct text label = {0};
+        while (end < pairs->count && pairs->items[end].from == pair->from && pairs->items[end].to == pair->to) {
+            end++;
+        }
+        add_label(history, pair, pairs->items + end, &label);
+        visit(history->schedule->txns[history->lives[graph->lives[pair->from]].txn],
+              history->schedule->txns[history->lives[graph->lives[pair->to]].txn], text_string(&label), user);
+        text_free(&label);
+    }
+}
+
+static void each_edge(const struct schedule *schedule, pair_label *add_label, edge_visit *visit, void *user) {
     struct operations history;
     struct judge_graph graph;
     struct pairs pairs = {0};
@@ -285,8 +314,16 @@ void judge_each_conflict(const struct schedule *schedule,
     if (pairs.count > 0) {
         sort_stable(pairs.items, pairs.count, sizeof *pairs.items, by_pair);
     }
-    visit_pairs(&graph, &pairs, visit, user);
+    visit_pairs(&graph, &pairs, add_label, visit, user);
     vector_free(&pairs);
     judge_graph_free(&graph);
     operations_free(&history);
+}
+
+void judge_each_conflict(const struct schedule *schedule, edge_visit *visit, void *user) {
+    each_edge(schedule, add_steps, visit, user);
+}
+
+void judge_each_arrow(const struct schedule *schedule, edge_visit *visit, void *user) {
+    each_edge(schedule, add_rows, visit, user);
 }

@@ -122,5 +122,8 @@ void judge_conflicts_free(struct judge_conflicts *conflicts);
 enum { JUDGE_PAIRS_MAX = 500 };
 void judge_each_conflict(const struct schedule *schedule,
                          void (*visit)(int64_t from, int64_t to, const char *steps, void *user), void *user);
+/* Like judge_each_conflict, but with the rows of the conflicts: "x, y". */
+void judge_each_arrow(const struct schedule *schedule,
+                      void (*visit)(int64_t from, int64_t to, const char *rows, void *user), void *user);
 
 #endif

@@ -75,6 +75,7 @@ void schedule_warn(struct schedule_parser *parser, enum schedule_warning kind, u
 void schedule_open(struct schedule_parser *parser) {
     parser->open = true;
     parser->first_line = parser->line;
+    parser->unused_ts_line = 0;
     for (size_t i = 0; i < parser->inits.count; i++) { /* rows and inits have the same numbers */
         const char *name = parser->inits.items[i].name;
         names_add(&parser->rows, name, strlen(name));
@@ -229,6 +230,7 @@ void schedule_close(struct schedule_parser *parser) {
     if (book->mistake_count == 0) {
         schedule_assign_tables(parser, &schedule);
         schedule_assign_sites(parser, &schedule);
+        schedule_assign_timestamps(parser, &schedule);
         schedule_raise_doubts(parser, &schedule);
     }
     names_free(&parser->txns);
@@ -370,6 +372,12 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
     }
     schedule_read_lines(parser, copy, size);
     schedule_close(parser);
+    if (parser->unused_ts_line != 0 && parser->book->count > 0) {
+        schedule_mistake(parser->book, parser->source, parser->unused_ts_line, 1,
+                         "no schedule follows these timestamps. Put them above their schedule");
+    }
+    names_free(&parser->stamped);
+    vector_free(&parser->timestamps);
     names_free(&parser->setting_names);
     names_free(&parser->earlier_txns);
     vector_free(&parser->unended);

@@ -1,7 +1,8 @@
-/* schedule_header.c - the header lines of schedules: `init x=10 y=20`, `id x=7`, `pred P: v%3=0`. */
+/* schedule_header.c - the header lines of schedules: `init x=10 y=20`, `id x=7`, `pred P: v%3=0`, `ts T1=150`. */
 #include "sim/check/schedule/schedule_parser.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -264,4 +265,92 @@ void schedule_predicate_line(struct schedule_parser *parser) {
         return;
     }
     declare(parser, &predicate);
+}
+
+/* --- timestamps --- */
+
+static bool take_mark(const char **at, const char *end, char mark) {
+    *at = schedule_after_blanks(*at, end);
+    bool found = *at < end && **at == mark;
+    *at = schedule_after_blanks(*at + found, end);
+    return found;
+}
+
+/* Advances past `T1=`, `TS(T1)=` or `ts T1=`. */
+static bool take_stamped_txn(struct schedule_parser *parser, int64_t *number) {
+    const char *at = parser->at, *end = parser->end;
+    if (end - at > 2 && schedule_word_is(at, at + 2, "ts")) {
+        at += 2;
+        (void)take_mark(&at, end, ':');
+    }
+    bool has_bracket = take_mark(&at, end, '(');
+    if (!schedule_take_txn(&at, end, number) || (has_bracket && !take_mark(&at, end, ')')) ||
+        !take_mark(&at, end, '=')) {
+        return false;
+    }
+    parser->at = at;
+    return true;
+}
+
+static bool read_timestamp(struct schedule_parser *parser, int64_t number) {
+    const char *start = parser->at;
+    char digits[32];
+    int64_t value;
+    if (!schedule_integer(parser, "a timestamp", &value)) {
+        return false;
+    }
+    if (value < 1 || (parser->end - parser->at > 1 && *parser->at == '.' && schedule_digit(parser->at[1]))) {
+        return schedule_fail(parser, start,
+                             "a timestamp is a whole number from 1. The initial rows have the timestamp 0");
+    }
+    if (parser->timestamps.count == DECLARED_MAX) {
+        return schedule_fail(parser, start, "at most %d timestamps can be given", DECLARED_MAX);
+    }
+    for (size_t i = 0; i < parser->timestamps.count; i++) {
+        if (parser->timestamps.items[i] == value) {
+            return schedule_fail(parser, start, "T%s has this timestamp already", parser->stamped.items[i]);
+        }
+    }
+    size_t length = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
+    if (names_add(&parser->stamped, digits, length) < parser->timestamps.count) {
+        return schedule_fail(parser, start, "T%s has a timestamp already", digits);
+    }
+    vector_push(&parser->timestamps, value);
+    return true;
+}
+
+/* The lines above one schedule add up. A bare `ts` removes the timestamps. */
+void schedule_timestamp_line(struct schedule_parser *parser) {
+    const char *start = parser->at;
+    if (parser->unused_ts_line == 0) {
+        names_free(&parser->stamped);
+        parser->timestamps.count = 0;
+    }
+    parser->unused_ts_line = parser->line;
+    for (int64_t number; take_stamped_txn(parser, &number);) {
+        parser->at = read_timestamp(parser, number) ? schedule_after_separators(parser->at, parser->end) : parser->end;
+    }
+    if (parser->at == start) {
+        if (schedule_after_blanks(start + strlen("ts"), parser->end) != parser->end) {
+            schedule_note(parser, start, "expected timestamps such as `ts T1=150 T2=200' or `TS(T1)=150, TS(T2)=200'");
+        }
+        parser->at = parser->end;
+    }
+}
+
+void schedule_assign_timestamps(struct schedule_parser *parser, struct schedule *schedule) {
+    if (parser->timestamps.count == 0) {
+        return;
+    }
+    schedule->timestamps = mem_new(schedule->txn_count, sizeof *schedule->timestamps);
+    for (size_t i = 0; i < schedule->txn_count; i++) {
+        const char *number = parser->txns.items[i];
+        uint32_t index = names_find(&parser->stamped, number, strlen(number));
+        if (index == NAMES_NONE) {
+            schedule_mistake(parser->book, parser->source, schedule->line, 1,
+                             "T%s has no timestamp. Give one to every transaction, or to none", number);
+            return;
+        }
+        schedule->timestamps[i] = parser->timestamps.items[index];
+    }
 }

@@ -7,8 +7,8 @@
 
 #include "sim/base/text/text.h"
 
-static const char *const keywords[] = {"init", "pred", "id", "table", "index", "site"};
-enum { KEYWORD_INIT, KEYWORD_PRED, KEYWORD_ID, KEYWORD_TABLE, KEYWORD_INDEX, KEYWORD_SITE, KEYWORDS };
+static const char *const keywords[] = {"init", "pred", "id", "table", "index", "site", "ts"};
+enum { KEYWORD_INIT, KEYWORD_PRED, KEYWORD_ID, KEYWORD_TABLE, KEYWORD_INDEX, KEYWORD_SITE, KEYWORD_TS, KEYWORDS };
 
 /* Whether the line begins like `P: v>1`. `T1: R(A)`, `B1:ro` and `A := 5` do not. */
 static bool at_short_predicate(const struct schedule_parser *parser) {
@@ -31,14 +31,14 @@ static bool precedes_table(const struct schedule_parser *parser, const struct sc
 static bool read_header(struct schedule_parser *parser, const struct schedule_line *line) {
     const char *end = parser->at + schedule_name_length(parser);
     size_t keyword = 0;
-    while (keyword < KEYWORDS && !schedule_word_is(parser->at, end, keywords[keyword])) {
+    while (keyword < KEYWORD_TS && !schedule_word_is(parser->at, end, keywords[keyword])) {
         keyword++;
     }
     bool is_caption =
         keyword >= KEYWORD_TABLE && schedule_upper(*parser->at) && precedes_table(parser, line); /* Table 1 */
     if (at_short_predicate(parser)) {
         keyword = KEYWORD_PRED;
-    } else if (keyword < KEYWORDS && !is_caption) {
+    } else if (keyword < KEYWORD_TS && !is_caption) {
         parser->at = end;
     } else {
         return false;
@@ -149,6 +149,14 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
     const char *first = parser->at;
     while (first < parser->end && (schedule_blank(*first) || schedule_one_of(*first, "&$"))) {
         first++;
+    }
+    parser->at = first;
+    if (schedule_word_is(first, first + schedule_name_length(parser), keywords[KEYWORD_TS])) {
+        schedule_close(parser);
+        schedule_timestamp_line(parser);
+        if ((first = parser->at) == parser->end) {
+            return;
+        }
     }
     const char *label = schedule_after_ordinal(first, parser->end);
     parser->at = schedule_after_label(label, parser->end);

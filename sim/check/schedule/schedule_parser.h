@@ -116,6 +116,9 @@ struct schedule_parser {
     const char *site_names[SCHEDULE_SITES_MAX]; /* the book owns them, except the first */
     uint8_t site_count;
     struct schedule_groups places; /* the site of each row */
+    struct names stamped;          /* the transactions of the `ts` lines */
+    VECTOR(int64_t) timestamps;    /* indexed like `stamped` */
+    uint32_t unused_ts_line;       /* the last `ts` line, until a schedule follows it; otherwise 0 */
     bool has_value_index;
     bool with_init, init_fixed; /* init_fixed: --init overrides the init lines */
     size_t declared_fixed;      /* the number of leading entries of `declared` that come from --pred */
@@ -169,6 +172,9 @@ bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t 
 void schedule_init_line(struct schedule_parser *parser, bool add); /* `add` keeps the earlier initial values */
 void schedule_id_line(struct schedule_parser *parser);
 void schedule_predicate_line(struct schedule_parser *parser);
+/* Reads `ts T1=150 T2=200` or `TS(T1)=150, TS(T2)=200` from its start. Steps may follow in the line. */
+void schedule_timestamp_line(struct schedule_parser *parser);
+void schedule_assign_timestamps(struct schedule_parser *parser, struct schedule *schedule);
 
 /* Reads one step; false after a mistake. */
 bool schedule_read_step(struct schedule_parser *parser);

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -11,6 +12,7 @@
 #include "sim/base/text/text.h"
 #include "sim/check/judge/judge.h"
 #include "sim/check/judge/operations.h"
+#include "sim/check/locks/lock_steps.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/commands/check_history.h"
 #include "sim/cli/commands/check_text.h"
@@ -22,6 +24,7 @@
 enum {
     KEY_JSON = 256,
     KEY_DOT,
+    KEY_BRIEF,
     KEY_REQUIRE,
     KEY_INIT,
     KEY_PRED,
@@ -32,7 +35,7 @@ enum {
 
 struct check {
     const char *command, *argument;
-    bool as_json, as_dot, show_input;
+    bool as_json, as_dot, is_brief, show_input;
     int required; /* enum judge_level, or -1 */
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
@@ -85,6 +88,34 @@ static json_t *levels_json(const struct verdict *verdict, check_level_test *test
     return list;
 }
 
+static void set_orders(json_t *object, const struct verdict *verdict) {
+    struct judge_orders orders;
+    bool is_listed = check_list_orders(verdict, &orders);
+    json_t *list = is_listed ? json_array() : json_null();
+    for (size_t i = 0; i < orders.count; i++) {
+        json_array_append_new(list, numbers_json(&orders.numbers.items[i * verdict->committed], verdict->committed));
+    }
+    json_object_set_new(object, "equivalent_orders", list);
+    json_object_set_new(object, "more_orders", is_listed ? json_boolean(orders.has_more) : json_null());
+    vector_free(&orders.numbers);
+}
+
+static json_t *locks_json(const struct schedule *schedule) {
+    struct lock_verdict locks;
+    json_t *object = json_object();
+    lock_steps_judge(&locks, schedule);
+    for (int rule = 0; rule < LOCK_RULES; rule++) {
+        uint32_t step = locks.broken_at[rule];
+        json_object_set_new(object, lock_rule_keys[rule],
+                            json_pack("{sb so ss}", "holds", step == 0, "step",
+                                      step == 0 ? json_null() : json_integer(step), "reason",
+                                      text_string(&locks.reasons[rule])));
+    }
+    json_object_set_new(object, "not_two_phase", numbers_json(locks.not_two_phase.items, locks.not_two_phase.count));
+    lock_verdict_free(&locks);
+    return object;
+}
+
 static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule,
                        const char *written, const struct verdict *verdict) {
     json_t *object = json_object(), *reasons = json_object(), *witnesses = json_object(), *conflicts = json_array();
@@ -113,26 +144,60 @@ static void print_json(const struct check *check, const struct schedule_book *bo
     json_object_set_new(object, "witnesses", witnesses);
     json_object_set_new(object, "caveats", play_json_caveats(&verdict->caveats));
     json_object_set_new(object, "warnings", schedule_input_warnings(book));
+    set_orders(object, verdict);
+    if (schedule->lock_count > 0) {
+        json_object_set_new(object, "locking", locks_json(schedule));
+    }
     json_dumpf(object, stdout, 0);
     putchar('\n');
     json_decref(object);
 }
 
-static void print_edge(int64_t from, int64_t to, const char *steps, void *user) {
-    (void)user;
-    printf("  T%" PRId64 " -> T%" PRId64 " [label=\"%s\"];\n", from, to, steps);
+#define CYCLE_STYLE "color=\"#c62828\", fontcolor=\"#c62828\", penwidth=2"
+
+/* The arrows of the verdict's cycle, sorted by their source. */
+struct check_cycle {
+    struct judge_arrow *arrows;
+    size_t count;
+};
+
+static int by_source(const void *a, const void *b) {
+    const struct judge_arrow *left = a, *right = b;
+    return (left->from > right->from) - (left->from < right->from);
+}
+
+static const struct judge_arrow *find_arrow(const struct check_cycle *cycle, int64_t from) {
+    return bsearch(&(struct judge_arrow){.from = from}, cycle->arrows, cycle->count, sizeof *cycle->arrows, by_source);
+}
+
+static void print_edge(int64_t from, int64_t to, const char *rows, void *cycle) {
+    const struct judge_arrow *arrow = find_arrow(cycle, from);
+    printf("  T%" PRId64 " -> T%" PRId64 " [label=\"%s\"%s];\n", from, to, rows,
+           arrow != NULL && arrow->to == to ? ", " CYCLE_STYLE : "");
 }
 
 static void print_dot(const struct schedule *schedule, size_t number, const struct verdict *verdict) {
-    printf("digraph schedule_%zu {\n  rankdir=LR;\n  node [shape=circle];\n", number + 1);
+    struct check_cycle cycle = {
+        .count = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_NO ? verdict->order_count : 0};
+    cycle.arrows = mem_new(cycle.count + 1, sizeof *cycle.arrows);
+    for (size_t i = 0; i < cycle.count; i++) {
+        cycle.arrows[i] = (struct judge_arrow){verdict->order[i], verdict->order[(i + 1) % cycle.count]};
+    }
+    qsort(cycle.arrows, cycle.count, sizeof *cycle.arrows, by_source);
+    printf(
+        "digraph schedule_%zu {\n  rankdir=LR;\n  nodesep=0.45;\n  pad=0.2;\n  node [shape=circle, fontname=Helvetica];\n"
+        "  edge [fontname=Helvetica, arrowhead=vee];\n",
+        number + 1);
     for (size_t i = 0; i < verdict->committed; i++) {
-        printf("  T%" PRId64 ";\n", verdict->members[i]);
+        int64_t member = verdict->members[i];
+        printf("  T%" PRId64 "%s;\n", member, find_arrow(&cycle, member) != NULL ? " [" CYCLE_STYLE "]" : "");
     }
     for (size_t i = 0; i < verdict->caveats.count; i++) {
         printf("  // %s\n", text_string(&verdict->caveats.items[i].sentence));
     }
-    judge_each_conflict(schedule, print_edge, NULL);
+    judge_each_arrow(schedule, print_edge, &cycle);
     puts("}");
+    mem_free(cycle.arrows);
 }
 
 /* --- reading --- */
@@ -198,7 +263,11 @@ static int judge_one(const struct check *check, const struct schedule_book *book
                 strcmp(source, SCHEDULE_ARGUMENT) == 0 || strcmp(check->argument, "-") == 0 ? source : check->argument;
             printf("%s== %s:%" PRIu32 "\n", number > 0 ? "\n" : "", name, schedule->line);
         }
-        check_text(schedule, text_string(&written), &verdict, check->required, &out);
+        if (check->is_brief) {
+            check_brief(schedule, &verdict, &out);
+        } else {
+            check_text(schedule, text_string(&written), &verdict, check->required, &out);
+        }
         fputs(text_string(&out), stdout);
     }
     bool broken = !satisfied(check, &verdict);
@@ -214,7 +283,7 @@ static int judge_book(const struct check *check, const struct schedule_book *boo
         int one = judge_one(check, book, i, source);
         result = one > result ? one : result;
     }
-    if (result != LAB_USAGE && !check->as_json && !check->as_dot) {
+    if (result != LAB_USAGE && !check->as_json && !check->as_dot && !check->is_brief) {
         puts("\n`ccsim help WORD' explains a word or a code, such as cascadeless or P2.");
     }
     return result;
@@ -226,13 +295,17 @@ static int judge_all(const struct check *check, const char *source, const struct
             printf("# %s is a recorded history, not a schedule\n", source);
             return LAB_DONE;
         }
+        if (check->is_brief) {
+            cli_bad_usage(check->command, "--brief needs a schedule, but %s is a recorded history", source);
+        }
         return check_history(source, text, check->required, check->as_json);
     }
     struct schedule_book book = {0};
     struct schedule_header header = {.inits = check->inits.items,
                                      .init_count = check->inits.count,
                                      .predicates = check->predicates.items,
-                                     .predicate_count = check->predicates.count};
+                                     .predicate_count = check->predicates.count,
+                                     .takes_locks = true};
     schedule_parse(&book, source, text_string(text), text->length, &header);
     for (size_t i = 0; i < book.count && book.mistake_count == 0 && !check->show_input; i++) {
         operations_order(&book, source, &book.schedules[i]);
@@ -267,6 +340,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     switch (key) {
     case KEY_JSON: check->as_json = true; return 0;
     case KEY_SHOW_INPUT: check->show_input = true; return 0;
+    case KEY_BRIEF: check->is_brief = true; return 0;
     case KEY_DOT: check->as_dot = true; return 0;
     case KEY_REQUIRE: take_level(check, argument); return 0;
     case KEY_INIT: vector_push(&check->inits, argument); return 0;
@@ -283,8 +357,11 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option check_options[] = {
+    {.name = "brief", .key = KEY_BRIEF, .doc = "answer in three lines"},
     {.name = "json", .key = KEY_JSON, .doc = "print one line of JSON for each schedule"},
-    {.name = "dot", .key = KEY_DOT, .doc = "print the conflict graph for graphviz: | dot -Tsvg > graph.svg"},
+    {.name = "dot",
+     .key = KEY_DOT,
+     .doc = "print the conflict graph (precedence graph) for graphviz: | dot -Tsvg > graph.svg"},
     {.name = "require",
      .key = KEY_REQUIRE,
      .arg = "ru|rc|rr|si|ser",
@@ -311,7 +388,8 @@ const struct argp cli_check_parser = {
            "predicate P holds, i1(z,5) d1(x) insert, delete, u1(x) s1(x) read for update, for share, p1(s) "
            "f1(s) savepoint and back to it; the number names the transaction. If a schedule has no c and "
            "no a, all transactions commit at the end. Textbook forms such as R1(A), r1[x] and T1:R(A) are "
-           "accepted too.\n\n"
+           "accepted too. Lock steps such as sl1(x), xl1(x) and lock-S(A) are judged for two-phase locking. Beside "
+           "them, u1(x) unlocks.\n\n"
            "ccsim check 'r1(x) r2(x) w1(x) w2(x) c1 c2'",
 };
 
@@ -325,6 +403,9 @@ int cli_check(int argc, char **argv) {
     }
     if (check.as_json && check.as_dot) {
         cli_bad_usage(check.command, "use --json or --dot, not both");
+    }
+    if (check.is_brief && (check.as_json || check.as_dot || check.show_input)) {
+        cli_bad_usage(check.command, "use --brief without --json, --dot and --show-input");
     }
     if (check.show_input && (check.as_json || check.as_dot || check.required >= 0)) {
         cli_bad_usage(check.command, "--show-input judges nothing. Use it without --json, --dot and --require");

@@ -5,8 +5,9 @@
 
 #include "sim/base/text/terminal.h"
 #include "sim/check/judge/findings.h"
+#include "sim/check/locks/lock_steps.h"
 
-enum { PIPE_WIDTH = 80, WIDTH_MAX = 110, EDGES_SHOWN = 30, CAVEATS_SHOWN = 10 };
+enum { PIPE_WIDTH = 80, WIDTH_MAX = 110, EDGES_SHOWN = 30, CAVEATS_SHOWN = 10, ORDERS_SHOWN = 24, ORDER_TXNS_MAX = 20 };
 
 static const char *const level_titles[JUDGE_LEVELS] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ",
                                                        "SNAPSHOT ISOLATION", "SERIALIZABLE"};
@@ -105,6 +106,59 @@ static void add_properties(struct text *out, const struct verdict *verdict, enum
         add_wrapped(out, 31, 31, text_string(&words));
         text_free(&words);
     }
+}
+
+bool check_list_orders(const struct verdict *verdict, struct judge_orders *orders) {
+    *orders = (struct judge_orders){0};
+    if (verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE) == JUDGE_OPEN || verdict->committed > ORDER_TXNS_MAX) {
+        return false;
+    }
+    verdict_list_orders(verdict, ORDERS_SHOWN, orders);
+    return true;
+}
+
+/* Adds "T1 T2 T3; T1 T3 T2". */
+static void add_orders(struct text *out, const struct verdict *verdict, const struct judge_orders *orders,
+                       size_t most) {
+    for (size_t i = 0; i < orders->numbers.count && i / verdict->committed < most; i++) {
+        text_add(out, "%sT%" PRId64, i == 0 ? "" : i % verdict->committed == 0 ? "; " : " ", orders->numbers.items[i]);
+    }
+    text_add(out, orders->has_more || orders->count > most ? "; and more" : "");
+}
+
+static void add_all_orders(struct text *out, const struct verdict *verdict) {
+    struct judge_orders orders;
+    if (check_list_orders(verdict, &orders) && orders.count > 0 && verdict->committed > 1) {
+        text_add(out, "\nConflict-equivalent serial orders: %s%zu\n", orders.has_more ? "more than " : "",
+                 orders.count);
+        for (size_t i = 0; i < orders.numbers.count; i++) {
+            text_add(out, "%sT%" PRId64 "%s", i % verdict->committed == 0 ? "  " : " ", orders.numbers.items[i],
+                     (i + 1) % verdict->committed == 0 ? "\n" : "");
+        }
+    }
+    vector_free(&orders.numbers);
+}
+
+static void add_locking(struct text *out, const struct schedule *schedule) {
+    struct lock_verdict locks;
+    struct text words = {0};
+    lock_steps_judge(&locks, schedule);
+    text_add(out, "\nDo the lock steps follow the rules of locking?\n");
+    bool is_legal = locks.broken_at[LOCK_RULE_LEGAL] == 0;
+    for (int rule = is_legal ? LOCK_RULE_LEGAL : 0; rule < LOCK_RULES; rule++) {
+        text_clear(&words);
+        text_add(&words, "%s",
+                 rule == LOCK_RULE_LEGAL && !is_legal ? "it needs both lines above"
+                                                      : text_string(&locks.reasons[rule]));
+        for (size_t i = 1; rule == LOCK_RULE_TWO_PHASE && i < locks.not_two_phase.count && i <= EDGES_SHOWN; i++) {
+            text_add(&words, "%sT%" PRId64, i == 1 ? ". Also not two-phase: " : ", ", locks.not_two_phase.items[i]);
+            text_add(&words, i == EDGES_SHOWN && i + 1 < locks.not_two_phase.count ? ", ..." : "");
+        }
+        text_add(out, "  %-21s  %-6s", lock_rule_names[rule], locks.broken_at[rule] == 0 ? "yes" : "no");
+        add_wrapped(out, 31, 31, text_string(&words));
+    }
+    text_free(&words);
+    lock_verdict_free(&locks);
 }
 
 struct edges {
@@ -246,15 +300,106 @@ void check_text(const struct schedule *schedule, const char *written, const stru
     add_count(out, verdict->unfinished, "unfinished (left out like those rolled back)", &first);
     text_add(out, "\n");
     add_caveats(out, &verdict->caveats);
+    if (schedule->lock_count > 0) {
+        add_locking(out, schedule);
+    }
     text_add(out, "\nIs the schedule equivalent to running the transactions one after another?\n");
     add_properties(out, verdict, JUDGE_CONFLICT_SERIALIZABLE, JUDGE_VIEW_SERIALIZABLE);
     text_add(out, "\nAre rollbacks safe for other transactions? (each line implies the one above)\n");
     add_properties(out, verdict, JUDGE_RECOVERABLE, JUDGE_RIGOROUS);
     add_graph(out, schedule);
+    add_all_orders(out, verdict);
     struct text lines = {0};
     findings_add_anomalies(verdict, &lines);
     add_section(out, "Anomalies: harm done to committed transactions", &lines);
     findings_add_phenomena(verdict, &lines);
     add_section(out, "Phenomena: patterns of steps that can cause anomalies", &lines);
     add_levels(out, verdict, required);
+}
+
+/* --- --brief --- */
+
+static void add_brief_order(struct text *out, const struct verdict *verdict) {
+    enum { BRIEF_ORDERS = 4 };
+    enum judge_answer answer = verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE);
+    struct judge_orders orders;
+    struct text assumption = {0};
+    if (answer == JUDGE_OPEN) {
+        text_add(out, "not judged: %s", check_reason(verdict, JUDGE_CONFLICT_SERIALIZABLE));
+        return;
+    }
+    text_add(out, answer == JUDGE_NO       ? "no, cycle "
+                  : verdict->committed > 0 ? "yes, as "
+                                           : "yes, no transaction commits");
+    if (check_list_orders(verdict, &orders) && orders.count > 0) {
+        add_orders(out, verdict, &orders, BRIEF_ORDERS);
+    } else {
+        add_order(out, verdict);
+    }
+    if (answer == JUDGE_NO && verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE) == JUDGE_YES) {
+        text_add(out, " (but view-serializable)");
+    } else if (answer == JUDGE_YES && !caveats_have_added_commits(&verdict->caveats) &&
+               caveats_add_assumption(&verdict->caveats, &assumption)) {
+        text_add(out, " (%s)", text_string(&assumption));
+    }
+    text_free(&assumption);
+    vector_free(&orders.numbers);
+}
+
+/* Each class implies the one before it, so the list ends at the first "not". */
+static void add_brief_rollbacks(struct text *out, const struct verdict *verdict) {
+    bool holds = true, depends = false;
+    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES && holds; p++) {
+        holds = verdict->properties[p] == JUDGE_YES;
+        depends |= verdict->otherwise[p].length > 0;
+        text_add(out, "%s%s%s", p > JUDGE_RECOVERABLE ? ", " : "", holds ? "" : "not ", property_texts[p].name);
+    }
+    text_add(out, depends ? " (assuming that the commits come last)" : "");
+}
+
+static void add_brief_locks(struct text *out, const struct schedule *schedule, bool has_added_commits) {
+    static const char *const names[LOCK_RULES] = {
+        [LOCK_RULE_LEGAL] = "legal", "two-phase", "strict 2PL", "rigorous 2PL"};
+    struct lock_verdict locks;
+    lock_steps_judge(&locks, schedule);
+    for (int rule = LOCK_RULE_LEGAL; rule < LOCK_RULES; rule++) {
+        const struct schedule_step *step = NULL;
+        for (struct schedule_cursor cursor = {0}; locks.broken_at[rule] > (step != NULL ? step->number : 0);) {
+            step = schedule_next_step(schedule, &cursor);
+        }
+        text_add(out, "%s%s%s", rule > LOCK_RULE_LEGAL ? ", " : "", step != NULL ? "not " : "", names[rule]);
+        if (step != NULL) {
+            text_add(out, " (%.*s, step %" PRIu32 ")", (int)step->length, step->text, step->number);
+        }
+        if (step != NULL && rule > LOCK_RULE_LEGAL) {
+            text_add(out, rule >= LOCK_RULE_STRICT && has_added_commits ? ", assuming that the commits come last" : "");
+            break;
+        }
+    }
+    lock_verdict_free(&locks);
+}
+
+static void add_brief_anomalies(struct text *out, const struct verdict *verdict) {
+    struct text lines = {0};
+    findings_add_anomalies(verdict, &lines);
+    text_add(out, lines.length == 0 ? "none" : "");
+    for (const char *line = text_string(&lines); *line != '\0'; line += strcspn(line, "\n") + 1) {
+        text_add(out, "%s%.*s", line > lines.bytes ? "; " : "", (int)strcspn(line, ":\n"), line);
+    }
+    text_free(&lines);
+}
+
+void check_brief(const struct schedule *schedule, const struct verdict *verdict, struct text *out) {
+    text_add(out, "conflict-serializable: ");
+    add_brief_order(out, verdict);
+    text_add(out, "\nrollbacks:             ");
+    add_brief_rollbacks(out, verdict);
+    if (schedule->lock_count > 0) {
+        text_add(out, "\nlocking:               ");
+        add_brief_locks(out, schedule, caveats_have_added_commits(&verdict->caveats));
+    } else {
+        text_add(out, "\nanomalies:             ");
+        add_brief_anomalies(out, verdict);
+    }
+    text_add(out, "\n");
 }

@@ -20,4 +20,9 @@ const char *check_reason(const struct verdict *verdict, enum judge_property prop
 void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
                 struct text *out);
 
+/* Adds three lines: serializability, rollbacks, and the lock steps or else the anomalies. */
+void check_brief(const struct schedule *schedule, const struct verdict *verdict, struct text *out);
+/* Lists the first equivalent serial orders. Returns false if they are not known, or there are too many transactions. */
+bool check_list_orders(const struct verdict *verdict, struct judge_orders *orders);
+
 #endif

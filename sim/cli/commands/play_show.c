@@ -8,7 +8,7 @@
 #include "sim/play/show/play.h"
 
 unsigned play_show_records(const struct play_show *show) {
-    return (show->dot ? 0u : PLAY_RECORD_CHANCES) | (show->locks ? PLAY_RECORD_MOMENTS : 0u) |
+    return (show->dot ? 0u : PLAY_RECORD_CHANCES | PLAY_RECORD_DISPLAY) | (show->locks ? PLAY_RECORD_MOMENTS : 0u) |
            (show->json || show->events ? PLAY_RECORD_STORY : 0u) |
            (show->json || show->dot ? 0u : PLAY_RECORD_FEW_BLOCKERS);
 }

@@ -298,11 +298,12 @@ static void walk(struct player *player, struct actor *actor) {
     if (player->play->events.count > events && last_event(player)->kind != PLAY_DEADLOCK) {
         player_states_note(player);
     }
+    player_display_note(player);
 }
 
 static void begin(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
-    if (txn->state == PLAYER_UNBEGUN) {
+    if (txn->actor == NULL) {
         txn->actor = driver_new_actor(&player->driver);
         txn->actor->number = number;
     }
@@ -458,6 +459,7 @@ static void give(struct player *player, uint32_t index) {
         pause_between_steps(player);
     }
     player_states_note(player); /* waiters may have moved without an event */
+    player_display_note(player);
     if (player->play->has_locks) {
         player_moment(player);
     }
@@ -477,6 +479,7 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
     player_open(player, &spec, options);
     play->has_locks = (records & PLAY_RECORD_MOMENTS) != 0 &&
                       (player_has_lock_table(player) || player->driver.world.engine.each_lock != NULL);
+    player_display_open(player, (records & (PLAY_RECORD_DISPLAY | PLAY_RECORD_STORY)) != 0);
     player_states_open(player);
     uint32_t calm_steps = 0;
     for (uint32_t i = 0; i < play->step_count; i++) {
@@ -484,6 +487,7 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
         calm_steps += player->driver.races == 0;
     }
     player_states_close(player);
+    player_display_close(player);
     player_final(player);
     if (assumption->verdict != PLAYER_NO_VERDICT) {
         player_judge(player, assumption->verdict == PLAYER_BRIEF_VERDICT);

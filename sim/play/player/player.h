@@ -3,6 +3,7 @@
  * The walker and the algorithm are the same as in timed runs. Only the harness differs. Steps cost nothing, so each
  * step either finishes at once or waits. The rules:
  *   - A transaction begins with its first step. While it waits, its further steps are postponed ("put off").
+ *   - Timestamps follow the order of begins, unless the schedule gives them (sim/cc/display.h).
  *   - After each step, the unblocked transactions resume in the order in which they began to wait. Then their
  *     postponed steps run in the written order. Then the next step is issued.
  *   - If the algorithm rolls a transaction back to an earlier step, the undone steps are postponed and run again.
@@ -119,6 +120,20 @@ struct play_event {
     VECTOR(struct play_row) rows; /* the rows that the step returned or wrote */
     struct play_numbers waits_for;
     struct text cause; /* the sentences that explain `reason` */
+    /* With PLAY_RECORD_DISPLAY: */
+    struct text remarks;               /* each is a sentence that ends in a line break */
+    uint32_t first_stamp, stamp_count; /* the range in play->stamps that holds after the event */
+};
+
+struct play_timestamp {
+    uint32_t txn, event; /* it is known from this event on */
+    int64_t value;
+    bool restarts;
+};
+/* The R-TS and W-TS of a row, or of one version of it. */
+struct play_stamps {
+    uint32_t row;
+    int64_t read, write;
 };
 
 /* One line of the lock table after a step. */
@@ -201,6 +216,10 @@ struct play {
     struct play_spans spans[PLAY_TOPICS]; /* the spans that hold after an event are in display order */
     size_t recorded_events;               /* the spans cover this many events; in a huge schedule, not all */
     struct judge_conflicts conflicts;
+    /* With PLAY_RECORD_DISPLAY, if the algorithm has a `display`: */
+    bool is_too_large_to_display;
+    VECTOR(struct play_timestamp) timestamps; /* the oldest first */
+    VECTOR(struct play_stamps) stamps;        /* those of an event are sorted by row, then by W-TS */
     /* The executed steps as a schedule, in the order in which they took effect. Refused steps are omitted. Writes
      * that the algorithm defers appear at the commit. It does not show which versions were read. */
     struct text ran;
@@ -220,6 +239,8 @@ struct play {
  * PLAY_FEW_BLOCKERS blockers, which is enough for text. */
 enum { PLAY_RECORD_MOMENTS = 1, PLAY_RECORD_STORY = 2, PLAY_RECORD_CHANCES = 4, PLAY_RECORD_FEW_BLOCKERS = 8 };
 enum { PLAY_FEW_BLOCKERS = 207 };
+/* Records what the algorithm's `display` offers, unless the schedule is larger. PLAY_RECORD_STORY implies it. */
+enum { PLAY_RECORD_DISPLAY = 16, PLAY_DISPLAY_STEPS_MAX = 100, PLAY_DISPLAY_ROWS_MAX = 26 };
 
 /* Plays the schedule. `options` holds the algorithm's options, or is NULL for the defaults. `records` is a set of
  * PLAY_RECORD bits. Free the result with play_free. */

@@ -263,7 +263,8 @@ static void add_deed(const struct player *player, const struct blame *blame, enu
                                                  : "looked for");
     }
     if (reason == REASON_TS_LATE && blame->other > blame->life) {
-        text_add(out, "%s began before %s, so it would have had to %s first; ", NAME(blame->life), NAME(blame->other),
+        text_add(out, "%s %s %s, so it would have had to %s first; ", NAME(blame->life),
+                 player->schedule->timestamps != NULL ? "is older than" : "began before", NAME(blame->other),
                  is_late_commit ? "commit" : "make this access");
     } else if (reason == REASON_WRITE_CONFLICT && !player->lives.items[blame->other].committed) {
         text_add(out, "%s is still running, and the first writer wins; ", NAME(blame->other));

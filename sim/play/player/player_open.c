@@ -229,6 +229,7 @@ void play_free(struct play *play) {
         vector_free(&play->events.items[i].rows);
         vector_free(&play->events.items[i].waits_for);
         text_free(&play->events.items[i].cause);
+        text_free(&play->events.items[i].remarks);
     }
     for (enum play_topic topic = 0; topic < PLAY_TOPICS; topic++) {
         vector_free(&play->spans[topic]);
@@ -253,5 +254,7 @@ void play_free(struct play *play) {
     vector_free(&play->cycles);
     text_free(&play->lost_wake);
     vector_free(&play->locks);
+    vector_free(&play->timestamps);
+    vector_free(&play->stamps);
     *play = (struct play){0};
 }

@@ -101,8 +101,9 @@ struct player {
     struct table *tables[SCHEDULE_TABLES_MAX];
     struct player_states *states; /* NULL if no states are recorded */
     struct player_causes *causes;
-    int64_t pause_ns; /* as in struct player_assumption */
-    bool has_timer;   /* as in struct player_choices */
+    struct player_display *display; /* NULL if nothing is recorded for it */
+    int64_t pause_ns;               /* as in struct player_assumption */
+    bool has_timer;                 /* as in struct player_choices */
     bool lists_few_blockers;
     /* for the verdict */
     struct cc_ops ops;                                  /* the algorithm, wrapped by player_watch */
@@ -161,6 +162,19 @@ void player_list_locks(struct player *player);
 void player_states_open(struct player *player);
 void player_states_note(struct player *player);
 void player_states_close(struct player *player);
+
+/* player_display.c: applies the given timestamps, and records what the algorithm's `display` offers. */
+void player_display_open(struct player *player, bool records);
+void player_display_close(struct player *player);
+/* Call it when an attempt or one of its branches begins. */
+void player_display_begin(struct player *player, struct txn *txn);
+/* Call it with the algorithm's answer to a read or a claim. */
+void player_display_access(struct player *player, const struct txn *txn, const struct row *row, bool writes,
+                           enum cc_status status);
+/* Call it when `prepare` has given its answer. */
+void player_display_validation(struct player *player, const struct txn *txn);
+/* Completes the events since the last call. */
+void player_display_note(struct player *player);
 
 /* player_chances.c: call it between two steps. Returns whether a transaction waits while a timer runs. */
 bool player_note_timers(struct player *player);

@@ -131,6 +131,7 @@ static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row
                                  enum patience patience, struct version **seen) {
     struct player *player = player_of(cc);
     enum cc_status status = player->play->algorithm->read(cc, txn, row, intent, patience, seen);
+    player_display_access(player, txn, row, false, status);
     if (status == CC_OK) {
         push(player, txn, seen_as(player, txn, row, *seen));
         player->read_below_write |= is_below_write(player, txn, row, *seen);
@@ -152,6 +153,7 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
                                   enum patience patience, struct version **base) {
     struct player *player = player_of(cc);
     enum cc_status status = player->play->algorithm->claim(cc, txn, row, change, patience, base);
+    player_display_access(player, txn, row, change != LOCK_SHARE && change != LOCK_UPDATE, status);
     if (status == CC_SKIP && actor_seen(txn)->step.patience == PATIENCE_SKIP_LOCKED) {
         struct trace_event *found = find_seen(player, txn, player_row(player, row->table, row->key));
         if (found != NULL) {
@@ -415,6 +417,14 @@ static bool is_last_member(const struct txn *txn) {
     return !txn_is_branch(txn) || txn->family->coordinator == NULL;
 }
 
+static enum cc_status watch_prepare(struct cc *cc, struct txn *txn) {
+    enum cc_status status = player_of(cc)->play->algorithm->prepare(cc, txn);
+    if (status != CC_WAIT) {
+        player_display_validation(player_of(cc), txn);
+    }
+    return status;
+}
+
 static void watch_commit(struct cc *cc, struct txn *txn) {
     struct player *player = player_of(cc);
     player->play->algorithm->commit(cc, txn);
@@ -470,6 +480,7 @@ static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
             .latest = SIZE_MAX, .txn = (uint32_t)(program - player->txns), .attempt = ++program->attempts};
         vector_push(&player->lives, life);
     }
+    player_display_begin(player, txn);
     return cc_begin(player->play->algorithm, cc, txn);
 }
 
@@ -480,6 +491,7 @@ void player_watch(struct player *player) {
     player->ops.claim = watch_claim;
     player->ops.statement_end = watch_statement_end;
     player->ops.silent_levels = 0;
+    player->ops.prepare = player->ops.prepare != NULL ? watch_prepare : NULL;
     player->ops.commit = watch_commit;
     player->ops.abort = watch_abort;
 }

@@ -62,6 +62,13 @@ void play_add_sentence(const struct play *play, const struct play_event *event, 
 /* Adds the verdict in whole sentences. */
 void play_add_conclusion(const struct play *play, struct text *out);
 
+/* ---- play_display.c: timestamps, R-TS and W-TS. It needs PLAY_RECORD_DISPLAY. ---- */
+
+/* Adds the state after the event, such as "A: R-TS=150, W-TS=0". Each line ends in a line break. */
+void play_display_add_state(const struct play *play, size_t event, struct text *out);
+/* Adds the timestamps and the table of R-TS and W-TS. Adds nothing if the algorithm has neither. */
+void play_display_add_table(const struct play *play, size_t width, struct text *out);
+
 /* ---- play_story.c: a play as text, event by event. It needs PLAY_RECORD_STORY. ---- */
 
 /* Adds the event's sentence. The waits, the locks and the versions follow if the event changed them. */

@@ -1,6 +1,8 @@
 /* play_json.c - a played schedule as one JSON object. Steps are numbered from 0, in the order written. */
 #include "sim/play/show/play.h"
 
+#include <string.h>
+
 #include "sim/cc/cc.h"
 #include "sim/play/show/play_sql.h"
 
@@ -328,11 +330,30 @@ static json_t *json_conflicts(const struct play *play) {
     return list;
 }
 
+static void set_lines(json_t *object, const char *key, const struct text *lines) {
+    json_t *list = json_array();
+    for (const char *line = text_string(lines); *line != '\0'; line = strchr(line, '\n') + 1) {
+        json_array_append_new(list, json_stringn(line, strcspn(line, "\n")));
+    }
+    json_object_set_new(object, key, list);
+}
+
+static void set_display(const struct play *play, size_t event, json_t *object, struct text *words) {
+    if (play->algorithm->display != NULL) {
+        set_lines(object, "remarks", &play->events.items[event].remarks);
+        play_display_add_state(play, event, words);
+        set_lines(object, "state", words);
+        text_clear(words);
+    }
+}
+
 static void set_story(const struct play *play, json_t *object) {
     struct text words = {0};
     json_t *events = json_array();
     for (size_t i = 0; i < play->events.count; i++) {
-        json_array_append_new(events, json_event(play, &play->events.items[i], &words));
+        json_t *event = json_event(play, &play->events.items[i], &words);
+        set_display(play, i, event, &words);
+        json_array_append_new(events, event);
     }
     json_object_set_new(object, "program", json_program(play, &words));
     json_object_set_new(object, "events", events);

@@ -1,5 +1,6 @@
 /* play_story.c - a play as text, event by event: a sentence, then the waits, locks and versions that changed. */
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/base/text/terminal.h"
 #include "sim/play/show/play.h"
@@ -89,6 +90,29 @@ static void add_state(const struct play *play, int32_t event, size_t width, stru
     text_free(&words);
 }
 
+static void add_lines(const char *label, const struct text *lines, size_t width, struct text *out) {
+    struct text words = {0};
+    for (const char *line = text_string(lines); *line != '\0'; line = strchr(line, '\n') + 1, label = "") {
+        text_add_bytes(&words, line, strcspn(line, "\n"));
+        add_detail(label, &words, width, out);
+    }
+    text_free(&words);
+}
+
+static void add_display(const struct play *play, size_t event, size_t width, struct text *out) {
+    struct text before = {0}, after = {0};
+    add_lines("note:", &play->events.items[event].remarks, width, out);
+    if (event > 0) {
+        play_display_add_state(play, event - 1, &before);
+    }
+    play_display_add_state(play, event, &after);
+    if (strcmp(text_string(&before), text_string(&after)) != 0) {
+        add_lines("state:", &after, width, out);
+    }
+    text_free(&before);
+    text_free(&after);
+}
+
 void play_story_event(const struct play *play, int32_t index, bool sql, size_t width, struct text *out) {
     const struct play_event *event = &play->events.items[index];
     struct text words = {0};
@@ -107,6 +131,7 @@ void play_story_event(const struct play *play, int32_t index, bool sql, size_t w
     if (words.length > 0) {
         add_detail("SQL:", &words, width, out);
     }
+    add_display(play, (size_t)index, width, out);
     if ((size_t)index < play->recorded_events) {
         add_state(play, index, width, out);
     } else if ((size_t)index == play->recorded_events) {

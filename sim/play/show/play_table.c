@@ -4,6 +4,7 @@
  * If the columns do not fit, the table is a list that names the transaction on each line. With SQL, the columns
  * are the step's number, its outcome and its SQL. */
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/base/memory.h"
 #include "sim/base/text/terminal.h"
@@ -430,6 +431,9 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
             add_event(&chart, held);
             held = NULL;
         }
+        for (const char *line = text_string(&event->remarks); *line != '\0'; line = strchr(line, '\n') + 1) {
+            text_add(&lines, "%*s  %.*s\n", chart.step_width, "", (int)strcspn(line, "\n"), line);
+        }
         if (event->cause.length > 0) {
             text_add(&lines, "%*s  why: %s\n", chart.step_width, "", text_string(&event->cause));
         }
@@ -439,6 +443,7 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
     }
     terminal_add_wrapped(out, text_string(&lines), NOTE_INDENT, chart.width);
     text_add(out, "\n");
+    play_display_add_table(play, chart.width, out);
     play_add_summary(play, chart.width, out);
     text_free(&lines);
     mem_free(chart.waiting);
