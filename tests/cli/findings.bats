@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # Findings, notes, captions, colours and the selection of curves. The tests replace summary.csv by round numbers.
+# shellcheck disable=SC2016
 
 bats_require_minimum_version 1.5.0
 
@@ -53,6 +54,8 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     shows '20 million'
     grep -q '>70%' out/f.svg
     run ! shows Plain
+    run -0 "$ccsim" plot out --set 'figure.f.note_at=occ, 3'
+    [[ "$output" == *'note_at: no point has `3`'* ]]
 }
 
 @test "an untrue finding gives way to the title, and an untrue note disappears" {
@@ -106,7 +109,6 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
 }
 
 @test "names, findings, notes and captions stay text" {
-    # shellcheck disable=SC2016
     text='`a`@b'"'"'%s'
     "$ccsim" plot out --set "figure.f.names=mine: 1$text" --set "figure.f.finding=2$text {if 1 > 0}" \
         --set "figure.f.note=3$text {if 1 > 0}" --set "figure.f.caption=4$text"

@@ -137,9 +137,13 @@ static void tics_free(struct chart_axis *axis) {
     vector_free(&axis->tics);
 }
 
-static void linear_tics(struct chart_axis *axis, double most) {
+static double linear_step(const struct chart_axis *axis, double most) {
     double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));
-    double step = power * (least <= power ? 1 : least <= 2 * power ? 2 : least <= 5 * power ? 5 : 10);
+    return power * (least <= power ? 1 : least <= 2 * power ? 2 : least <= 5 * power ? 5 : 10);
+}
+
+static void linear_tics(struct chart_axis *axis, double most) {
+    double step = linear_step(axis, most);
     for (int i = 0; i <= (int)most + 1; i++) {
         tic_add(axis, (floor(axis->from / step) + i) * step);
     }
@@ -230,7 +234,12 @@ static double fitting_font(const char *words, double font, double width) {
 
 double chart_add_y_axis(struct chart *chart, struct text *out) {
     double font = chart->data->canvas.font, height = chart->graph.top - chart->graph.bottom;
-    numeric_tics(&chart->y, fmin(height / (1.9 * font), chart->y.log_base > 0 ? 7 : 5.5));
+    double most = fmax(3, fmin(height / (1.9 * font), chart->y.log_base > 0 ? 7 : 5.5));
+    double step = linear_step(&chart->y, most), next = ceil(chart->y.to / step) * step;
+    if (chart->y.log_base == 0 && next < 1.08 * chart->y.to) { /* a peak is easier to read below a grid line */
+        chart->y.to = fmax(chart->y.to, next);
+    }
+    numeric_tics(&chart->y, most);
     add_axis(&chart->y, 'y', "offset 0.2, 0", TIC_FONT * font, out);
     double margin = DRAWING_MARGIN * chart->data->canvas.width + 0.6 * font + widest_tic(&chart->y, TIC_FONT * font);
     tics_free(&chart->y);

@@ -153,8 +153,11 @@ void chart_make_room_for_note(struct chart *chart) {
 
 void chart_add_note(const struct chart *chart, struct text *out) {
     const struct chart_point *point = chart_note_point(chart);
-    struct note note = {.cost = HUGE_VAL};
-    if (point == NULL || isinf((note = place_best(chart, point)).cost)) {
+    if (point == NULL) {
+        return;
+    }
+    struct note note = place_best(chart, point);
+    if (isinf(note.cost)) {
         return;
     }
     double start = RING * note.font / note.distance, end = 1 - 0.25 * note.font / note.distance;

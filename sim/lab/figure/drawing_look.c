@@ -20,6 +20,15 @@ bool drawing_add_given_name(const struct figure *figure, const char *value, stru
     return found;
 }
 
+void drawing_add_algorithm(const char *name, struct text *out) {
+    const struct cc_ops *algorithm = cc_find(name);
+    if (algorithm != NULL) {
+        text_add(out, "%s (%s)", look_of(algorithm).title, name);
+    } else {
+        text_add(out, "%s", name);
+    }
+}
+
 void drawing_add_label(const struct figure *figure, const struct cells *data, const size_t *columns, size_t count,
                        size_t row, bool is_brief, struct text *label) {
     for (size_t k = 0; k < count; k++) {
@@ -30,8 +39,8 @@ void drawing_add_label(const struct figure *figure, const struct cells *data, co
         if (drawing_add_given_name(figure, value, label)) {
             continue;
         }
-        if (is_algorithm && !is_brief && cc_find(value) != NULL) {
-            text_add(label, "%s (%s)", look_of(cc_find(value)).title, value);
+        if (is_algorithm && !is_brief) {
+            drawing_add_algorithm(value, label);
             continue;
         }
         if (!is_algorithm && strcmp(name, "workload") != 0) {

@@ -184,6 +184,17 @@ static char *sentence_fill(const struct plot *plot, const struct figure *figure,
     return sentence;
 }
 
+/* Warns if the note cannot be drawn, because its point is missing. */
+static void note_check(const struct plot *plot, const struct figure *figure, const struct cells *data) {
+    struct selection point = {0};
+    struct text reason = {0};
+    if (figure->note != NULL && figure->note_at != NULL && figure->source == FIGURE_SUMMARY) {
+        selection_add(&point, data, figure->note_at, &reason);
+    }
+    warn_left_out(plot, figure, "note_at", &reason);
+    vector_free(&point.terms);
+}
+
 /* Adds the starved points among the selected rows. */
 static void add_starved(const struct plot *plot, const struct figure *figure, struct text *caption) {
     const struct cells *summary = &plot->data[FIGURE_SUMMARY].parts;
@@ -298,6 +309,7 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     filled.finding = sentence_fill(plot, figure, "finding", figure->finding);
     filled.note = sentence_fill(plot, figure, "note", figure->note);
     filled.caption = sentence_fill(plot, figure, "caption", figure->caption);
+    note_check(plot, &filled, &data);
     data.canvas = picture_canvas(&plot->request->style);
     char **limits = limits_find(plot, figure, &data);
     data.limits = limits;

@@ -154,7 +154,8 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
     int lanes = view->lanes < 1 ? 1 : view->lanes < TIMELINE_LANES ? view->lanes : TIMELINE_LANES;
     struct text title = {0}, note = {0};
-    text_add(&title, "%s: %s", view->words.title, view->words.algorithm);
+    text_add(&title, "%s: ", view->words.title);
+    drawing_add_algorithm(view->words.algorithm, &title);
     text_add(&note, "%s", view->words.changes);
     if (lanes < view->lanes) {
         text_add(&note, "%s(the first %d of %d lanes)", note.length > 0 ? " " : "", lanes, view->lanes);
