@@ -164,7 +164,7 @@ void exercise_sheet_write(const struct exercise_sheet *sheet, enum exercise_form
         "x, and in c1 it commits.");
     put(&writer, PART_PLAIN,
         "Answer in a text file, with one line for each exercise: its number, yes or no, and the transactions or the "
-        "step that the question asks for. If several orders or cycles are right, give one. These lines are no answers "
+        "step that the question asks for. If several orders or cycles are right, give one. These lines are not answers "
         "to this sheet. They show the form of an order, a cycle and a step:");
     put(&writer, PART_CODE, "1. yes T2 T1 T3\n2. no T1 T2 T1\n3. no w2(x)");
     for (size_t i = 0; i < sheet->count; i++) {

@@ -30,7 +30,7 @@ static const struct argp_option options[] = {
     {"count", 'n', "N", 0, "the number of exercises (default: 14)", 0},
     {"transactions", KEY_TXNS, "N", 0, "transactions in a schedule, from 2 to 6 (default: 3)", 0},
     {"steps", KEY_STEPS, "N", 0,
-     "reads and writes in a schedule, 2 to 4 times the transactions (default: twice, plus 2)", 0},
+     "reads and writes in a schedule, 2 to 4 for each transaction (default: 2 for each, and 2 more)", 0},
     {"seed", KEY_SEED, "N", 0, "another seed gives other exercises (default: 1)", 0},
     {"format", KEY_FORMAT, "html|latex|markdown", 0, "the format of both sheets (default: html)", 0},
     {"out", 'o', "DIR", 0, "the folder for both sheets (default: the current folder)", 0},
@@ -49,8 +49,8 @@ static unsigned topic_named(const char *command, const char *word) {
             return 1U << i;
         }
     }
-    char suggestion[64];
     if (!manual_same_name(word, "all")) {
+        char suggestion[64];
         cli_bad_usage(command, "--topic: there is no topic `%s'%s", word,
                       text_suggestion(suggestion, sizeof suggestion, word, names, EXERCISE_TOPICS));
     }
