@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "sim/base/assertion.h"
 #include "sim/check/schedule/names.h"
 
 const char *const lock_rule_keys[LOCK_RULES] = {"well_formed", "no_conflict", "legal",
@@ -214,6 +215,7 @@ static void note_release(struct lock_replay *replay, uint32_t row) {
 /* Releases the owner's locks that no later step unlocks. */
 static void release_rest(struct lock_replay *replay, struct lock_owner *owner, bool all) {
     for (size_t i = 0; i < owner->claims.count; i++) {
+        CHECK(replay->claims.items != NULL);
         struct lock_claim *claim = &replay->claims.items[owner->claims.items[i]];
         for (int mode = 0; mode < MODES && (all || claim->last_release < replay->step->number); mode++) {
             set_held(replay, claim, mode, NULL);

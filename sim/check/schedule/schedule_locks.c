@@ -8,15 +8,16 @@
 #include <string.h>
 
 static const struct {
-    const char *words; /* each word stands between blanks, without its `-` and `_` */
+    const char *words; /* each word stands between blanks; `-` also stands for `_` */
     enum schedule_lock lock;
 } spellings[] = {
-    {" sl ls rl lr slock locks rlock readlock sharedlock ", SCHEDULE_TAKE_SHARED},
+    {" sl ls rl lr slock s-lock lock-s rlock r-lock readlock read-lock shared-lock ", SCHEDULE_TAKE_SHARED},
     {" ul ", SCHEDULE_TAKE_UPDATE},
-    {" l x xl lx wl lw lock xlock lockx wlock writelock lockitem exclusivelock ", SCHEDULE_TAKE_EXCLUSIVE},
+    {" l x xl lx wl lw lock xlock x-lock lock-x wlock w-lock writelock write-lock lock-item exclusive-lock ",
+     SCHEDULE_TAKE_EXCLUSIVE},
     {" upgrade ", SCHEDULE_UPGRADE},
     {" downgrade ", SCHEDULE_DOWNGRADE},
-    {" unlock unlockitem ", SCHEDULE_RELEASE},
+    {" unlock unlock-item ", SCHEDULE_RELEASE},
     {" ru su ", SCHEDULE_RELEASE_SHARED},
     {" wu xu ", SCHEDULE_RELEASE_EXCLUSIVE},
 };
@@ -31,6 +32,8 @@ enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
         } else if (length == 1 || !schedule_one_of(*at, "-_") || end - at < 2 || !schedule_letter(at[1]) ||
                    (end - at > 2 && schedule_one_of(at[1], "tT") && schedule_digit(at[2]))) { /* xl_T1 */
             break;
+        } else {
+            word[length++] = '-';
         }
     }
     if (length == 2 && word[1] != 'l' && word[1] != 'x') { /* most calls end here */

@@ -117,11 +117,19 @@ bool check_list_orders(const struct verdict *verdict, struct judge_orders *order
     return true;
 }
 
+static void add_listed(struct text *out, const struct verdict *verdict, const struct judge_orders *orders,
+                       size_t order) {
+    for (size_t i = 0; i < verdict->committed; i++) {
+        text_add(out, "%sT%" PRId64, i > 0 ? " " : "", orders->numbers.items[order * verdict->committed + i]);
+    }
+}
+
 /* Adds "T1 T2 T3; T1 T3 T2". */
 static void add_orders(struct text *out, const struct verdict *verdict, const struct judge_orders *orders,
                        size_t most) {
-    for (size_t i = 0; i < orders->numbers.count && i / verdict->committed < most; i++) {
-        text_add(out, "%sT%" PRId64, i == 0 ? "" : i % verdict->committed == 0 ? "; " : " ", orders->numbers.items[i]);
+    for (size_t i = 0; i < orders->count && i < most; i++) {
+        text_add(out, i > 0 ? "; " : "");
+        add_listed(out, verdict, orders, i);
     }
     text_add(out, orders->has_more || orders->count > most ? "; and more" : "");
 }
@@ -131,9 +139,10 @@ static void add_all_orders(struct text *out, const struct verdict *verdict) {
     if (check_list_orders(verdict, &orders) && orders.count > 0 && verdict->committed > 1) {
         text_add(out, "\nConflict-equivalent serial orders: %s%zu\n", orders.has_more ? "more than " : "",
                  orders.count);
-        for (size_t i = 0; i < orders.numbers.count; i++) {
-            text_add(out, "%sT%" PRId64 "%s", i % verdict->committed == 0 ? "  " : " ", orders.numbers.items[i],
-                     (i + 1) % verdict->committed == 0 ? "\n" : "");
+        for (size_t i = 0; i < orders.count; i++) {
+            text_add(out, "  ");
+            add_listed(out, verdict, &orders, i);
+            text_add(out, "\n");
         }
     }
     vector_free(&orders.numbers);

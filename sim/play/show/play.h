@@ -65,7 +65,7 @@ void play_add_conclusion(const struct play *play, struct text *out);
 /* ---- play_display.c: timestamps, R-TS and W-TS. It needs PLAY_RECORD_DISPLAY. ---- */
 
 /* Adds the state after the event, such as "A: R-TS=150, W-TS=0". Each line ends in a line break. */
-void play_display_add_state(const struct play *play, size_t event, struct text *out);
+void play_display_add_state(const struct play *play, size_t index, struct text *out);
 /* Adds the timestamps and the table of R-TS and W-TS. Adds nothing if the algorithm has neither. */
 void play_display_add_table(const struct play *play, size_t width, struct text *out);
 
