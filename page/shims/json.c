@@ -78,6 +78,14 @@ json_t *json_string(const char *value) {
     return json;
 }
 
+json_t *json_stringn(const char *value, size_t len) {
+    struct text copy = {0};
+    text_add_bytes(&copy, value, len);
+    json_t *json = json_string(text_string(&copy));
+    text_free(&copy);
+    return json;
+}
+
 /* Undoes add_quoted. */
 const char *json_string_value(const json_t *string) {
     struct json_node *node = node_of(string);
