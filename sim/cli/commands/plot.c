@@ -62,7 +62,7 @@ const struct argp cli_plot_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "DIR",
-    .doc = "Draws the figures in a folder of `ccsim run' or `ccsim trace' again, without simulating. The gnuplot "
+    .doc = "Draws the figures in a folder of `ccsim run' or `ccsim trace' again, from its results. The gnuplot "
            "script of each figure is saved beside it and can be edited."};
 
 int cli_plot(int argc, char **argv) {
