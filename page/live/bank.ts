@@ -72,6 +72,7 @@ function drawDeadlock(pen: Pen, { time: closes, cycle, victim }: Deadlock, time:
         : `Deadlock! ${cycle.length} wait in a cycle; one is aborted`,
       at,
     );
+  else if (waiters.length === cycle.length) pen.text("A deadlock, not yet detected", at, colour.ink, "left", 700);
   else if (latest) pen.text(`One holds ${latest.holds} and waits for ${latest.wants}`, at, colour.ink, "left", 700);
   else pen.text(`Watch account ${holders[0]?.holds}`, at, colour.ink, "left", 700);
 }

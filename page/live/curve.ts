@@ -51,7 +51,8 @@ export class Curve {
     const [x0, x1] = [u * (small ? 3.4 : 7.5), width - u * (small ? 2.3 : 10.5)];
     const [y0, rail] = [height - u * 2.9, height - u * 1.2];
     const highest = Math.max(...lines.flatMap(({ values }) => values.map((value) => value ?? 0)));
-    const top = highest > scene.top * 1.08 ? highest : scene.top;
+    const isLow = highest > 0 && highest < scene.top / 2 && lines.every(({ values }) => !values.includes(undefined));
+    const top = isLow || highest > scene.top * 1.08 ? highest : scene.top;
     const power = 10 ** Math.floor(Math.log10(top * 0.75));
     const x = (index: number) => mix(x0, x1, index / LAST);
     const y = (value: number) => mix(y0, u * 1.3, value / top);
@@ -66,7 +67,8 @@ export class Curve {
     fill(
       this.plot,
       isHot && svg("rect", { class: "crowd", x: crowdX, y: u * 0.4, width: x1 - crowdX, height: y0 - u * 0.4 }),
-      isHot && label("more clients than CPUs", x1 - u * 0.6, u * 1.4, "soft", "end"),
+      isHot &&
+        label("more clients than CPUs", x1 - u * 0.6, Math.min(a, b) < u * 2.4 ? (a + b) / 2 : u * 1.4, "soft", "end"),
       ...[0, Math.floor((top * 0.75) / power) * power].flatMap((value) => [
         svg("path", { class: "grid", d: `M${x0} ${y(value)}H${x1}` }),
         label(count(value), x0 - u * 0.8, y(value), "soft", "end"),
@@ -79,7 +81,7 @@ export class Curve {
         return [
           svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") }),
           small
-            ? label(name, x(LAST - 0.3), nameY + (nameY > y0 - 2 * u ? -1.4 : 1.1) * u, "own name", "end", style)
+            ? label(name, x(LAST - 0.3), nameY + (nameY > y0 - 2 * u ? -2 : 1.1) * u, "own name", "end", style)
             : label(name, x1 + u * 1.1, nameY, name.length > 15 ? "own name long" : "own name", "start", style),
         ];
       }),

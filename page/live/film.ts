@@ -86,6 +86,10 @@ export interface Deadlock {
 
 /** `wants` is -1 if the trace does not show the second account. Undefined if the transfer never gets its first. */
 export function linkOf(attempt: Attempt): Link | undefined {
+  const [cut] = attempt.spans;
+  // The trace may begin after the first account.
+  if (cut?.from === 0 && cut.row !== cut.firstRow)
+    return { attempt, holds: cut.firstRow, wants: cut.row, from: 0, asks: 0 };
   const first = attempt.spans.find((span) => isWork(span) && span.row >= 0);
   if (!first) return undefined;
   const second = attempt.spans.find(({ row, from }) => row >= 0 && row !== first.row && from >= first.to);

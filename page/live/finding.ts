@@ -9,9 +9,6 @@ export interface Side {
   peak: number;
 }
 
-/** Throughputs within this factor count as equal, because each comes from one short run. */
-const DRAW = 1.05;
-
 export const throughput = ({ commits, seconds }: Rates) => commits / seconds;
 export const failedShare = ({ commits, failures }: Rates) => failures / (commits + failures || 1);
 export const wastedShare = ({ busyCpus, usefulCpus, failures }: Rates) =>
@@ -24,66 +21,76 @@ export function percent(share: number): string {
   return `${Math.min(99.9, Math.max(0.1, 100 * share)).toFixed(share < 0.01 || share > 0.99 ? 1 : 0)}%`;
 }
 
-/** The larger loss of a lane, as a predicate. Undefined if both losses are small. */
-function lossOf(rates: Rates, clients: number): string | undefined {
-  const waiting = rates.blocked / clients;
-  const failed = failedShare(rates);
-  if (Math.max(waiting, failed) < 0.1) return undefined;
-  if (waiting < Math.min(failed, 0.5)) return `throws away ${percent(failed)} of its attempts`;
-  return `waits ${percent(waiting)} of the time${rates.victims > 0 ? ", and deadlocks" : ""}`;
+/** Why the loser is slower, as a predicate. Undefined if the winner loses as much in the same ways. */
+function lossOf(scene: Scene, loser: Rates, winner: Rates, clients: number): string | undefined {
+  if (loser.isLogSerial) return "commits one transaction for each log force";
+  const isWorse = (share: (rates: Rates) => number) => share(loser) > share(winner) + 0.03;
+  const waitingShare = ({ blocked }: Rates) => blocked / clients;
+  // On the hot row, an attempt that fails before its work costs nothing.
+  const [lostShare, lost] = scene.name === "hot_row" ? [wastedShare, "work"] : [failedShare, "attempts"];
+  const [waiting, failed] = [waitingShare(loser), lostShare(loser)];
+  const deadlocks = loser.victims > 0 && winner.victims === 0 ? ", and deadlocks" : "";
+  const waits = isWorse(waitingShare) ? `waits ${percent(waiting)} of the time${deadlocks}` : undefined;
+  const fails = isWorse(lostShare) ? `throws away ${percent(failed)} of its ${lost}` : undefined;
+  return waiting < Math.min(failed, 0.5) ? (fails ?? waits) : (waits ?? fails);
 }
 
-function drawReason(scene: Scene, clients: number, { rates: a }: Side, { rates: b }: Side): string {
-  const losses = [lossOf(a, clients), lossOf(b, clients)];
-  if (clients === 1) return "There is nobody to collide with.";
-  if (scene.name === "hot_row") return "The hot row takes one commit at a time.";
-  return losses.some(Boolean) ? "Conflicts cost both about the same." : "Conflicts are rare.";
+/** Each throughput comes from one short run. A gap within 5%, or within two standard errors of the counts, is a draw. */
+function isDraw(a: Rates, b: Rates): boolean {
+  const error = Math.sqrt(throughput(a) / a.seconds + throughput(b) / b.seconds);
+  return Math.abs(throughput(a) - throughput(b)) <= Math.max(2 * error, 0.05 * Math.min(throughput(a), throughput(b)));
 }
+
+function drawReason(clients: number, both: readonly Rates[]): string {
+  if (clients === 1) return "There is nobody to collide with.";
+  if (both.every(({ commits }) => commits === 0)) return "Nothing commits.";
+  if (both.every(({ blocked }) => clients - blocked < 1.1)) return "In both, one works and the rest wait.";
+  const isRare = both.every((rates) => rates.blocked < 0.2 * clients && failedShare(rates) < 0.2);
+  return isRare ? "Conflicts are rare." : "Conflicts cost both about the same.";
+}
+
+/** On the hot row, clients that neither wait nor pause race for each commit. Undefined if there is no such race. */
+function raceReason(clients: number, winner: Rates, loser: Rates): string | undefined {
+  const { cpus } = HOT_ROW;
+  const races = ({ busyCpus, blocked, failures }: Rates) =>
+    busyCpus > 0.85 * Math.min(clients, cpus) && blocked < 0.1 * clients && failures > 0;
+  if (clients <= cpus)
+    return races(winner) && !races(loser) ? "Each has its own CPU, and the fastest commits." : undefined;
+  const losers = Math.round((loser.active - loser.blocked) / cpus) - 1;
+  if (!races(loser) || races(winner) || losers < 1 || loser.commits === 0) return undefined;
+  return `The winner shares its CPU with ${losers > 1 ? `${losers} losers` : "a loser"}.`;
+}
+
+/** A name such as "Never wait" needs quotation marks to be the subject of a sentence. */
+function subjectOf({ name }: Side, isFirstWord = false): string {
+  if (/^(Locking|Optimistic)$/.test(name)) return isFirstWord ? name : name.toLowerCase();
+  return /^[A-Z].*( [a-z]|[a-z],|s$)/.test(name) ? `“${name}”` : name;
+}
+
+const HARMS = {
+  hot_row: "Updates get lost.",
+  bank: "The total of the money changes.",
+  job_queue: "Jobs are done twice.",
+};
 
 /** Returns the verdict and its reason. */
 export function findingOf(scene: Scene, clients: number, left: Side, right: Side): [string, string] {
   const lead = `${clients} ${scene.client}${clients > 1 ? "s" : ""}:`;
-  const inSentence = ({ name }: Side) =>
-    /^[A-Z][a-z]+\b/.test(name) && !/^(Oracle|Spanner|Thomas)/.test(name)
-      ? name.replace(/^./, (letter) => letter.toLowerCase())
-      : name;
-  const broken = [left, right].filter(({ rates }) => rates.isBroken);
-  if (broken[0]) {
-    const harm = {
-      hot_row: "Updates get lost.",
-      bank: "The total of the money changes.",
-      job_queue: "Jobs are done twice.",
-    };
-    return [`${lead} ${broken.length > 1 ? "both are" : `${inSentence(broken[0])} is`} wrong.`, harm[scene.name]];
-  }
+  const [broken, alsoBroken] = [left, right].filter(({ rates }) => rates.isBroken);
+  if (broken) return [`${lead} ${alsoBroken ? "both are" : `${subjectOf(broken)} is`} wrong.`, HARMS[scene.name]];
+  if (isDraw(left.rates, right.rates)) return [`${lead} a draw.`, drawReason(clients, [left.rates, right.rates])];
+
   const [winner, loser] = throughput(left.rates) > throughput(right.rates) ? [left, right] : [right, left];
   const slow = throughput(loser.rates);
+  const falls = slow < 0.7 * loser.peak;
+  const fall = slow < 0.25 * loser.peak ? "collapses" : "falls behind";
+  const verdict = `${lead} ${falls ? `${subjectOf(loser)} ${fall}` : `${subjectOf(winner)} wins`}.`;
+  const race =
+    scene.name === "hot_row" && falls === clients > HOT_ROW.cpus && raceReason(clients, winner.rates, loser.rates);
+  if (race) return [verdict, race];
+  const loss = slow === 0 ? "commits nothing" : lossOf(scene, loser.rates, winner.rates, clients);
+  if (loss) return [verdict, `${falls ? "It" : subjectOf(loser, true)} ${loss}.`];
   const factor = throughput(winner.rates) / slow;
-  if (!(factor > DRAW)) return [`${lead} a draw.`, drawReason(scene, clients, left, right)];
-
-  const falls =
-    slow < 0.6 * loser.peak && `${inSentence(loser)} ${slow < 0.25 * loser.peak ? "collapses" : "falls behind"}`;
-  const verdict = `${lead} ${falls || `${inSentence(winner)} wins`}.`;
-  if (scene.name === "hot_row") {
-    const { cpus } = HOT_ROW;
-    const races = ({ rates }: Side) =>
-      rates.busyCpus > 0.85 * Math.min(clients, cpus) && rates.blocked < 0.1 * clients && rates.failures > 0;
-    if (clients <= cpus && races(winner) && !races(loser))
-      return [verdict, "Each has its own CPU, and the fastest commits."];
-    if (clients > cpus && races(loser) && !races(winner)) {
-      const losers = Math.round((loser.rates.active - loser.rates.blocked) / cpus) - 1;
-      if (falls && losers > 0)
-        return [verdict, `The winner shares its CPU with ${losers > 1 ? `${losers} losers` : "a loser"}.`];
-    }
-  }
-  const loss = lossOf(loser.rates, clients);
   const gain = factor < 2 ? `${percent(factor - 1)} more` : `${count(factor)} times as much`;
-  return [
-    verdict,
-    loss
-      ? `${falls ? "It" : loser.name} ${loss}.`
-      : slow > 0
-        ? `${falls ? winner.name : "It"} commits ${gain}.`
-        : `${loser.name} commits nothing.`,
-  ];
+  return [verdict, `${falls ? subjectOf(winner, true) : "It"} commits ${gain}.`];
 }

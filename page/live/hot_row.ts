@@ -48,6 +48,9 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
   const waitsForRow = film.attempts.every(
     ({ spans: [first] }) => first?.state !== "wait" || first.from === 0 || first.row >= 0,
   );
+  const waitsLate = runs.some(({ attempt, from }) =>
+    attempt.spans.some((span) => span.state === "wait" && span.from > from),
+  );
   // Every commit changes the hot row. An attempt that is going to fail is lost from then on, but does not know it yet.
   const isLost = ({ outcome }: Attempt, from: number, time: number) =>
     outcome === "failed" && film.commits.some(({ end }) => from < end && end < time);
@@ -84,8 +87,10 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
       const at: Point = [(startX + right) / 2 - 6, track.grooveY(Math.floor(GROOVES - idle / 2 - 0.5))];
       pen.text(`${idle} CPU${idle > 1 ? "s" : ""} idle`, at, colour.soft, "center", 400, 1.15);
     }
+    const before =
+      film.delays.length > waiters.length ? "hot row free?" : waitsForRow ? "wait for the hot row" : "wait to begin";
     const after = gates.before ? "may it commit?" : small ? "row unchanged?" : "hot row unchanged?";
-    track.drawGates(waitsForRow ? "get the hot row" : "wait to begin", after, flashOf(film, time, 4));
+    track.drawGates(before, after, flashOf(film, time, 4));
     track.drawRoom(waiters, film, clients, time, 2.5);
     track.drawRunners(runners, depth ** -0.25);
     const working = runners.filter(({ doing }) => doing !== "wait").length;
@@ -103,6 +108,8 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
         [own, "can still win"],
         [(at, size) => pen.loser(at, size), small ? "lost: row changed" : "lost: the row has changed"],
       );
+    else if (waitsLate)
+      pen.legend([own, "a transaction"], [(at, size) => pen.hollow(at, size, colour.own), "waits to commit"]);
     else pen.legend([own, `a transaction; all update ${small ? "one row" : "the same row"}`]);
     return (attempt) => {
       const place = places.get(attempt);

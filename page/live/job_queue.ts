@@ -31,14 +31,8 @@ export function jobsOf({ attempts }: Film): Job[] {
   for (const { attempt, work } of claims.sort((a, b) => a.work.from - b.work.from)) {
     const job = jobs.get(work.row) ?? { key: work.row, from: work.from, to: 0, done: Infinity, workers: [] };
     const skipped = attempt.spans.flatMap(({ state, row, from }) => {
-      const other = jobs.get(row);
-      return state === "run" &&
-        from < work.from &&
-        other &&
-        other !== job &&
-        covers(other.from, Math.min(other.to, other.done), from)
-        ? [other]
-        : [];
+      const other = state === "run" && from < work.from && row !== work.row ? jobs.get(row) : undefined;
+      return other && other.from <= from && from < Math.min(other.to, other.done) ? [other] : [];
     });
     job.workers.push({ attempt, work, skipped: [...new Set(skipped)] });
     job.to = Math.max(job.to, attempt.end);

@@ -30,6 +30,8 @@ function picker(
 }
 
 function footOf(scene: Scene, rates: Rates, small: boolean): string {
+  // The attempts that are running at the end of a run count as wasted, so a tiny share is not exact.
+  if (scene.name === "hot_row" && rates.failures > 0 && wastedShare(rates) < 0.01) return "under 1% of work";
   if (scene.name === "hot_row") return `${percent(wastedShare(rates))} of ${small ? "" : "all "}work`;
   const isByDeadlock = scene.name === "bank" && rates.victims === rates.failures;
   return isByDeadlock
@@ -98,7 +100,7 @@ export class Lane {
   nameBeside(other: Lane): string {
     const { name, title } = this.algorithm;
     const way = this.scene.ways?.names[this.choice.way ?? ""];
-    if (way && this.choice.way !== other.choice.way) return name === other.algorithm.name ? way : `${way} (${name})`;
+    if (way && name === other.algorithm.name) return way;
     return title === other.algorithm.title && name !== other.algorithm.name ? name : title;
   }
 
@@ -107,7 +109,9 @@ export class Lane {
     this.rates = rates;
     this.element.setAttribute("style", this.style);
     algorithmPicker.select.value = choice.algorithm;
-    algorithmPicker.words.textContent = this.algorithm.title;
+    const { name, title } = this.algorithm;
+    const isFirstOfTitle = this.algorithms.find((other) => other.title === title)?.name === name;
+    algorithmPicker.words.textContent = isFirstOfTitle ? title : `${title} (${name})`;
     if (wayPicker && choice.way) {
       wayPicker.select.value = choice.way;
       wayPicker.words.textContent = scene.ways?.names[choice.way] ?? "";

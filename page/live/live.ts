@@ -41,9 +41,10 @@ export class LiveView implements View {
   private isPlaying = !matchMedia("(prefers-reduced-motion: reduce)").matches;
   /** The real time that the tour has spent at this stop. Undefined after the user's first touch. */
   private tour = this.isPlaying ? 0 : undefined;
-  /** The films on the screen, the start of their loop, and the deadlocks in it. */
+  /** The films on the screen, the ends of their loop, and the deadlocks in it. */
   private films: (Film | undefined)[] = [];
   private start = 0;
+  private end = 0;
   private holds: number[] = [];
   private time = 0;
   private holdLeft = 0;
@@ -179,7 +180,7 @@ export class LiveView implements View {
         (films[index] && usual[index]) ?? [clients, scene.start].some((stop) => runs.problem(choice, stop)),
     );
     if (!isReady || films.every((film, index) => film === this.films[index])) return;
-    const { margin, length, loop } = scene.trace;
+    const { margin, length, loop } = scene.trace(clients);
     const deadlocks = films.map((film) => (film && scene.name === "bank" ? deadlocksOf(film) : []));
     const first = clearest(deadlocks.flat().filter(({ time }) => margin < time && time < length - margin));
     const start = first ? first.time - SPOTLIGHT - 1 : margin;
@@ -197,7 +198,7 @@ export class LiveView implements View {
     }
     // The piles are partly filled at once, except where the loop begins with a deadlock.
     if (first) this.time = this.isPlaying ? start : first.time;
-    else if (this.films.length === 0 || start !== this.start) this.time = start + loop * (this.isPlaying ? 0.27 : 0.77);
+    else if (start !== this.start) this.time = start + loop * (this.isPlaying ? 0.27 : 0.77);
     this.holds = deadlocks
       .flat()
       .map(({ time }) => time)
@@ -205,6 +206,7 @@ export class LiveView implements View {
     this.holdLeft = 0;
     this.films = films;
     this.start = start;
+    this.end = start + loop;
   }
 
   private setPlaying(isPlaying: boolean): void {
@@ -237,7 +239,7 @@ export class LiveView implements View {
     const next = this.time + passed / this.scene.slower;
     const hold = this.holds.find((time) => this.time < time && time <= next);
     if (hold !== undefined) this.holdLeft = DEADLOCK_HOLD;
-    this.time = hold ?? (next < this.start + this.scene.trace.loop ? next : this.start);
+    this.time = hold ?? (next < this.end ? next : this.start);
     this.draw();
   }
 

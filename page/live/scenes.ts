@@ -20,13 +20,13 @@ export interface Scene {
   ways?: { key: string; label: string; names: Record<string, string> };
   /** The number of clients with which the view opens. */
   start: number;
-  /** The top of the throughput's axis. Only a higher curve raises it. */
+  /** The top of the throughput's axis. It changes only for curves that are higher or much lower. */
   top: number;
   /** Real time divided by simulated time. */
   slower: number;
   /** Simulated milliseconds: the warm-up and the length of a trace, and the part of it that the animation loops.
    * The margins before and after the loop show how its attempts begin and end. */
-  trace: { warmup: number; length: number; margin: number; loop: number };
+  trace: (clients: number) => { warmup: number; length: number; margin: number; loop: number };
   /** The warm-up and the duration of the run that gives the rates, in simulated milliseconds. */
   run: (choice: Choice, clients: number) => [number, number];
 }
@@ -44,7 +44,7 @@ export const SCENES: [Scene, Scene, Scene] = [
     start: 8,
     top: 150,
     slower: 60,
-    trace: { warmup: 2000, length: 900, margin: 250, loop: 400 },
+    trace: () => ({ warmup: 2000, length: 900, margin: 250, loop: 400 }),
     run: () => [5000, 30000],
   },
   {
@@ -60,7 +60,7 @@ export const SCENES: [Scene, Scene, Scene] = [
     start: 32,
     top: 7500,
     slower: 500,
-    trace: { warmup: 500, length: 700, margin: 100, loop: 30 },
+    trace: () => ({ warmup: 500, length: 700, margin: 100, loop: 30 }),
     run: () => [1000, 5000],
   },
   {
@@ -86,7 +86,11 @@ export const SCENES: [Scene, Scene, Scene] = [
     start: 8,
     top: 5500,
     slower: 60,
-    trace: { warmup: 200, length: 420, margin: 60, loop: 300 },
+    // Each skip is a span, so a crowd gets a shorter trace.
+    trace: (clients) =>
+      clients < 128
+        ? { warmup: 200, length: 400, margin: 50, loop: 300 }
+        : { warmup: 200, length: 150, margin: 15, loop: 110 },
     // A claim that skips visits every locked job. Such runs cost more, and reach the same precision sooner.
     run: ({ way }, clients) =>
       way === "for_update" || way === "update_returning" || clients <= 8 ? [1000, 20000] : [300, 160000 / clients],
@@ -95,7 +99,8 @@ export const SCENES: [Scene, Scene, Scene] = [
 
 /** The arguments of --set that select a lane's run from the scene's config. */
 export function setsOf(scene: Scene, choice: Choice, clients: number, kind: "rates" | "trace"): string[] {
-  const [warmup, duration] = kind === "rates" ? scene.run(choice, clients) : [scene.trace.warmup, scene.trace.length];
+  const trace = scene.trace(clients);
+  const [warmup, duration] = kind === "rates" ? scene.run(choice, clients) : [trace.warmup, trace.length];
   return [
     `algorithm=${choice.algorithm}`,
     `system.terminals=${clients}`,

@@ -24,12 +24,14 @@ export interface Rates {
   usefulCpus: number;
   /** The workload's audit has failed. */
   isBroken: boolean;
+  /** One commit at a time forces the log, and that limits the throughput. */
+  isLogSerial: boolean;
 }
 
 export interface Trace {
   /** The values of the column `what` of trace.csv. */
   states: string[];
-  /** Six numbers for each span, in the order of trace.csv. `spansOf` reads them. */
+  /** Seven numbers for each span, in the order of trace.csv. `spansOf` reads them. */
   numbers: number[];
 }
 
@@ -41,14 +43,24 @@ export interface Span {
   to: number;
   /** The key of the row that the attempt waits for, or has turned to last. -1 if there is none. */
   row: number;
+  /** The key of the attempt's first row. -1 if `row` is. */
+  firstRow: number;
   /** The span is the abort of a deadlock's victim. */
   isVictim: boolean;
 }
 
 export function* spansOf({ states, numbers }: Trace): Generator<Span> {
   const at = (index: number) => numbers[index] ?? 0;
-  for (let i = 0; i < numbers.length; i += 6) {
+  for (let i = 0; i < numbers.length; i += 7) {
     const state = states[at(i + 1)] ?? "";
-    yield { client: at(i), state, from: at(i + 2) / 1e6, to: at(i + 3) / 1e6, row: at(i + 4), isVictim: at(i + 5) > 0 };
+    yield {
+      client: at(i),
+      state,
+      from: at(i + 2) / 1e6,
+      to: at(i + 3) / 1e6,
+      row: at(i + 4),
+      firstRow: at(i + 5),
+      isVictim: at(i + 6) > 0,
+    };
   }
 }

@@ -1,9 +1,10 @@
-// Measures the page against its three time limits. Exits with 1 if a median is over its limit.
+// Measures the page against its time limits. Exits with 1 if a median is over its limit.
 // The times come from the page's own clock. Run it on an idle machine.
 import { statSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import type { Browser, Page } from "puppeteer-core";
 import { browserNames, experimentEnd, launch, pageFile, visit } from "./browser";
+import { measureLive } from "./live_bench";
 
 const ROUNDS = 5;
 
@@ -32,13 +33,16 @@ async function measure(browser: Browser) {
   if ((await experimentEnd(page)) !== "done") throw new Error("The experiment did not finish.");
   const curve = (await now()) - start;
   await page.close();
-  return { open, step, curve };
+  return { open, step, curve, ...(await measureLive(browser)) };
 }
 
 const LIMITS = [
   ["open", "opening the page", 1000],
   ["step", "slowest step", 50],
   ["curve", "the hot row's curves", 2000],
+  ["firstFrame", "first animated frame", 1000],
+  ["slide", "slowest slider move", 50],
+  ["frame", "a frame, 128 clients", 33],
 ] as const;
 
 console.log(`${statSync(pageFile).size} bytes, ${availableParallelism()} cores, medians of ${ROUNDS} rounds`);

@@ -6,6 +6,8 @@
 #include "sim/base/assertion.h"
 #include "sim/exec/measure/trace.h"
 #include "sim/exec/run.h"
+#include "sim/lab/stats/limit.h"
+#include "sim/lab/stats/metrics.h"
 #include "sim/lab/sweep/experiment.h"
 
 enum { LIVE_SPANS_MOST = 400000 };
@@ -38,28 +40,35 @@ static bool simulate(const char *config, char *lines, struct trace *trace, struc
 
 static char *refuse(struct text *problem) { return page_answer(json_pack("{s:o}", "problem", page_string(problem))); }
 
+static double read_metric(const void *result, const char *name) {
+    const struct metric *metric = metric_find(name);
+    return metric->get(result, metric->argument);
+}
+
 char *page_rates(const char *config, char *sets) {
     struct run_result result = {0};
     struct text problem = {0}, out = {0};
     if (simulate(config, sets, NULL, &result, &problem)) {
+        struct limit_evidence evidence = {.read = read_metric, .row = &result};
         uint64_t failures = result.rollbacks;
         for (int reason = 0; reason < REASON_COUNT; reason++) {
             failures += result.aborts_by_reason[reason];
         }
-        text_add(&out,
-                 "{\"seconds\":%.17g,\"commits\":%" PRIu64 ",\"failures\":%" PRIu64 ",\"victims\":%" PRIu64
-                 ",\"active\":%.17g,\"blocked\":%.17g,\"busyCpus\":%.17g,\"usefulCpus\":%.17g,\"isBroken\":%s}",
-                 result.sim_seconds, result.commits, failures, result.aborts_by_reason[REASON_DEADLOCK],
-                 result.active_area_ns / 1e9 / result.sim_seconds, result.blocked_area_ns / 1e9 / result.sim_seconds,
-                 result.cpu_busy_ns / 1e9 / result.sim_seconds, result.cpu_useful_ns / 1e9 / result.sim_seconds,
-                 result.audit == RUN_AUDIT_BROKEN ? "true" : "false");
+        text_add(
+            &out,
+            "{\"seconds\":%.17g,\"commits\":%" PRIu64 ",\"failures\":%" PRIu64 ",\"victims\":%" PRIu64
+            ",\"active\":%.17g,\"blocked\":%.17g,\"busyCpus\":%.17g,\"usefulCpus\":%.17g,\"isBroken\":%s,\"isLogSerial\":%s}",
+            result.sim_seconds, result.commits, failures, result.aborts_by_reason[REASON_DEADLOCK],
+            result.active_area_ns / 1e9 / result.sim_seconds, result.blocked_area_ns / 1e9 / result.sim_seconds,
+            result.cpu_busy_ns / 1e9 / result.sim_seconds, result.cpu_useful_ns / 1e9 / result.sim_seconds,
+            result.audit == RUN_AUDIT_BROKEN ? "true" : "false", limit_log_is_serial(&evidence) ? "true" : "false");
         text_free(&problem);
     }
     run_result_free(&result);
     return out.bytes != NULL ? out.bytes : refuse(&problem);
 }
 
-/* A span is six numbers (runtime/live.ts). They are written as text, because a trace has up to millions of them. */
+/* A span is seven numbers (runtime/live.ts). They are written as text, because a trace has up to millions of them. */
 static void add_spans(const struct trace *trace, struct text *out) {
     text_add(out, "{\"states\":[");
     for (int what = 0; what < TRACE_WHAT_COUNT; what++) {
@@ -70,9 +79,9 @@ static void add_spans(const struct trace *trace, struct text *out) {
         const struct trace_span *span = &trace->spans.items[i];
         bool has_row = span->latest_key != TRACE_NO_KEY && (span->what != TRACE_WAIT || span->table != NULL);
         bool is_victim = span->reason != NULL && strcmp(span->reason, reason_texts[REASON_DEADLOCK].name) == 0;
-        text_add(out, "%s%" PRIu32 ",%d,%" PRId64 ",%" PRId64 ",%" PRId64 ",%d", i > 0 ? "," : "", span->who.lane,
-                 (int)span->what, span->from_ns - trace->from_ns, span->to_ns - trace->from_ns,
-                 has_row ? span->latest_key : -1, is_victim);
+        text_add(out, "%s%" PRIu32 ",%d,%" PRId64 ",%" PRId64 ",%" PRId64 ",%" PRId64 ",%d", i > 0 ? "," : "",
+                 span->who.lane, (int)span->what, span->from_ns - trace->from_ns, span->to_ns - trace->from_ns,
+                 has_row ? span->latest_key : -1, has_row ? span->first_key : -1, is_victim);
     }
     text_add(out, "]}");
 }

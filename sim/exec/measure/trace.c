@@ -31,10 +31,13 @@ static struct trace_name node_of(const struct txn *txn) {
     return name;
 }
 
+static int64_t key_of(const struct actor *actor, size_t row) {
+    return row < actor->txn.rows.count ? actor->txn.rows.items[row].key : TRACE_NO_KEY;
+}
+
 /* A silent plain access (plain.h) adds its row to the attempt, but does not set actor.row. */
 static int64_t latest_key(const struct actor *actor) {
-    size_t row = actor->phase == PHASE_PLAIN_DONE ? actor->txn.rows.count - 1 : actor->row;
-    return row < actor->txn.rows.count ? actor->txn.rows.items[row].key : TRACE_NO_KEY;
+    return key_of(actor, actor->phase == PHASE_PLAIN_DONE ? actor->txn.rows.count - 1 : actor->row);
 }
 
 static struct trace_open *lane_of(struct trace *trace, const struct actor *actor) {
@@ -169,6 +172,7 @@ void trace_pauses(struct world *world, struct actor *actor) {
                                      .what = state_of(world, actor),
                                      .attempt = actor->live || actor->txn.family != NULL ? actor->attempts : 0,
                                      .from_ns = world->agenda.now_ns,
+                                     .first_key = key_of(actor, 0),
                                      .latest_key = latest_key(actor)};
     if (actor->txn.family != NULL) {
         open->span.what = trace_sites_state(world, actor, open->span.what);
@@ -187,6 +191,7 @@ void trace_ends(struct world *world, const struct actor *actor, enum trace_what 
                               .from_ns = world->agenda.now_ns,
                               .to_ns = world->agenda.now_ns,
                               .reason = reason,
+                              .first_key = key_of(actor, 0),
                               .latest_key = latest_key(actor)};
     add(world->trace, &mark);
 }

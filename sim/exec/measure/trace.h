@@ -67,9 +67,9 @@ struct trace_span {
     const char *reason; /* name of the abort reason, or NULL */
     const char *table;  /* with `key`, the row that is waited for; or NULL */
     int64_t key;
-    int64_t latest_key;  /* of the row that the attempt has turned to last, or TRACE_NO_KEY */
-    size_t first, count; /* the blockers at the start of a wait, as a range of trace.names */
-    const char *message; /* the kind of a message, or NULL. Its receiver is trace.names[first] */
+    int64_t first_key, latest_key; /* of the rows that the attempt has turned to, or TRACE_NO_KEY */
+    size_t first, count;           /* the blockers at the start of a wait, as a range of trace.names */
+    const char *message;           /* the kind of a message, or NULL. Its receiver is trace.names[first] */
 };
 
 /* An edge of the waits-for graph: `from` waits for `to`. With several sites, their lanes only tell attempts apart. */

@@ -1,0 +1,178 @@
+// The animation's traces and rates equal those of the program, and what it derives from them is true.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { covers, deadlocksOf, filmOf, linkOf } from "../live/film";
+import { findingOf, percent, throughput } from "../live/finding";
+import { claimTime, jobsOf } from "../live/job_queue";
+import { BANK, type Choice, HOT_ROW, type Scene, SCENES, setsOf } from "../live/scenes";
+import { firstWork, gatesOf } from "../live/track";
+import { Instance } from "../runtime/instance";
+import { type Kind, liveCall, type Rates, spansOf, type Trace } from "../runtime/live";
+import { ccsim, module, read } from "./module";
+
+const [hotRow, bank, jobQueue] = SCENES;
+const instance = new Instance(module);
+const folder = mkdtempSync(join(tmpdir(), "ccsim-live-"));
+after(() => rmSync(folder, { recursive: true }));
+
+const configOf = (scene: Scene) => read(`configs/lecture_${scene.name}.ini`);
+
+function call(kind: Kind, scene: Scene, choice: Choice, clients: number): unknown {
+  const { entry, values } = liveCall(kind, configOf(scene), setsOf(scene, choice, clients, kind));
+  return instance.call(entry, ...values);
+}
+const ratesOf = (scene: Scene, choice: Choice, clients: number) => call("rates", scene, choice, clients) as Rates;
+const traceOf = (scene: Scene, choice: Choice, clients: number) => call("trace", scene, choice, clients) as Trace;
+
+/** The rows of the file that the program writes for the same run. */
+async function programRows(kind: Kind, scene: Scene, choice: Choice, clients: number) {
+  const out = mkdtempSync(join(folder, kind));
+  const sets = setsOf(scene, choice, clients, kind).flatMap((set) => ["--set", set]);
+  const command = kind === "rates" ? ["run"] : ["trace", "--for", `${scene.trace(clients).length}ms`];
+  const { status, stderr } = await ccsim([...command, "-", ...sets, "--no-plot", "-o", out], configOf(scene));
+  assert.equal(status, 0, stderr);
+  const lines = readFileSync(join(out, kind === "rates" ? "runs.csv" : "trace.csv"), "utf8")
+    .trimEnd()
+    .split("\n");
+  const [header = [], ...rows] = lines.map((line) => line.split(","));
+  return rows.map((cells) => Object.fromEntries(header.map((column, index) => [column, cells[index] ?? ""])));
+}
+
+for (const scene of SCENES) {
+  for (const choice of [...scene.choices, { ...scene.choices[0], algorithm: "si" }]) {
+    test(`${scene.name}, ${Object.values(choice).join(", ")}: the trace and the rates are the program's`, async () => {
+      const clients = scene === bank ? 64 : 16;
+      const [rows, [run = {}]] = await Promise.all([
+        programRows("trace", scene, choice, clients),
+        programRows("rates", scene, choice, clients),
+      ]);
+      const spans = [...spansOf(traceOf(scene, choice, clients))];
+      const time = (ms: number) => (ms + scene.trace(clients).warmup).toFixed(6);
+      assert.ok(rows.length > 100);
+      assert.equal(spans.length, rows.length);
+      for (const [index, { client, state, from, to, row, isVictim }] of spans.entries()) {
+        const { lane, what, from_ms, to_ms, on = "", reason } = rows[index] ?? {};
+        assert.deepEqual(
+          [String(client), state, time(from), time(to), isVictim],
+          [lane, what, from_ms, to_ms, reason === "deadlock"],
+        );
+        if (state === "wait") assert.equal(row, Number(/\d+/.exec(on)?.[0] ?? -1));
+      }
+
+      const rates = ratesOf(scene, choice, clients);
+      const near = (value: number, column: string) =>
+        assert.ok(Math.abs(value - Number(run[column])) <= 1e-3 * (1 + value), column);
+      assert.deepEqual(
+        [rates.commits, rates.failures, rates.victims],
+        [Number(run.commits), Number(run.aborts) + Number(run.rollbacks), Number(run.aborts_deadlock)],
+      );
+      near(throughput(rates), "throughput_tps");
+      near(rates.blocked, "blocked_mean");
+      near(rates.active, "active_mean");
+      if (scene === hotRow) near(rates.busyCpus / HOT_ROW.cpus, "cpu_utilization");
+      if (scene === hotRow) near(rates.usefulCpus / HOT_ROW.cpus, "cpu_useful");
+    });
+  }
+}
+
+test("the stages have the sizes of their configs", () => {
+  assert.match(configOf(hotRow), new RegExp(`^cpus += ${HOT_ROW.cpus}$[^]*^accesses += ${HOT_ROW.accesses}$`, "m"));
+  assert.match(configOf(bank), new RegExp(`^rows += ${BANK.accounts}$`, "m"));
+});
+
+test("a lane has the gates at which its algorithm stops transactions", () => {
+  const gates = (algorithm: string) => Object.values(gatesOf([filmOf(traceOf(hotRow, { algorithm }, 8))], firstWork));
+  assert.deepEqual(["2pl", "no-wait", "occ", "aria", "none"].map(gates), [
+    [true, false],
+    [true, false],
+    [false, true],
+    [true, true],
+    [false, false],
+  ]);
+});
+
+test("every victim in the bank has a closed cycle, and a locked account has one holder", () => {
+  for (const algorithm of ["2pl", "innodb-rr", "postgres-rr"]) {
+    const film = filmOf(traceOf(bank, { algorithm, way: "random" }, 128));
+    const deadlocks = deadlocksOf(film);
+    assert.ok(deadlocks.length > 0);
+    assert.equal(deadlocks.length, film.failures.filter(({ spans }) => spans.at(-1)?.isVictim).length, algorithm);
+    for (const { cycle, time } of deadlocks) {
+      assert.deepEqual(
+        cycle.map(({ wants }) => wants),
+        [...cycle.slice(1), ...cycle.slice(0, 1)].map(({ holds }) => holds),
+      );
+      const links = film.attempts.flatMap((attempt) => linkOf(attempt) ?? []);
+      const held = links.filter(({ from, attempt }) => covers(from, attempt.end, time)).map(({ holds }) => holds);
+      assert.equal(new Set(held).size, held.length);
+    }
+  }
+  assert.deepEqual(filmOf(traceOf(bank, bank.choices[1], 128)).failures, []);
+});
+
+test("workers wait for a job, skip it, or do it twice", () => {
+  const summary = (algorithm: string, way: string) => {
+    const film = filmOf(traceOf(jobQueue, { algorithm, way }, 8));
+    const jobs = jobsOf(film);
+    return {
+      waits: gatesOf([film], claimTime).before,
+      skips: Math.max(...jobs.flatMap(({ workers }) => workers.map(({ skipped }) => skipped.length))),
+      workers: Math.max(...jobs.map(({ workers }) => workers.length)),
+    };
+  };
+  assert.deepEqual(summary("mvcc-rc", "for_update"), { waits: true, skips: 0, workers: 1 });
+  assert.deepEqual(summary("mvcc-rc", "skip_locked"), { waits: false, skips: 7, workers: 1 });
+  const { waits, skips, workers } = summary("occ", "for_update");
+  assert.ok(!waits && skips === 0 && workers > 1);
+});
+
+test("the headline follows the results", () => {
+  const headline = (scene: Scene, clients: number, ...algorithms: [string, string]) => {
+    const [left, right] = algorithms.map((name) => {
+      const choice = { ...scene.choices[0], algorithm: name };
+      return {
+        name,
+        rates: ratesOf(scene, choice, clients),
+        peak: throughput(ratesOf(scene, choice, Math.min(clients, scene.start))),
+      };
+    });
+    assert.ok(left && right);
+    return findingOf(scene, clients, left, right).join(" ");
+  };
+  assert.equal(headline(hotRow, 1, "2pl", "occ"), "1 client: a draw. There is nobody to collide with.");
+  assert.equal(
+    headline(hotRow, 8, "occ", "2pl"),
+    "8 clients: occ wins. Each has its own CPU, and the fastest commits.",
+  );
+  assert.equal(
+    headline(hotRow, 16, "2pl", "occ"),
+    "16 clients: occ falls behind. The winner shares its CPU with a loser.",
+  );
+  assert.equal(
+    headline(hotRow, 128, "2pl", "occ"),
+    "128 clients: occ collapses. The winner shares its CPU with 15 losers.",
+  );
+  assert.equal(headline(hotRow, 32, "2pl", "wound-wait"), "32 clients: a draw. In both, one works and the rest wait.");
+  assert.match(headline(hotRow, 128, "2pl", "hstore"), /^128 clients: hstore wins. It commits 1\d% more.$/);
+  assert.equal(headline(hotRow, 8, "2pl", "none"), "8 clients: none is wrong. Updates get lost.");
+  assert.match(
+    headline(bank, 128, "2pl", "occ-parallel"),
+    /: 2pl collapses. It waits 9\d% of the time, and deadlocks.$/,
+  );
+  assert.match(
+    headline(bank, 32, "2pl", "occ-parallel"),
+    /: 2pl wins. occ-parallel throws away 3\d% of its attempts.$/,
+  );
+  assert.match(headline(bank, 32, "2pl", "occ"), /: 2pl wins. occ commits one transaction for each log force.$/);
+  assert.deepEqual([0, 0.0001, 0.5, 0.9999, 1].map(percent), ["0%", "0.1%", "50%", "99.9%", "100%"]);
+});
+
+test("a run that is refused or too large gives its reason", () => {
+  const problemOf = (answer: unknown) => (answer as { problem: string }).problem;
+  assert.match(problemOf(ratesOf(hotRow, { algorithm: "3pl" }, 8)), /3pl/);
+  const sets = [...setsOf(bank, { algorithm: "none", way: "random" }, 128, "trace"), "experiment.duration=3s"];
+  assert.match(problemOf(instance.call("trace", configOf(bank), sets.join("\n"))), /too many to draw/);
+});
