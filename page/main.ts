@@ -9,6 +9,7 @@ import { icon } from "./ui/icon";
 import { LessonView } from "./lesson";
 import { parseLesson } from "./ui/lesson_file";
 import { builtInLesson, lessonList } from "./lesson_list";
+import { OrdersView } from "./orders/orders";
 import { scheduleTab } from "./schedule/schedule_tab";
 import type { Simulator } from "./runtime/simulator";
 import type { View } from "./ui/view";
@@ -24,6 +25,7 @@ interface Content {
 const TABS = {
   live: "Watch it run",
   schedule: "You are the scheduler",
+  orders: "All orders",
   lessons: "Lessons",
   experiment: "Experiment",
   licences: "Licences",
@@ -128,7 +130,6 @@ class Shell {
         ];
       case "live":
         return ["live", new LiveView(simulator, address.scene)];
-      case "orders":
       case "lessons":
         return ["lessons", this.list()];
       case "lesson":
@@ -137,6 +138,8 @@ class Shell {
         if (address.setup) this.schedule = scheduleTab(simulator, address.setup);
         this.schedule ??= scheduleTab(simulator, given && { algorithms: [], options: [], index: 0, ...given });
         return ["schedule", this.schedule];
+      case "orders":
+        return ["orders", new OrdersView(simulator, address.setup)];
       case "experiment":
         this.experiment ??= new ExperimentView(simulator, given?.text);
         return ["experiment", this.experiment];

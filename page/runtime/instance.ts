@@ -3,7 +3,18 @@
 // The module needs little of WASI: a place for its messages, and an exit. It has no files, clock or environment.
 
 export type Entry =
-  "algorithms" | "play" | "sql" | "sql_algorithm" | "open" | "label" | "run" | "summary" | "rates" | "trace";
+  | "algorithms"
+  | "play"
+  | "sql"
+  | "sql_algorithm"
+  | "open"
+  | "label"
+  | "run"
+  | "summary"
+  | "rates"
+  | "trace"
+  | "orders"
+  | "cures";
 type Exports = Record<`page_${Entry}`, (...values: (number | bigint)[]) => number> & {
   memory: WebAssembly.Memory;
   _initialize(): void;

@@ -1,6 +1,6 @@
 // game.ts - the state of the scheduler: a text, an algorithm and the clicks so far. It uses no DOM.
 import type { Mistake, Simulator } from "../runtime/simulator";
-import type { ScheduleSetup } from "../ui/address";
+import { AS_WRITTEN, type ScheduleSetup } from "../ui/address";
 import { parseLesson } from "../ui/lesson_file";
 import { canRun, count, remainder, type Scene, type Script } from "./scene";
 import { readNotation } from "./scene_notation";
@@ -91,7 +91,9 @@ export class Game {
       return;
     }
     this.script = script;
-    const order: number[] = [];
+    const isWritten = setup.order?.join() === AS_WRITTEN;
+    const order = isWritten ? [...script.written] : [];
+    if (isWritten) this.followed = order.length;
     for (const name of setup.order ?? []) {
       const session = script.sessions.findIndex((each) => each.name === name);
       if (remainder(script, order).includes(session)) order.push(session);

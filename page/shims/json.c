@@ -59,7 +59,7 @@ json_t *json_integer(json_int_t value) {
 
 json_t *json_real(double value) {
     json_t *json = new_node(JSON_REAL, "");
-    text_add(&node_of(json)->literal, "%.17g", value);
+    text_add(&node_of(json)->literal, "%.9g", value); /* as many digits as the program prints */
     return json;
 }
 

@@ -1,5 +1,8 @@
 // address.ts - the part of the page's address after "#". It names a view, a lesson or a whole schedule.
 
+/** As the only entry of an order: the whole text as `ccsim play` plays it, also with its pauses inside statements. */
+export const AS_WRITTEN = "*";
+
 export interface ScheduleSetup {
   /** SQL, or schedules in the short notation. */
   text: string;

@@ -1,0 +1,205 @@
+// orders.ts - the view "All orders": what `ccsim explore --fix` finds, as a map of each level beside the cures.
+import { scheduleAddress, type ScheduleSetup } from "../ui/address";
+import { button, el, fill } from "../ui/dom";
+import { sqlExamples } from "../runtime/embedded";
+import { messageOf } from "../runtime/instance";
+import { type Cure, type Cures, type Orders, type Refusal, type Search, type Tile, WALKS } from "../runtime/orders";
+import { changedLines, cureCards } from "./orders_cures";
+import { OrdersMap, problemOf } from "./orders_map";
+import { atLevel, playedSetup, searchSetup, setupOf } from "./orders_setup";
+import { capital, faultsOf, headline, tally } from "./orders_words";
+import type { JobWorker } from "../runtime/runner";
+import type { Simulator } from "../runtime/simulator";
+import type { View } from "../ui/view";
+
+type Entry = "orders" | "cures";
+
+const FIRST = "doctors.sql";
+/** Each click on "Search further" multiplies the budget, up to a limit that the worker's memory sets. */
+const FURTHER = 5;
+const WALKS_MOST = WALKS * FURTHER ** 3;
+
+function menu(
+  label: string,
+  choices: (readonly [string, string])[],
+  chosen: string,
+  go: (value: string) => ScheduleSetup,
+) {
+  const options = choices.map(([value, text]) => el("option", { value, selected: value === chosen }, text));
+  const select = el("select", { "aria-label": label }, ...options);
+  select.addEventListener("change", () => (location.hash = scheduleAddress(go(select.value), "orders")));
+  return select;
+}
+
+function exampleMenu(text: string): HTMLElement {
+  const chosen = sqlExamples.find((example) => example.text === text)?.name ?? "";
+  const choices = sqlExamples.map(({ name }) => [name, capital(name.slice(0, -4).replaceAll("_", " "))] as const);
+  return menu("Example", chosen ? choices : [["", "Your own"], ...choices], chosen, (value) =>
+    setupOf(sqlExamples.find(({ name }) => name === value)?.text ?? text),
+  );
+}
+
+export class OrdersView implements View {
+  readonly element: HTMLElement;
+  readonly chooser: HTMLElement;
+  private readonly setup: ScheduleSetup;
+  private readonly title = el("h1", { "aria-live": "polite" }, "Searching all orders…");
+  private readonly map = new OrdersMap();
+  private readonly change = el("div", { class: "change card", hidden: true });
+  private readonly notes = el("div", { class: "notes" });
+  private readonly fixes = el("div", { class: "fixes" });
+  private readonly load = el("span");
+  private readonly edit = el("a");
+  private walks = WALKS;
+  /** The maps so far, by the number of their card. */
+  private maps: (Orders | Refusal | undefined)[] = [];
+  /** The running searches. */
+  private readonly workers = new Map<Entry, JobWorker>();
+
+  constructor(
+    private readonly simulator: Simulator,
+    given = setupOf(sqlExamples.find(({ name }) => name === FIRST)?.text ?? ""),
+  ) {
+    const sqlAlgorithm = simulator.sqlAlgorithm(given.text);
+    this.setup = searchSetup(simulator, given);
+    const [algorithm = ""] = this.setup.algorithms;
+    this.chooser = exampleMenu(given.text);
+    const offered = simulator.algorithms.filter(
+      ({ name, levels }) => !sqlAlgorithm || levels.length > 0 || name === algorithm,
+    );
+    const databases = menu(
+      sqlAlgorithm ? "Database" : "Algorithm",
+      offered.map(({ name, title }) => [name, sqlAlgorithm ? title : `${title} (${name})`] as const),
+      algorithm,
+      (name) => ({ ...setupOf(this.setup.text), algorithms: [name] }),
+    );
+    this.edit.textContent = sqlAlgorithm ? "Edit the SQL" : "Edit the schedule";
+    const unit = sqlAlgorithm !== null && el("span", {}, "transactions/s");
+    this.element = el(
+      "div",
+      { class: "orders" },
+      el("div", { class: "head" }, this.title, this.map.spelled),
+      el(
+        "div",
+        { class: "atlas" },
+        el("div", {}, this.change, this.map.bands, this.notes, this.map.legend),
+        el(
+          "div",
+          { class: "cures" },
+          el("h2", {}, "What does a fix cost? ", unit),
+          this.fixes,
+          el("div", { class: "foot" }, databases, this.load, this.edit),
+        ),
+      ),
+    );
+    void this.begin();
+  }
+
+  stop(): void {
+    this.end("orders");
+    this.end("cures");
+  }
+
+  private end(entry: Entry): void {
+    this.workers.get(entry)?.stop();
+    this.workers.delete(entry);
+  }
+
+  /** The answer is undefined if the search is ended before. */
+  private async search<Answer>(entry: Entry, { text, algorithms, options }: ScheduleSetup) {
+    const [worker] = this.simulator.startWorkers(1) as [JobWorker];
+    this.workers.set(entry, worker);
+    const values = [text, algorithms.join("\n"), options.join("\n"), this.walks];
+    const reply = await worker.call({ entry, values }).catch((error: unknown) => ({ problem: messageOf(error) }));
+    if (this.workers.get(entry) !== worker) return undefined;
+    this.end(entry);
+    return ("problem" in reply ? { error: reply.problem } : reply.answer) as Answer | Refusal;
+  }
+
+  private async begin(): Promise<void> {
+    this.stop();
+    this.maps = [];
+    this.element.dataset.cures = "searching";
+    fill(this.fixes);
+    const orders = await this.showMap(0);
+    if (!orders) return;
+    const main = "levels" in orders ? orders.levels.find(({ main }) => main) : undefined;
+    if (main && !("error" in main) && faultsOf(main).length > 0) {
+      fill(this.fixes, el("p", {}, "Trying the usual fixes…"));
+      const cures = await this.search<Cures>("cures", this.setup);
+      if (!cures) return;
+      this.showCures(cures, main);
+    } else if (main && !("error" in main)) {
+      fill(this.fixes, el("p", {}, main.safe ? "There is nothing to fix." : "No fault is known, so no fix was tried."));
+    }
+    this.element.dataset.cures = "done";
+  }
+
+  private showCures(answer: Cures | Refusal, main: Search & { tiles: Tile[] }): void {
+    if ("error" in answer) {
+      fill(this.fixes, el("p", { class: "problem" }, problemOf(answer)));
+      return;
+    }
+    const cards = cureCards(answer, tally(main, main.tiles).join(""), (card) => {
+      for (const [index, other] of cards.entries()) other.ariaPressed = String(index === card);
+      // The browser's Back button returns from the scheduler to this card.
+      history.replaceState({ card }, "");
+      void this.showMap(card, answer.cures[card - 1]);
+    });
+    this.fixes.className = `fixes ${faultsOf(main)[0]?.kind ?? ""}`;
+    const isHopeless = answer.cures.every(({ unsafe }) => unsafe);
+    fill(this.fixes, ...cards, isHopeless && el("p", {}, "None of the usual fixes is safe."));
+    this.load.textContent =
+      answer.speed && "clients" in answer.speed ? `simulated, ${answer.speed.clients} clients` : "";
+    this.load.title = answer.costs?.replace(/ --costs.*/, "") ?? "";
+    const earlier = (history.state as { card?: number } | null)?.card;
+    if (earlier) cards[earlier]?.click();
+  }
+
+  private async showMap(card: number, cure?: Cure): Promise<Orders | Refusal | undefined> {
+    const setup = cure ? atLevel({ ...this.setup, text: cure.source }, cure.level) : this.setup;
+    this.edit.href = scheduleAddress(setup);
+    this.element.dataset.map = "searching";
+    this.end("orders");
+    const answer = this.maps[card] ?? (await this.search<Orders>("orders", setup));
+    if (!answer) return undefined;
+    this.maps[card] = answer;
+    this.element.dataset.map = "done";
+    fill(this.change, ...(cure ? changedLines(cure) : [])).hidden = !cure?.change.length;
+    const levels = "levels" in answer ? answer.levels : [];
+    const main = "error" in answer ? answer : (levels.find(({ main }) => main) ?? { error: "" });
+    this.map.show("error" in main ? [] : levels, (level, order) => scheduleAddress(playedSetup(setup, level, order)));
+    if ("error" in main) {
+      fill(this.title, "The orders cannot be searched.");
+      fill(this.notes, el("p", { class: "problem" }, problemOf(main)));
+    } else {
+      this.showVerdict(
+        main,
+        levels.every((level) => "error" in level || level.complete),
+      );
+    }
+    if (this.element.isConnected) document.title = `${this.title.textContent} · ccsim`;
+    return answer;
+  }
+
+  private showVerdict(main: Search, isComplete: boolean): void {
+    const [stressed, rest] = headline(main);
+    fill(this.title, el("b", { class: faultsOf(main)[0]?.kind }, stressed), rest);
+    const further = button("Search further", () => {
+      this.walks *= FURTHER;
+      this.title.focus();
+      void this.begin();
+    });
+    fill(
+      this.notes,
+      ...[main.bounds, main.note && `${capital(main.note)}.`].map((words) => words !== null && el("p", {}, words)),
+      !isComplete &&
+        el(
+          "p",
+          {},
+          `The search is not complete: it stopped after ${this.walks.toLocaleString("en")} plays. `,
+          this.walks < WALKS_MOST ? further : "The command ccsim explore can search further.",
+        ),
+    );
+  }
+}

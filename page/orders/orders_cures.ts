@@ -1,0 +1,41 @@
+// orders_cures.ts - the cards of the cures with their throughput, and the lines that a cure changes.
+import { button, el, fill } from "../ui/dom";
+import { icon } from "../ui/icon";
+import type { Cure, Cures, Speed } from "../runtime/orders";
+import { capital, effectOf } from "./orders_words";
+
+const rateOf = (speed?: Speed) => (speed && "throughput" in speed ? speed.throughput : 0);
+
+/** The first card is the unchanged text, whose verdict is `fault`. `choose` gets the number of a card. */
+export function cureCards({ cures, speed }: Cures, fault: string, choose: (card: number) => void): HTMLElement[] {
+  const all = [
+    { title: "No fix", safe: false, unsafe: true, effect: fault, speed },
+    ...cures.map((cure) => ({ ...cure, effect: effectOf(cure) })),
+  ];
+  const most = Math.max(...all.map(({ speed }) => rateOf(speed)));
+  return all.map(({ title, safe, unsafe, effect, speed }, index) => {
+    const rate = rateOf(speed);
+    const card = button(
+      "",
+      () => {
+        choose(index);
+      },
+      { class: `fix card${unsafe ? " unsafe" : ""}`, "aria-pressed": String(index === 0) },
+    );
+    return fill(
+      card,
+      el("b", {}, capital(title)),
+      rate > 0 && el("span", { class: "length", style: `width:${(100 * rate) / most}%` }),
+      // Two digits, because the timed rounds are a sample.
+      rate > 0 && el("span", { class: "rate" }, rate.toLocaleString("en", { maximumSignificantDigits: 2 })),
+      el("small", {}, icon(unsafe ? "no" : safe ? "yes" : "wait"), " ", effect),
+      speed && "missing" in speed && el("small", {}, `No throughput is known, because ${speed.missing}.`),
+    );
+  });
+}
+
+export function changedLines({ change }: Cure): HTMLElement[] {
+  return change.map(({ line, added, text }) =>
+    el(added ? "ins" : "del", {}, el("span", {}, `${line} ${added ? "+" : "−"}`), text),
+  );
+}

@@ -1,0 +1,166 @@
+/* page_orders.c - searches all orders for the page, as `ccsim explore` does.
+ *
+ * A search ends after a number of walks, not after a time. So its answer is the same on every computer. */
+#include <string.h>
+
+#include "page/wasm/page.h"
+#include "sim/base/assertion.h"
+#include "sim/cc/cc.h"
+#include "sim/explore/costs/explore_config.h"
+#include "sim/explore/cure/explore_level.h"
+#include "sim/explore/schedule/explore_schedule.h"
+#include "sim/explore/show/explore_show.h"
+#include "sim/explore/show/explore_show_cures.h"
+#include "sim/explore/sql/explore_sql.h"
+#include "sim/play/sql_show/sql_show.h"
+#include "sim/sql/read/sql_script.h"
+
+enum { TILES_MOST = 100 }; /* of one level. More would be too small to click */
+enum { CURE_PARTS = 4 };   /* the cures share this many budgets, and each may use this part of what is left */
+
+struct page_exploration {
+    bool is_sql;
+    uint64_t walks; /* the budget of one search */
+    struct explore_input input;
+};
+
+static char *answer_with(json_t *(*work)(struct page_exploration *), const char *text, char *algorithms, char *options,
+                         uint32_t walks) {
+    struct page_request request = {0};
+    page_request_read(&request, algorithms, options);
+    json_t *answer;
+    if (request.error.length > 0 || request.choices.count == 0) {
+        answer = json_pack("{s:o}", "error", sql_show_string(text_string(&request.error)));
+    } else {
+        const struct page_choice *choice = request.choices.items;
+        struct page_exploration search = {.is_sql = sql_script_is_sql("editor", text, strlen(text)),
+                                          .walks = walks,
+                                          .input = {text, strlen(text), choice->algorithm, choice->options, 0}};
+        answer = work(&search);
+    }
+    page_request_free(&request);
+    return page_answer(answer);
+}
+
+static struct explore_result result_of(const struct page_exploration *search, const struct explore_input *input,
+                                       struct explore_request request, uint64_t walks) {
+    struct explore_result result = {.input = *input, .request = request};
+    result.subject = search->is_sql ? explore_sql_new(input) : explore_schedule_new(input);
+    struct explore *running = explore_new(result.subject, request);
+    if (explore_advance(running, walks) != EXPLORE_REFUSED) {
+        explore_conclude(running, &result.answer);
+    }
+    explore_free(running);
+    return result;
+}
+
+static void free_result(struct explore_result *result) {
+    explore_answer_free(&result->answer);
+    result->subject->free(result->subject);
+}
+
+static json_t *result_json(const struct explore_result *result) {
+    const struct explore_subject *subject = result->subject;
+    if (!explore_show_is_refused(result)) {
+        return explore_show_json(result);
+    }
+    return json_pack("{s:s, s:s?, s:i, s:i, s:o}", "algorithm", result->input.algorithm->name, "level",
+                     explore_show_level(&result->input), "line", (int)subject->line, "column", (int)subject->column,
+                     "error", sql_show_string(text_string(&subject->mistake)));
+}
+
+/* ---- The map ---- */
+
+static json_t *tile_json(const struct explore_tile *tile, bool needs_file) {
+    json_t *kinds = json_array(), *turns = json_array();
+    for (enum explore_kind kind = 0; kind <= EXPLORE_RETRY; kind++) {
+        if ((tile->kinds >> kind & 1) != 0) {
+            json_array_append_new(kinds, json_string(explore_show_kind(kind)));
+        }
+    }
+    for (size_t i = 0; i < tile->turns.count; i++) {
+        const struct explore_turn *turn = &tile->turns.items[i];
+        json_array_append_new(turns,
+                              json_pack("{s:i, s:o, s:o}", "number", turn->number, "session",
+                                        sql_show_string(turn->session), "statement", sql_show_string(turn->statement)));
+    }
+    return json_pack("{s:o, s:I, s:o, s:o}", "kinds", kinds, "orders", (json_int_t)tile->orders, "turns", turns,
+                     "example", needs_file ? sql_show_string(text_string(&tile->example)) : json_null());
+}
+
+/* Frees the result. A schedule is an order itself, so each of its tiles has a file. */
+static json_t *level_json(const struct page_exploration *search, struct explore_result *result, bool is_main) {
+    json_t *object = result_json(result), *tiles = json_array();
+    for (size_t i = 0; i < result->answer.map.count; i++) {
+        json_array_append_new(tiles,
+                              tile_json(&result->answer.map.items[i], !search->is_sql || result->subject->has_values));
+    }
+    json_object_set_new(object, "tiles", tiles);
+    json_object_set_new(object, "main", json_boolean(is_main));
+    json_object_set_new(object, "sets_level", json_boolean(result->subject->sets_level));
+    free_result(result);
+    return object;
+}
+
+static json_t *map_json(struct page_exploration *search) {
+    const struct explore_request request = {.map_size = TILES_MOST};
+    struct explore_result first = result_of(search, &search->input, request, search->walks);
+    unsigned others = explore_level_others(&first.input, first.subject);
+    enum level own = others != 0 ? product_default_level(first.input.algorithm, first.input.options) : 0;
+    json_t *levels = json_array();
+    for (enum level level = 0; level < LEVEL_COUNT; level++) {
+        if (level == own) {
+            json_array_append_new(levels, level_json(search, &first, true));
+        } else if ((others >> level & 1) != 0) {
+            struct explore_input input = search->input;
+            void *options = explore_level_options(&input, level_names[level]);
+            input.options = options;
+            struct explore_result other = result_of(search, &input, request, search->walks);
+            json_array_append_new(levels, level_json(search, &other, false));
+            mem_free(options);
+        }
+    }
+    return json_pack("{s:b, s:o}", "sql", search->is_sql, "levels", levels);
+}
+
+char *page_orders(const char *text, char *algorithms, char *options, uint32_t walks) {
+    return answer_with(map_json, text, algorithms, options, walks);
+}
+
+/* ---- The cures ---- */
+
+static bool search_cure(void *context, const struct explore_input *input, struct explore_request request,
+                        struct explore_answer *answer) {
+    struct page_exploration *search = context;
+    struct explore_result result = result_of(search, input, request, search->walks / CURE_PARTS + 1);
+    bool is_accepted = !explore_show_is_refused(&result);
+    *answer = result.answer;
+    search->walks -= answer->walks < search->walks ? answer->walks : search->walks;
+    result.subject->free(result.subject);
+    return is_accepted;
+}
+
+static json_t *cures_json(struct page_exploration *search) {
+    struct explore_result result = result_of(search, &search->input, (struct explore_request){0}, search->walks);
+    struct explore_cures cures = {0};
+    struct explore_config config = {0};
+    search->walks *= CURE_PARTS;
+    if (explore_is_unsafe(&result.answer)) {
+        explore_cures_find(&result.input, search->is_sql, result.request, &result.answer, search_cure, search, &cures);
+    }
+    if (search->is_sql && cures.list.count > 0) {
+        struct text error = {0};
+        CHECK(explore_config_load(&config, &result.input, NULL, NULL, &error));
+        explore_config_measure(&config, result.input, &cures);
+    }
+    json_t *object = result_json(&result);
+    explore_show_cures_add_json(&cures, text_string(&config.sentence), object);
+    explore_config_free(&config);
+    explore_cures_free(&cures);
+    free_result(&result);
+    return object;
+}
+
+char *page_cures(const char *text, char *algorithms, char *options, uint32_t walks) {
+    return answer_with(cures_json, text, algorithms, options, walks);
+}
