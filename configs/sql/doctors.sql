@@ -1,7 +1,9 @@
 -- Can both doctors go off call, although each checks that the other stays?
 --
--- The transactions change different rows, so neither waits. This is write skew.
--- It happens at READ COMMITTED and at REPEATABLE READ. With --level serializable, one COMMIT fails.
+-- goal: leave no doctor on call
+--
+-- explanation: The transactions change different rows, so neither waits. This is write skew. It happens at READ
+-- COMMITTED and at REPEATABLE READ. With --level serializable, one COMMIT fails.
 CREATE TABLE doctor (name varchar(20) PRIMARY KEY, on_call boolean NOT NULL);
 INSERT INTO doctor VALUES ('alice', true), ('bob', true);
 

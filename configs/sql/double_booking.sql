@@ -1,7 +1,9 @@
 -- Does FOR UPDATE stop two bookings of one free room?
 --
--- PostgreSQL locks only rows that exist, so an empty result locks nothing. Both bookings commit.
--- A UNIQUE constraint on (room, day) repairs it, and so does --level serializable.
+-- goal: book one room twice
+--
+-- explanation: PostgreSQL locks only rows that exist, so an empty result locks nothing. Both bookings commit. A
+-- UNIQUE constraint on (room, day) repairs it, and so does --level serializable.
 CREATE TABLE booking (id serial PRIMARY KEY, room int NOT NULL, day date NOT NULL, guest text);
 CREATE INDEX by_room ON booking (room, day);
 

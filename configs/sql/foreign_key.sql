@@ -1,7 +1,9 @@
 -- Why do two MySQL sessions deadlock when each adds a comment and counts it?
 --
--- The check of the foreign key takes a shared lock on the post. Both sessions then need an exclusive lock on it.
--- Update the post first. Under -a postgres, the check takes a weaker lock that admits the UPDATE.
+-- goal: make two comments deadlock
+--
+-- explanation: The check of the foreign key takes a shared lock on the post. Both sessions then need an exclusive
+-- lock on it. Update the post first. Under -a postgres, the check takes a weaker lock that admits the UPDATE.
 CREATE TABLE post (id int PRIMARY KEY, comments int NOT NULL) ENGINE=InnoDB;
 CREATE TABLE comment (
   id int PRIMARY KEY,

@@ -1,7 +1,9 @@
 -- Why do two MySQL sessions deadlock when they create different rows?
 --
--- Each SELECT finds no row, and locks the gap in which the row would be. Gap locks do not conflict with each other,
--- but each blocks the other session's INSERT. With --level 'read committed', the SELECTs lock no gap.
+-- goal: make two new carts deadlock
+--
+-- explanation: Each SELECT finds no row, and locks the gap in which the row would be. Gap locks do not conflict with
+-- each other, but each blocks the other session's INSERT. With --level 'read committed', the SELECTs lock no gap.
 CREATE TABLE cart (
   id int NOT NULL AUTO_INCREMENT,
   customer int NOT NULL,

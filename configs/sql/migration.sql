@@ -1,7 +1,9 @@
 -- Why does a quick ALTER TABLE stop all reads?
 --
--- The ALTER TABLE waits for the open report. Every later SELECT queues behind the ALTER TABLE,
--- although it does not conflict with the report.
+-- goal: make the shop wait
+--
+-- explanation: The ALTER TABLE waits for the open report. Every later SELECT queues behind the ALTER TABLE, although
+-- it does not conflict with the report.
 CREATE TABLE product (id int PRIMARY KEY, name text);
 INSERT INTO product VALUES (1, 'lamp');
 

@@ -1,7 +1,9 @@
 -- Why do two transfers between the same accounts deadlock?
 --
--- Each transfer locks its source first, so the two take the same locks in opposite orders.
--- Update the account with the lower id first, and the second transfer only waits.
+-- goal: make the two transfers deadlock
+--
+-- explanation: Each transfer locks its source first, so the two take the same locks in opposite orders. Update the
+-- account with the lower id first, and the second transfer only waits.
 CREATE TABLE account (id int PRIMARY KEY, balance numeric(10,2) NOT NULL CHECK (balance >= 0));
 INSERT INTO account VALUES (1, 100), (2, 100);
 

@@ -1,7 +1,9 @@
 -- Can upserts deadlock in PostgreSQL?
 --
--- An upsert waits for an uncommitted insert of the same key. The two sessions write their keys in opposite orders.
--- Sort the keys before writing them.
+-- goal: make the two upserts deadlock
+--
+-- explanation: An upsert waits for an uncommitted insert of the same key. The two sessions write their keys in
+-- opposite orders. Sort the keys before writing them.
 CREATE TABLE tag (name text PRIMARY KEY, uses int NOT NULL);
 
 T1: BEGIN;

@@ -1,6 +1,8 @@
 -- How does a version column stop a lost update?
 --
--- Both editors read version 1. The second UPDATE waits, tests its condition again, and changes 0 rows.
+-- goal: make an UPDATE change no row
+--
+-- explanation: Both editors read version 1. The second UPDATE waits, tests its condition again, and changes 0 rows.
 -- The application must notice that count and start again.
 CREATE TABLE page (id int PRIMARY KEY, body text, version int NOT NULL);
 INSERT INTO page VALUES (1, 'draft', 1);

@@ -8,17 +8,17 @@ import { measureLive } from "./live_bench";
 
 const ROUNDS = 5;
 
-/** From a key press to the end of the layout, for the slowest event of the schedule. */
+/** From a key press to the end of the layout, for the slowest click that sells the last seat twice. */
 function slowestStepMs(page: Page): Promise<number> {
   return page.evaluate(async () => {
     const times = [];
-    do {
+    for (const key of "ababaabbl") {
       await new Promise(requestAnimationFrame);
       const start = performance.now();
-      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
       document.body.getBoundingClientRect();
       times.push(performance.now() - start);
-    } while (document.querySelector("#next[aria-disabled=false]"));
+    }
     return Math.max(...times);
   });
 }
@@ -38,7 +38,7 @@ async function measure(browser: Browser) {
 
 const LIMITS = [
   ["open", "opening the page", 1000],
-  ["step", "slowest step", 50],
+  ["step", "the scheduler's click", 50],
   ["curve", "the hot row's curves", 2000],
   ["firstFrame", "first animated frame", 1000],
   ["slide", "slowest slider move", 50],

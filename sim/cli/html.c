@@ -99,7 +99,7 @@ static int write_page(const char *path, json_t *content, const char *text) {
 /* ---- The content ---- */
 
 int html_write_schedule(const char *path, const struct html_schedule *schedule) {
-    if (!check_utf8(schedule->source, schedule->book->texts[0])) {
+    if (!check_utf8(schedule->source, schedule->sql != NULL ? schedule->sql : schedule->book->texts[0])) {
         return LAB_USAGE;
     }
     json_t *options = json_array(), *content = json_pack("{ss so}", "kind", "schedule", "options", options);
@@ -114,7 +114,11 @@ int html_write_schedule(const char *path, const struct html_schedule *schedule) 
         json_object_set_new(content, "algorithms", names);
     }
     struct text text = {0};
-    schedule_override_text(schedule->book, &schedule->header, &text);
+    if (schedule->sql != NULL) {
+        text_add(&text, "%s", schedule->sql + encoding_mark_length(schedule->sql, strlen(schedule->sql)));
+    } else {
+        schedule_override_text(schedule->book, &schedule->header, &text);
+    }
     int end = write_page(path, content, text_string(&text));
     text_free(&text);
     json_decref(content);

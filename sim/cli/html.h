@@ -1,4 +1,4 @@
-/* html.h - --html: writes a copy of the web page that opens with a given schedule or experiment.
+/* html.h - --html: writes a copy of the web page that opens with given SQL, a schedule or an experiment.
  *
  * The page has one empty slot, which receives the content as JSON. The html_write functions print their errors and
  * return the exit code. */
@@ -14,6 +14,7 @@ const char *html_named(const char *command, const char *flag, const char *path);
 
 struct html_schedule {
     const char *source; /* names the text in messages */
+    const char *sql;    /* NULL: `book` has the text */
     const struct schedule_book *book;
     struct schedule_header header;
     const struct cli_algorithms *algorithms; /* NULL: the page chooses */

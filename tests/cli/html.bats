@@ -21,6 +21,16 @@ same_play() {
     content .text | "$ccsim" play - | grep -v '^==' | diff expected -
 }
 
+@test "play: SQL carries over with its level, and wrong SQL writes no page" {
+    run -0 "$ccsim" play doctors.sql -a postgres,mysql --level rr --html out.html
+    [[ $output != *BEGIN* && $output != *serializable* ]]
+    content .text | cmp - "$root/configs/sql/doctors.sql"
+    [ "$(content '[.algorithms, .options]')" = '[["postgres","mysql"],["level=RR"]]' ]
+    sed 's/SET on_call/SET colour/' "$root/configs/sql/doctors.sql" >wrong.sql
+    run -2 "$ccsim" play wrong.sql --html wrong.html
+    [[ $output == wrong.sql:*colour* && ! -e wrong.html ]]
+}
+
 @test "play: the text, the algorithms and the options carry over, and markup stays text" {
     printf '%s\n' '# 最后 </script><!-- "a" \ $& %s?' 'r1(x) c1' >in.txt
     "$ccsim" play in.txt -a occ,2pl --set 2pl.victim=oldest --html out.html

@@ -151,7 +151,7 @@ CASES
 }
 
 @test "flags that do not apply are refused by name" {
-    for flag in --init=x=1 --pred=P:v=1 --sql --expect --html=a.html --show-input; do
+    for flag in --init=x=1 --pred=P:v=1 --sql --expect --show-input; do
         run -2 ccsim play seat.sql $flag
         says "${flag%%=*} is for schedules"
     done

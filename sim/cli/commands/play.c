@@ -225,7 +225,7 @@ static const struct argp_option play_options[] = {
      0},
     {"step", KEY_STEP, NULL, 0, "like --events, but wait for a key before each event", 0},
     {"expect", KEY_EXPECT, NULL, 0, "only check the file's `# expect' lines, and exit with 1 if one does not hold", 0},
-    {"html", KEY_HTML, "FILE", 0, "play nothing, and write a web page that steps through the schedule", 0},
+    {"html", KEY_HTML, "FILE", 0, "play nothing, and write a web page in which you schedule the steps", 0},
     {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
     {"isolationtester", KEY_TESTER, NULL, 0, "for a spec: print what PostgreSQL's isolation tester prints", 0},
     {"export", KEY_EXPORT, "spec", 0, "for SQL: print the play as a spec for PostgreSQL's isolation tester", 0},

@@ -6,6 +6,7 @@
 
 #include "sim/base/text/terminal.h"
 #include "sim/cc/cc.h"
+#include "sim/cli/html.h"
 #include "sim/lab/run/lab.h"
 #include "sim/lab/system/jsonout.h"
 #include "sim/play/sql_show/sql_show.h"
@@ -28,7 +29,6 @@ static void check_flags(const struct play_request *request) {
                        : request->predicates.count > 0 ? "--pred"
                        : show->sql                     ? "--sql"
                        : request->expect               ? "--expect"
-                       : request->html != NULL         ? "--html"
                        : request->show_input           ? "--show-input"
                                                        : NULL;
     if (flag != NULL) {
@@ -39,7 +39,8 @@ static void check_flags(const struct play_request *request) {
         return;
     }
     flag = request->exports ? "--export" : "--isolationtester";
-    if (show->json || show->dot || show->locks || show->events || (request->exports && request->as_tester)) {
+    if (show->json || show->dot || show->locks || show->events || request->html != NULL ||
+        (request->exports && request->as_tester)) {
         cli_bad_usage(request->command, "%s has a fixed form. Use it without other options for the output", flag);
     }
     if (request->arguments.count > 1 || request->algorithms.count > 1) {
@@ -205,6 +206,10 @@ static void play_file(struct played_file *file, const struct text *input) {
                                        : "--isolationtester needs a spec. `--export spec' makes one from %s",
                       play_request_source(request));
     }
+    if (request->html != NULL) { /* only its mistakes matter */
+        (void)sql_play_run(&file->play, &what, &file->mistake);
+        return;
+    }
     if (file->script.is_spec) {
         play_spec(file, &what);
         return;
@@ -226,13 +231,13 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
     struct played_file *files = mem_new(request->algorithms.count + 1, sizeof *files);
     VECTOR(const struct sql_play *) plays = {0};
     size_t count = 0, refused = 0;
-    bool is_broken = false;
+    bool is_broken = false, prints_text = play_show_is_text(&request->show) && request->html == NULL;
     for (; count < request->algorithms.count && !request->show.quit; count++) {
         struct played_file *file = &files[count];
         file->request = request;
         file->algorithm = request->algorithms.items[count];
         file->options = play_request_options(request, file->algorithm);
-        fputs(count > refused && play_show_is_text(&request->show) ? "\n" : "", stdout);
+        fputs(count > refused && prints_text ? "\n" : "", stdout);
         play_file(file, input);
         is_broken = is_broken || file->is_broken;
         if (file->mistake.found) {
@@ -242,7 +247,7 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
             vector_push(&plays, &file->play);
         }
     }
-    if (plays.count > 1 && play_show_is_text(&request->show)) {
+    if (plays.count > 1 && prints_text) {
         struct text out = {0};
         sql_show_comparison(plays.items, plays.count, &out);
         printf("\n%s", text_string(&out));
@@ -277,6 +282,14 @@ int play_sessions(struct play_request *request, const struct text *input) {
         play_sessions_print_line(stdout, &line, "");
     }
     int status = play_algorithms(request, input);
+    if (request->html != NULL && status == LAB_DONE) {
+        struct html_schedule content = {.source = play_request_source(request),
+                                        .sql = text_string(input),
+                                        .algorithms = is_chosen ? &request->algorithms : NULL,
+                                        .settings = request->settings.items,
+                                        .setting_count = request->settings.count};
+        status = html_write_schedule(request->html, &content);
+    }
     request->algorithms.count = is_chosen ? request->algorithms.count : 0;
     return status;
 }
