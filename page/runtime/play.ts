@@ -27,6 +27,9 @@ export interface PlayEvent {
   result?: string;
   /** What happened, in whole sentences. For a refusal, they include the cause. */
   sentence: string;
+  /** The timestamps or sets that decided the event, and those that hold after it. Only some algorithms have them. */
+  remarks?: string[];
+  state?: string[];
   reason?: string;
   /** The written values; null for a deleted row. */
   wrote?: [string, number | null][];

@@ -19,6 +19,7 @@ export interface SqlStep {
   code: string | null;
   message: string | null;
   why: string | null;
+  waited: boolean;
   count: number | null;
   columns: string[] | null;
   rows: unknown[][] | null;
@@ -74,6 +75,8 @@ export interface SqlGame {
   locks: SqlLock[];
   /** Steps, and their transactions. With `range`, a search has missed a new row, which may not match its condition. */
   conflicts: { from: number; to: number; first: number; second: number; range: boolean }[];
+  /** The sessions of the cycle that the certifier has found. Each must precede the next. */
+  cycle: number[];
   /** The steps of each deadlock. Each waits for the next. */
   deadlocks: number[][];
   /** "yes", or "no: write skew (T1, T2)" */

@@ -56,6 +56,8 @@ export interface Scene {
   tables: Table[];
   /** The locks that belong to no row of `tables`. */
   locks: Lock[];
+  /** What else the algorithm keeps: "x: R-TS=1, W-TS=2". */
+  bookkeeping: string[];
   invariants: string[];
   broken: string[];
   conflicts: Arrow[];
@@ -110,7 +112,7 @@ export function isUndone({ marks }: Pick<Scene, "marks">, index: number): boolea
 }
 
 /** The latest conflict of each pair of transactions that are not rolled back. */
-export function latestConflicts(scene: Scene): Arrow[] {
+export function latestConflicts(scene: Pick<Scene, "marks" | "conflicts">): Arrow[] {
   const live = scene.conflicts.filter(({ from, to }) => !isUndone(scene, from) && !isUndone(scene, to));
   live.sort((a, b) => Math.max(a.from, a.to) - Math.max(b.from, b.to) || a.from + a.to - b.from - b.to);
   return [...new Map(live.map((arrow) => [`${arrow.first} ${arrow.second}`, arrow])).values()];

@@ -97,8 +97,11 @@ function sceneOf(play: Play, script: Script, order: number[], sessionOf: Session
   return {
     marks,
     fresh: marked.filter(({ index }) => index < first).length,
-    sentences: events.slice(first).flatMap(({ step = -1, sentence }) => (step < order.length ? sentence : [])),
+    sentences: events
+      .slice(first)
+      .flatMap(({ step = -1, sentence, remarks = [] }) => (step < order.length ? [sentence, ...remarks] : [])),
     ...stateOf(play, events, sessionOf),
+    bookkeeping: events.at(-1)?.state ?? [],
     invariants: [],
     broken: [],
     conflicts: (isOver ? play.conflicts : [])

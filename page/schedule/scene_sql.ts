@@ -1,7 +1,16 @@
 // scene_sql.ts - the scenes of SQL sessions.
 import type { Mistake, Simulator } from "../runtime/simulator";
-import type { SqlEvent, SqlGame, SqlLock, SqlStatement } from "../runtime/sql";
-import type { Lock, Mark, Scene, Script, Table } from "./scene";
+import type { SqlEvent, SqlGame, SqlLock, SqlStatement, SqlStep } from "../runtime/sql";
+import {
+  findCycle,
+  latestConflicts,
+  type Arrow,
+  type Lock,
+  type Mark,
+  type Scene,
+  type Script,
+  type Table,
+} from "./scene";
 
 /** Every statement takes such a lock on its table. It is shown only while a session waits for that table. */
 const ROUTINE_LOCK = /intention|ACCESS SHARE|ROW (SHARE|EXCLUSIVE)|SHARED.(READ|WRITE)|Sch-S/;
@@ -54,6 +63,11 @@ function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" |
   if (step.outcome === "error")
     return rollsBack ? { kind: "failed", brief: "aborted", ends: "abort" } : { kind: "failed", brief: "fails" };
   if (verb === "rollback" || rollsBack) return { kind: "done", brief: "rolls back", ends: "rollback" };
+  const previous = game.play.steps
+    .slice(0, number)
+    .map(({ session, outcome }) => session === step.session && outcome !== "skipped")
+    .lastIndexOf(true);
+  if (verb === "commit" && game.details[previous]?.staysOpen === false) return { kind: "skipped", brief: "no effect" };
   if (verb === "commit") return { kind: "done", brief: "commits", ends: "commit" };
   const ends = staysOpen || verb === "client" || verb === "other" ? undefined : "commit";
   if (step.count === null && step.rows && verb === "select") {
@@ -84,9 +98,10 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
   if (!mark) return undefined;
   if (mark.kind === "waits") return tidy(event.sentence);
   if (step.outcome === "error") return tidy(`${step.why ?? step.message ?? ""} (error ${step.code ?? ""})`);
+  if (mark.brief === "no effect") return `${step.session} has no open transaction to commit.`;
   if (mark.kind === "skipped") return `${step.session} skips the statement.`;
   const words = mark.brief === "done" ? "runs the statement" : mark.brief.replace(/^sets/, "sets the value to");
-  return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${words}.`;
+  return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${words}${mark.ends === "commit" && step.count ? ". No transaction is open, so this commits at once" : ""}.`;
 }
 
 function lockOf({ session, mode, on, waits }: SqlLock): Lock {
@@ -133,6 +148,27 @@ function finalOf({ tables }: SqlGame): string {
   return tables.map((table) => `${table.name}: ${rowsOf(table).slice(0, 6).join("; ") || "no rows"}`).join("\n");
 }
 
+/** The conflicts on rows. If only the certifier finds a cycle, such as one through a search, its cycle is taken. */
+function conflictsOf({ play, conflicts, cycle }: SqlGame, marks: Mark[], marksOf: number[][]): Arrow[] {
+  // A statement that waits for a row and then leaves it out has not used the version that it found first.
+  const counts = (step?: SqlStep) =>
+    step?.outcome === "ok" && !(step.waited && (step.count ?? step.rows?.length) === 0);
+  const arrows = conflicts
+    .filter(({ from, to }) => counts(play.steps[from]) && counts(play.steps[to]))
+    .map((arrow) => ({ ...arrow, from: marksOf[arrow.from]?.at(-1) ?? -1, to: marksOf[arrow.to]?.at(-1) ?? -1 }))
+    .filter(({ from, to }) => from >= 0 && to >= 0);
+  const onRows = arrows.filter(({ range }) => !range);
+  if (cycle.length < 2 || findCycle(latestConflicts({ marks, conflicts: onRows })).length > 0) return onRows;
+  const commitOf = (session: number) =>
+    marks.map((mark) => mark.ends === "commit" && mark.session).lastIndexOf(session);
+  return cycle.map((first, index) => {
+    const second = cycle[(index + 1) % cycle.length] ?? first;
+    const joins = ({ from, to }: Arrow) => marks[from]?.session === first && marks[to]?.session === second;
+    const { from = commitOf(first), to = commitOf(second) } = [...onRows, ...arrows].find(joins) ?? {};
+    return { from, to, first, second };
+  });
+}
+
 export function sqlScene(game: SqlGame, order: number[]): Scene {
   const { play } = game;
   const places = placesOf(game);
@@ -157,19 +193,16 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
     if (fresh !== undefined) sentences.push(sentence ?? []);
     if (mark) marksOf[step]?.push(marks.push({ ...mark, sentence }) - 1);
   }
-  const conflicts = game.conflicts
-    .filter(({ range }) => !range || play.serializable === false)
-    .filter(({ from, to }) => [from, to].every((step) => play.steps[step]?.outcome === "ok"))
-    .map((arrow) => ({ ...arrow, from: marksOf[arrow.from]?.at(-1) ?? -1, to: marksOf[arrow.to]?.at(-1) ?? -1 }));
   return {
     marks,
     fresh: fresh ?? marks.length,
     sentences: [...new Set(sentences.flat())],
     tables: tablesOf(game, (step) => places[step ?? -1]?.session),
     locks: otherLocks(game),
+    bookkeeping: [],
     invariants: game.invariants,
     broken: play.broken,
-    conflicts: conflicts.filter(({ from, to }) => from >= 0 && to >= 0),
+    conflicts: conflictsOf(game, marks, marksOf),
     deadlocks: game.deadlocks.map((steps) => steps.flatMap((step) => marksOf[step]?.[0] ?? [])),
     level: play.level.toLowerCase().replace(" ", "_"),
     serializable: play.serializable,

@@ -207,6 +207,7 @@ export class ScheduleView {
         this.run(session);
       }),
     );
+    this.stage.style.setProperty("--sessions", String(cards.length));
     const { scrollTop = 0 } = this.stage.querySelector("#tables") ?? {};
     if (cards.length === 2) fill(this.stage, cards[0], database(script, scene), cards[1]);
     else fill(this.stage, fill(this.cast, ...cards), database(script, scene));
@@ -225,7 +226,7 @@ export class ScheduleView {
     if (scene && order.length === 0) words = "Who runs next? You decide.";
     if (scene && state.broken.length > 0) {
       lead = `You broke “${state.broken.join("” and “")}”.`;
-      words = state.serializable === false ? scene.verdict : "";
+      words = state.serializable === false ? scene.verdict : words;
     } else if (scene && state.ended) {
       lead = scene.invariants.length > 0 ? "The rule holds." : "";
       const failure = scene.marks.filter(({ kind }) => kind === "failed").at(-1)?.sentence;

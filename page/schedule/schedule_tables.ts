@@ -83,7 +83,7 @@ function tableOf({ name, columns, rows, omitted }: Table, script: Script, isBrok
   );
 }
 
-export function database(script: Script, { tables, locks, invariants, broken }: Scene): HTMLElement {
+export function database(script: Script, { tables, locks, bookkeeping, invariants, broken }: Scene): HTMLElement {
   const rules = invariants.map((name) =>
     broken.includes(name)
       ? el("p", { class: "rule broken" }, icon("no"), `Broken: ${name}`)
@@ -97,6 +97,7 @@ export function database(script: Script, { tables, locks, invariants, broken }: 
       { id: "tables", role: "group", "aria-label": "Tables", tabindex: 0 },
       ...tables.map((table) => tableOf(table, script, broken.length > 0)),
       ...lockLines(locks, script, true),
+      bookkeeping.length > 0 && el("pre", {}, bookkeeping.join("\n")),
     ),
     ...rules,
   );

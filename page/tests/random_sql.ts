@@ -46,13 +46,16 @@ export function randomSql(seed: number): SqlCase {
       (text, turn) => `${turn === 0 ? `S${session}: BEGIN;\n` : ""}S${session}: ${text};\n`,
     ),
   );
-  const grouped = SETUP + sessions.flat().join("");
-  const order = [];
+  const texts = sessions.map((turns) => turns.join(""));
+  const order: number[] = [];
   let interleaved = SETUP;
   for (let left = [...sessions.keys()]; left.length > 0; left = left.filter((each) => sessions[each]?.length)) {
     const session = pick(left);
     order.push(session);
     interleaved += sessions[session]?.shift() ?? "";
   }
-  return { grouped, interleaved, order };
+  // Both files must number the sessions alike: by their first statements.
+  const numbers = [...new Set(order)];
+  const grouped = SETUP + numbers.map((session) => texts[session]).join("");
+  return { grouped, interleaved, order: order.map((session) => numbers.indexOf(session)) };
 }

@@ -42,7 +42,9 @@ const withoutLines = (play?: SqlPlay) => JSON.stringify(play, (key, value: unkno
 /** The tables and the arrows are the page's own. The final rows and the certifier check them. */
 function checkScene(game: SqlGame, order: number[], text: string): void {
   const rows = game.tables[0]?.rows.map(({ versions }) => versions.filter(({ committed }) => committed).at(-1)?.cells);
-  const final = game.play.final.t?.map((row) => (row as (string | number | null)[]).map((cell) => String(cell ?? "NULL")));
+  const final = game.play.final.t?.map((row) =>
+    (row as (string | number | null)[]).map((cell) => String(cell ?? "NULL")),
+  );
   assert.deepEqual(rows?.filter(Boolean), final, text);
   const hasCycle = findCycle(latestConflicts(sqlScene(game, order))).length > 0;
   assert.equal(hasCycle, game.play.serializable === false, text);
@@ -85,7 +87,8 @@ void test("1,000 random SQL cases in random orders", async () => {
       for (const kind of [...game.play.events.map(({ kind }) => kind), ...game.play.anomalies]) seen.add(kind);
     }
   }
-  for (const kind of ["waits", "deadlock", "put off", "broken", "lost_update", "gives up"]) assert.ok(seen.has(kind), kind);
+  for (const kind of ["waits", "deadlock", "put off", "broken", "lost_update", "gives up"])
+    assert.ok(seen.has(kind), kind);
 });
 
 void test("clicks on a schedule give the play of the schedule in that order, and never take a mark back", () => {
@@ -132,6 +135,9 @@ void test("a deadlock is counted, and its victim's steps are undone", () => {
     assert.ok(game.scene);
     assert.deepEqual([isUndone(game.scene, 0), isUndone(game.scene, 1)], [false, true]);
     assert.deepEqual(game.scene.deadlocks, [[3, 2]]);
+    game.undo(Infinity);
+    game.follow(Infinity);
+    assert.equal(game.state.commits, 1, "the victim's COMMIT commits nothing");
   }
 });
 

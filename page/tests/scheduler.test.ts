@@ -83,14 +83,15 @@ async function opensWrittenSql(): Promise<void> {
   ccsim("play", "own.sql", "-a", "mysql", "--level", "serializable", "--html", "sql.html");
   const check = async (page: Page) => {
     assert.ok((await shown(page, "#tables")).includes(MARKUP));
-    await press(page, "#last");
-    assert.match(await shown(page, "#sentence"), /error 1213/);
+    for (let click = 0; click < 4; click++) await page.keyboard.press("ArrowRight");
+    assert.match(await shown(page, "#sentence"), /^Deadlock.*error 1213/);
   };
   await withPage("", check, join(folder, "sql.html"));
 }
 
 inBrowsers(() => {
-  void test("clicks sell the last seat twice; another level replays them", () => withPage("#schedule", sellsTheSeatTwice));
+  void test("clicks sell the last seat twice; another level replays them", () =>
+    withPage("#schedule", sellsTheSeatTwice));
   void test("the editor marks a mistake; a schedule is compared", () => withPage("#schedule", editsAndCompares));
   void test("play --html steps through a schedule", opensWrittenSchedule);
   void test("play --html opens SQL at its level", opensWrittenSql);

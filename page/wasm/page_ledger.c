@@ -141,10 +141,11 @@ static void on_step(void *context, struct sql_client *client) {
     }
 }
 
-/* A statement that waits may read a row again. Only its last read counts. */
-static void note_read(struct page_entry *row, struct page_actor reader, int64_t value) {
-    bool is_noted = false;
-    for (size_t i = row->versions.count; i-- > 0;) {
+/* A reply has only the value. Of several versions with it, the reader's own is taken, or else the newest committed one.
+ * A statement that waits may read a row again. Only its last read counts, and none if it writes the row. */
+static void note_read(struct page_entry *row, struct page_actor reader, int64_t value, bool writes) {
+    struct page_version *seen = NULL;
+    for (size_t i = 0; i < row->versions.count; i++) {
         struct page_version *version = &row->versions.items[i];
         size_t kept = 0;
         for (size_t k = 0; k < version->readers.count; k++) {
@@ -152,10 +153,11 @@ static void note_read(struct page_entry *row, struct page_actor reader, int64_t 
             kept += version->readers.items[k].statement != reader.statement;
         }
         version->readers.count = kept;
-        if (!is_noted && !version->absent && version->value == value) {
-            vector_push(&version->readers, reader);
-            is_noted = true;
-        }
+        bool is_likelier = seen == NULL || i < row->committed || version->writer.txn == reader.txn;
+        seen = is_likelier && !version->absent && version->value == value ? version : seen;
+    }
+    if (seen != NULL && !writes) {
+        vector_push(&seen->readers, reader);
     }
 }
 
@@ -169,7 +171,7 @@ static void on_reply(void *context, struct sql_client *client, const struct repl
     for (int64_t i = 0; step->kind != STEP_INSERT && reply->rows != NULL && i < reply->count; i++) {
         struct page_entry *row = meet(ledger, step->table, reply->rows[i].key);
         if (row != NULL) {
-            note_read(row, reader, reply->rows[i].value);
+            note_read(row, reader, reply->rows[i].value, step->kind != STEP_SELECT);
         }
     }
     if (step->kind == STEP_SELECT) {
@@ -309,21 +311,32 @@ static void add_misses(const struct page_ledger *ledger, const struct page_entry
     }
 }
 
+/* A reader may have seen any of several consecutive versions with the same value. These conflicts hold for each. */
+static void add_readers(const struct page_entry *row, size_t number, json_t *list) {
+    const struct page_version *versions = row->versions.items, *seen = &versions[number];
+    size_t first = number, next = number + 1;
+    while (first > 0 && !versions[first - 1].absent && versions[first - 1].value == seen->value) {
+        first--;
+    }
+    while (next < row->versions.count && !versions[next].absent && versions[next].value == seen->value) {
+        next++;
+    }
+    for (size_t i = 0; i < seen->readers.count; i++) {
+        add_conflict(list, versions[first].writer, seen->readers.items[i], false);
+        if (next < row->versions.count) {
+            add_conflict(list, seen->readers.items[i], versions[next].writer, false);
+        }
+    }
+}
+
 json_t *page_ledger_conflicts(const struct page_ledger *ledger) {
     json_t *list = json_array();
     for (const struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
         add_misses(ledger, row, list);
         for (size_t i = 0; i < row->versions.count && relation_of(ledger, row->table) != NULL; i++) {
-            const struct page_version *version = &row->versions.items[i];
-            bool has_next = i + 1 < row->versions.count;
-            for (size_t k = 0; k < version->readers.count; k++) {
-                add_conflict(list, version->writer, version->readers.items[k], false);
-                if (has_next) {
-                    add_conflict(list, version->readers.items[k], version[1].writer, false);
-                }
-            }
-            if (has_next) {
-                add_conflict(list, version->writer, version[1].writer, false);
+            add_readers(row, i, list);
+            if (i > 0) {
+                add_conflict(list, row->versions.items[i - 1].writer, row->versions.items[i].writer, false);
             }
         }
     }

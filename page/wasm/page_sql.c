@@ -152,6 +152,11 @@ static void add_state(struct page_game *game, json_t *answer) {
 
 static void add_record(const struct sql_play *play, json_t *answer) {
     struct text verdict = {0};
+    json_t *cycle = json_array();
+    for (size_t i = 0; i < play->cycle.count && (play->flaws & (1u << FLAW_G1A | 1u << FLAW_G1B)) == 0; i++) {
+        json_array_append_new(cycle, json_integer(play->cycle.items[i]));
+    }
+    json_object_set_new(answer, "cycle", cycle);
     sql_words_add_verdict(play, &verdict);
     json_object_set_new(answer, "play", sql_show_json(play));
     json_object_set_new(answer, "details", details_json(play));
