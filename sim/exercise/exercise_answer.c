@@ -6,53 +6,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/text/spelling.h"
+#include "sim/exercise/exercise_plain.h"
 
 #define LETTERS "abcdefghijklmnopqrstuvwxyz"
 #define DIGITS  "0123456789"
 
-/* Returns the text in lower-case ASCII as far as possible, without markup, and with \n at the end of each line. */
-static char *simplified(const char *text) {
-    struct text plain = {0};
-    for (const char *at = text; *at != '\0'; at++) {
-        if (strncmp(at, "\xe2\x82", 2) == 0 && (unsigned char)at[2] >= 0x80 && (unsigned char)at[2] <= 0x89) {
-            text_add(&plain, "%d", (unsigned char)at[2] - 0x80); /* a subscript */
-            at += 2;
-        } else if (strncmp(at, "\xe2\x86\x90", 3) == 0) {
-            text_add(&plain, "<-");
-            at += 2;
-        } else if (strncmp(at, "\xef\xbc", 2) == 0 && (unsigned char)at[2] > 0x80 && (unsigned char)at[2] < 0xc0) {
-            text_add(&plain, "%c", (unsigned char)at[2] - 0x80 + ' '); /* a full-width digit, sign or capital */
-            at += 2;
-        } else if (*at == '\r') {
-            text_add_bytes(&plain, "\n", at[1] != '\n');
-        } else if (strchr("$_{}*`", *at) == NULL) {
-            text_add_bytes(&plain, at, 1);
-        }
-    }
-    char *ascii = spelling_ascii(text_string(&plain));
-    text_free(&plain);
-    spelling_lower(ascii, strlen(ascii));
-    return ascii;
-}
-
-/* Whether the first `length` bytes of `word` are one of the `words`, which each have a blank on both sides. */
-static bool is_among(const char *word, size_t length, const char *words) {
-    for (const char *at = words; at[1] != '\0'; at = strchr(at + 1, ' ')) {
-        if (strncmp(at + 1, word, length) == 0 && at[1 + length] == ' ') {
-            return true;
-        }
-    }
-    return false;
-}
-
 struct answer_reader {
     struct exercise_answer *answer;
-    bool skips_txns;   /* the answer needs no list, so transactions are only part of a sentence */
-    bool is_first;     /* no word has been read on this line */
-    bool in_list;      /* the last word belongs to the list of transactions */
-    bool denies;       /* a "no" or "not" stands before another word, as in "no cycle" */
-    bool was_negation; /* the last word was such a "no" or "not" */
+    bool skips_txns;    /* the answer needs no list, so transactions are only part of a sentence */
+    bool wants_aborted; /* the question asks for the aborted transactions */
+    bool is_first;      /* no word has been read on this line */
+    bool in_list;       /* the last word belongs to the list of transactions */
+    bool denies;        /* a "no" or "not" stands before another word, as in "no cycle" */
+    bool was_negation;  /* the last word was such a "no" or "not" */
 };
 
 static void take_txn(struct answer_reader *reader, int txn) {
@@ -75,25 +41,35 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     struct exercise_answer *answer = reader->answer;
     bool was_negation = reader->was_negation;
     reader->was_negation = false;
-    if (is_among(word, length, " because since as ")) {
+    if (exercise_is_among(word, length, " because since as ")) {
         return !has_evidence(answer) && !answer->says_yes;
     }
-    if (is_among(word, length, " yes true ") || (reader->is_first && is_among(word, length, " y "))) {
+    if (exercise_is_among(word, length, " yes true ") || (reader->is_first && exercise_is_among(word, length, " y "))) {
         answer->says_yes = true;
-    } else if (is_among(word, length, " no not ") && word[length] == ' ' &&
+    } else if (exercise_is_among(word, length, " no not ") && word[length] == ' ' &&
                (!reader->is_first || strncmp(word, "no cycle", strlen("no cycle")) == 0)) {
         reader->denies = reader->was_negation = true;
-    } else if (is_among(word, length, " no not false ") || (reader->is_first && is_among(word, length, " n "))) {
+    } else if (exercise_is_among(word, length, " no not false ") ||
+               (reader->is_first && exercise_is_among(word, length, " n "))) {
         answer->says_no = reader->was_negation = true;
-    } else if (is_among(word, length, " cycle deadlock ")) {
+    } else if (exercise_is_among(word, length, " cycle deadlock ")) {
         answer->says_cycle |= !was_negation;
         answer->says_no_cycle |= was_negation && word[0] == 'c' && !answer->says_no;
-    } else if (reader->in_list && is_among(word, length, " after leftarrow gets ")) {
+    } else if (exercise_is_among(word, length, " isn non ")) {
+        reader->denies = true;
+    } else if (was_negation && exercise_is_among(word, length,
+                                                 " abort aborts conflict conflicts one rule step steps "
+                                                 "transaction transactions violation violations ")) {
+        answer->denies_fault = true;
+    } else if (reader->in_list && reader->wants_aborted &&
+               exercise_is_among(word, length, " commit commits committed ")) {
+        answer->doubt = "it may list the transactions that commit";
+    } else if (reader->in_list && exercise_is_among(word, length, " after leftarrow gets ")) {
         answer->doubt = "its transactions may be in reverse order";
-    } else if (is_among(word, length, " or ") && has_evidence(answer)) {
+    } else if (exercise_is_among(word, length, " or ") && has_evidence(answer)) {
         answer->doubt = "it offers alternatives";
     }
-    reader->in_list &= is_among(word, length, " and then before to rightarrow waits for ");
+    reader->in_list &= exercise_is_among(word, length, " and then before to rightarrow waits for ");
     return true;
 }
 
@@ -116,7 +92,8 @@ static const struct exercise_step *numbered_step(const struct exercise *exercise
 
 static void read_words(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
-    struct answer_reader reader = {.answer = answer, .is_first = true};
+    struct answer_reader reader = {
+        .answer = answer, .wants_aborted = question->if_no == EVIDENCE_ABORTED, .is_first = true};
     bool takes_digits = has_only_bare_numbers(line);
     for (const char *at = line; *at != '\0';) {
         struct exercise_step step;
@@ -140,7 +117,7 @@ static void read_words(const struct exercise *exercise, const char *line, struct
             take_txn(&reader, length > 4 ? 0 : (int)strtol(at + 1, NULL, 10));
         } else if (letters > 0) {
             length = letters;
-            if (!is_among(at, length, " t ") && !take_word(&reader, at, length)) {
+            if (!exercise_is_among(at, length, " t ") && !take_word(&reader, at, length)) {
                 break;
             }
         } else if (digits > 0 && takes_digits) {
@@ -171,7 +148,7 @@ static bool is_complete(const struct exercise *exercise, const struct exercise_a
 static const char *after_number(const char *line, long *number) {
     const char *at = line + strspn(line, " \t\"'|-+#([,;>");
     size_t letters = strspn(at, LETTERS);
-    if (letters > 0 && !is_among(at, letters, " exercise ex e question q answer a problem task nr ")) {
+    if (letters > 0 && !exercise_is_among(at, letters, " exercise ex e question q answer a problem task nr ")) {
         return NULL;
     }
     at += letters;
@@ -196,8 +173,9 @@ static bool looks_like_answer(const struct exercise *exercise, const char *line)
     line += strspn(line, " \t\"-+");
     read_words(exercise, line, &answer);
     struct exercise_step step;
-    return !is_empty(&answer) && (is_among(line, strspn(line, LETTERS), " yes no not y n true false t cycle ") ||
-                                  exercise_read_step(line, &step) > 0);
+    return !is_empty(&answer) &&
+           (exercise_is_among(line, strspn(line, LETTERS), " yes no not y n true false t cycle ") ||
+            exercise_read_step(line, &step) > 0);
 }
 
 struct answer_lines {
@@ -261,7 +239,7 @@ static void note_stray(const struct exercise_sheet *sheet, const char *source, c
 
 bool exercise_answers_read(const struct exercise_sheet *sheet, const char *source, const char *text,
                            struct exercise_answer *answers, struct text *notes) {
-    char *plain = simplified(text);
+    char *plain = exercise_plain(sheet, text);
     struct answer_lines lines = {0};
     for (char *rest = plain; rest != NULL;) {
         vector_push(&lines, strsep(&rest, "\n"));

@@ -11,6 +11,7 @@ struct exercise_answer {
     bool says_yes, says_no;
     bool says_cycle;           /* the word occurs, and is not negated */
     bool says_no_cycle;        /* either "no, a cycle" or "there is no cycle" */
+    bool denies_fault;         /* as in "no aborts", which may mean yes */
     struct exercise_txns txns; /* as written, so a cycle may repeat its first transaction */
     bool has_step, has_more_steps;
     struct exercise_step step; /* the first one */

@@ -9,7 +9,9 @@
  *  1. Every transaction has a conflict with another, and overlaps another.
  *  2. A yes is a near miss: one exchange of neighbouring steps makes it a no. So is a no on deadlocks.
  *  3. If a cycle is the alternative to a serial order, the order in which the transactions start is no valid answer.
- *  4. In an exercise on deadlocks, a transaction waits. */
+ *  4. In an exercise on deadlocks, a transaction waits.
+ *
+ * Most random moves of lock steps cause a lock conflict. So half of the draws of a no insist on a late lock. */
 #include <string.h>
 
 #include "sim/base/digest.h"
@@ -21,14 +23,14 @@ enum {
     MOVES = 20,       /* of one walk */
     MOVE_MOST = 2048, /* exchanges of one move */
     WALKS = 1000,     /* for one exercise */
-    CHOOSY_WALKS = 40 /* walks that insist on a cycle of three or more transactions */
+    CHOOSY_WALKS = 40 /* walks that insist on a cycle of three or more transactions, or on a late lock */
 };
 
 struct drawing {
     const struct exercise_request *request;
     struct stream stream;
     VECTOR(uint64_t) shapes; /* of the exercises so far */
-    bool wants_yes, wants_long_cycle;
+    bool wants_yes, wants_long_cycle, wants_late_lock;
     int first_item; /* rotates the names of the items */
 };
 
@@ -163,6 +165,16 @@ static bool is_new(const struct drawing *drawing, const struct exercise *exercis
     return true;
 }
 
+/* Whether the transaction of the step has released a lock before it. */
+static bool is_late(const struct exercise *exercise, int step) {
+    for (int i = 0; i < step; i++) {
+        if (exercise->steps[i].action == ACT_UNLOCK && exercise->steps[i].txn == exercise->steps[step].txn) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_worth_asking(const struct drawing *drawing, const struct exercise *exercise) {
     if (!all_overlap(exercise, drawing->request->txns) || !is_new(drawing, exercise)) {
         return false;
@@ -179,6 +191,7 @@ static bool is_worth_asking(const struct drawing *drawing, const struct exercise
         }
     }
     return !solution.is_unfit && solution.yes == drawing->wants_yes &&
+           (!drawing->wants_late_lock || is_late(exercise, solution.step)) &&
            (solution.has_wait || exercise->kind != ASK_DEADLOCK) &&
            (has_backward_edge || exercise_questions[exercise->kind].if_no != EVIDENCE_CYCLE) &&
            (solution.evidence != EVIDENCE_CYCLE || !drawing->wants_long_cycle || solution.txns.count > 2);
@@ -273,7 +286,9 @@ static bool draw_one(struct drawing *drawing, struct exercise *exercise) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
     bool has_cycle = question->if_yes == EVIDENCE_CYCLE || question->if_no == EVIDENCE_CYCLE;
     bool is_choosy = has_cycle && drawing->request->txns > 2 && below(drawing, 2) == 0;
+    bool prefers_late_lock = exercise->kind == ASK_TWO_PHASE && !drawing->wants_yes && below(drawing, 2) == 0;
     for (int i = 0; i < WALKS; i++) {
+        drawing->wants_late_lock = prefers_late_lock && i < CHOOSY_WALKS;
         drawing->wants_long_cycle = is_choosy && i < CHOOSY_WALKS;
         if (walk(drawing, exercise)) {
             vector_push(&drawing->shapes, shape_of(exercise));

@@ -140,6 +140,9 @@ static const char *doubt_about(const struct exercise *exercise, const struct exe
     if (answer->says_no_cycle && !answer->says_yes && !is_closed(&answer->txns) && exercise->kind != ASK_DEADLOCK) {
         return "`no cycle' can mean yes or no";
     }
+    if (answer->denies_fault && !answer->says_yes && !answer->has_step && answer->txns.count == 0) {
+        return "its `no' may mean that nothing goes wrong";
+    }
     if (answer->has_more_steps && !solution->yes && exercise_find_step(exercise, answer->step) != solution->step) {
         return "it names several steps, and the first is wrong";
     }

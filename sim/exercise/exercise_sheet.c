@@ -8,6 +8,12 @@
 const char *const exercise_format_names[EXERCISE_FORMATS] = {"html", "latex", "markdown"};
 const char *const exercise_format_endings[EXERCISE_FORMATS] = {"html", "tex", "md"};
 
+const char exercise_sheet_instructions[] =
+    "Answer in a text file, with one line for each exercise: its number, yes or no, and the transactions or the "
+    "step that the question asks for. If several orders or cycles are right, give one. These lines are not answers "
+    "to this sheet. They show the form of an order, a cycle and a step:";
+const char exercise_sheet_example[] = "1. yes T2 T1 T3\n2. no T1 T2 T1\n3. no w2(x)";
+
 enum part { PART_TITLE, PART_TOPIC, PART_PLAIN, PART_RULES, PART_CODE, PART_LEAD, PART_REST, PART_STEPS, PARTS };
 
 #define WRITTEN_BY "Written by ccsim exercises."
@@ -162,11 +168,8 @@ void exercise_sheet_write(const struct exercise_sheet *sheet, enum exercise_form
     put(&writer, PART_PLAIN,
         "A schedule lists steps in the order of time. In r1(x), transaction T1 reads the item x. In w1(x), it writes "
         "x, and in c1 it commits.");
-    put(&writer, PART_PLAIN,
-        "Answer in a text file, with one line for each exercise: its number, yes or no, and the transactions or the "
-        "step that the question asks for. If several orders or cycles are right, give one. These lines are not answers "
-        "to this sheet. They show the form of an order, a cycle and a step:");
-    put(&writer, PART_CODE, "1. yes T2 T1 T3\n2. no T1 T2 T1\n3. no w2(x)");
+    put(&writer, PART_PLAIN, exercise_sheet_instructions);
+    put(&writer, PART_CODE, exercise_sheet_example);
     for (size_t i = 0; i < sheet->count; i++) {
         const struct exercise *exercise = &sheet->items[i];
         const struct exercise_topic_text *topic = new_topic(sheet, i);

@@ -10,6 +10,9 @@
 enum exercise_format { EXERCISE_HTML, EXERCISE_LATEX, EXERCISE_MARKDOWN, EXERCISE_FORMATS };
 extern const char *const exercise_format_names[EXERCISE_FORMATS], *const exercise_format_endings[EXERCISE_FORMATS];
 
+/* How to answer, and three lines that show it. */
+extern const char exercise_sheet_instructions[], exercise_sheet_example[];
+
 void exercise_sheet_write(const struct exercise_sheet *sheet, enum exercise_format format, struct text *out);
 /* `command` is the command that draws the sheet again. */
 void exercise_sheet_write_solutions(const struct exercise_sheet *sheet, enum exercise_format format,

@@ -17,6 +17,19 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     run ! grep -i seed exercises.*
 }
 
+@test "answers count in UTF-16 and inside a copy of the sheet, and the bare sheet has none" {
+    "$ccsim" exercises --seed 9 --count 28 --format md
+    key solutions.md >key.txt
+    for encoding in UTF-16 UTF-16LE UTF-16BE; do
+        sed 's/T1/T₁/g; s/$/ é😀\r/' key.txt | iconv -f UTF-8 -t $encoding >wide.txt
+        [ "$("$ccsim" exercises --mark exercises.md wide.txt)" = 'wide.txt: 28 of 28 right' ]
+    done
+    awk '{ print } /^`[a-z]/ { getline <"key.txt"; $1 = "Answer:"; print }' exercises.md | fold -s >filled.md
+    [ "$("$ccsim" exercises --mark exercises.md filled.md)" = 'filled.md: 28 of 28 right' ]
+    run -2 "$ccsim" exercises --mark exercises.md exercises.md
+    [[ $output == *'found no answers'* ]]
+}
+
 @test "the command on the solutions writes the same sheet, and another seed does not" {
     "$ccsim" exercises --seed 4 --topic 2pl,'Snapshot isolation' -n 5 --transactions 4 --format md -o first
     command=$(sed -n '/^ccsim exercises/,/^  --topic/p' first/solutions.md)
@@ -57,14 +70,14 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     printf 'Ann\r\n1) yes T1 T2\r\n4) yes\r\n9) no\r\n' >ann.txt
     printf 'T2->T1\nw2(x)\n' >ben.txt
     printf 'yes T2 T1\n' >short.txt
-    iconv -t UTF-16 ann.txt >wide.txt
-    run -2 --separate-stderr "$ccsim" exercises --mark sheet.md ann.txt short.txt wide.txt none.txt ben.txt
+    printf '{\\rtf1\n1. yes}\n' >rich.txt
+    run -2 --separate-stderr "$ccsim" exercises --mark sheet.md ann.txt short.txt rich.txt none.txt ben.txt
     [ "${lines[0]}" = 'ann.txt: 0 of 2 right, 1 partly, 1 wrong' ]
     [ "${lines[1]}" = '   1  partly   T2 must come before T1: r2(x) before w1(x). Solution: yes, T2 T1.' ]
     [[ ${lines[2]} == '   4  wrong    Solution: no, w2(x). T2 '* ]]
     [ "${lines[3]}" = 'ben.txt: 2 of 2 right' ]
     # shellcheck disable=SC2154
-    [[ $stderr == *'ann.txt:4: the sheet has no exercise 9'*'short.txt:1: found no answers'*'wide.txt:1: '*none.txt* ]]
+    [[ $stderr == *'ann.txt:4: the sheet has no exercise 9'*'short.txt:1: found no answers'*'rich.txt:1: '*none.txt* ]]
     printf '1. yes T2 T1\nfour: no w2(x)\n' >cem.txt
     run -0 "$ccsim" exercises --mark sheet.md cem.txt
     [[ $output == 'cem.txt:2: this line has no number'*'1 of 2 right, 1 missing'* ]]

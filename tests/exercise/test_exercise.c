@@ -319,6 +319,22 @@ static void a_thousand_solutions_agree_with_the_naive_solver(void **state) {
     }
 }
 
+static void half_of_the_locking_faults_or_more_are_late_locks(void **state) {
+    (void)state;
+    struct exercise_sheet sheet = {0};
+    struct text error = {0};
+    assert_true(exercise_draw(&(struct exercise_request){1, 1U << EXERCISE_LOCKING, 200, 3, 8}, &sheet, &error));
+    int late = 0;
+    for (size_t i = 0; i < sheet.count; i++) {
+        struct exercise_solution solution;
+        exercise_solve(&sheet.items[i], &solution);
+        late += strstr(text_string(&solution.reason), "after it has released") != NULL;
+        text_free(&solution.reason);
+    }
+    assert_in_range(late, 50, 75); /* of 100 */
+    vector_free(&sheet);
+}
+
 static enum exercise_mark mark_of(const struct exercise *exercise, const char *text) {
     struct exercise copy = *exercise;
     copy.number = 1;
@@ -467,6 +483,16 @@ static void answers_are_read_as_people_type_them(void **state) {
         {DEADLOCK, "1. Deadlock: T1 waits for T2, T2 waits for T1", MARK_RIGHT},
         {WAIT, "1. no deadlock, c2 c1", MARK_RIGHT},
         {ABORT, "1. No, T2 aborts because T1 commits first", MARK_RIGHT},
+        {ABORT, "1. No, only T2 commits", MARK_UNCLEAR},
+        {ABORT, "1. no aborts", MARK_UNCLEAR},
+        {CLEAN, "1. No step breaks the rule", MARK_UNCLEAR},
+        {CYCLE, "1. It isn't serializable: T1 T3", MARK_RIGHT},
+        {CLEAN, "1. Is the schedule cascadeless? If not, give the first\nstep that breaks the rule.\nyes", MARK_RIGHT},
+        {DIRTY, "1. W1(x), R2(x), C1, C2\nno r2(x)", MARK_RIGHT},
+        {ORDER, "Answer,Exercise\n\"yes, T2, T1, T3\",1", MARK_RIGHT},
+        {ORDER, ";Student;Exercise no.;Order\n0;2718;1;2 1 3", MARK_RIGHT},
+        {ORDER, "| Name | Answer | # |\n|-|-|-|\n| No | yes T2 T1 T3 | 1 |", MARK_RIGHT},
+        {ORDER, "Exercise sheet, Ann\n1. 2, 1, 3", MARK_RIGHT},
         {ABORT, "1. No, T1 commits and T2 aborts", MARK_UNCLEAR},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -482,5 +508,6 @@ static void answers_are_read_as_people_type_them(void **state) {
 }
 
 TEST_GROUP(exercise, cmocka_unit_test(a_thousand_solutions_agree_with_the_naive_solver),
+           cmocka_unit_test(half_of_the_locking_faults_or_more_are_late_locks),
            cmocka_unit_test(the_marker_accepts_exactly_the_valid_lists_and_steps),
            cmocka_unit_test(every_format_is_read_back), cmocka_unit_test(answers_are_read_as_people_type_them))

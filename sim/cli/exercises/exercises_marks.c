@@ -11,20 +11,41 @@
 #include "sim/lab/system/jsonout.h"
 #include "sim/lab/system/outfile.h"
 
+/* PowerShell and Notepad save UTF-16, and a lecturer cannot ask each student to save again.
+ * Surrogate pairs are dropped, because no answer needs them. */
+static void convert_utf16(struct text *content) {
+    const unsigned char *bytes = (const unsigned char *)content->bytes;
+    size_t high = bytes[0] == 0xfe || bytes[0] == 0 ? 0 : 1;
+    struct text narrow = {0};
+    for (size_t i = 0; i + 1 < content->length; i += 2) {
+        unsigned code = (unsigned)bytes[i + high] << 8 | bytes[i + 1 - high];
+        if (code < 0x80) {
+            text_add_bytes(&narrow, &(char){(char)code}, 1);
+        } else if (code < 0x800) {
+            text_add(&narrow, "%c%c", (int)(0xc0 | code >> 6), (int)(0x80 | (code & 0x3f)));
+        } else if (code < 0xd800 || code > 0xdfff) {
+            text_add(&narrow, "%c%c%c", (int)(0xe0 | code >> 12), (int)(0x80 | (code >> 6 & 0x3f)),
+                     (int)(0x80 | (code & 0x3f)));
+        }
+    }
+    text_free(content);
+    *content = narrow;
+}
+
 static bool load(const char *path, struct text *content) {
     if (!outfile_load_bytes(strcmp(path, "-") == 0 ? "/dev/stdin" : path, content)) {
         fprintf(stderr, "ccsim: cannot read %s: %s\n", path, strerror(errno));
         return false;
     }
-    const char *problem = encoding_problem(text_string(content), content->length);
-    if (problem == NULL &&
-        (strlen(text_string(content)) < content->length || strncmp(text_string(content), "%PDF", 4) == 0)) {
-        problem = "the file is not plain text. Save it as text, not as a document or PDF";
+    if (encoding_problem(text_string(content), content->length) != NULL) {
+        convert_utf16(content);
     }
-    if (problem != NULL) {
-        fprintf(stderr, "%s:1: %s\n", path, problem);
+    const char *text = text_string(content);
+    if (strlen(text) < content->length || strncmp(text, "%PDF", 4) == 0 || strncmp(text, "{\\rtf", 5) == 0) {
+        fprintf(stderr, "%s:1: the file is not plain text. Save it as text, not as a document, RTF or PDF\n", path);
+        return false;
     }
-    return problem == NULL;
+    return true;
 }
 
 /* Appends the file's marks to `marks`, or prints them if `marks` is NULL. */

@@ -1,0 +1,14 @@
+/* exercise_plain.h - reduces a file of answers to the student's own words. Each line keeps its number. */
+#ifndef CCSIM_EXERCISE_EXERCISE_PLAIN_H
+#define CCSIM_EXERCISE_EXERCISE_PLAIN_H
+
+#include "sim/exercise/exercise.h"
+
+/* Returns the text in lower case, without markup and without the passages that were copied from the sheet. Each row of
+ * a table begins with the number of its exercise. Free the result with mem_free. */
+char *exercise_plain(const struct exercise_sheet *sheet, const char *text);
+
+/* Whether the first `length` bytes of `word` are one of the `words`, which each have a blank on both sides. */
+bool exercise_is_among(const char *word, size_t length, const char *words);
+
+#endif
