@@ -58,6 +58,11 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     [[ "$output" == *'note_at: no point has `3`'* ]]
 }
 
+@test "a share below 100% is not rounded up to it, and a formula takes percentages and blanks" {
+    "$ccsim" plot out --set 'figure.f.finding={99.97}% abort {if abort_rate(occ, terminals = 2) = 25%}'
+    shows '99.9% abort'
+}
+
 @test "an untrue finding gives way to the title, and an untrue note disappears" {
     sed -i 's/6000000,0.25/16000000,0.75/' out/summary.csv
     run -0 "$ccsim" plot out
@@ -97,6 +102,12 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     [[ "$output" == *'no point has `silo`'* ]]
 }
 
+@test "only does not hide an algorithm that --set names" {
+    echo 'only = 2pl occ' >>c.ini
+    "$ccsim" run c.ini -o out --quiet --fresh --set 'algorithm=2pl silo'
+    grep -q "title '.*silo" out/f.gp
+}
+
 @test "a slide has one line of caption, and --no-caption removes it" {
     "$ccsim" plot out --size slide --set "figure.f.caption=First. $(printf 'word %.0s' {1..60})end."
     shows First.
@@ -132,5 +143,6 @@ caption = {1 +}|expected a number or a metric
 caption = {1|expected }
 note = A {if 1 > 0}|needs `note_at`
 names = mine|needs a colon
+names = mine:|and a name
 CASES
 }

@@ -101,7 +101,7 @@ static double read_factor(struct finding_reader *finding) {
     value = text_parse_number(digits.bytes, &value) ? value : fail_here(finding, "expected a number at");
     finding->at += length;
     text_free(&digits);
-    return value;
+    return take(finding, "%") ? value / 100 : value;
 }
 
 static double read_product(struct finding_reader *finding) {
@@ -130,10 +130,10 @@ static bool read_condition(struct finding_reader *finding) {
     return (less && left < right) || (more && left > right) || (equal && left == right);
 }
 
-/* Rounds to two digits, or to a whole number between 100 and 1000. */
+/* Rounds to two digits, or to a whole number between 100 and 1000. A share just below 100% must not become "100%". */
 static void add_rounded(double value, struct text *out) {
     double size = fabs(value), unit = size == 0 || (size >= 100 && size < 1000) ? 1 : pow(10, floor(log10(size)) - 1);
-    label_add_number(round(value / unit) * unit, out);
+    label_add_number(size >= 99.5 && size < 100 ? trunc(value * 10) / 10 : round(value / unit) * unit, out);
 }
 
 static void read_braces(struct finding_reader *finding, struct text *out) {

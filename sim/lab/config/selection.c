@@ -52,8 +52,21 @@ static char *word_cut(char **rest) {
     return word;
 }
 
+/* Turns `key = value` into `key=value`. */
+static void close_up_equals(char *words) {
+    char *out = words;
+    for (const char *at = words; *at != '\0'; at++) {
+        bool is_beside = at[strspn(at, " \t")] == '=' || (out > words && out[-1] == '=');
+        if (!is_beside || (*at != ' ' && *at != '\t')) {
+            *out++ = *at;
+        }
+    }
+    *out = '\0';
+}
+
 bool selection_add(struct selection *selection, const struct cells *data, const char *words, struct text *error) {
     char *copy = mem_string(words);
+    close_up_equals(copy);
     const char *key = NULL;
     bool good = true;
     for (char *rest = copy; rest != NULL;) {

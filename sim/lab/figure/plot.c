@@ -122,6 +122,17 @@ static void warn_left_out(const struct plot *plot, const struct figure *figure, 
     text_free(reason);
 }
 
+/* The algorithms that --set names are all drawn, unless --set also gives the figure's `only`. */
+static bool draws_all_algorithms(const struct plot *plot, const struct figure *figure) {
+    bool is_set = false;
+    for (size_t i = 0; i < plot->sets.count; i++) {
+        const char *key = plot->sets.items[i];
+        key += strncasecmp(key, "experiment.", strlen("experiment.")) == 0 ? strlen("experiment.") : 0;
+        is_set |= strcspn(key, " =") == strlen("algorithm") && strncasecmp(key, "algorithm", strlen("algorithm")) == 0;
+    }
+    return is_set && !has_set(plot, figure, "only");
+}
+
 static bool selection_choose(struct plot *plot, const struct figure *figure) {
     const struct cells *summary = &plot->data[FIGURE_SUMMARY].parts;
     struct selection own = {0}, given = {0};
@@ -139,7 +150,9 @@ static bool selection_choose(struct plot *plot, const struct figure *figure) {
         warn_left_out(plot, figure, "only", &error);
     }
     for (size_t i = 0; i < own.terms.count; i++) {
-        if (!selection_mentions(&plot->selection, own.terms.items[i].column)) {
+        size_t column = own.terms.items[i].column;
+        if (!selection_mentions(&plot->selection, column) &&
+            !(column == cells_column(summary, "algorithm") && draws_all_algorithms(plot, figure))) {
             vector_push(&given.terms, own.terms.items[i]);
         }
     }

@@ -272,9 +272,10 @@ static void add_words(struct experiment *sweep, const char *section, const struc
     }
     for (const char *entry = figure->names; entry != NULL; entry = strchr(entry + 1, '|')) {
         const char *start = entry + (*entry == '|');
-        if (start[strcspn(start, ":|")] != ':') {
+        const char *colon = start + strcspn(start, ":|");
+        if (*colon != ':' || strchr("|", colon[1 + strspn(colon + 1, " \t\n")]) != NULL) {
             mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "names")->place,
-                         "names: each entry needs a colon, as in `2pl: Locks | occ: No locks`");
+                         "names: each entry needs a colon and a name, as in `2pl: Locks | occ: No locks`");
             break;
         }
     }
