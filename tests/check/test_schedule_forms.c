@@ -227,6 +227,7 @@ static void scripts_and_formulas_are_split_into_schedules(void **state) {
     (void)state;
     static const struct example examples[] = {
         {"begin(T1); begin(T2)\nW(T1,x1,1); W(T2,x2,2)\nend(T1)", "b1 b2 w1(x1) w2(x2) c1"},
+        {"st1; st2; r1(A)", "b1 b2 r1(A)"},
         {"begin(T1)\nend(T1)\ndump()\n// Test 2\nbegin(T1)\nR(T1,x2)", "b1 c1 / b1 r1(x2)"},
         {"begin(T1)\nend(T1)\nbegin(T2)\nbegin(T1)", "4:1: T1 begins a second time*"},
         {"begin(T1) commit(T1)\nbegin(T2) commit(T2)", "b1 c1 / b2 c2"},

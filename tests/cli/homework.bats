@@ -100,6 +100,19 @@ END
     has 'si ignores the given timestamps'
 }
 
+@test "a wait for an added commit comes with the way to the textbook's answer" {
+    steps='ts T1=150 T2=200 T3=175 r1(A) w1(A) r2(A) w2(A) r3(A)'
+    "$ccsim" play "$steps" -a to >out
+    has 'r2(A) waits for a commit, which textbooks often omit. To avoid the wait, add --set strict=no'
+    "$ccsim" play "$steps" -a to --set strict=no >out
+    has 'TS(T3)=175 < W-TS(A)=200'
+    [[ $(<out) != *omit* ]]
+    for algorithm in mvto to-thomas; do
+        "$ccsim" play "$steps" -a $algorithm >out
+        has 'write the commit before it'
+    done
+}
+
 @test "mistakes in timestamps" {
     refused 'T2 has no timestamp' play 'ts T1=1 r1(x) r2(x)'
     refused '1:12: T1 has this timestamp already' play 'ts T1=1 T2=1 r1(x) r2(x)'

@@ -71,10 +71,10 @@ static char take_operation(const char **from, const char *end) {
     static const struct {
         const char *word;
         char letter;
-    } words[] = {{"read_item", 'r'}, {"write_item", 'w'}, {"read", 'r'},    {"write", 'w'},
-                 {"commit", 'c'},    {"com", 'c'},        {"abort", 'a'},   {"rollback", 'a'},
-                 {"begin", 'b'},     {"start", 'b'},      {"insert", 'i'},  {"delete", 'd'},
-                 {"e", 'c'},         {"end", 'c'},        {"beginro", 'b'}, {"begin_ro", 'b'}};
+    } words[] = {{"read_item", 'r'}, {"write_item", 'w'}, {"read", 'r'},     {"write", 'w'}, {"commit", 'c'},
+                 {"com", 'c'},       {"abort", 'a'},      {"rollback", 'a'}, {"begin", 'b'}, {"start", 'b'},
+                 {"st", 'b'},        {"insert", 'i'},     {"delete", 'd'},   {"e", 'c'},     {"end", 'c'},
+                 {"beginro", 'b'},   {"begin_ro", 'b'}};
     const char *word = *from, *at = word;
     while (at < end &&
            (schedule_letter(*at) || (*at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2])))) {

@@ -183,6 +183,21 @@ static void add_advice(const struct play *play, struct text *out) {
     }
 }
 
+/* An exercise without commits seldom expects a wait. The wait lasts until the added commits, and reorders steps. */
+static void add_wait_advice(const struct play *play, struct text *out) {
+    for (size_t i = 0; i < play->events.count && play->step_count > play->written_count; i++) {
+        if (play->events.items[i].kind == PLAY_WAITS) {
+            text_add(out, ". ");
+            play_add_op(play, play->events.items[i].step, out);
+            text_add(out, " waits for a commit, which textbooks often omit. To avoid the wait, %s",
+                     play->algorithm->options != NULL && option_find(play->algorithm->options, "strict") != NULL
+                         ? "add --set strict=no"
+                         : "write the commit before it");
+            return;
+        }
+    }
+}
+
 void play_display_add_table(const struct play *play, size_t width, struct text *out) {
     const struct display *display = play->algorithm->display;
     struct text line = {0};
@@ -190,6 +205,9 @@ void play_display_add_table(const struct play *play, size_t width, struct text *
         text_add(&line, "%-*s", LABEL_WIDTH, "timestamps:");
         (void)add_timestamps(play, SIZE_MAX, &line);
         add_advice(play, &line);
+        if (play->stamps.count > 0) {
+            add_wait_advice(play, &line);
+        }
         text_add(&line, play->stamps.count > 0 ? "\n\n" : "\n");
     } else if (play->schedule->timestamps != NULL && (display == NULL || display->timestamp == DISPLAY_NO_TIMESTAMP)) {
         text_add(&line, "%-*s%s ignores the given timestamps\n", LABEL_WIDTH, "timestamps:", play->algorithm->name);
