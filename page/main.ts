@@ -6,10 +6,10 @@ import { ExperimentView } from "./experiment/experiment";
 import { LiveView } from "./live/live";
 import { messageOf } from "./runtime/instance";
 import { icon } from "./ui/icon";
-import { LessonView } from "./lesson";
+import { LessonView } from "./lesson/lesson";
 import { parseLesson } from "./ui/lesson_file";
-import { builtInLesson, lessonList } from "./lesson_list";
 import { OrdersView } from "./orders/orders";
+import { builtInLesson, lessonList } from "./lesson/lesson_list";
 import { scheduleTab } from "./schedule/schedule_tab";
 import type { Simulator } from "./runtime/simulator";
 import type { View } from "./ui/view";
@@ -125,7 +125,7 @@ class Shell {
           "lessons",
           new LessonView(simulator, {
             ...content,
-            name: content.kind === "schedule" ? "lesson.txt" : "lesson.ini",
+            name: `lesson.${content.kind === "experiment" ? "ini" : simulator.sqlAlgorithm(content.text) ? "sql" : "txt"}`,
           }),
         ];
       case "live":

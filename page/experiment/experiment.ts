@@ -22,8 +22,8 @@ type State = "running" | "done" | "stopped" | "refused";
 interface Hooks {
   /** Replaces the headline, which is the title of the figure. */
   head?: HTMLElement;
-  /** Called with each experiment that finishes with results. */
-  onDone?: (experiment: Experiment) => void;
+  /** Called without an argument when an experiment starts, and with the experiment when it has all its results. */
+  onChange?: (finished?: Experiment) => void;
 }
 
 export class ExperimentView implements View {
@@ -131,6 +131,7 @@ export class ExperimentView implements View {
     this.experiment = undefined;
     this.showProblems([]);
     this.enter("running", "Simulating…");
+    this.hooks.onChange?.();
     this.startTimer = window.setTimeout(() => {
       this.open();
     }, pause);
@@ -180,7 +181,7 @@ export class ExperimentView implements View {
       "done",
       `Finished ${experiment.done} ${experiment.done === 1 ? "run" : "runs"}${problems.length > 0 ? ", with errors" : ""}.`,
     );
-    this.hooks.onDone?.(experiment);
+    this.hooks.onChange?.(experiment);
   }
 
   private enter(state: State, sentence: string): void {

@@ -1,38 +1,10 @@
 // Uses the built page as a student does, in Chromium and in Firefox. The native program is the oracle.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join, parse, resolve } from "node:path";
+import { statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
-import type { Page } from "puppeteer-core";
-import { experimentEnd, pageFile, shown, visit, waitForText } from "./browser";
-import { assertAccessible, browser, folder, inBrowsers, press, violations, withPage } from "./student";
-
-const lessons = resolve("configs/lessons");
-
-async function assertFinishes(page: Page): Promise<void> {
-  assert.equal(await experimentEnd(page), "done", await shown(page, ".problem"));
-}
-
-async function finishesEveryLesson(page: Page): Promise<void> {
-  const files = readdirSync(lessons).sort();
-  assert.equal((await page.$$("a.card")).length, files.length);
-  await assertAccessible(page);
-  for (const file of files) {
-    const text = readFileSync(join(lessons, file), "utf8");
-    await press(page, `a[href="#lesson=${parse(file).name}"]`);
-    await waitForText(page, "h1", text.slice(2, text.indexOf("\n")));
-    const keys = Array.from(text.matchAll(/^. (choice|answer):/gm), (match) => match[1]);
-    await press(page, `.prediction button:nth-of-type(${keys.indexOf("answer") + 1})`);
-    if (file.endsWith(".ini")) await assertFinishes(page);
-    else await press(page, "#compare");
-    assert.match(await shown(page, ".feedback"), /was right/, file);
-    assert.notEqual(await shown(page, ".explanation"), "", file);
-    assert.equal(await shown(page, ".problem"), "", file);
-  }
-  await press(page, 'nav a[href="#licences"]');
-  await waitForText(page, "main", "wasi-libc");
-  await assertAccessible(page);
-}
+import { pageFile, visit, waitForText } from "./browser";
+import { assertAccessible, browser, folder, inBrowsers, violations, withPage } from "./student";
 
 async function noticesPlantedFaults(): Promise<void> {
   const file = join(folder, "faulty.html");
@@ -54,5 +26,9 @@ void test("the page is smaller than 1.5 MB", () => {
 
 inBrowsers(() => {
   void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);
-  void test("every lesson runs to its explanation", () => withPage("#lessons", finishesEveryLesson));
+  void test("the licences are listed", () =>
+    withPage("#licences", async (page) => {
+      await waitForText(page, "main", "wasi-libc");
+      await assertAccessible(page);
+    }));
 });

@@ -39,6 +39,8 @@ void test("a lesson reads the same however it was typed and saved", () => {
       situation: ["One seat is left."],
       algorithms: ["si", "2pl"],
       goal: "Sell it twice.",
+      reached: [],
+      live: "",
       question: {
         text: "How many?",
         choices: [
@@ -62,13 +64,26 @@ void test("an incomplete prediction is reported with its line", () => {
   assert.match(parseLesson(TEXT.replace("predict:", "")).problems.join(), /^Line 8: .*no question/);
 });
 
+void test("the conditions of a goal are read, and a wrong one is reported with its line", () => {
+  const read = (conditions: string, body: string) => parseLesson(`# Why?\n# reached: ${conditions}\n${body}`);
+  assert.deepEqual(read("Wait , all commit", "c1").reached, ["wait", "all commit"]);
+  assert.deepEqual(read("algorithm = 2pl, abort_rate<=0.5", "[system]").reached, [
+    { column: "algorithm", sign: "=", value: "2pl" },
+    { column: "abort_rate", sign: "<=", value: "0.5" },
+  ]);
+  assert.match(read("wait, win", "c1").problems.join(), /^Line 2: "win" is not a condition.*deadlock/);
+  for (const wrong of ["wait", "abort_rate > many"])
+    assert.match(read(wrong, "[system]").problems.join(), /^Line 2: .*not a condition/);
+});
+
 void test("every lesson of the page has all its parts", () => {
   for (const name of readdirSync("configs/lessons")) {
-    const { kind, title, question, situation, explanation } = parseLesson(
+    const { kind, title, question, situation, explanation, goal, reached, problems } = parseLesson(
       readFileSync(`configs/lessons/${name}`, "utf8"),
     );
     assert.equal(kind, name.endsWith(".ini") ? "experiment" : "schedule");
     assert.ok(title && question && situation.length > 0 && explanation.length > 0, name);
+    assert.ok(goal && reached.length > 0 && problems.length === 0, name);
   }
 });
 

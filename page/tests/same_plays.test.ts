@@ -31,7 +31,7 @@ async function compare(text: string, options: string[] = []): Promise<Play[]> {
   return plays;
 }
 
-for (const folder of ["configs/schedules", "configs/lessons"]) {
+for (const folder of ["configs/schedules", "page/tests/released"]) {
   test(`the schedules of ${folder}`, async () => {
     const names = readdirSync(join(root, folder)).filter((name) => name.endsWith(".txt"));
     assert.ok(names.length > 0);

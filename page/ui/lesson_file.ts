@@ -6,6 +6,12 @@ export interface Question {
   choices: { text: string; right: boolean }[];
 }
 
+const EVENTS = ["broken", "deadlock", "wait", "abort", "all commit"] as const;
+export type PlayEvent = (typeof EVENTS)[number];
+
+/** An event of a play, or a comparison of a column of summary.csv with a value. */
+export type Condition = PlayEvent | { column: string; sign: string; value: string };
+
 export interface Lesson {
   kind: "schedule" | "experiment";
   /** The whole file. */
@@ -15,6 +21,10 @@ export interface Lesson {
   algorithms: string[];
   /** The task for the student, or "". */
   goal: string;
+  /** The goal is reached when all these conditions hold. */
+  reached: Condition[];
+  /** The scene of "Watch it run" that shows the lesson's subject, or "". */
+  live: string;
   question: Question | undefined;
   explanation: string[];
   problems: string[];
@@ -26,7 +36,7 @@ interface Paragraph {
   line: number;
 }
 
-const KEY = /^(algorithms|goal|predict|choice|answer|explanation)\s*:\s*(.*)$/i;
+const KEY = /^(algorithms|goal|reached|live|predict|choice|answer|explanation)\s*:\s*(.*)$/i;
 const COMMENT = /^\s*([#;]+|--+)\s*/;
 
 function paragraphsOf(comments: string[]): Paragraph[] {
@@ -74,6 +84,21 @@ function questionOf(head: Paragraph[]): Pick<Lesson, "question" | "problems"> {
   return { question: undefined, problems };
 }
 
+function conditionsOf(head: Paragraph[], kind: Lesson["kind"]): Pick<Lesson, "reached" | "problems"> {
+  const reached: Condition[] = [];
+  for (const { text, line } of head.filter(({ key }) => key === "reached")) {
+    for (const part of text.split(/\s*,\s*/)) {
+      const [, column, sign = "", value = ""] = /^([\w.-]+)\s*([<>]=?(?=\s*[\d.]+$)|=)\s*(\S+)$/.exec(part) ?? [];
+      const condition =
+        kind === "schedule" ? EVENTS.find((event) => event === part.toLowerCase()) : column && { column, sign, value };
+      const advice = kind === "schedule" ? `Choose from: ${EVENTS.join(", ")}` : "Write it as: throughput_tps >= 100";
+      if (!condition) return { reached: [], problems: [`Line ${line}: "${part}" is not a condition. ${advice}.`] };
+      reached.push(condition);
+    }
+  }
+  return { reached, problems: [] };
+}
+
 export function parseLesson(text: string): Lesson {
   const lines = text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
   const length = headLength(lines);
@@ -81,8 +106,11 @@ export function parseLesson(text: string): Lesson {
   const texts = (wanted: string) => head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
   const [title = "", ...prose] = texts("");
   const keyed = head.some(({ key }) => ["goal", "predict", "explanation"].includes(key));
+  const kind = lines.some((line) => /^\s*\[.+\]/.test(line)) ? "experiment" : "schedule";
+  const { question, problems } = questionOf(head);
+  const conditions = conditionsOf(head, kind);
   return {
-    kind: lines.some((line) => /^\s*\[.+\]/.test(line)) ? "experiment" : "schedule",
+    kind,
     text,
     title,
     situation: keyed ? prose : [],
@@ -92,7 +120,10 @@ export function parseLesson(text: string): Lesson {
       .filter(Boolean),
     goal: texts("goal").join(" "),
     explanation: keyed ? texts("explanation") : prose,
-    ...questionOf(head),
+    reached: conditions.reached,
+    live: texts("live")[0] ?? "",
+    question,
+    problems: [...problems, ...conditions.problems],
   };
 }
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # The lessons of the web page: the choice that each lesson marks as its answer is what the simulator gives.
+# page/tests/lesson.test.ts reaches the goals.
 
 load common
 
@@ -10,55 +11,78 @@ setup() {
 }
 
 # field KEY FILE
-field() { sed -n "s/^[#;] $1: //p" "$lessons/$2"; }
+field() { sed -nE "s/^(--|;) $1: //p" "$lessons/$2"; }
 
-# plays FILE ANSWER OUTCOME. OUTCOME has the ends of the transactions, the number of waits and the final state.
+# plays FILE ANSWER PATTERN... In the written order, the output contains each pattern.
 plays() {
     [[ "$(field answer "$1")" == "$2"* ]]
-    "$ccsim" play "$lessons/$1" --expect
     algorithms=$(field algorithms "$1")
-    "$ccsim" play "$lessons/$1" -a "${algorithms// /}" >out
-    tr -s ' ' <out | grep -F "${algorithms%%,*} $3 "
+    "$ccsim" play "$lessons/$1" -a "${algorithms// /}" | tr -s ' ' >all
+    "$ccsim" play "$lessons/$1" | tr -s ' ' >out
+    [[ "$(head -n 1 out)" == "${algorithms%%,*}"[:\ ]* ]]
+    shift 2
+    for pattern; do grep -E "$pattern" out; done
 }
 
-# runs FILE ANSWER CONDITION. In the awk CONDITION, t[ALGORITHM, X] is a throughput and `best` is the highest one.
+# also ALGORITHM PATTERN. The algorithm's waits, errors and invariants in the last lesson.
+also() { grep -E "^$1 $2" all; }
+
+# is_safe FILE SED. After the change, no order breaks an invariant, deadlocks or needs a retry.
+is_safe() { sed "$2" "$lessons/$1" | "$ccsim" explore - -q | grep -E 'safe in all [0-9]+ orders$'; }
+
+# runs FILE ANSWER CONDITION [FLAG...]. In the awk CONDITION, t[ALGORITHM, X] is a throughput and `best` is the highest one.
 runs() {
     [[ "$(field answer "$1")" == "$2"* ]]
-    "$ccsim" run "$lessons/$1" -q --no-plot -o results
+    "$ccsim" run "$lessons/$1" -q --no-plot -o "results$#" "${@:4}"
     awk -F, 'NR == 1 { while ($++column != "throughput_tps"); next }
         { t[$1, $3] = $column; if ($column > best) best = $column }
-        END { exit !('"$3"') }' results/summary.csv
+        END { exit !('"$3"') }' "results$#/summary.csv"
 }
 
 @test "each lesson has a question, a prediction, one answer, an explanation and a test" {
     for file in "$lessons"/*; do
         name=${file##*/}
         head -n 1 "$file" | grep '?$'
-        for key in predict answer explanation; do [ "$(field "$key" "$name" | wc -l)" -eq 1 ]; done
+        for key in predict answer goal reached explanation; do [ "$(field "$key" "$name" | wc -l)" -eq 1 ]; done
         [ "$(field choice "$name" | wc -l)" -ge 2 ]
         grep -qE "(plays|runs) $name " "$BATS_TEST_FILENAME"
     done
 }
 
-@test "the answers of the schedules" {
-    plays 01_last_seat.txt 'Two.' 'commit commit 0 seats=0'
-    plays 02_lost_update.txt '120.' 'commit commit 1 balance=120'
-    plays 03_dirty_read.txt '99,' 'rollback commit 0 price=10 bill=99'
-    plays 04_deadlock.txt 'One is aborted' 'commit abort (deadlock) 1'
-    plays 05_lock_order.txt 'One waits' 'commit commit 1'
-    plays 06_write_skew.txt 'None.' 'commit commit 0 alice=0 bob=0'
-    plays 07_ssi.txt 'It lets both write, and refuses' 'commit abort (ssi_pivot) 0'
-    plays 08_phantom.txt 'Three' 'commit commit 0'
-    "$ccsim" play "$lessons/08_phantom.txt" -a lock-rr | grep 'q1(LARGE) -> desk=200 chair=100 sofa=300'
-    plays 10_skip_locked.txt 'Only T3' 'commit commit commit 1'
-    "$ccsim" play "$lessons/10_skip_locked.txt" -a postgres-rc | grep 'u3(OPEN):1 -> waits'
+@test "the answers and explanations of the anomalies" {
+    plays 01_last_seat.sql 'Two.' "ticket .*'Alice'.*'Bob'"
+    also postgres-rr '. Bob 40001 .* hold'
+    also innodb-rr '. none broken'
+    plays 02_lost_update.sql '120.' 'account .*\(1, 120\)'
+    also postgres-rr '. Bob 40001 .* hold'
+    plays 03_dirty_read.sql '99,' "'lamp', 10" 'bill .*\(1, 99\)'
+    also innodb-rc '0 none hold'
+    also postgres-rc '0 none hold'
+    also 2pl '1 none hold'
+    plays 06_write_skew.sql 'None.' "'Alice', f.*'Bob', f" 'no: write skew'
+    plays 07_ssi.sql 'It lets both update, and refuses' 'Bob UPDATE .* 1 row' 'Bob COMMIT .*40001'
+    also postgres-ser '0 '
+    also innodb-ser '1 Bob 1213'
+    plays 08_phantom.sql '3.' 'report .*\(1, 2, 3\)'
+    also 2pl '1 none hold'
+    also postgres-rr '0 none hold'
 }
 
-@test "the remedies that the explanations suggest" {
-    sed '/^#/d; s/.seats-1/-=1,if=1/g' "$lessons/01_last_seat.txt" | "$ccsim" play - -a postgres-rc >out
-    grep -F 'w2(seats,-=1,if=1) -> 0 rows' out
-    sed '/^#/d; s/.balance+/+=/g' "$lessons/02_lost_update.txt" | "$ccsim" play - -a innodb-rr >out
-    grep 'final state: *balance=130' out
+@test "the answers and explanations of the waits" {
+    plays 04_deadlock.sql 'One is aborted' '40P01' "'Alice', 90.*'Bob', 110"
+    also wait-die '. Bob 40001'
+    plays 05_lock_order.sql 'One waits' 'waits for Alice' "'Alice', 110.*'Bob', 90"
+    also wait-die '0 Bob 40001'
+    plays 10_skip_locked.sql 'Only Alice' 'Alice SELECT .* waits for Bob' "'print bill', 'Alice'"
+    # A wait of Bob would end in an error.
+    is_safe 10_skip_locked.sql "/^Bob: *BEGIN/a Bob: SET lock_timeout = '1ms';"
+}
+
+@test "what the explanations claim for all orders" {
+    is_safe 01_last_seat.sql 's/7 \\gset/7 FOR UPDATE \\gset/'
+    is_safe 02_lost_update.sql '/gset/d; s/:balance/balance/'
+    is_safe 05_lock_order.sql ''
+    "$ccsim" explore "$lessons/07_ssi.sql" --require safe
 }
 
 @test "the hot row" {
@@ -68,6 +92,7 @@ runs() {
 
 @test "the connection pool" {
     runs 11_connection_pool.ini '32 ' 't["2pl", 32] == best && t["2pl", 256] < best / 3'
+    runs 11_connection_pool.ini '32 ' 't["2pl", 256] < 200' --set system.cpus=256 --only system.mpl=256
 }
 
 @test "the forgotten transaction" {

@@ -56,7 +56,7 @@ TEXT
 }
 
 @test "a lesson asks before the run and answers after it, with any line ends" {
-    printf '%s\n' '# Why?' '#' '# Situation.' '# algorithms: occ' '# predict: What?' '# choice: A' '# answer: B' \
+    printf '%s\n' '# Why?' '#' '# Situation.' '# algorithms: occ' '# goal: Win.' '# reached: wait' '# predict: What?' '# choice: A' '# answer: B' \
         '# explanation: For this' '# reason.' 'r1(x) c1' '#Expect si :  T1  commits;' >lesson.txt
     "$ccsim" play lesson.txt >out
     [[ $(tr -s '\n' '|' <out) == 'Why?|Situation.|What?|  (1) A|  (2) B|occ: '*'|The answer is (2).|For this reason.|expectations:    1 of 1 hold|' ]]

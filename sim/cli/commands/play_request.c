@@ -4,8 +4,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
+#include "sim/base/text/encoding.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/shipped.h"
 #include "sim/play/sql/sql_level.h"
@@ -22,7 +24,26 @@ void play_request_free(struct play_request *request) {
 
 /* ---- The default algorithms ---- */
 
+/* The first name of `-- algorithms:` in the leading comments, or NULL. */
+static const struct cc_ops *named_in_comments(const struct text *input) {
+    static const char key[] = "algorithms:";
+    const char *at = text_string(input) + encoding_mark_length(text_string(input), input->length);
+    for (at += strspn(at, " \t\r\n"); strncmp(at, "--", 2) == 0; at += strspn(at, " \t\r\n")) {
+        char name[64];
+        at += strspn(at, "- \t");
+        if (strncasecmp(at, key, strlen(key)) == 0 && sscanf(at + strlen(key), " %63[^, \t\r\n]", name) == 1) {
+            return cc_find(name);
+        }
+        at += strcspn(at, "\r\n");
+    }
+    return NULL;
+}
+
 const char *play_request_sql_algorithm(const struct play_request *request, const struct text *input) {
+    const struct cc_ops *named = named_in_comments(input);
+    if (named != NULL && request->level == NULL && !request->as_tester && !request->exports) {
+        return named->name;
+    }
     return sql_level_algorithm(request->as_tester ? SQL_POSTGRES
                                                   : sql_script_dialect(text_string(input), input->length));
 }

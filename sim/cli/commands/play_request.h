@@ -21,7 +21,7 @@ struct play_request {
 
 void play_request_free(struct play_request *request);
 
-/* The default of --algorithm for SQL: the product that the dialect shows. */
+/* The default of --algorithm for SQL: a lesson's first algorithm, or else the product that the dialect shows. */
 const char *play_request_sql_algorithm(const struct play_request *request, const struct text *input);
 /* The algorithms that a file of schedules names, or else 2pl. A comment cannot make the command fail. */
 const char *play_request_lesson_algorithms(const struct play_request *request, const struct lesson *lesson);

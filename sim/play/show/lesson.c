@@ -7,9 +7,10 @@
 struct lesson_reader {
     struct lesson *lesson;
     uint32_t line;
-    size_t next;         /* the first schedule below the current line */
-    struct text *target; /* the text that a plain line of the heading continues */
-    const char *gap;     /* what separates the next line from the text before it */
+    size_t next;          /* the first schedule below the current line */
+    struct text *target;  /* the text that a plain line of the heading continues */
+    const char *gap;      /* what separates the next line from the text before it */
+    struct text for_page; /* the keys that only the web page uses */
     unsigned choices;
     bool in_heading, is_lesson, is_explaining;
 };
@@ -44,6 +45,9 @@ static bool read_key(struct lesson_reader *reader, const char *line) {
         lesson->algorithms_line = reader->line;
     } else if ((rest = after_key(line, "predict:")) != NULL) {
         begin_part(reader, &lesson->question, "\n\n", rest);
+    } else if ((rest = after_key(line, "goal:")) != NULL || (rest = after_key(line, "reached:")) != NULL ||
+               (rest = after_key(line, "live:")) != NULL) {
+        begin_part(reader, &reader->for_page, " ", rest);
     } else if ((rest = after_key(line, "explanation:")) != NULL) {
         begin_part(reader, &lesson->explanation, "\n\n", rest);
         reader->is_explaining = true;
@@ -115,6 +119,7 @@ void lesson_read(struct lesson *lesson, const struct schedule_book *book) {
             read_comment(&reader, line + strspn(line, "#"));
         }
     }
+    text_free(&reader.for_page);
     mem_free(copy);
 }
 

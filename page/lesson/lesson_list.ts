@@ -1,11 +1,12 @@
-// lesson_list.ts - the first view: the lessons in their order, and a field that opens a lecturer's own file.
-import { lessonAddress } from "./ui/address";
-import { el } from "./ui/dom";
-import { lessons, type NamedText } from "./runtime/embedded";
+// lesson_list.ts - the lessons in their order, and a field that opens a lecturer's own file.
+import { lessonAddress } from "../ui/address";
+import { el } from "../ui/dom";
+import { lessons, type NamedText } from "../runtime/embedded";
+import { icon } from "../ui/icon";
 import { LessonView } from "./lesson";
-import { decodeLesson, parseLesson } from "./ui/lesson_file";
-import type { Simulator } from "./runtime/simulator";
-import type { View } from "./ui/view";
+import { decodeLesson, parseLesson } from "../ui/lesson_file";
+import type { Simulator } from "../runtime/simulator";
+import type { View } from "../ui/view";
 
 const MAX_BYTES = 1_000_000;
 
@@ -21,7 +22,7 @@ function card(file: NamedText, index: number): HTMLElement {
     el(
       "a",
       { class: "card", href: lessonAddress(stem(file)) },
-      el("small", {}, `Lesson ${index + 1} · ${kind}`),
+      el("small", {}, `Lesson ${index + 1} · ${kind === "schedule" ? "you are the scheduler" : "experiment"}`),
       el("span", { dir: "auto" }, title),
     ),
   );
@@ -30,7 +31,7 @@ function card(file: NamedText, index: number): HTMLElement {
 /** Returns the file, or a message that says why it cannot be used. */
 async function read(file: File): Promise<NamedText | string> {
   const { name, size } = file;
-  if (size > MAX_BYTES) return `${name} is larger than 1 MB. Choose a lesson, a schedule or a config.`;
+  if (size > MAX_BYTES) return `${name} is larger than 1 MB. Choose a lesson, SQL, a schedule or a config.`;
   const bytes = await file.arrayBuffer().catch(() => undefined);
   if (!bytes) return `${name} could not be read. Choose it again.`;
   const text = decodeLesson(new Uint8Array(bytes));
@@ -67,11 +68,15 @@ export function lessonList(onOpen: (file: NamedText) => void, problem?: string):
   return {
     element: el(
       "div",
-      {},
-      el("h1", {}, "What happens when transactions run at the same time?"),
-      el("p", {}, "Choose a question and predict the answer. Then watch the simulator run it."),
+      { class: "lessons" },
+      el(
+        "div",
+        { class: "head" },
+        el("h1", {}, "What happens when transactions run at the same time?"),
+        el("p", {}, "Predict it, then make it happen."),
+      ),
       problem && el("p", { class: "problem" }, problem),
-      el("ol", { class: "cards" }, ...lessons.map(card)),
+      el("ol", {}, ...lessons.map(card)),
       opener(onOpen),
     ),
   };
@@ -81,8 +86,11 @@ export function builtInLesson(simulator: Simulator, name: string): View | undefi
   const index = lessons.findIndex((file) => stem(file) === name);
   const file = lessons[index];
   const next = lessons[index + 1];
-  const link = next
-    ? el("a", { href: lessonAddress(stem(next)) }, `Next lesson: ${parseLesson(next.text).title}`)
-    : el("a", { href: "#schedule" }, "Next: write your own schedule");
+  const link = el(
+    "a",
+    { id: "next-lesson", class: "card", href: next ? lessonAddress(stem(next)) : "#schedule" },
+    next ? el("span", {}, el("small", {}, "Next lesson"), parseLesson(next.text).title) : "Write your own SQL",
+    icon("next"),
+  );
   return file && new LessonView(simulator, file, link);
 }

@@ -1,0 +1,190 @@
+// lesson.ts - one lesson in three stages: the student predicts, tries to reach the goal, and reads the explanation.
+import { ExperimentView } from "../experiment/experiment";
+import type { NamedText } from "../runtime/embedded";
+import type { Experiment, Simulator } from "../runtime/simulator";
+import { Game } from "../schedule/game";
+import { ScheduleView, type ScheduleState } from "../schedule/schedule";
+import { scheduleAddress, type ScheduleSetup } from "../ui/address";
+import { button, choiceSwitch, download, el, fill, paragraphs, type Child } from "../ui/dom";
+import { icon } from "../ui/icon";
+import { parseLesson, type Lesson } from "../ui/lesson_file";
+import type { View } from "../ui/view";
+import { missingColumns, playReaches, resultsReach } from "./lesson_goal";
+import { askPrediction, feedback, preview, type Choice } from "./lesson_prediction";
+
+export type LessonSource = NamedText & Partial<Pick<ScheduleSetup, "algorithms" | "options">>;
+
+const STAGES = ["Predict", "Try", "Explain"] as const;
+type Stage = (typeof STAGES)[number];
+
+export class LessonView implements View {
+  readonly element = el("div", { class: "lesson" });
+  readonly chooser = el("div", { id: "stages" });
+  private readonly lesson: Lesson;
+  private readonly problems = el("div", { class: "problem", role: "alert" });
+  private readonly status = el("span", { id: "goal-status", role: "status" });
+  private readonly why = button(
+    "Why? ",
+    () => {
+      this.enter("Explain");
+    },
+    { id: "why", class: "primary", hidden: true },
+  );
+  private readonly outcome = el("div");
+  private stage: Stage = "Predict";
+  private chosen: Choice | undefined;
+  /** It starts when the student first tries, and keeps its state in the other stages. */
+  private trial: View | undefined;
+
+  /** `next` is the link to the following lesson. */
+  constructor(
+    private readonly simulator: Simulator,
+    private readonly source: LessonSource,
+    private readonly next?: Child,
+  ) {
+    this.lesson = parseLesson(source.text);
+    this.why.append(icon("next"));
+    fill(this.problems, ...paragraphs(this.lesson.problems));
+    this.show(this.lesson.question ? "Predict" : "Try");
+  }
+
+  onKey(event: KeyboardEvent): void {
+    if (this.stage === "Try") this.trial?.onKey?.(event);
+  }
+
+  stop(): void {
+    this.trial?.stop?.();
+  }
+
+  /** The lesson as it was handed out. */
+  private setup(): ScheduleSetup {
+    const { text, algorithms, options = [] } = this.source;
+    return { text, algorithms: algorithms?.length ? algorithms : this.lesson.algorithms, options, index: 0 };
+  }
+
+  private show(stage: Stage): void {
+    this.stage = stage;
+    const stages = STAGES.slice(this.lesson.question ? 0 : 1).map((each) => [each, each] as const);
+    fill(
+      this.chooser,
+      choiceSwitch("Stage of the lesson", stages, stage, (each) => {
+        this.enter(each);
+      }),
+    );
+    if (stage === "Try") this.trial ??= this.lesson.kind === "schedule" ? this.startPlay() : this.startExperiment();
+    const title = el("div", { class: "head" }, el("h1", { dir: "auto" }, this.lesson.title || this.source.name));
+    const parts =
+      stage === "Try" ? [this.trial?.element] : [title, stage === "Predict" ? this.opening() : this.ending()];
+    fill(this.element, this.problems, ...parts);
+  }
+
+  private enter(stage: Stage): void {
+    this.show(stage);
+    const headline = this.element.querySelector("h1");
+    headline?.setAttribute("tabindex", "-1");
+    headline?.focus();
+    scrollTo(0, 0);
+  }
+
+  private opening(): HTMLElement {
+    const { kind, situation, question, goal } = this.lesson;
+    const script = kind === "schedule" && new Game(this.simulator, this.setup()).script;
+    const prediction =
+      question &&
+      askPrediction(question, this.chosen, (choice) => {
+        this.chosen = choice;
+        this.enter("Try");
+      });
+    return el(
+      "div",
+      { class: "columns" },
+      el("div", {}, ...paragraphs(situation), prediction),
+      script && preview(script, !goal),
+    );
+  }
+
+  private headline(): HTMLElement {
+    const { goal, title } = this.lesson;
+    return el(
+      "div",
+      { class: "goal" },
+      el("div", {}, this.status, el("h1", { dir: "auto" }, goal || title || this.source.name)),
+      this.why,
+    );
+  }
+
+  /** Without conditions, the lesson is over when its run ends. */
+  private judge(isReached: boolean, hasEnded: boolean, advice: string): void {
+    const { goal, reached, kind } = this.lesson;
+    const isWon = reached.length > 0 && isReached;
+    const task = goal ? "Your goal" : kind === "schedule" ? "Play it as written, or choose your own order" : "";
+    const words = isWon
+      ? " Goal reached"
+      : hasEnded && reached.length > 0
+        ? `Your goal, not reached yet. ${advice}`
+        : task;
+    if (this.status.textContent !== words) fill(this.status, isWon && icon("yes"), words);
+    this.status.classList.toggle("reached", isWon);
+    this.why.hidden = reached.length > 0 ? !isWon : !hasEnded;
+  }
+
+  private startPlay(): View {
+    const onState = (state: ScheduleState) => {
+      this.judge(playReaches(this.lesson.reached, state), state.ended, "Press Restart.");
+    };
+    return new ScheduleView(this.simulator, this.setup(), { headline: this.headline(), onState });
+  }
+
+  private startExperiment(): View {
+    const { reached, question } = this.lesson;
+    const onChange = (finished?: Experiment) => {
+      const rows = finished?.summaries().map(({ cells }) => cells) ?? [];
+      this.judge(resultsReach(reached, rows), rows.length > 0, "Move a slider.");
+      if (!finished) return;
+      const missing = missingColumns(reached, rows).map(
+        (column) => `The goal needs the column "${column}", which these results lack.`,
+      );
+      fill(this.problems, ...paragraphs([...this.lesson.problems, ...missing]));
+      fill(this.outcome, question && this.chosen && feedback(question, this.chosen));
+    };
+    const head = el("div", { class: "head" }, this.headline(), this.outcome);
+    return new ExperimentView(this.simulator, this.source.text, { head, onChange });
+  }
+
+  private ending(): HTMLElement {
+    const { question, explanation, kind, live, algorithms } = this.lesson;
+    const setup = this.setup();
+    const [original = "2pl"] = algorithms;
+    const isChanged = (setup.algorithms[0] ?? original) !== original || setup.options.length > 0;
+    const link = (href: string, words: string) => el("a", { class: "card", href }, words, icon("next"));
+    const save = () => {
+      download(this.source.name, new Blob([this.source.text]));
+    };
+    return el(
+      "div",
+      { class: "columns ending" },
+      el(
+        "div",
+        {},
+        question &&
+          el("div", { class: "card" }, el("p", { dir: "auto" }, question.text), feedback(question, this.chosen)),
+        question &&
+          isChanged &&
+          el("p", { class: "note" }, `The question is about the original lesson, under ${original}.`),
+        el("div", { class: "explanation" }, ...paragraphs(explanation)),
+      ),
+      el(
+        "div",
+        { class: "onward" },
+        this.next,
+        kind === "schedule" &&
+          link(
+            scheduleAddress({ ...setup, algorithms: setup.algorithms.slice(0, 1) }, "orders"),
+            "Can any order break it?",
+          ),
+        live !== "" && link(`#live=${encodeURIComponent(live)}`, "Watch it run"),
+        button("Download this lesson", save, { id: "download-lesson" }),
+      ),
+    );
+  }
+}

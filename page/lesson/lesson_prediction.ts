@@ -1,0 +1,68 @@
+// lesson_prediction.ts - asks for a prediction beside the statements, and later says whether it was right.
+import type { Script } from "../schedule/scene";
+import { colourOf } from "../schedule/schedule_sessions";
+import { button, el, type Child } from "../ui/dom";
+import { icon } from "../ui/icon";
+import type { Question } from "../ui/lesson_file";
+
+export type Choice = Question["choices"][number];
+
+export function askPrediction(
+  question: Question,
+  chosen: Choice | undefined,
+  onChoice: (choice: Choice) => void,
+): HTMLElement {
+  const choices = question.choices.map((choice) =>
+    button(
+      choice.text,
+      () => {
+        onChoice(choice);
+      },
+      { dir: "auto", "aria-pressed": String(choice === chosen) },
+    ),
+  );
+  return el(
+    "fieldset",
+    { class: "prediction" },
+    el("legend", {}, el("small", {}, "Your prediction"), el("span", { dir: "auto" }, question.text)),
+    ...choices,
+  );
+}
+
+export function feedback({ choices }: Question, chosen: Choice | undefined): HTMLElement {
+  const answer = choices.flatMap(({ text, right }) => (right ? text : [])).join(" ");
+  const line = (symbol: Child, lead: string, text: string) =>
+    el("p", {}, symbol, el("b", {}, ` ${lead}: `), el("bdi", {}, text));
+  return el(
+    "div",
+    { class: "feedback" },
+    chosen &&
+      line(
+        icon(chosen.right ? "yes" : "no"),
+        chosen.right ? "Your prediction was right" : "You predicted",
+        chosen.text,
+      ),
+    !chosen?.right && line(icon("next"), "The answer", answer),
+  );
+}
+
+/** The statements of each session. With `isNumbered`, each has its place in the written order. */
+export function preview({ sessions, written }: Script, isNumbered: boolean): HTMLElement {
+  const cards = sessions.map(({ name, turns }, session) => {
+    const places = written.flatMap((each, index) => (each === session ? index + 1 : []));
+    const items = turns.map((lines, turn) =>
+      el(
+        "li",
+        { value: places[turn] },
+        ...lines.map(({ text, isMinor }) => el("code", { class: isMinor && "minor" }, text)),
+      ),
+    );
+    return el(
+      "div",
+      { class: "card", style: colourOf(session) },
+      el("h2", {}, name),
+      el("ol", { class: isNumbered && "numbered" }, ...items),
+    );
+  });
+  return el("div", { class: "preview" }, ...cards);
+}

@@ -1,0 +1,155 @@
+// The goals of the lessons can be reached, and the page says so. tests/cli/lessons.bats checks the answers.
+import assert from "node:assert/strict";
+import { readdirSync, writeFileSync } from "node:fs";
+import { join, parse, resolve } from "node:path";
+import { test } from "node:test";
+import type { Page } from "puppeteer-core";
+import { writeValue } from "../experiment/experiment_config";
+import { systemSliders, workloadSliders } from "../experiment/experiment_settings";
+import { playReaches, resultsReach } from "../lesson/lesson_goal";
+import { Game } from "../schedule/game";
+import { parseLesson } from "../ui/lesson_file";
+import { experimentEnd, shown, waitForText } from "./browser";
+import { open, read, simulator } from "./module";
+import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, press, withPage } from "./student";
+
+const files = readdirSync("configs/lessons").sort();
+const lessonOf = (file: string) => parseLesson(read("configs/lessons", file));
+const plays = files.filter((file) => file.endsWith(".sql"));
+
+void test("the written order reaches each goal, and a serial order does not", () => {
+  for (const file of plays) {
+    const { text, reached } = lessonOf(file);
+    const game = new Game(simulator, { text, algorithms: [], options: [], index: 0 });
+    assert.ok(game.script && !playReaches(reached, game.state), file);
+    for (const session of [...game.script.written].sort()) game.run(session);
+    assert.ok(game.state.ended && !playReaches(reached, game.state), file);
+    game.undo(Infinity);
+    game.follow(Infinity);
+    assert.ok(playReaches(reached, game.state), file);
+  }
+});
+
+const MOVES: Record<string, [key: string, value: string]> = {
+  "09_hot_row.ini": ["system.cpus", "128"],
+  "11_connection_pool.ini": ["workload.write_fraction", "10%"],
+  "12_forgotten_transaction.ini": ["workload.rows", "20"],
+};
+
+void test("each experiment misses its goal at first, and one slider reaches it", async () => {
+  assert.deepEqual([...plays, ...Object.keys(MOVES)].sort(), files);
+  for (const [file, [key, value]] of Object.entries(MOVES)) {
+    const { text, reached } = lessonOf(file);
+    const sliders = [...systemSliders(text), ...workloadSliders(text)];
+    assert.ok(sliders.find((slider) => slider.key === key)?.stops.includes(value), file);
+    const reaches = async (config: string) => {
+      const experiment = open(config);
+      await experiment.run();
+      return resultsReach(reached, experiment.rows("summary.csv"));
+    };
+    assert.deepEqual([await reaches(text), await reaches(writeValue(text, key, value))], [false, true], file);
+  }
+});
+
+void test("one row must meet all conditions, and an empty cell meets none", () => {
+  const rows = [
+    { a: "x", n: "1.0" },
+    { a: "y", n: "5" },
+    { a: "z", n: "" },
+  ];
+  const reaches = (words: string) => resultsReach(parseLesson(`; reached: ${words}\n[system]`).reached, rows);
+  for (const words of ["a = x, n = 1", "n >= 5", "n > 4, a = y", "n < 2", "n <= 1"]) assert.ok(reaches(words), words);
+  for (const words of ["a = x, n > 1", "n > 5", "a = z, n < 9", "n = 2", "m = 0"]) assert.ok(!reaches(words), words);
+});
+
+async function assertOneScreen(page: Page, place: string): Promise<void> {
+  assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight), `${place} scrolls`);
+}
+
+async function playsEveryLesson(page: Page): Promise<void> {
+  assert.equal((await page.$$("a.card")).length, files.length);
+  await assertAccessible(page);
+  await page.setViewport({ width: 1280, height: 720 });
+  await assertOneScreen(page, "the list");
+  for (const file of plays) {
+    const { title, goal, question } = lessonOf(file);
+    await page.evaluate((name) => (location.hash = `lesson=${name}`), parse(file).name);
+    await waitForText(page, "h1", title);
+    await assertOneScreen(page, file);
+    await press(
+      page,
+      `.prediction button:nth-of-type(${(question?.choices.findIndex(({ right }) => right) ?? 0) + 1})`,
+    );
+    assert.deepEqual([await shown(page, "h1"), await shown(page, "#why")], [goal, ""]);
+    await press(page, "#last");
+    assert.match(await shown(page, "#goal-status"), /Goal reached/, file);
+    await assertOneScreen(page, `the end of ${file}`);
+    await press(page, "#why");
+    assert.match(await shown(page, ".feedback"), /was right/, file);
+    await assertOneScreen(page, `the explanation of ${file}`);
+  }
+}
+
+async function missesAndReaches(page: Page): Promise<void> {
+  await assertAccessible(page);
+  await press(page, ".prediction button");
+  for (const key of "aaabbb") await page.keyboard.press(key as "a");
+  assert.match(await shown(page, "#goal-status"), /not reached/);
+  for (const key of "rbaba") await page.keyboard.press(key as "a");
+  assert.match(await shown(page, "#goal-status"), /Goal reached/);
+  await assertAccessible(page);
+  await press(page, "#why");
+  assert.match(await shown(page, ".feedback"), /You predicted: One waits.*The answer: One is aborted/s);
+  assert.match(await shown(page, ".explanation"), /cycle of waits/);
+  await assertAccessible(page);
+}
+
+async function slidesToTheGoal(page: Page): Promise<void> {
+  await page.setViewport({ width: 1280, height: 720 });
+  await press(page, ".prediction button");
+  assert.equal(await experimentEnd(page), "done");
+  assert.match(await shown(page, ".head"), /not reached.*The answer: They slow down/s);
+  await page.focus('[name="workload.rows"]');
+  await page.keyboard.press("ArrowRight");
+  assert.equal(await experimentEnd(page), "done");
+  assert.match(await shown(page, "#goal-status"), /Goal reached/);
+  await assertOneScreen(page, "the experiment");
+}
+
+async function opensReleasedFiles(page: Page): Promise<void> {
+  for (const file of readdirSync("page/tests/released")) {
+    await page.evaluate(() => (location.hash = "lessons"));
+    await (await page.waitForSelector("input#open-lesson"))?.uploadFile(resolve("page/tests/released", file));
+    await page.waitForSelector(".prediction");
+    await press(page, ".prediction button:nth-of-type(2)");
+    if (file.endsWith(".ini")) assert.equal(await experimentEnd(page), "done");
+    else await press(page, "#last");
+    await press(page, "#why");
+    assert.match(await shown(page, ".feedback"), /was right/, file);
+    assert.notEqual(await shown(page, ".explanation"), "", file);
+  }
+}
+
+async function opensWrittenLesson(): Promise<void> {
+  const text = read("configs/lessons/03_dirty_read.sql").replace(/goal: .*/, () => `goal: ${MARKUP}`);
+  writeFileSync(join(folder, "own.sql"), text);
+  ccsim("play", "own.sql", "--html", "lesson.html");
+  const check = async (page: Page) => {
+    await press(page, ".prediction button");
+    await press(page, "#last");
+    assert.equal(await shown(page, "h1"), MARKUP);
+    assert.match(await shown(page, "#goal-status"), /Goal reached/);
+  };
+  await withPage("", check, join(folder, "lesson.html"));
+}
+
+inBrowsers(() => {
+  void test("every lesson in SQL reaches its goal on one screen", () => withPage("#lessons", playsEveryLesson));
+  void test("a serial order misses the goal, and a deadlock reaches it", () =>
+    withPage("#lesson=04_deadlock", missesAndReaches));
+  void test("a slider reaches an experiment's goal", () =>
+    withPage("#lesson=12_forgotten_transaction", slidesToTheGoal));
+  void test("lessons without a goal, as released in 0.2.0, run to their explanation", () =>
+    withPage("#lessons", opensReleasedFiles));
+  void test("play --html opens with a lesson in SQL", opensWrittenLesson);
+});
