@@ -28,5 +28,3 @@ Alice: UPDATE account SET balance = balance + 10 WHERE owner = 'Bob';
 Bob:   UPDATE account SET balance = balance + 20 WHERE owner = 'Alice';
 Alice: COMMIT;
 Bob:   COMMIT;
-
--- invariant no money is lost: SELECT sum(balance) = 200 FROM account

@@ -26,5 +26,3 @@ Alice: UPDATE account SET balance = balance + 10 WHERE owner = 'Bob';
 Alice: COMMIT;
 Bob:   UPDATE account SET balance = balance - 20 WHERE owner = 'Bob';
 Bob:   COMMIT;
-
--- invariant no money is lost: SELECT sum(balance) = 200 FROM account

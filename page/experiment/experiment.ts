@@ -229,14 +229,17 @@ export class ExperimentView implements View {
       axes,
       colours,
       algorithms: this.simulator.algorithms,
-      summaries: experiment.summaries(),
       rows: experiment.rows.bind(experiment),
       label: (column: string) => this.simulator.label(column, workloads[0] ?? ""),
     };
     return {
       config: experiment.config,
       figures: figuresOf(experiment.facts),
-      chartOf: (figure) => chartOf(figure, results),
+      chartOf: (figure) => {
+        const { summaries, finding } = experiment.select(figure);
+        const title = experiment.done === experiment.total && finding ? finding : figure.title;
+        return chartOf({ ...figure, title }, { ...results, summaries });
+      },
     };
   }
 
@@ -258,10 +261,12 @@ export class ExperimentView implements View {
     this.element.classList.toggle("outdated", summaries.length === 0);
     this.downloads.offer(undefined);
     this.fit.setAttribute("aria-disabled", String(this.history.isEmpty));
+    this.title.textContent = figure?.title.trim() || "Experiment";
     if (!experiment || !figure || summaries.length === 0) return;
     const run = this.runOf(experiment);
-    this.title.textContent = figure.title.trim() || "Experiment";
-    this.chart.show(this.history.compare(figure, run));
+    const chart = this.history.compare(figure, run);
+    if (chart.title.trim()) this.title.textContent = chart.title;
+    this.chart.show(chart);
     // A saved picture shows only the current config.
     if (this.state === "done") this.downloads.offer({ experiment, chart: run.chartOf(figure), name: figure.name });
   }

@@ -55,8 +55,10 @@ function curveColumns(figure: Figure, results: Results, along: string[]): string
 const algorithmOf = (name: string, { algorithms }: Results) => algorithms.find((known) => known.name === name);
 
 /** Each curve gets the colour of its algorithm. If an earlier curve has that colour, the curve gets a free one. */
-function coloursOf(algorithms: string[], results: Results): Colour[] {
-  const own = algorithms.map((name) => algorithmOf(name, results));
+function coloursOf(algorithms: string[], { variants }: Figure, results: Results): Colour[] {
+  const own = algorithms.map((name) =>
+    algorithmOf(variants?.find((variant) => variant.name === name)?.type ?? name, results),
+  );
   const free = results.colours.filter(({ colour }) => !own.some((other) => other?.colour === colour));
   return own.map((algorithm, index) => {
     const isFirst = own.findIndex((other) => other?.colour === algorithm?.colour) === index;
@@ -64,15 +66,21 @@ function coloursOf(algorithms: string[], results: Results): Colour[] {
   });
 }
 
-function curveName(row: Row, columns: string[], results: Results): string {
-  const needsLabel = (column: string) =>
-    results.axes.includes(column) && /^([\d.e+-]+|yes|no|inf|unlimited)$/.test(cell(row, column));
-  const words = (column: string) => {
-    const algorithm = column === "algorithm" && algorithmOf(cell(row, column), results);
-    return algorithm ? `${algorithm.title} (${algorithm.name})` : cell(row, column);
+/** The name that the figure's key `names` gives to a value. */
+function givenName({ names }: Figure, value: string): string | undefined {
+  const pairs = (names ?? "").split("|").map((pair) => /^([^:]*):(.*)$/s.exec(pair));
+  return pairs.find((pair) => pair?.[1]?.trim() === (value === "inf" ? "unlimited" : value))?.[2]?.trim();
+}
+
+function curveName(row: Row, columns: string[], figure: Figure, results: Results): string {
+  const words = (column: string, value: string) => {
+    const algorithm = column === "algorithm" && algorithmOf(value, results);
+    if (algorithm) return `${algorithm.title} (${value})`;
+    const needsLabel = results.axes.includes(column) && /^([\d.e+-]+|yes|no|inf|unlimited)$/.test(value);
+    return needsLabel ? `${results.label(column)} = ${value}` : value;
   };
   return columns
-    .map((column) => (needsLabel(column) ? `${results.label(column)} = ` : "") + words(column))
+    .map((column) => givenName(figure, cell(row, column)) ?? words(column, cell(row, column)))
     .filter(Boolean)
     .join(", ");
 }
@@ -100,10 +108,11 @@ function meanCurves(figure: Figure, results: Results): Curves {
   // If x is a metric, each curve follows the innermost axis of the sweep.
   const along = isSwept ? [figure.x] : results.axes.filter((axis) => axis !== figure.group).slice(-1);
   const columns = curveColumns(figure, results, along);
-  const groups = groupBy(results.summaries, ({ cells }) => curveName(cells, columns, results));
+  const groups = groupBy(results.summaries, ({ cells }) => keyOf(cells, columns));
   const algorithms = Array.from(groups.values(), ([first]) => cell(first?.cells ?? {}, "algorithm"));
-  const colours = coloursOf(columns.includes("algorithm") ? algorithms : algorithms.map(() => ""), results);
-  const curves = Array.from(groups, ([name, points], index) => {
+  const colours = coloursOf(columns.includes("algorithm") ? algorithms : algorithms.map(() => ""), figure, results);
+  const curves = Array.from(groups.values(), (points, index) => {
+    const name = curveName(points[0]?.cells ?? {}, columns, figure, results);
     const position = ({ cells }: { cells: Row }) => orderOf(cell(cells, along[0] ?? null));
     const samples = points
       .sort((a, b) => position(a) - position(b) || 0)
@@ -155,11 +164,12 @@ function denseCurves(figure: Figure, results: Results): Curves {
   const rows = groupBy(results.rows(isSeries ? "series.csv" : "histograms.csv"), (row) => keyOf(row, columns));
   const colours = coloursOf(
     results.summaries.map(({ cells }) => cell(cells, "algorithm")),
+    figure,
     results,
   );
   const curves = results.summaries.map(({ cells, starvation }, index) => ({
     colour: colours[index] ?? INK,
-    name: curveName(cells, columns, results) + (starvation ? " *" : ""),
+    name: curveName(cells, columns, figure, results) + (starvation ? " *" : ""),
     samples: (isSeries ? timeSeries : distribution)(rows.get(keyOf(cells, columns)) ?? [], figure),
   }));
   const [x, y] = isSeries
@@ -257,12 +267,14 @@ function mapChart(figure: Figure, results: Results): Chart {
   const shown = results.summaries.filter(({ cells }) => keyOf(cells, others) === keyOf(first, others));
   const points = groupBy(shown, ({ cells }) => keyOf(cells, [...columns]));
   const cells = y.names.map((row) =>
-    x.names.map((column) => rank(points.get(`${column}\n${row}`) ?? [], figure, groups, coloursOf(groups, results))),
+    x.names.map((column) =>
+      rank(points.get(`${column}\n${row}`) ?? [], figure, groups, coloursOf(groups, figure, results)),
+    ),
   );
   const notes = [
     `Each cell names the choice with the ${figure.lowest ? "lowest" : "highest"} ${results.label(figure.value ?? "")} and its lead. An equals sign marks a tie.`,
   ];
-  if (others.length > 0) notes.push(`The map shows only ${curveName(first, others, results)}.`);
+  if (others.length > 0) notes.push(`The map shows only ${curveName(first, others, figure, results)}.`);
   if (cells.flat().some((best) => best?.winner.endsWith(" *")))
     notes.push("* Here nothing committed, or one terminal made nearly all commits.");
   return { title: figure.title, plot: { kind: "map", x, y, cells }, notes };

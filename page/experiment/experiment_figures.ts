@@ -28,6 +28,9 @@ function standardFigure({ figures, axes, title }: Facts): Figure {
     group: model?.group ?? null,
     value: null,
     lowest: false,
+    only: model?.only ?? null,
+    names: model?.names ?? null,
+    variants: model?.variants ?? [],
   };
 }
 

@@ -35,6 +35,8 @@ x     = system.terminals
 y     = throughput_tps
 group = algorithm
 log   = x
+finding = At 128 terminals, locking is {throughput_tps(2pl, 128) / throughput_tps(occ, 128)} times as fast as optimistic control
+    {if throughput_tps(2pl, 128) > 1.5 * throughput_tps(occ, 128)}
 `;
 
 export interface Slider {
@@ -179,11 +181,13 @@ export function canChangeWorkload(config: string): boolean {
   return !isTied && workloadSliders(config).length > 0;
 }
 
-/** Also removes the options, titles and labels that describe the previous workload. */
+/** Also removes the options, titles, findings and labels that describe the previous workload. */
 export function changeWorkload(config: string, name: string): string {
   const workload = WORKLOADS.find((known) => known.name === name);
   let text = removeEntries(config, ({ section, key }) =>
-    section === "workload" ? key !== "name" : section.startsWith("figure ") && /^title$|_label$/.test(key),
+    section === "workload"
+      ? key !== "name"
+      : section.startsWith("figure ") && /^(title|finding|note|note_at|caption)$|_label$/.test(key),
   );
   text = writeValue(text, "experiment.title", workload?.title ?? name);
   for (const [key, value] of Object.entries({ name, ...workload?.options }))
@@ -201,10 +205,12 @@ export function algorithmsOf(config: string): string[] {
   return readValue(config, algorithmKey(config))?.match(/[^\s,]+/g) ?? [];
 }
 
+/** Also removes the figures' key `only`, which would hide a new algorithm. */
 export function toggleAlgorithm(config: string, name: string): string {
   const chosen = algorithmsOf(config);
   const next = chosen.includes(name) ? chosen.filter((other) => other !== name) : [...chosen, name];
-  return next.length > 0 ? writeValue(config, algorithmKey(config), next.join(" ")) : config;
+  const text = removeEntries(config, ({ section, key }) => section.startsWith("figure ") && key === "only");
+  return next.length > 0 ? writeValue(text, algorithmKey(config), next.join(" ")) : config;
 }
 
 const FACTORS: Record<string, number> = {

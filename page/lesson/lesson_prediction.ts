@@ -1,6 +1,6 @@
 // lesson_prediction.ts - asks for a prediction beside the statements, and later says whether it was right.
 import type { Script } from "../schedule/scene";
-import { colourOf } from "../schedule/schedule_sessions";
+import { colourOf, linesOf } from "../schedule/schedule_sessions";
 import { button, el, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
 import type { Question } from "../ui/lesson_file";
@@ -50,13 +50,7 @@ export function feedback({ choices }: Question, chosen: Choice | undefined): HTM
 export function preview({ sessions, written }: Script, isNumbered: boolean): HTMLElement {
   const cards = sessions.map(({ name, turns }, session) => {
     const places = written.flatMap((each, index) => (each === session ? index + 1 : []));
-    const items = turns.map((lines, turn) =>
-      el(
-        "li",
-        { value: places[turn] },
-        ...lines.map(({ text, isMinor }) => el("code", { class: isMinor && "minor" }, text)),
-      ),
-    );
+    const items = turns.map((lines, turn) => el("li", { value: places[turn] }, ...linesOf(lines, false)));
     return el(
       "div",
       { class: "card", style: colourOf(session) },
@@ -64,5 +58,9 @@ export function preview({ sessions, written }: Script, isNumbered: boolean): HTM
       el("ol", { class: isNumbered && "numbered" }, ...items),
     );
   });
-  return el("div", { class: "preview" }, ...cards);
+  const hasVariables = sessions.some(({ turns }) => turns.flat().some(({ text }) => text.includes("\\gset")));
+  const note =
+    hasVariables &&
+    el("div", { class: "note" }, "\\gset stores each column of the result in a variable, such as :id for id.");
+  return el("div", {}, el("div", { class: "preview" }, ...cards), note);
 }

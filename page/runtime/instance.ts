@@ -10,6 +10,7 @@ export type Entry =
   | "open"
   | "label"
   | "run"
+  | "select"
   | "summary"
   | "rates"
   | "trace"

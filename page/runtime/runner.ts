@@ -25,6 +25,11 @@ export interface Figure {
   log_y: boolean;
   x_label: string | null;
   y_label: string | null;
+  only?: string | null;
+  names?: string | null;
+  finding?: string | null;
+  /** The sections `[algorithm NAME]`. */
+  variants?: { name: string; type: string }[];
 }
 
 export interface Facts {
@@ -142,6 +147,17 @@ export class Experiment {
   /** The points that have a finished run, in the order of summary.csv. */
   summaries(): Summary[] {
     return this.points.flatMap(({ summary }) => summary ?? []);
+  }
+
+  /** The points that a figure draws, and its finding if these points bear it out. */
+  select({ only, finding }: Figure): { summaries: Summary[]; finding: string | null } {
+    const all = this.summaries();
+    if (!all[0] || !(only ?? finding)) return { summaries: all, finding: null };
+    const header = Object.keys(all[0].cells);
+    const lines = [...header, ...all.flatMap(({ cells }) => Object.values(cells))].join("\n");
+    const answer = this.instance.call("select", lines, header.length, only ?? "", finding ?? "");
+    const selected = answer as { rows: number[]; finding: string | null };
+    return { summaries: selected.rows.flatMap((row) => all[row] ?? []), finding: selected.finding };
   }
 
   /** The messages of runs that were stopped or broke a promise. */

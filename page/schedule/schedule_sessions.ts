@@ -27,7 +27,7 @@ function clauses(text: string): Child[] {
   return [first, ...others.flatMap((clause) => [" ", el("span", { class: "clause" }, clause)])];
 }
 
-function linesOf(turn: Turn, result: Child): HTMLElement[] {
+export function linesOf(turn: Turn, result: Child): HTMLElement[] {
   return turn.map(({ text, isMinor }, index) => {
     const [, first = "", rest = ""] = /^(\w*)(.*)$/s.exec(text.replace(/\n\s+/g, "\n")) ?? [];
     const line = isMinor ? el("code", { class: "minor" }, text) : el("code", {}, el("b", {}, first), ...clauses(rest));

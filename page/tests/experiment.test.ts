@@ -1,6 +1,6 @@
 // Uses the experiment view in the browsers. The native program is the oracle.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
@@ -51,6 +51,37 @@ name = job_queue
 [sweep]
 system.terminals = 1 8`;
 
+async function statesFindings(page: Page): Promise<void> {
+  const figure = `algorithm = postgres-rc 2pl occ
+[figure rate]
+x = system.terminals
+y = throughput_tps
+group = algorithm
+title = Plain
+only = postgres-rc 2pl
+names = 2pl: ${MARKUP}
+finding = {throughput_tps(postgres-rc, 8)} jobs {if throughput_tps(postgres-rc, 8) < 200}`;
+  const config = `${QUEUE.replace(/algorithm.*\n/, "")}\n${figure}`;
+  await replaceText(page, "[name=config]", config);
+  await assertFinishes(page);
+  writeFileSync(join(folder, "queue.ini"), config);
+  ccsim("run", "queue.ini", "--no-plot", "-o", "queue");
+  const rows = readFileSync(join(folder, "queue/summary.csv"), "utf8")
+    .split("\n")
+    .map((line) => line.split(","));
+  const rate = Number(
+    rows.find(([name, , terminals]) => name === "postgres-rc" && terminals === "8")?.[
+      rows[0]?.indexOf("throughput_tps") ?? 0
+    ],
+  );
+  assert.equal(await shown(page, "h1"), `${Math.round(rate)} jobs`);
+  assert.equal((await curves(page)).length, 2);
+  assert.match(await shown(page, ".chart"), /最后的座位/);
+  await page.select('[name="workload.claim"]', "Skip (SKIP LOCKED)");
+  await assertFinishes(page);
+  assert.equal(await shown(page, "h1"), "Plain");
+}
+
 async function claimsJobs(page: Page): Promise<void> {
   const peak = async () =>
     await page.$$eval(".axes text[text-anchor=end]", (ticks) => Number(ticks.at(-1)?.textContent.replace(",", "")));
@@ -91,5 +122,7 @@ inBrowsers(() => {
     withPage("#experiment", slidesAndDownloads));
   void test("the way of claiming changes the job queue, and the axis only grows", () =>
     withPage("#experiment", claimsJobs));
+  void test("a figure selects and names its curves, and states a finding while it holds", () =>
+    withPage("#experiment", statesFindings));
   void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
 });

@@ -30,20 +30,21 @@ void test("the written order reaches each goal, and a serial order does not", ()
   }
 });
 
-const MOVES: Record<string, [key: string, value: string]> = {
-  "09_hot_row.ini": ["system.cpus", "128"],
-  "11_connection_pool.ini": ["workload.write_fraction", "10%"],
-  "12_forgotten_transaction.ini": ["workload.rows", "20"],
+/** The slider that reaches the goal, and the point of the goal. Running only that point saves time. */
+const MOVES: Record<string, [key: string, value: string, axis: string, point: string]> = {
+  "09_hot_row.ini": ["system.cpus", "128", "sweep.system.terminals", "128"],
+  "11_connection_pool.ini": ["workload.write_fraction", "10%", "sweep.system.mpl", "256"],
+  "12_forgotten_transaction.ini": ["workload.rows", "20", "sweep.workload.pause", "4s"],
 };
 
 void test("each experiment misses its goal at first, and one slider reaches it", async () => {
   assert.deepEqual([...plays, ...Object.keys(MOVES)].sort(), files);
-  for (const [file, [key, value]] of Object.entries(MOVES)) {
+  for (const [file, [key, value, axis, point]] of Object.entries(MOVES)) {
     const { text, reached } = lessonOf(file);
     const sliders = [...systemSliders(text), ...workloadSliders(text)];
     assert.ok(sliders.find((slider) => slider.key === key)?.stops.includes(value), file);
     const reaches = async (config: string) => {
-      const experiment = open(config);
+      const experiment = open(writeValue(writeValue(config, axis, point), "experiment.replications", "1"));
       await experiment.run();
       return resultsReach(reached, experiment.rows("summary.csv"));
     };

@@ -5,8 +5,11 @@
 
 #include "page/wasm/page.h"
 #include "sim/base/assertion.h"
+#include "sim/cc/cc.h"
+#include "sim/lab/config/finding.h"
 #include "sim/lab/config/label.h"
 #include "sim/lab/config/look.h"
+#include "sim/lab/config/selection.h"
 #include "sim/lab/run/lab_parts.h"
 #include "workloads/workload.h"
 
@@ -37,11 +40,17 @@ static const struct experiment *load(const char *config) {
 }
 
 static json_t *describe_figure(const struct figure *figure) {
-    return json_pack("{s:s, s:s, s:s, s:s, s:s, s:s?, s:s?, s:s?, s:b, s:b, s:b, s:s?, s:s?}", "kind",
+    json_t *variants = json_array();
+    for (size_t i = 0; i < figure->variant_count; i++) {
+        const struct figure_variant *at = &figure->variants[i];
+        json_array_append_new(variants, json_pack("{s:s, s:s}", "name", at->name, "type", at->type->name));
+    }
+    return json_pack("{ss ss ss ss ss ss? ss? ss? sb sb sb ss? ss? ss? ss? ss? so}", "kind",
                      figure->kind == FIGURE_MAP ? "map" : "curves", "name", figure->name, "title", figure->title,
                      "source", figure_sources[figure->source], "x", figure->x, "y", figure->y, "group", figure->group,
                      "value", figure->value, "lowest", figure->lowest, "log_x", figure->log_x, "log_y", figure->log_y,
-                     "x_label", figure->x_label, "y_label", figure->y_label);
+                     "x_label", figure->x_label, "y_label", figure->y_label, "only", figure->only, "names",
+                     figure->names, "finding", figure->finding, "variants", variants);
 }
 
 static json_t *list_colours(void) {
@@ -100,6 +109,37 @@ char *page_label(const char *column, const char *workload) {
     struct text label = {0};
     label_add(column, workload, &label);
     return page_answer(page_string(&label));
+}
+
+char *page_select(char *summary, uint32_t width, const char *only, const char *finding) {
+    VECTOR(char *) cells = {0};
+    VECTOR(char *) kept = {0};
+    while (summary != NULL) {
+        vector_push(&cells, strsep(&summary, "\n"));
+    }
+    struct cells all = {.cells = cells.items, .width = width, .rows = cells.count / width};
+    struct selection selection = {0};
+    struct text reason = {0};
+    json_t *rows = json_array();
+    selection_add(&selection, &all, only, &reason);
+    for (size_t row = 0; row < all.rows; row++) {
+        bool is_kept = row == 0 || selection_has(&selection, &all, row);
+        for (size_t column = 0; is_kept && column < width; column++) {
+            vector_push(&kept, cells.items[row * width + column]);
+        }
+        if (is_kept && row > 0) {
+            json_array_append_new(rows, json_integer((int)row - 1));
+        }
+    }
+    struct cells drawn = {.cells = kept.items, .width = width, .rows = kept.count / width};
+    char *sentence = *finding != '\0' && drawn.rows > 1 ? finding_fill(finding, &drawn, &reason) : NULL;
+    json_t *answer = json_pack("{s:o, s:s?}", "rows", rows, "finding", sentence);
+    mem_free(sentence);
+    text_free(&reason);
+    vector_free(&selection.terms);
+    vector_free(&kept);
+    vector_free(&cells);
+    return page_answer(answer);
 }
 
 /* Adds the first cells of a run's rows, from the algorithm to the seed. */
