@@ -204,17 +204,17 @@ export function drawLegend(plot: Curves, width: number, palette: Palette): Block
 }
 
 /** Numbers are thinned out if they do not fit. Names are turned upright, because each one is needed. */
-function drawXTicks(axis: Axis, scale: Scale, length: number, frame: Frame, bottom: number): Block {
+function drawXTicks(axis: Axis, scale: Scale, length: number, x: Frame["x"]): Block {
   const level = fittingTicks(scale, length, (words) => textWidth(words) + 8);
   if (!axis.names || level.length === scale.ticks.length) {
     return {
-      shapes: level.map(({ value, words }) => label(words, frame.x(value), bottom + 24, { "text-anchor": "middle" })),
+      shapes: level.map(({ value, words }) => label(words, x(value), 24, { "text-anchor": "middle" })),
       height: 30,
     };
   }
   return {
     shapes: scale.ticks.map(({ value, words }) =>
-      label(words, -bottom - 10, frame.x(value) + 5, { "text-anchor": "end", transform: "rotate(-90)" }),
+      label(words, -10, x(value) + 5, { "text-anchor": "end", transform: "rotate(-90)" }),
     ),
     height: 16 + Math.max(...scale.ticks.map(({ words }) => textWidth(words))),
   };
@@ -234,18 +234,16 @@ export function drawCurves(plot: Curves, width: number, wantedHeight: number, pa
     plot.y,
     samples.flatMap(({ y, halfWidth }) => [y, y + halfWidth]),
   );
-  const height = Math.floor(Math.max(wantedHeight - TOP - 30, 180));
-  const yTicks = fittingTicks(yScale, height, () => LINE_HEIGHT);
-  const left = Math.round(12 + Math.max(30, ...yTicks.map(({ words }) => textWidth(words))));
+  const left = Math.round(12 + Math.max(30, ...yScale.ticks.map(({ words }) => textWidth(words))));
   const names = namesWidth(plot, width);
   const overhang = plot.x.names ? 0 : textWidth(xScale.ticks.at(-1)?.words ?? "") / 2;
   const length = Math.round(width - left - Math.max(10, overhang, names));
+  const x = (value: number) => round(left + length * xScale.place(value));
+  const xTicks = drawXTicks(plot.x, xScale, length, x);
+  const height = Math.floor(Math.max(wantedHeight - TOP - xTicks.height, 180));
   const bottom = TOP + height;
-  const frame: Frame = {
-    x: (value) => round(left + length * xScale.place(value)),
-    y: (value) => round(bottom - height * yScale.place(value)),
-  };
-  const xTicks = drawXTicks(plot.x, xScale, length, frame, bottom);
+  const frame: Frame = { x, y: (value) => round(bottom - height * yScale.place(value)) };
+  const yTicks = fittingTicks(yScale, height, () => LINE_HEIGHT);
   const axes = shape(
     "g",
     { class: "axes" },
@@ -255,7 +253,7 @@ export function drawCurves(plot: Curves, width: number, wantedHeight: number, pa
     }),
     shape("path", { d: `M${left} ${bottom}h${length}`, stroke: palette.soft, "stroke-width": 1.5 }),
     ...yTicks.map(({ value, words }) => label(words, left - 10, frame.y(value) + 5, { "text-anchor": "end" })),
-    ...xTicks.shapes,
+    shape("g", { transform: `translate(0 ${bottom})` }, ...xTicks.shapes),
   );
   const shapes = [
     axes,

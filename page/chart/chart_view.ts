@@ -56,7 +56,7 @@ export class ChartView {
 
   private draw(): void {
     const { chart, picture } = this;
-    if (!chart) return;
+    if (!chart || !picture.isConnected) return;
     this.caption.replaceChildren(chart.notes.join(" "));
     this.table.replaceChildren(this.numbers.open ? tableOf(chart) : "");
     picture.replaceChildren(this.svgOf(chart));
@@ -65,10 +65,13 @@ export class ChartView {
   /** The chart's text gets the size of the page's text, at any width. */
   private svgOf(chart: Chart): SVGElement {
     const zoom = parseFloat(getComputedStyle(this.picture).fontSize) / FONT_SIZE || 1;
-    const [width, height] = [this.picture.clientWidth - 1, this.picture.clientHeight - 2];
+    const [width, height] = [this.picture.clientWidth - 1, this.picture.clientHeight - 3];
     const drawing = drawForPage(chart, Math.max(WIDTH_MIN, Math.floor(width / zoom)), height / zoom);
     const element = toElement(drawing);
     element.style.width = `${Number(drawing.attributes.width) * zoom}px`;
+    // A long legend or a large map needs more than the height that is left.
+    const needed = Number(drawing.attributes.height) * zoom;
+    if (needed > this.picture.clientHeight) this.picture.style.minHeight = `${Math.ceil(needed) + 2}px`;
     return element;
   }
 }

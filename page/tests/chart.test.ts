@@ -1,7 +1,7 @@
 // Tests the way from rows of results to charts, tables and SVG.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Chart, describe, drawForFile, tabulate } from "../chart/chart";
+import { type Chart, describe, drawForFile, drawForPage, tabulate } from "../chart/chart";
 import { fittingTicks, scaleOf } from "../chart/chart_axis";
 import { formatNumber, textWidth, wrap } from "../chart/chart_svg";
 import { chartOf } from "../experiment/experiment_chart";
@@ -186,4 +186,11 @@ test("the axes stay until a curve leaves them, and the previous curve stays", ()
   assert.deepEqual(ends(show(2, "a,1,3")), [8, 100, 9]);
   assert.deepEqual(ends(show(16, "a,1,190 | a,16,5")), [16, 200, 3]);
   assert.deepEqual(ends(show(16, "a,1,9 | a,2,5", "seats")), [2, 10, undefined]);
+});
+
+test("a chart has the wanted height, also with a legend or upright names", () => {
+  const names = Array.from({ length: 9 }, (_, index) => `a,a long name ${index},1`).join(" | ");
+  for (const rows of ["a,1,5 | b,1,6", names])
+    for (const width of [300, 800])
+      assert.equal(drawForPage(chart(`algorithm,s.n,y | ${rows}`), width, 500).attributes.height, 500);
 });
