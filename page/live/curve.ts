@@ -62,6 +62,7 @@ export class Curve {
     const [a = y0, b = y0] = lines.map(({ values }) => y(values.findLast((value) => value !== undefined) ?? 0));
     const push = Math.max(0, u * 1.3 - Math.abs(a - b)) / 2;
     const nameYs = a <= b ? [a - push, b + push] : [a + push, b - push];
+    const startsHigh = lines.some(({ values: [first = 0] }) => first > top / 2);
     const crowdX = x(CLIENTS.indexOf(HOT_ROW.cpus));
     const isHot = scene.name === "hot_row";
     fill(
@@ -77,12 +78,26 @@ export class Curve {
       !small && label(`${scene.client}s`, 0, rail, "strong", "start"),
       ...lines.flatMap(({ name, style, isDashed, values }, index) => {
         const points = values.flatMap((value, stop) => (value === undefined ? [] : [x(stop), y(value)]));
-        const nameY = nameYs[index] ?? y0;
+        const line = (points: number[]) =>
+          svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") });
+        if (!small)
+          return [
+            line(points),
+            label(
+              name,
+              x1 + u * 1.1,
+              nameYs[index] ?? y0,
+              name.length > 15 ? "own name long" : "own name",
+              "start",
+              style,
+            ),
+          ];
+        // A phone has no room behind the curves. The names stand in the left corner that the curves leave free.
+        const nameY = (startsHigh ? y0 - u * 2.3 : u * 2.6) + index * u * 1.3;
         return [
-          svg("polyline", { class: isDashed ? "own dashed" : "own", style, points: points.join(" ") }),
-          small
-            ? label(name, x(LAST - 0.3), nameY + (nameY > y0 - 2 * u ? -2 : 1.1) * u, "own name", "end", style)
-            : label(name, x1 + u * 1.1, nameY, name.length > 15 ? "own name long" : "own name", "start", style),
+          line(points),
+          line([x0, nameY, x0 + u * 1.4, nameY]),
+          label(name, x0 + u * 2, nameY, "own name", "start", style),
         ];
       }),
       svg("path", { class: "rail", d: `M${x0 - u * 0.6} ${rail}H${x1 + u * 0.6}` }),

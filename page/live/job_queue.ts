@@ -17,8 +17,8 @@ export interface Job {
   from: number;
   to: number;
   done: number;
-  /** `skipped` has the jobs that the claim has visited while other workers had them. */
-  workers: { attempt: Attempt; work: Span; skipped: Job[] }[];
+  /** `skipped` finds the jobs that the claim has visited while other workers had them. */
+  workers: { attempt: Attempt; work: Span; skipped: () => Job[] }[];
 }
 
 /** The jobs that get a worker, in order of their starts. */
@@ -30,11 +30,12 @@ export function jobsOf({ attempts }: Film): Job[] {
   });
   for (const { attempt, work } of claims.sort((a, b) => a.work.from - b.work.from)) {
     const job = jobs.get(work.row) ?? { key: work.row, from: work.from, to: 0, done: Infinity, workers: [] };
-    const skipped = attempt.spans.flatMap(({ state, row, from }) => {
-      const other = state === "run" && from < work.from && row !== work.row ? jobs.get(row) : undefined;
-      return other && other.from <= from && from < Math.min(other.to, other.done) ? [other] : [];
-    });
-    job.workers.push({ attempt, work, skipped: [...new Set(skipped)] });
+    const skipped = () =>
+      attempt.spans.flatMap(({ state, row, from }) => {
+        const other = state === "run" && from < work.from && row !== work.row ? jobs.get(row) : undefined;
+        return other && other.from <= from && from < Math.min(other.to, other.done) ? [other] : [];
+      });
+    job.workers.push({ attempt, work, skipped: () => [...new Set(skipped())] });
     job.to = Math.max(job.to, attempt.end);
     if (attempt.outcome === "committed") job.done = Math.min(job.done, attempt.end);
     jobs.set(job.key, job);
@@ -66,7 +67,7 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
   const isShared = jobs.some(({ workers }) =>
     workers.some(({ work }, index) => work.from < (workers[index - 1]?.attempt.end ?? 0)),
   );
-  const hasSkips = jobs.some(({ workers }) => workers.some(({ skipped }) => skipped.length > 0));
+  const hasSkips = jobs.some(({ workers }) => workers.some(({ skipped }) => skipped().length > 0));
   // A waiter looks at the next job whenever one is done. It keeps its place in the room meanwhile.
   const waiters = film.attempts
     .filter(({ spans }) => spans.some(({ state }) => state === "wait"))
@@ -139,13 +140,14 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
 
     // One claim at a time shows its skips: the first of each period.
     const period = Math.floor(time / SKIPS_SHOWN) * SKIPS_SHOWN;
-    const skipper = jobs.find(({ from, workers }) => from >= period - 2 && workers[0]?.skipped.length);
+    const skipper = jobs.find(({ from, workers }) => hasSkips && from >= period - 2 && workers[0]?.skipped().length);
     const [claim] = skipper?.workers ?? [];
     if (skipper && claim && covers(skipper.from, skipper.to, time)) {
-      const passed = [...claim.skipped, skipper].map((job) => places.get(job) ?? 0).sort((a, b) => a - b);
+      const skipped = claim.skipped();
+      const passed = [...skipped, skipper].map((job) => places.get(job) ?? 0).sort((a, b) => a - b);
       const shown = pen.calm ? passed.length : Math.ceil(passed.length * clamp((time - skipper.from) / 3));
       pen.faint(columns > 2 ? 0.45 : 1, () => drawHops(pen, passed.slice(0, shown).map(headOf), pitch * 0.6));
-      const { length } = claim.skipped;
+      const { length } = skipped;
       track.drawFavourite(runnerOf(claim.attempt, skipper).at, `skipped ${length} locked job${length > 1 ? "s" : ""}`);
     }
 

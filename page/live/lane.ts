@@ -9,7 +9,7 @@ import { hotRowStage } from "./hot_row";
 import { claimTime, jobQueueStage } from "./job_queue";
 import { Pen } from "./pen";
 import { drawPiles, type Piles, type Stage } from "./piles";
-import type { Choice, Scene } from "./scenes";
+import { type Choice, HOT_ROW, type Scene } from "./scenes";
 import { firstWork, gatesOf, mottoOf } from "./track";
 
 /** A list that looks like a heading. The native list lies invisibly over its words. */
@@ -112,6 +112,7 @@ export class Lane {
     const { name, title } = this.algorithm;
     const isFirstOfTitle = this.algorithms.find((other) => other.title === title)?.name === name;
     algorithmPicker.words.textContent = isFirstOfTitle ? title : `${title} (${name})`;
+    this.motto.hidden = algorithmPicker.words.textContent.length > 14;
     if (wayPicker && choice.way) {
       wayPicker.select.value = choice.way;
       wayPicker.words.textContent = scene.ways?.names[choice.way] ?? "";
@@ -127,7 +128,8 @@ export class Lane {
   /** `usual` is the film with the scene's first number of clients. It shows the gates that one client never meets. */
   showFilm(film: Film, usual: Film, clients: number, deadlocks: Deadlock[], piles: Omit<Piles, "foot">): void {
     const { name } = this.scene;
-    const gates = gatesOf(name === "bank" ? [] : [film, usual], name === "hot_row" ? firstWork : claimTime);
+    const gates =
+      name === "hot_row" ? gatesOf([film, usual], firstWork, HOT_ROW.accesses) : gatesOf([film, usual], claimTime);
     this.motto.textContent =
       gates.before && !gates.after && usual.failures.length > 0 ? "get the row, or try again" : mottoOf(gates);
     const stage =

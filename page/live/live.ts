@@ -8,7 +8,7 @@ import { icon } from "../ui/icon";
 import type { View } from "../ui/view";
 import { SPOTLIGHT } from "./bank";
 import { Curve } from "./curve";
-import { type Attempt, type Deadlock, deadlocksOf, type Film } from "./film";
+import { type Attempt, covers, type Deadlock, deadlocksOf, type Film } from "./film";
 import { findingOf, type Side, throughput } from "./finding";
 import { Lane } from "./lane";
 import { type Need, Runs } from "./runs";
@@ -19,11 +19,20 @@ const TOUR = { first: 4500, step: 450, last: 8500 };
 /** A deadlock ends in the instant in which it forms, so the animation stands still for this many real milliseconds. */
 const DEADLOCK_HOLD = 2200;
 
-/** The deadlock that the loop begins with. A cycle of three whose waits all begin in the spotlight is easiest to follow. */
-function clearest(deadlocks: readonly Deadlock[]): Deadlock | undefined {
-  const blur = ({ cycle, time }: Deadlock) =>
-    Math.abs(cycle.length - 3.2) + cycle.filter(({ asks }) => asks < time - SPOTLIGHT).length;
-  return [...deadlocks].sort((a, b) => blur(a) - blur(b))[0];
+/** The simulated milliseconds by which a loop begins before its deadlock. */
+const LEAD = SPOTLIGHT + 1;
+
+/** The deadlock that the loop begins with. A cycle of three whose waits all begin in the spotlight is easiest to follow.
+ * The loop should also have a usual number of commits, because a bank with deadlocks commits in bursts. */
+function clearest(film: Film, deadlocks: readonly Deadlock[], length: number, loop: number): Deadlock | undefined {
+  const scored = deadlocks.map((deadlock) => {
+    const { cycle, time } = deadlock;
+    const commits = film.commits.filter(({ end }) => covers(time - LEAD, time - LEAD + loop, end)).length;
+    const oddity = Math.abs(commits / loop / ((film.commits.length || 1) / length) - 1);
+    const unseen = cycle.filter(({ asks }) => asks < time - SPOTLIGHT).length;
+    return { deadlock, blur: Math.abs(cycle.length - 3.2) + unseen + 5 * oddity };
+  });
+  return scored.sort((a, b) => a.blur - b.blur)[0]?.deadlock;
 }
 
 export class LiveView implements View {
@@ -182,8 +191,11 @@ export class LiveView implements View {
     if (!isReady || films.every((film, index) => film === this.films[index])) return;
     const { margin, length, loop } = scene.trace(clients);
     const deadlocks = films.map((film) => (film && scene.name === "bank" ? deadlocksOf(film) : []));
-    const first = clearest(deadlocks.flat().filter(({ time }) => margin < time && time < length - margin));
-    const start = first ? first.time - SPOTLIGHT - 1 : margin;
+    const isInside = ({ time }: Deadlock) => margin < time && time < length - margin;
+    const [first] = films.flatMap(
+      (film, index) => (film && clearest(film, deadlocks[index]?.filter(isInside) ?? [], length, loop)) ?? [],
+    );
+    const start = first ? first.time - LEAD : margin;
     const isInLoop = ({ end }: Attempt) => start <= end && end < start + loop;
     const piles = films.map((film) => ({
       commits: film?.commits.filter(isInLoop) ?? [],

@@ -88,7 +88,7 @@ export const SCENES: [Scene, Scene, Scene] = [
     slower: 60,
     // Each skip is a span, so a crowd gets a shorter trace.
     trace: (clients) =>
-      clients < 128
+      clients < 64
         ? { warmup: 200, length: 400, margin: 50, loop: 300 }
         : { warmup: 200, length: 150, margin: 15, loop: 110 },
     // A claim that skips visits every locked job. Such runs cost more, and reach the same precision sooner.

@@ -13,7 +13,8 @@ export interface Gates {
 /** When an attempt passes the gate before the work. Its end if it never does. */
 export type Entry = (attempt: Attempt) => number;
 
-export function gatesOf(films: readonly Film[], entryOf: Entry): Gates {
+/** An attempt that fails with fewer than `accesses` accesses has not reached the end of its work. */
+export function gatesOf(films: readonly Film[], entryOf: Entry, accesses = 0): Gates {
   const attempts = films.flatMap((film) => film.attempts).filter(({ start }) => start > 0);
   const isStopped = (attempt: Attempt) => {
     const entry = entryOf(attempt);
@@ -22,7 +23,10 @@ export function gatesOf(films: readonly Film[], entryOf: Entry): Gates {
       attempt.spans.some(({ state, to }) => state === "wait" && to <= entry)
     );
   };
-  const isChecked = (attempt: Attempt) => attempt.outcome === "failed" && entryOf(attempt) < attempt.end;
+  const isChecked = (attempt: Attempt) =>
+    attempt.outcome === "failed" &&
+    entryOf(attempt) < attempt.end &&
+    attempt.spans.filter(({ state }) => state === "run").length >= accesses;
   return { before: attempts.some(isStopped), after: attempts.some(isChecked) };
 }
 
@@ -132,7 +136,8 @@ export class Track {
     const pausing = film.delays.filter(({ from, to }) => covers(from, to, time)).length;
     for (let index = 0; index < pausing; index++)
       pen.hollow(placeOf(Math.min(last, blocked + index)), cell * 0.3, pen.colour.waste);
-    const [number, verb] = pausing > blocked || !waiters.length ? [pausing, "pause"] : [blocked, "wait"];
+    const [number, verb] =
+      pausing > blocked || (waiters.length === 0 && film.delays.length > 0) ? [pausing, "pause"] : [blocked, "wait"];
     pen.text(`${number} ${verb}${number === 1 ? "s" : ""}`, [roomWidth - 4, pen.labelY], pen.colour.ink, "right", 700);
   }
 

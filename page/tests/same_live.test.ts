@@ -83,8 +83,21 @@ test("the stages have the sizes of their configs", () => {
   assert.match(configOf(bank), new RegExp(`^rows += ${BANK.accounts}$`, "m"));
 });
 
+test("a span names the row of its access, also on the fast paths", () => {
+  for (const algorithm of ["2pl", "no-wait", "occ"]) {
+    const { commits } = filmOf(traceOf(hotRow, { algorithm }, 1));
+    const rows = commits
+      .slice(1)
+      .map(({ spans }) => new Set(spans.filter(({ state }) => state === "run").map(({ row }) => row)).size);
+    assert.deepEqual(new Set(rows), new Set([HOT_ROW.accesses]));
+  }
+});
+
 test("a lane has the gates at which its algorithm stops transactions", () => {
-  const gates = (algorithm: string) => Object.values(gatesOf([filmOf(traceOf(hotRow, { algorithm }, 8))], firstWork));
+  const gates = (algorithm: string) => {
+    const { before, after } = gatesOf([filmOf(traceOf(hotRow, { algorithm }, 8))], firstWork, HOT_ROW.accesses);
+    return [before, after];
+  };
   assert.deepEqual(["2pl", "no-wait", "occ", "aria", "none"].map(gates), [
     [true, false],
     [true, false],
@@ -119,7 +132,7 @@ test("workers wait for a job, skip it, or do it twice", () => {
     const jobs = jobsOf(film);
     return {
       waits: gatesOf([film], claimTime).before,
-      skips: Math.max(...jobs.flatMap(({ workers }) => workers.map(({ skipped }) => skipped.length))),
+      skips: Math.max(...jobs.flatMap(({ workers }) => workers.map(({ skipped }) => skipped().length))),
       workers: Math.max(...jobs.map(({ workers }) => workers.length)),
     };
   };
