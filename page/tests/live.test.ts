@@ -30,8 +30,10 @@ async function opensRunning(page: Page): Promise<void> {
   await frames(page);
   assert.notEqual(await picture(page), before);
 
-  await page.keyboard.press("Space");
-  for (let stop = 7; stop > 3; stop--) await page.keyboard.press("ArrowLeft");
+  await page.keyboard.press(" ");
+  for (const key of ["ArrowRight", "ArrowLeft"] as const) {
+    for (let stop = 0; stop < 4; stop++) await page.keyboard.press(key);
+  }
   await finished(page);
   assert.equal(await shown(page, "h1"), "8 clients: optimistic wins. Each has its own CPU, and the fastest commits.");
   const paused = await picture(page);
