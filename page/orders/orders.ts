@@ -9,7 +9,7 @@ import { OrdersMap, problemOf } from "./orders_map";
 import { atLevel, playedSetup, searchSetup, setupOf } from "./orders_setup";
 import { capital, faultsOf, headline, tally } from "./orders_words";
 import type { JobWorker } from "../runtime/runner";
-import type { Simulator } from "../runtime/simulator";
+import type { Algorithm, Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
 
 type Entry = "orders" | "cures";
@@ -19,31 +19,18 @@ const FIRST = "doctors.sql";
 const FURTHER = 5;
 const WALKS_MOST = WALKS * FURTHER ** 3;
 
-function menu(
-  label: string,
-  choices: (readonly [string, string])[],
-  chosen: string,
-  go: (value: string) => ScheduleSetup,
-) {
-  const options = choices.map(([value, text]) => el("option", { value, selected: value === chosen }, text));
-  const select = el("select", { "aria-label": label }, ...options);
-  select.addEventListener("change", () => (location.hash = scheduleAddress(go(select.value), "orders")));
-  return select;
+function offer(menu: HTMLSelectElement, choices: (readonly [string, string])[], chosen: string): void {
+  fill(menu, ...choices.map(([value, text]) => el("option", { value, selected: value === chosen }, text)));
 }
 
-function exampleMenu(text: string): HTMLElement {
-  const chosen = sqlExamples.find((example) => example.text === text)?.name ?? "";
-  const choices = sqlExamples.map(({ name }) => [name, capital(name.slice(0, -4).replaceAll("_", " "))] as const);
-  return menu("Example", chosen ? choices : [["", "Your own"], ...choices], chosen, (value) =>
-    setupOf(sqlExamples.find(({ name }) => name === value)?.text ?? text),
-  );
-}
+const exampleOf = (file: string) => setupOf(sqlExamples.find(({ name }) => name === file)?.text ?? "");
 
 export class OrdersView implements View {
   readonly element: HTMLElement;
-  readonly chooser: HTMLElement;
-  private readonly setup: ScheduleSetup;
-  private readonly title = el("h1", { "aria-live": "polite" }, "Searching all orders…");
+  readonly chooser = el("select", { "aria-label": "Example" });
+  private readonly databases = el("select", { "aria-label": "Database or algorithm" });
+  private setup = setupOf("");
+  private readonly title = el("h1", { "aria-live": "polite" });
   private readonly map = new OrdersMap();
   private readonly change = el("div", { class: "change card", hidden: true });
   private readonly notes = el("div", { class: "notes" });
@@ -58,23 +45,19 @@ export class OrdersView implements View {
 
   constructor(
     private readonly simulator: Simulator,
-    given = setupOf(sqlExamples.find(({ name }) => name === FIRST)?.text ?? ""),
+    given = exampleOf(FIRST),
   ) {
-    const sqlAlgorithm = simulator.sqlAlgorithm(given.text);
-    this.setup = searchSetup(simulator, given);
-    const [algorithm = ""] = this.setup.algorithms;
-    this.chooser = exampleMenu(given.text);
-    const offered = simulator.algorithms.filter(
-      ({ name, levels }) => !sqlAlgorithm || levels.length > 0 || name === algorithm,
-    );
-    const databases = menu(
-      sqlAlgorithm ? "Database" : "Algorithm",
-      offered.map(({ name, title }) => [name, sqlAlgorithm ? title : `${title} (${name})`] as const),
-      algorithm,
-      (name) => ({ ...setupOf(this.setup.text), algorithms: [name] }),
-    );
-    this.edit.textContent = sqlAlgorithm ? "Edit the SQL" : "Edit the schedule";
-    const unit = sqlAlgorithm !== null && el("span", {}, "transactions/s");
+    // The view stays, so that a menu keeps the focus while the arrow keys pass through it.
+    const go = (setup: ScheduleSetup) => {
+      history.pushState(null, "", scheduleAddress(setup, "orders"));
+      this.open(setup);
+    };
+    this.chooser.addEventListener("change", () => {
+      go(exampleOf(this.chooser.value));
+    });
+    this.databases.addEventListener("change", () => {
+      go({ ...setupOf(this.setup.text), algorithms: [this.databases.value] });
+    });
     this.element = el(
       "div",
       { class: "orders" },
@@ -86,18 +69,40 @@ export class OrdersView implements View {
         el(
           "div",
           { class: "cures" },
-          el("h2", {}, "What does a fix cost? ", unit),
+          el("h2", {}, "What does a fix cost? ", el("span", {}, "transactions/s")),
           this.fixes,
-          el("div", { class: "foot" }, databases, this.load, this.edit),
+          el("div", { class: "foot" }, this.databases, this.load, this.edit),
         ),
       ),
     );
-    void this.begin();
+    this.open(given);
   }
 
   stop(): void {
     this.end("orders");
     this.end("cures");
+  }
+
+  private open(given: ScheduleSetup): void {
+    const { simulator } = this;
+    const { text, algorithms } = (this.setup = searchSetup(simulator, given));
+    const [algorithm = ""] = algorithms;
+    const isSql = simulator.sqlAlgorithm(text) !== null;
+    const example = sqlExamples.find((file) => file.text === text)?.name ?? "";
+    const examples = sqlExamples.map(({ name }) => [name, capital(name.slice(0, -4).replaceAll("_", " "))] as const);
+    offer(this.chooser, example ? examples : [["", "Your own"], ...examples], example);
+    const offered = simulator.algorithms.filter(
+      ({ name, levels }) => !isSql || levels.length > 0 || name === algorithm,
+    );
+    const labelOf = ({ name, title, levels }: Algorithm) => (levels.length > 0 ? title : `${title} (${name})`);
+    offer(
+      this.databases,
+      offered.map((each) => [each.name, labelOf(each)]),
+      algorithm,
+    );
+    this.edit.textContent = isSql ? "Edit the SQL" : "Edit the schedule";
+    this.walks = WALKS;
+    void this.begin();
   }
 
   private end(entry: Entry): void {
@@ -120,7 +125,8 @@ export class OrdersView implements View {
     this.stop();
     this.maps = [];
     this.element.dataset.cures = "searching";
-    fill(this.fixes);
+    fill(this.title, "Searching all orders…");
+    for (const part of [this.fixes, this.notes, this.load]) fill(part);
     const orders = await this.showMap(0);
     if (!orders) return;
     const main = "levels" in orders ? orders.levels.find(({ main }) => main) : undefined;
@@ -144,6 +150,8 @@ export class OrdersView implements View {
       for (const [index, other] of cards.entries()) other.ariaPressed = String(index === card);
       // The browser's Back button returns from the scheduler to this card.
       history.replaceState({ card }, "");
+      // On a phone, the map is above the cards.
+      this.title.scrollIntoView({ block: "nearest" });
       void this.showMap(card, answer.cures[card - 1]);
     });
     this.fixes.className = `fixes ${faultsOf(main)[0]?.kind ?? ""}`;

@@ -23,6 +23,23 @@ function slowestStepMs(page: Page): Promise<number> {
   });
 }
 
+/** From a click on a cure to the layout of its map, once the worker has searched that map. */
+function slowestCureMs(page: Page): Promise<number> {
+  return page.evaluate(async () => {
+    const cards = Array.from(document.querySelectorAll<HTMLElement>(".fix"));
+    const times = [];
+    for (const card of [...cards, ...cards]) {
+      await new Promise(requestAnimationFrame);
+      const start = performance.now();
+      card.click();
+      while (!document.querySelector("[data-map=done]")) await new Promise((resolve) => setTimeout(resolve));
+      document.body.getBoundingClientRect();
+      times.push(performance.now() - start);
+    }
+    return Math.max(...times.slice(cards.length));
+  });
+}
+
 async function measure(browser: Browser) {
   const { page } = await visit(browser, "#schedule");
   const now = () => page.evaluate(() => performance.now());
@@ -32,8 +49,13 @@ async function measure(browser: Browser) {
   await page.evaluate(() => (location.hash = "#experiment"));
   if ((await experimentEnd(page)) !== "done") throw new Error("The experiment did not finish.");
   const curve = (await now()) - start;
+  const searchStart = await now();
+  await page.evaluate(() => (location.hash = "#orders"));
+  await page.waitForSelector(".orders[data-cures=done]");
+  const orders = (await now()) - searchStart;
+  const cure = await slowestCureMs(page);
   await page.close();
-  return { open, step, curve, ...(await measureLive(browser)) };
+  return { orders, cure, open, step, curve, ...(await measureLive(browser)) };
 }
 
 const LIMITS = [
@@ -43,6 +65,8 @@ const LIMITS = [
   ["firstFrame", "first animated frame", 1000],
   ["slide", "slowest slider move", 50],
   ["frame", "a frame, 128 clients", 33],
+  ["orders", "all orders and cures", 1000],
+  ["cure", "slowest map of a cure", 50],
 ] as const;
 
 console.log(`${statSync(pageFile).size} bytes, ${availableParallelism()} cores, medians of ${ROUNDS} rounds`);

@@ -59,6 +59,7 @@ inBrowsers(() => {
       await waitForText(page, ".bands", "READ UNCOMMITTED");
       await page.select("#chooser select", "opposite_transfers.sql");
       await waitForText(page, "h1", "deadlock");
+      assert.match(await page.evaluate(() => location.hash), /^#orders=.*transfer/);
       await settled(page);
       await assertAccessible(page);
     }));

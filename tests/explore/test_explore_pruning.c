@@ -15,6 +15,8 @@
 #include "sim/explore/sql/explore_sql.h"
 #include "tests/support/harness.h"
 
+enum { MAP_SIZE = 20 }; /* some maps list their orders, and the others group them */
+
 static const char schema[] = "CREATE TABLE t (id int PRIMARY KEY, k int, u int, v int, UNIQUE (u));\n"
                              "CREATE INDEX t_k ON t (k);\n"
                              "CREATE TABLE c (id int PRIMARY KEY, t_id int, FOREIGN KEY (t_id) REFERENCES t (id));\n"
@@ -132,8 +134,24 @@ static const struct explore_finding *find(const struct explore_answer *answer, c
     return NULL;
 }
 
+/* The plain search has played each order itself, and the pruned one has inferred most outcomes. */
+static bool has_same_map(const struct explore_answer *pruned, const struct explore_answer *plain) {
+    bool good = pruned->map.count == plain->map.count;
+    uint64_t orders = 0, orders_with[EXPLORE_RETRY + 1] = {0};
+    for (size_t i = 0; good && i < plain->map.count; i++) {
+        const struct explore_tile *a = &pruned->map.items[i], *b = &plain->map.items[i];
+        good = a->kinds == b->kinds && a->orders == b->orders && a->turns.count == b->turns.count &&
+               strcmp(a->example.bytes, b->example.bytes) == 0;
+        orders += a->orders;
+        for (unsigned kind = 0; kind <= EXPLORE_RETRY; kind++) {
+            orders_with[kind] += (a->kinds >> kind & 1) * a->orders;
+        }
+    }
+    return good && orders == plain->orders && memcmp(orders_with, plain->orders_with, sizeof orders_with) == 0;
+}
+
 static bool agrees(const struct explore_answer *pruned, const struct explore_answer *plain) {
-    bool good = (!plain->has_all_orders || pruned->orders == plain->orders) &&
+    bool good = (!plain->has_all_orders || (pruned->orders == plain->orders && has_same_map(pruned, plain))) &&
                 (!plain->is_complete || pruned->findings.count == plain->findings.count);
     for (size_t i = 0; i < plain->findings.count; i++) {
         const struct explore_finding *wanted = &plain->findings.items[i], *found = find(pruned, wanted);
@@ -163,8 +181,8 @@ static void pruning_loses_no_fact_and_no_order(void **state) {
         struct explore_answer pruned = {0}, plain = {0};
         input.bytes = file.bytes;
         input.length = file.length;
-        if (search(&input, (struct explore_request){0}, walks, &pruned) && pruned.is_complete &&
-            search(&input, (struct explore_request){.is_plain = true}, walks, &plain)) {
+        if (search(&input, (struct explore_request){.map_size = MAP_SIZE}, walks, &pruned) && pruned.is_complete &&
+            search(&input, (struct explore_request){.is_plain = true, .map_size = MAP_SIZE}, walks, &plain)) {
             searched++;
             pruned_walks += pruned.walks;
             plain_walks += plain.walks;
