@@ -131,9 +131,12 @@ figures: all ## run every experiment of configs/ and draw its figures, as svg an
 	@set -e; for config in $(wildcard configs/*.ini); do echo "== $$config"; $(BUILD)/ccsim run $$config; \
 	    $(BUILD)/ccsim plot results/$$(basename $$config .ini) --format png; done
 	@set -e; for config in $(wildcard configs/trace/*.ini); do echo "== $$config"; $(BUILD)/ccsim trace $$config; done
-gallery: figures ## draw the pictures of docs/explanation/gallery.md again
+gallery: all ## draw the pictures of docs/explanation/gallery.md again
+	$(BUILD)/ccsim trace timeline --from 2045ms --for 35ms --set 'experiment.title=A deadlock of two clients blocks all six'
+	$(BUILD)/ccsim trace two_phase_commit --set 'experiment.title=Two-phase commit holds locks while messages travel'
 	@set -e; sed -n 's|.*(gallery/\([a-z0-9_]*\)-\([a-z0-9_]*\)\.svg).*|\1 \2|p' docs/explanation/gallery.md | \
-	    while read -r stem figure; do cp results/$$stem/$$figure.svg docs/explanation/gallery/$$stem-$$figure.svg; done
+	    while read -r stem figure; do [ -e configs/trace/$$stem.ini ] || $(BUILD)/ccsim run configs/$$stem.ini --quiet; \
+	        cp results/$$stem/$$figure.svg docs/explanation/gallery/$$stem-$$figure.svg; done
 
 .PHONY: check-cluster
 check-cluster: all ## the launchers of docs/how-to/cluster.md (Slurm, GNU parallel, MPI), for real; as root

@@ -122,6 +122,21 @@ run_all() {
     [ "$(ls "$root/docs/explanation/gallery" | wc -l)" -eq "$(wc -l <<<"$pictures")" ]
 }
 
+@test "every chart of the gallery has its finding as the title, and at most five curves" {
+    for picture in "$root"/docs/explanation/gallery/*.svg; do
+        name=$(basename "$picture" .svg)
+        [ ! -e "$root/configs/trace/${name%-*}.ini" ] || continue
+        # A formula in the finding stands for a number. A finding whose condition failed is missing from the picture.
+        finding=$(sed -n "/^\[figure ${name#*-}\]/,/^\$/s/^finding *= *//p" "$root/configs/${name%-*}.ini" |
+            sed 's/ *{if .*//; s/{[^}]*}/[0-9.,]*/g')
+        [ -n "$finding" ] && grep -q ">$finding<" "$picture" || { echo "$name does not state a finding" && false; }
+        # gnuplot writes one group for each plot. A curve is a thick line, and bars are polygons.
+        curves=$(awk '/id="gnuplot_plot_/ { open = 1 } /^\t<\/g>/ { open = 0 }
+            open && /stroke-width="[2-9]|<polygon/ { n++; open = 0 } END { print n + 0 }' "$picture")
+        ((curves >= 1 && curves <= 5)) || { echo "$name has $curves curves" && false; }
+    done
+}
+
 @test "docs/how-to/publish-results.md: the commands write the files and columns that the page names" {
     run_all docs/how-to/publish-results.md
     [ "$(head -c 4 results/study/throughput.pdf)" = %PDF ]
