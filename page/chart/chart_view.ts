@@ -51,6 +51,7 @@ export class ChartView {
 
   show(chart: Chart): void {
     this.chart = chart;
+    this.picture.style.minHeight = "";
     this.draw();
   }
 
