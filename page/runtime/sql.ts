@@ -19,7 +19,6 @@ export interface SqlStep {
   code: string | null;
   message: string | null;
   why: string | null;
-  waited: boolean;
   count: number | null;
   columns: string[] | null;
   rows: unknown[][] | null;

@@ -71,6 +71,8 @@ export interface Scene {
   verdict: string;
   notes: string[];
   final: string;
+  /** The short notation as SQL. */
+  sql?: string;
 }
 
 /** A text that has been read under one algorithm. */

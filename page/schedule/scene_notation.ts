@@ -2,7 +2,7 @@
 //
 // Some algorithms look ahead, so the simulator always plays all steps: first the clicked ones, then the others.
 // A scene ends before the first event of a step that has not been clicked.
-import { after, type Play, type PlayEvent } from "../runtime/play";
+import { after, type Play, type PlayEvent, type ProgramStep, type Step } from "../runtime/play";
 import type { Mistake, Played, Simulator } from "../runtime/simulator";
 import { canRun, remainder, type Lock, type Mark, type Scene, type Script, type Table } from "./scene";
 
@@ -74,6 +74,10 @@ function stateOf(play: Play, events: PlayEvent[], sessionOf: SessionOf): Pick<Sc
   return { tables: [{ name: "", columns: ["row", "value"], rows: [...rows.values()], omitted: 0 }], locks };
 }
 
+function sqlLine({ transaction, sql = "" }: ProgramStep, step: Step | undefined): string {
+  return `T${transaction}: ${sql}${step?.error_text ? ` -- ${step.error_text}` : ""}`;
+}
+
 function sceneOf(play: Play, script: Script, order: number[], sessionOf: SessionOf): Scene {
   const events = shownEvents(play, script, order, sessionOf);
   const isOver = order.length === script.written.length;
@@ -114,6 +118,7 @@ function sceneOf(play: Play, script: Script, order: number[], sessionOf: Session
     serializable: isOver ? (play.verdict?.serializable ?? null) : null,
     anomalies: isOver ? (play.verdict?.anomalies ?? []) : [],
     verdict: play.conclusion,
+    sql: [play.sql_setup, ...play.program.map((step, index) => sqlLine(step, play.steps[index]))].join("\n"),
     notes: [
       ...play.conflicts.map(({ sentence }) => sentence),
       ...[...play.depends_on, ...play.caveats].map(({ message }) => message),

@@ -1,6 +1,6 @@
 // scene_sql.ts - the scenes of SQL sessions.
 import type { Mistake, Simulator } from "../runtime/simulator";
-import type { SqlEvent, SqlGame, SqlLock, SqlStatement, SqlStep } from "../runtime/sql";
+import type { SqlEvent, SqlGame, SqlLock, SqlStatement } from "../runtime/sql";
 import {
   findCycle,
   latestConflicts,
@@ -41,16 +41,17 @@ function placesOf({ sessions, play }: SqlGame) {
   return play.steps.map((step) => queues[sessions.findIndex(({ name }) => name === step.session)]?.shift());
 }
 
-/** The new value, if the step has changed one cell. */
-function changedCell({ tables }: SqlGame, step: number): string | undefined {
-  const cells = tables.flatMap(({ rows }) =>
+/** The cells that a step has written, as far as its versions still exist. */
+function changedCells({ tables }: SqlGame, step: number) {
+  return tables.flatMap(({ name, columns, rows }) =>
     rows.flatMap(({ versions }) =>
       versions.flatMap(({ writer, cells }, i) =>
-        writer === step && cells ? cells.filter((cell, k) => cell !== versions[i - 1]?.cells?.[k]) : [],
+        (writer === step ? (cells ?? []) : []).flatMap((value, k) =>
+          value === versions[i - 1]?.cells?.[k] ? [] : { table: name, column: columns[k] ?? "", value },
+        ),
       ),
     ),
   );
-  return cells.length === 1 ? cells[0] : undefined;
 }
 
 const rowCount = (rows: number) => (rows === 1 ? "1 row" : `${rows || "no"} row${rows ? "s" : ""}`);
@@ -75,7 +76,8 @@ function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" |
     return { kind: "reads", brief: `sees ${seen}`, ends };
   }
   if (step.count === null) return { kind: "done", brief: "done", ends };
-  const value = verb === "update" ? changedCell(game, number) : undefined;
+  const cells = changedCells(game, number);
+  const value = verb === "update" && cells.length === 1 ? cells[0]?.value : undefined;
   const rows = step.count === 1 && verb !== "update" ? " a row" : ` ${rowCount(step.count)}`;
   return {
     kind: "done",
@@ -89,10 +91,27 @@ function tidy(sentence: string): string {
   return `${sentence.replace(/ \(step \d+\)/g, "")}.`;
 }
 
+/** A mark's brief with the names of the columns. */
+function deed(game: SqlGame, number: number, { brief, kind }: Mark): string {
+  const [cell] = changedCells(game, number);
+  const { columns, rows } = game.play.steps[number] ?? {};
+  const values = game.details[number]?.first.map((value, column) => `${columns?.[column] ?? ""} = ${value}`) ?? [];
+  if (kind === "reads" && rows?.length === 1) return `sees ${values.slice(0, 5).join(", ")}`;
+  if (cell && brief.startsWith("sets")) return `sets ${cell.column} to ${cell.value}`;
+  if (cell && brief.startsWith("adds")) return `${brief} to ${cell.table}`;
+  return brief === "done" ? "runs the statement" : brief;
+}
+
 function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): string | undefined {
   const step = game.play.steps[event.step ?? -1];
   if (event.kind === "broken") return undefined;
-  if (event.kind === "deadlock") return `Deadlock: ${event.sentence.slice(10).replaceAll("->", "waits for")}.`;
+  if (event.kind === "deadlock") {
+    const [, ...names] = event.sentence.split(/: | -> /);
+    return `Deadlock: ${names
+      .slice(1)
+      .map((name, i) => `${names[i] ?? ""} waits for ${name}`)
+      .join(", and ")}.`;
+  }
   if (!step) return tidy(event.sentence.charAt(0).toUpperCase() + event.sentence.slice(1));
   if (event.kind === "put off") return `${step.session} still waits, so the statement is put off.`;
   if (!mark) return undefined;
@@ -100,8 +119,8 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
   if (step.outcome === "error") return tidy(`${step.why ?? step.message ?? ""} (error ${step.code ?? ""})`);
   if (mark.brief === "no effect") return `${step.session} has no open transaction to commit.`;
   if (mark.kind === "skipped") return `${step.session} skips the statement.`;
-  const words = mark.brief === "done" ? "runs the statement" : mark.brief.replace(/^sets/, "sets the value to");
-  return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${words}${mark.ends === "commit" && step.count ? ". No transaction is open, so this commits at once" : ""}.`;
+  const ending = mark.ends === "commit" && step.count ? " No transaction is open, so this commits at once." : "";
+  return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${deed(game, event.step ?? -1, mark)}.${ending}`;
 }
 
 function lockOf({ session, mode, on, waits }: SqlLock): Lock {
@@ -150,11 +169,8 @@ function finalOf({ tables }: SqlGame): string {
 
 /** The conflicts on rows. If only the certifier finds a cycle, such as one through a search, its cycle is taken. */
 function conflictsOf({ play, conflicts, cycle }: SqlGame, marks: Mark[], marksOf: number[][]): Arrow[] {
-  // A statement that waits for a row and then leaves it out has not used the version that it found first.
-  const counts = (step?: SqlStep) =>
-    step?.outcome === "ok" && !(step.waited && (step.count ?? step.rows?.length) === 0);
   const arrows = conflicts
-    .filter(({ from, to }) => counts(play.steps[from]) && counts(play.steps[to]))
+    .filter(({ from, to }) => play.steps[from]?.outcome === "ok" && play.steps[to]?.outcome === "ok")
     .map((arrow) => ({ ...arrow, from: marksOf[arrow.from]?.at(-1) ?? -1, to: marksOf[arrow.to]?.at(-1) ?? -1 }))
     .filter(({ from, to }) => from >= 0 && to >= 0);
   const onRows = arrows.filter(({ range }) => !range);

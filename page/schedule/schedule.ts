@@ -292,6 +292,7 @@ export class ScheduleView {
       el("h2", {}, `Result under ${game.algorithm}`),
       el("p", { id: "verdict" }, scene.verdict),
       el("div", { class: "note" }, ...paragraphs(scene.notes)),
+      scene.sql && el("details", {}, el("summary", {}, "The same steps in SQL"), el("pre", {}, scene.sql)),
       this.hooks.explanation?.(),
       el("h2", {}, "The same order under other algorithms"),
       frame,

@@ -1,9 +1,11 @@
 // schedule_timeline.ts - the order so far, with a lane for each session. All lengths are in rem.
+// Time runs to the right, and on a phone downwards.
 import { svg } from "../ui/dom";
 import { findCycle, isUndone, latestConflicts, type Mark, type Scene, type Script } from "./scene";
 import { colourOf } from "./schedule_sessions";
 
 const WIDTH = 61;
+const PHONE_WIDTH = 24;
 const HEIGHT = 8.6;
 const NAMES_WIDTH = 4.6;
 const MARK_HEIGHT = 2;
@@ -23,16 +25,49 @@ function label(text: string, [x, y]: Point, width: number, largest: number): SVG
   return svg("text", { transform: `translate(${x} ${y}) scale(${size / 16})` }, shown);
 }
 
-function arrow([x, y]: Point, [toX, toY]: Point, shift: number): SVGElement {
-  const down = Math.sign(toY - y) * (MARK_HEIGHT / 2 + 0.15);
-  const [dx, dy] = [toX - x, toY - y - 2 * down];
+interface Layout {
+  size: Point;
+  markWidth: number;
+  /** The middle of a mark. The names stand at place -1. */
+  at: (place: number, session: number) => Point;
+  /** From the middle of a mark to the start of an arrow towards a later lane. */
+  rim: Point;
+  /** Keeps two opposite arrows apart. */
+  shift: Point;
+}
+
+function across({ sessions, written }: Script, count: number): Layout {
+  const pitch = Math.max(4.6, Math.min(8, (WIDTH - NAMES_WIDTH) / Math.max(written.length + 1, count)));
+  const lane = sessions.length > 5 ? 2.3 : sessions.length > 2 ? 3 : 5;
+  return {
+    size: [Math.max(WIDTH, NAMES_WIDTH + pitch * count), Math.max(HEIGHT, lane * (sessions.length - 1) + 3.6)],
+    markWidth: pitch - 0.4,
+    at: (place, session) => [place < 0 ? NAMES_WIDTH / 2 : NAMES_WIDTH + pitch * (place + 0.5), 1.2 + lane * session],
+    rim: [0, MARK_HEIGHT / 2 + 0.15],
+    shift: [0.7, 0],
+  };
+}
+
+function downwards({ sessions }: Script, count: number): Layout {
+  const markWidth = sessions.length > 2 ? 5.4 : 7.5;
+  const lane = Math.max(markWidth + 2, (PHONE_WIDTH - markWidth - 0.4) / Math.max(1, sessions.length - 1));
+  return {
+    size: [Math.max(PHONE_WIDTH, lane * (sessions.length - 1) + markWidth + 0.4), 2.5 * count + 4.4],
+    markWidth,
+    at: (place, session) => [markWidth / 2 + 0.2 + lane * session, 3.5 + 2.5 * place],
+    rim: [markWidth / 2 + 0.15, 0],
+    shift: [0, 0.4],
+  };
+}
+
+/** `sign` is 1 towards a later lane, and -1 towards an earlier one. */
+function arrow({ rim, shift }: Layout, from: Point, to: Point, sign: number): SVGElement {
+  const [x, y] = [from[0] + sign * (rim[0] + shift[0]), from[1] + sign * (rim[1] + shift[1])];
+  const [dx, dy] = [to[0] - from[0] - 2 * sign * rim[0], to[1] - from[1] - 2 * sign * rim[1]];
   const length = Math.hypot(dx, dy);
   return svg(
     "g",
-    {
-      class: "arrow",
-      transform: `translate(${x + shift} ${y + down}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`,
-    },
+    { class: "arrow", transform: `translate(${x} ${y}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})` },
     svg("path", { d: `M0 0H${length - 0.5}M${length} 0l-.8 -.33v.66z` }),
   );
 }
@@ -57,60 +92,54 @@ function arrowsOf(script: Script, scene: Scene): { pairs: [number, number][]; hi
 export function timeline(script: Script, scene: Scene): SVGElement {
   const { marks } = scene;
   const first = Math.max(0, marks.length - MARKS_SHOWN);
-  const pitch = Math.max(4.6, Math.min(8, (WIDTH - NAMES_WIDTH) / Math.max(script.written.length + 1, marks.length)));
-  const width = Math.max(WIDTH, NAMES_WIDTH + pitch * (marks.length - first));
-  const lane = Math.max(2.3, (HEIGHT - MARK_HEIGHT - 1.6) / Math.max(1, script.sessions.length - 1));
-  const laneY = (session: number) => MARK_HEIGHT / 2 + 0.2 + lane * session;
-  const height = Math.max(HEIGHT, laneY(script.sessions.length - 1) + 2.4);
-  const at = (index: number, session = marks[index]?.session ?? 0): Point => [
-    NAMES_WIDTH + pitch * (index - first + 0.5),
-    laneY(session),
-  ];
-  const lanes = script.sessions.map(({ name }, session) =>
-    svg(
+  const count = marks.length - first;
+  const isPhone = matchMedia("(max-width: 600px)").matches;
+  const layout = (isPhone ? downwards : across)(script, count);
+  const { markWidth, size } = layout;
+  const sessionOf = (index: number) => marks[index]?.session ?? 0;
+  const at = (index: number) => layout.at(index - first, sessionOf(index));
+  const lanes = script.sessions.map(({ name }, session) => {
+    const end = isPhone ? `V${size[1] - 2}` : `H${size[0]}`;
+    return svg(
       "g",
       { class: "lane", style: colourOf(session) },
-      svg("path", { d: `M${NAMES_WIDTH} ${laneY(session)}H${width}` }),
-      label(name, [NAMES_WIDTH / 2 - 0.2, laneY(session)], NAMES_WIDTH - 0.4, 1.25),
-    ),
-  );
+      svg("path", { d: `M${layout.at(0, session).join(" ")}${end}` }),
+      label(name, layout.at(-1, session), NAMES_WIDTH - 0.4, 1.25),
+    );
+  });
   const box = ({ session, kind, brief }: Mark, index: number) => {
     const [x, y] = at(index);
     const until = marks.findIndex((later, k) => k > index && later.session === session);
-    const end = Math.min(width, at(until < 0 ? marks.length : until)[0]);
-    const size = { x: x - pitch / 2 + 0.2, y: y - MARK_HEIGHT / 2, width: pitch - 0.4, height: MARK_HEIGHT, rx: 0.45 };
+    const end = layout.at(until < 0 ? count - 0.3 : until - first, session);
     return svg(
       "g",
       {
-        "data-state": kind !== "waits" && kind !== "failed" && isUndone(scene, index) ? "undone" : kind,
+        "data-state": (kind === "reads" || kind === "done") && isUndone(scene, index) ? "undone" : kind,
         class: index >= scene.fresh ? "mark fresh" : "mark",
-        style: `${colourOf(session)};--place:${(index - first) / (marks.length - first)}`,
+        style: `${colourOf(session)};--place:${(index - first) / count}`,
       },
-      kind === "waits" && svg("path", { d: `M${x} ${y}H${end}` }),
-      svg("rect", size),
-      label(brief, [x, y], pitch - 0.8, 1.15),
+      kind === "waits" && svg("path", { d: `M${x} ${y}L${end.join(" ")}` }),
+      svg("rect", { x: x - markWidth / 2, y: y - MARK_HEIGHT / 2, width: markWidth, height: MARK_HEIGHT, rx: 0.45 }),
+      label(brief, [x, y], markWidth - 0.4, 1.15),
     );
   };
   const { pairs, hint } = arrowsOf(script, scene);
   const arrows = pairs
-    .filter(([from, to]) => Math.min(from, to) >= first && marks[from]?.session !== marks[to]?.session)
-    .map(([from, to]) => arrow(at(from), at(to), at(from)[1] < at(to)[1] ? 0.7 : -0.7));
+    .filter(([from, to]) => Math.min(from, to) >= first && sessionOf(from) !== sessionOf(to))
+    .map(([from, to]) => arrow(layout, at(from), at(to), Math.sign(sessionOf(to) - sessionOf(from))));
+  const hintX = isPhone ? 0.2 : Math.max(NAMES_WIDTH, Math.min(at(pairs[0]?.[0] ?? first)[0] - 3, size[0] - 20));
   const spoken = marks.slice(first).map(({ session, brief }) => `${script.sessions[session]?.name ?? ""} ${brief}`);
   return svg(
     "svg",
     {
-      viewBox: `0 0 ${width} ${height}`,
-      style: `width:${width}rem`,
+      viewBox: `0 0 ${size.join(" ")}`,
+      style: `width:${size[0]}rem`,
       role: "img",
       "aria-label": [...spoken, hint].join(", "),
     },
     ...lanes,
     ...marks.flatMap((mark, index) => (index < first ? [] : box(mark, index))),
     ...arrows,
-    svg(
-      "g",
-      { class: "hint" },
-      label(hint, [Math.max(NAMES_WIDTH, at(pairs[0]?.[0] ?? 0)[0] - 4), height - 0.65], WIDTH, 1.05),
-    ),
+    svg("g", { class: "hint" }, label(hint, [hintX, size[1] - 0.65], WIDTH, 1.05)),
   );
 }

@@ -141,22 +141,29 @@ static void on_step(void *context, struct sql_client *client) {
     }
 }
 
-/* A reply has only the value. Of several versions with it, the reader's own is taken, or else the newest committed one.
- * A statement that waits may read a row again. Only its last read counts, and none if it writes the row. */
-static void note_read(struct page_entry *row, struct page_actor reader, int64_t value, bool writes) {
-    struct page_version *seen = NULL;
-    for (size_t i = 0; i < row->versions.count; i++) {
+/* A statement may find a row first, and then lock or change it. Only its last access counts. Returns `row`. */
+static struct page_entry *forget_read(struct page_entry *row, uint32_t statement) {
+    for (size_t i = 0; row != NULL && i < row->versions.count; i++) {
         struct page_version *version = &row->versions.items[i];
         size_t kept = 0;
         for (size_t k = 0; k < version->readers.count; k++) {
             version->readers.items[kept] = version->readers.items[k];
-            kept += version->readers.items[k].statement != reader.statement;
+            kept += version->readers.items[k].statement != statement;
         }
         version->readers.count = kept;
+    }
+    return row;
+}
+
+/* A reply has only the value. Of several versions with it, the reader's own is taken, or else the newest committed one. */
+static void note_read(struct page_entry *row, struct page_actor reader, int64_t value) {
+    struct page_version *seen = NULL;
+    for (size_t i = 0; i < row->versions.count; i++) {
+        struct page_version *version = &row->versions.items[i];
         bool is_likelier = seen == NULL || i < row->committed || version->writer.txn == reader.txn;
         seen = is_likelier && !version->absent && version->value == value ? version : seen;
     }
-    if (seen != NULL && !writes) {
+    if (seen != NULL) {
         vector_push(&seen->readers, reader);
     }
 }
@@ -168,16 +175,18 @@ static void on_reply(void *context, struct sql_client *client, const struct repl
         return;
     }
     struct page_actor reader = {attempt_serial(client->actor->txn.id), client->current};
+    if (!step->scan) {
+        (void)forget_read(meet(ledger, step->table, step->first), reader.statement);
+    }
     for (int64_t i = 0; step->kind != STEP_INSERT && reply->rows != NULL && i < reply->count; i++) {
-        struct page_entry *row = meet(ledger, step->table, reply->rows[i].key);
-        if (row != NULL) {
-            note_read(row, reader, reply->rows[i].value, step->kind != STEP_SELECT);
+        struct page_entry *row = forget_read(meet(ledger, step->table, reply->rows[i].key), reader.statement);
+        if (row != NULL && step->kind == STEP_SELECT) {
+            note_read(row, reader, reply->rows[i].value);
         }
     }
     if (step->kind == STEP_SELECT) {
         vector_push(&ledger->searches, ((struct page_search){reader, step->table, step->first, step->last}));
     }
-    on_step(ledger, client);
 }
 
 static void on_stop(void *context, struct sql_client *client) {
