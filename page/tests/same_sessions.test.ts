@@ -126,6 +126,16 @@ void test("transactions stay open, and a waiting session cannot run", () => {
   }
 });
 
+void test("a row has a column that is added later, and SKIP LOCKED does not see a locked row", () => {
+  const [migration, queue] = ["migration", "job_queue"].map((name) => {
+    const game = gameOf(read(`configs/sql/${name}.sql`));
+    game.follow(Infinity);
+    return game.scene?.tables[0]?.rows[0]?.versions;
+  });
+  assert.deepEqual(migration?.at(-1)?.cells, ["1", "lamp", "NULL"]);
+  assert.deepEqual(queue?.[0]?.seenBy, [0]);
+});
+
 void test("a deadlock is counted, and its victim's steps are undone", () => {
   for (const algorithm of ["postgres", "mysql"]) {
     const game = gameOf(read("configs/sql/opposite_transfers.sql"), algorithm);

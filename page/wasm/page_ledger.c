@@ -31,10 +31,11 @@ static const struct sql_relation *relation_of(const struct page_ledger *ledger, 
     return index != NULL && index == index->relation->indexes.items[0] ? index->relation : NULL;
 }
 
-static json_t *cells_of(const struct page_ledger *ledger, const struct page_entry *row, const struct version *version) {
+static json_t *cells_of(const struct page_ledger *ledger, const struct page_entry *row,
+                        const struct page_version *version) {
     const struct sql_relation *relation = relation_of(ledger, row->table);
     const struct sql_values *values = &ledger->player->play->script->values;
-    if (relation == NULL || version->absent) {
+    if (version->absent) {
         return json_null();
     }
     int64_t columns[SQL_COLUMNS_MAX + 2 * SQL_KEY_COLUMNS_MAX];
@@ -50,7 +51,6 @@ static json_t *cells_of(const struct page_ledger *ledger, const struct page_entr
 
 static void drop_version(struct page_entry *row, size_t number) {
     struct page_version *version = &row->versions.items[number];
-    json_decref(version->cells);
     vector_free(&version->readers);
     memmove(version, version + 1, (--row->versions.count - number) * sizeof *version);
 }
@@ -58,6 +58,11 @@ static void drop_version(struct page_entry *row, size_t number) {
 static bool is_same(const struct page_version *known, const struct version *version) {
     return version != NULL && known->writer.txn == attempt_serial(version->writer) && known->value == version->value &&
            known->absent == version->absent;
+}
+
+/* The store forgets the writer of an absent row when it frees the record. */
+static bool is_replaced(const struct page_version *known, const struct version *newest) {
+    return !(known->absent && newest->absent) && !is_same(known, newest);
 }
 
 /* Returns the number of the version. It is appended unless the row has it from number `first` on. */
@@ -73,7 +78,6 @@ static size_t keep_version(struct page_ledger *ledger, struct page_entry *row, s
         writer.statement = ledger->player->clients[ledger->player->attempts.items[writer.txn - 1].session].latest;
     }
     struct page_version kept = {.writer = writer, .value = version->value, .absent = version->absent};
-    kept.cells = cells_of(ledger, row, version);
     vector_push(&row->versions, kept);
     return row->versions.count - 1;
 }
@@ -88,9 +92,7 @@ static void update_row(struct page_ledger *ledger, struct page_entry *row) {
     struct store *store = player->server.store;
     struct record *record = store_record(store, row->table, row->key);
     const struct version *newest = store_committed(store, row->table, row->key, record);
-    const struct page_version *last = row->committed > 0 ? &row->versions.items[row->committed - 1] : NULL;
-    /* The store forgets the writer of an absent row when it frees the record. */
-    if (last == NULL || !(is_same(last, newest) || (last->absent && newest->absent))) {
+    if (row->committed == 0 || is_replaced(&row->versions.items[row->committed - 1], newest)) {
         size_t number = keep_version(ledger, row, row->committed, newest);
         struct page_version committed = row->versions.items[number];
         row->versions.items[number] = row->versions.items[row->committed];
@@ -227,7 +229,8 @@ static json_t *lock_json(const struct sql_play *play, const struct sql_play_lock
 }
 
 /* Takes the locks on the row out of play->locks, by clearing their sessions. */
-static json_t *row_json(struct sql_play *play, const struct page_entry *row) {
+static json_t *row_json(const struct page_ledger *ledger, const struct page_entry *row) {
+    struct sql_play *play = ledger->player->play;
     json_t *versions = json_array(), *locks = json_array();
     for (size_t i = row->versions.items[0].absent; i < row->versions.count; i++) {
         const struct page_version *version = &row->versions.items[i];
@@ -235,7 +238,7 @@ static json_t *row_json(struct sql_play *play, const struct page_entry *row) {
         for (size_t k = 0; k < version->readers.count; k++) {
             json_array_append_new(readers, statement_json(version->readers.items[k].statement));
         }
-        json_array_append_new(versions, json_pack("{so so sb so}", "cells", json_incref(version->cells), "writer",
+        json_array_append_new(versions, json_pack("{so so sb so}", "cells", cells_of(ledger, row, version), "writer",
                                                   statement_json(version->writer.statement), "committed",
                                                   i < row->committed, "readers", readers));
     }
@@ -262,7 +265,7 @@ static json_t *table_json(struct page_ledger *ledger, const struct sql_relation 
     }
     for (const struct page_entry *row = ledger->rows.items; row < ledger->rows.items + ledger->rows.count; row++) {
         if (row->table == table && row->versions.count > row->versions.items[0].absent) {
-            json_array_append_new(rows, row_json(ledger->player->play, row));
+            json_array_append_new(rows, row_json(ledger, row));
             omitted -= !row->versions.items[row->committed - 1].absent;
         }
     }

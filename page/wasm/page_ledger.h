@@ -18,7 +18,6 @@ struct page_version {
     struct page_actor writer;
     int64_t value;
     bool absent;
-    json_t *cells;
     VECTOR(struct page_actor) readers;
 };
 
