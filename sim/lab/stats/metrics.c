@@ -305,7 +305,7 @@ static const struct metric metrics[] = {
     {"waits", "times", "number of times that a transaction began to wait for another transaction", count, WAITS,
      BY_TYPE},
     {"lost_updates", "updates",
-     "updates overwritten by a transaction that had not seen them. Empty if the workload's audit cannot count them",
+     "updates overwritten by a transaction that had not seen them, including the warm-up. Empty if the workload's audit cannot count them",
      lost_updates, 0, 0},
     {"blocked_mean", "transactions", "blocked transactions, averaged over time", time_average, BLOCKED_AREA, 0},
     {"active_mean", "transactions", "admitted transactions, averaged over time", time_average, ACTIVE_AREA, 0},
