@@ -77,7 +77,7 @@ const CLAIM: Slider = {
 };
 
 export const PRICE_SLIDERS = [
-  slider("CPU per row", "cost.cpu_access", "exp(1ms)", "100us 200us 500us 1ms 2ms 5ms 10ms"),
+  slider("CPU per row", "cost.cpu_access", "exp(1ms)", "20us 100us 200us 500us 1ms 2ms 5ms 10ms"),
   slider("CPU per lock", "cost.cpu_lock", "0", PRICES),
   slider("CPU per abort", "cost.cpu_abort", "0", PRICES),
   slider("Log force", "cost.log_force", "0", PRICES),
@@ -88,8 +88,8 @@ interface Workload {
   name: string;
   title: string;
   sliders: Slider[];
-  /** Options that replace defaults which do not suit a run of a few simulated seconds. */
-  options?: Record<string, string>;
+  /** Replaces defaults and values of the first config that do not suit this workload in a run of a few seconds. */
+  settings?: Record<string, string>;
 }
 
 export const WORKLOADS: Workload[] = [
@@ -125,18 +125,27 @@ export const WORKLOADS: Workload[] = [
     name: "job_queue",
     title: "Job queue",
     sliders: [CLAIM, slider("Time per job", "workload.work_time", "10ms", PRICES)],
+    // As in configs/lecture_job_queue.ini. A claim pays the CPU time of a row for each job that it skips.
+    settings: {
+      "workload.work_time": "exp(20ms)",
+      "cost.cpu_access": "exp(20us)",
+      "system.cpus": "16",
+      "system.think_time": "exp(1ms)",
+      "experiment.warmup": "200ms",
+      "experiment.duration": "2s",
+    },
   },
   {
     name: "seats",
     title: "Seat bookings",
     sliders: [slider("Trains", "workload.trains", "1", COUNTS), SKEW],
-    options: { seats: "1000000" },
+    settings: { "workload.seats": "1000000" },
   },
   {
     name: "edit_form",
     title: "Edit forms",
     sliders: [slider("Documents", "workload.rows", "100", SIZES), SKEW],
-    options: { editing: "exp(200ms)" },
+    settings: { "workload.editing": "exp(200ms)" },
   },
   {
     name: "phantom",
@@ -147,7 +156,7 @@ export const WORKLOADS: Workload[] = [
     name: "report",
     title: "Long report",
     sliders: [slider("Accounts", "workload.rows", "10000", SIZES), SKEW],
-    options: { rows: "1000" },
+    settings: { "workload.rows": "1000" },
   },
   {
     name: "smallbank",
@@ -158,7 +167,7 @@ export const WORKLOADS: Workload[] = [
     name: "tpcc",
     title: "TPC-C",
     sliders: [slider("Warehouses", "workload.warehouses", "1", "1 2 4 8")],
-    options: { scale: "5%" },
+    settings: { "workload.scale": "5%" },
   },
 ];
 
@@ -181,7 +190,7 @@ export function canChangeWorkload(config: string): boolean {
   return !isTied && workloadSliders(config).length > 0;
 }
 
-/** Also removes the options, titles, findings and labels that describe the previous workload. */
+/** Also removes the settings, titles, findings and labels that describe the previous workload. */
 export function changeWorkload(config: string, name: string): string {
   const workload = WORKLOADS.find((known) => known.name === name);
   let text = removeEntries(config, ({ section, key }) =>
@@ -190,8 +199,11 @@ export function changeWorkload(config: string, name: string): string {
       : section.startsWith("figure ") && /^(title|finding|note|note_at|caption)$|_label$/.test(key),
   );
   text = writeValue(text, "experiment.title", workload?.title ?? name);
-  for (const [key, value] of Object.entries({ name, ...workload?.options }))
-    text = writeValue(text, `workload.${key}`, value);
+  const previous = WORKLOADS.find((known) => known.name === workloadOf(config));
+  for (const [key, value] of Object.entries(previous?.settings ?? {}))
+    if (readValue(text, key) === value) text = writeValue(text, key, readValue(FIRST_CONFIG, key) ?? value);
+  for (const [key, value] of Object.entries({ "workload.name": name, ...workload?.settings }))
+    if (readValue(text, `sweep.${key}`) === undefined) text = writeValue(text, key, value);
   return text;
 }
 

@@ -42,3 +42,11 @@ for (const { name, config, sliders } of cases) {
     }
   });
 }
+
+test("the job queue's settings leave with it, unless the user has changed them", () => {
+  const queue = changeWorkload(FIRST_CONFIG, "job_queue");
+  const bank = changeWorkload(FIRST_CONFIG, "bank");
+  assert.equal(dryRun(changeWorkload(queue, "bank")), dryRun(bank));
+  const withCpus = (config: string) => writeValue(config, "system.cpus", "2");
+  assert.equal(dryRun(changeWorkload(withCpus(queue), "bank")), dryRun(withCpus(bank)));
+});
