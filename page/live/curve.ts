@@ -69,7 +69,13 @@ export class Curve {
       this.plot,
       isHot && svg("rect", { class: "crowd", x: crowdX, y: u * 0.4, width: x1 - crowdX, height: y0 - u * 0.4 }),
       isHot &&
-        label("more clients than CPUs", x1 - u * 0.6, Math.min(a, b) < u * 2.4 ? (a + b) / 2 : u * 1.4, "soft", "end"),
+        label(
+          small ? "clients > CPUs" : "more clients than CPUs",
+          x1 - u * 0.6,
+          Math.min(a, b) < u * 2.4 ? (a + b) / 2 : u * 1.4,
+          "soft",
+          "end",
+        ),
       ...[0, Math.floor((top * 0.75) / power) * power].flatMap((value) => [
         svg("path", { class: "grid", d: `M${x0} ${y(value)}H${x1}` }),
         label(count(value), x0 - u * 0.8, y(value), "soft", "end"),

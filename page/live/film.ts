@@ -20,14 +20,17 @@ export interface Film {
   failures: Attempt[];
   /** The pauses between a failed attempt and the next. */
   delays: Span[];
+  /** Less than the scene asks for if the run has too many spans. */
+  length: number;
 }
 
 export function filmOf(trace: Trace): Film {
-  const film: Film = { attempts: [], commits: [], failures: [], delays: [] };
+  const film: Film = { attempts: [], commits: [], failures: [], delays: [], length: 0 };
   const open = new Map<number, Attempt>();
   const hasFailed = new Set<number>();
   for (const span of spansOf(trace)) {
     const { client, state } = span;
+    film.length = Math.max(film.length, span.to);
     if (state === "think" || state === "delay") {
       if (state === "delay" || hasFailed.has(client)) film.delays.push(span);
       continue;

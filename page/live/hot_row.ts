@@ -88,7 +88,7 @@ export function hotRowStage(film: Film, clients: number, gates: Gates): Stage {
       pen.text(`${idle} CPU${idle > 1 ? "s" : ""} idle`, at, colour.soft, "center", 400, 1.15);
     }
     const before =
-      film.delays.length > waiters.length ? "hot row free?" : waitsForRow ? "wait for the hot row" : "wait to begin";
+      film.delays.length > waiters.length ? "hot row free?" : waitsForRow ? "get the hot row" : "wait to begin";
     const after = gates.before ? "may it commit?" : small ? "row unchanged?" : "hot row unchanged?";
     track.drawGates(before, after, flashOf(film, time, 4));
     track.drawRoom(waiters, film, clients, time, 2.5);

@@ -189,7 +189,9 @@ export class LiveView implements View {
         (films[index] && usual[index]) ?? [clients, scene.start].some((stop) => runs.problem(choice, stop)),
     );
     if (!isReady || films.every((film, index) => film === this.films[index])) return;
-    const { margin, length, loop } = scene.trace(clients);
+    const asked = scene.trace(clients);
+    const length = Math.min(asked.length, ...films.flatMap((film) => film?.length ?? []));
+    const [margin, loop] = [(asked.margin * length) / asked.length, (asked.loop * length) / asked.length];
     const deadlocks = films.map((film) => (film && scene.name === "bank" ? deadlocksOf(film) : []));
     const isInside = ({ time }: Deadlock) => margin < time && time < length - margin;
     const [first] = films.flatMap(

@@ -97,6 +97,9 @@ export class Pen {
     g.strokeStyle = stroke;
     g.lineWidth = 3;
     g.stroke(path);
+    // The outline of a small lock is hard to recognize.
+    g.fillStyle = stroke;
+    if (name === "lock") g.fillRect(5, 11, 14, 10);
     g.restore();
   }
 

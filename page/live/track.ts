@@ -90,10 +90,12 @@ export class Track {
       );
       pen.box(x, top + 1, gateWidth, bottom - top - 2, 7, colour.ink);
       pen.glyph(glyph, [x + gateWidth / 2, this.grooveY(0)], gateWidth * 0.76, colour.card);
+      const room = bottom - top - this.pitch * 1.3;
+      const scale = Math.min(0.92, room / pen.text(words, [0, 0], "transparent", "center", 700));
       g.save();
-      g.translate(x + gateWidth / 2, (top + bottom) / 2 + this.pitch / 3);
+      g.translate(x + gateWidth / 2, top + this.pitch + room / 2);
       g.rotate(-Math.PI / 2);
-      pen.text(words, [0, 1], colour.card, "center", 700, 0.92);
+      pen.text(words, [0, 1], colour.card, "center", 700, scale);
       g.restore();
     };
     if (this.gates.before) draw(this.roomWidth + 3, "lock", before);

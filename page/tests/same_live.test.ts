@@ -189,3 +189,8 @@ test("a run that is refused or too large gives its reason", () => {
   const sets = [...setsOf(bank, { algorithm: "none", way: "random" }, 128, "trace"), "experiment.duration=3s"];
   assert.match(problemOf(instance.call("trace", configOf(bank), sets.join("\n"))), /too many to draw/);
 });
+
+void test("a run with too many spans gives a shorter film", () => {
+  const { length, commits } = filmOf(traceOf(jobQueue, { algorithm: "postgres", way: "skip_locked" }, 128));
+  assert.ok(length < jobQueue.trace(128).length && commits.length > 50, `${length} ms, ${commits.length} commits`);
+});

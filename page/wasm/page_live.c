@@ -86,17 +86,35 @@ static void add_spans(const struct trace *trace, struct text *out) {
     text_add(out, "]}");
 }
 
-char *page_trace(const char *config, char *sets) {
+/* Adds the spans to `out`, or fills `problem`. If there are too many, it returns a duration whose spans fit, else 0. */
+static int64_t try_trace(const char *config, char *sets, struct text *out, struct text *problem) {
     struct trace trace = {.at_ns = -1, .spans_max = LIVE_SPANS_MOST};
     struct run_result result = {0};
-    struct text problem = {0}, out = {0};
-    if (simulate(config, sets, &trace, &result, &problem) && !trace.full) {
-        add_spans(&trace, &out);
-        text_free(&problem);
+    int64_t fitting_ns = 0;
+    if (simulate(config, sets, &trace, &result, problem) && !trace.full) {
+        add_spans(&trace, out);
     } else if (trace.full) {
-        text_add(&problem, "The run has more than %d spans of time, which is too many to draw.", LIVE_SPANS_MOST);
+        fitting_ns = trace.spans.items[LIVE_SPANS_MOST * 9 / 10].to_ns - trace.from_ns;
+        text_add(problem, "The run has more than %d spans of time, which is too many to draw.", LIVE_SPANS_MOST);
     }
     run_result_free(&result);
     trace_free(&trace);
+    return fitting_ns;
+}
+
+/* A run with too many spans is repeated for a shorter time, because a full trace lacks the spans that are still open. */
+char *page_trace(const char *config, char *sets) {
+    struct text problem = {0}, out = {0}, shorter = {0};
+    text_add(&shorter, "%s", sets);
+    int64_t fitting_ns = try_trace(config, sets, &out, &problem);
+    if (fitting_ns > 0) {
+        text_free(&problem);
+        text_add(&shorter, "\nexperiment.duration=%" PRId64 "ns", fitting_ns);
+        (void)try_trace(config, shorter.bytes, &out, &problem);
+    }
+    text_free(&shorter);
+    if (out.bytes != NULL) {
+        text_free(&problem);
+    }
     return out.bytes != NULL ? out.bytes : refuse(&problem);
 }
