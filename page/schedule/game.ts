@@ -8,6 +8,17 @@ import { readSql } from "./scene_sql";
 
 const NOTATION_ALGORITHMS = ["2pl", "postgres-rc", "si", "ssi", "occ"];
 const SQL_ALGORITHMS = ["postgres", "mysql", "sqlserver", "oracle"];
+/** Algorithms that differ only in their fixed level. The level switch moves within such a family. */
+const FAMILIES: Record<string, string>[] = [
+  { read_committed: "postgres-rc", repeatable_read: "postgres-rr", serializable: "postgres-ser" },
+  {
+    read_uncommitted: "innodb-ru",
+    read_committed: "innodb-rc",
+    repeatable_read: "innodb-rr",
+    serializable: "innodb-ser",
+  },
+  { read_uncommitted: "lock-ru", read_committed: "lock-rc", repeatable_read: "lock-rr", serializable: "2pl" },
+];
 
 /** What has happened so far. */
 export interface ScheduleState {
@@ -58,7 +69,20 @@ export class Game {
   }
 
   get levels(): string[] {
-    return this.find(this.algorithm)?.levels ?? [];
+    return this.family ? Object.keys(this.family) : (this.find(this.algorithm)?.levels ?? []);
+  }
+
+  get level(): string {
+    return this.levels.find((level) => this.family?.[level] === this.algorithm) ?? this.scene?.level ?? "";
+  }
+
+  /** `2pl` is a textbook algorithm without levels, unless it is compared with its family. */
+  private get family(): Record<string, string> | undefined {
+    const names = this.algorithm === "2pl" ? this.compared.slice(1) : [this.algorithm];
+    return FAMILIES.find((family) => {
+      const members = Object.values(family);
+      return members.includes(this.algorithm) && names.some((name) => members.includes(name));
+    });
   }
 
   get state(): ScheduleState {
@@ -91,13 +115,12 @@ export class Game {
       return;
     }
     this.script = script;
-    const isWritten = setup.order?.join() === AS_WRITTEN;
-    const order = isWritten ? [...script.written] : [];
-    if (isWritten) this.followed = order.length;
+    const order = setup.order?.join() === AS_WRITTEN ? [...script.written] : [];
     for (const name of setup.order ?? []) {
       const session = script.sessions.findIndex((each) => each.name === name);
       if (remainder(script, order).includes(session)) order.push(session);
     }
+    if (setup.order?.at(-1) === AS_WRITTEN) this.followed = order.length;
     if (order.slice(0, this.followed).some((session, index) => session !== script.written[index])) this.followed = 0;
     this.play(order);
   }
@@ -120,6 +143,11 @@ export class Game {
   }
 
   setLevel(level: string): void {
+    const sibling = this.family?.[level];
+    if (sibling) {
+      this.choose(sibling);
+      return;
+    }
     this.setup.options = [...this.setup.options.filter((option) => !/(^|\.)level=/.test(option)), `level=${level}`];
     this.load();
   }
@@ -145,6 +173,7 @@ export class Game {
     this.order = order;
     this.followed = Math.min(this.followed, order.length);
     this.setup.order = order.length > 0 ? order.map((session) => script.sessions[session]?.name ?? "") : undefined;
+    if (this.isSql && this.followed === order.length) this.setup.order?.push(AS_WRITTEN);
     const scene = script.play(order, this.followed === order.length);
     [this.scene, this.mistakes] = Array.isArray(scene) ? [undefined, scene] : [scene, []];
   }

@@ -129,7 +129,7 @@ export class ScheduleView {
       target instanceof Element && target.matches("[tabindex='0']") && target.scrollWidth > target.clientWidth;
     if (!this.element.isConnected || (scrolls && key.startsWith("arrow"))) return;
     const tool = { z: tools.undo, arrowleft: tools.undo, r: tools.restart, arrowright: tools.next }[key];
-    const level = game.levels[(game.levels.indexOf(game.scene?.level ?? "") + 1) % game.levels.length];
+    const level = game.levels[(game.levels.indexOf(game.level) + 1) % game.levels.length];
     if (tool) tool.click();
     else if (key === "l" && level) this.setLevel(level);
     else if (key.length === 1 && SESSION_KEYS.includes(key)) this.run(SESSION_KEYS.indexOf(key));
@@ -185,7 +185,7 @@ export class ScheduleView {
   private drawControls(): void {
     const { game, setup } = this;
     const choices = game.levels.map((level) => [level, levelName(level)] as const);
-    const levels = choiceSwitch("Isolation level", choices, game.scene?.level ?? "", (level) => {
+    const levels = choiceSwitch("Isolation level", choices, game.level, (level) => {
       this.setLevel(level);
     });
     for (const [index, level] of game.levels.entries()) levels.children[index]?.setAttribute("id", `level-${level}`);
@@ -240,8 +240,8 @@ export class ScheduleView {
 
   /** The next experiment. */
   private onward(isBad: boolean): HTMLElement {
-    const { levels, scene, algorithm } = this.game;
-    const stronger = isBad ? levels[levels.indexOf(scene?.level ?? "") + 1] : undefined;
+    const { levels, level, algorithm } = this.game;
+    const stronger = isBad ? levels[levels.indexOf(level) + 1] : undefined;
     const href = scheduleAddress({ ...this.setup, algorithms: [algorithm] }, "orders");
     const onward = stronger
       ? button(

@@ -30,6 +30,19 @@ void test("the written order reaches each goal, and a serial order does not", ()
   }
 });
 
+void test("each lesson has a level switch, and SERIALIZABLE keeps its rule in the same order", () => {
+  for (const file of plays) {
+    const game = new Game(simulator, { text: lessonOf(file).text, algorithms: [], options: [], index: 0 });
+    game.follow(Infinity);
+    const { level, state } = game;
+    assert.ok(game.levels.includes(level), file);
+    game.setLevel("serializable");
+    assert.deepEqual([game.level, game.state.ended, game.state.broken], ["serializable", true, []], file);
+    game.setLevel(level);
+    assert.deepEqual(game.state, state, file);
+  }
+});
+
 /** The slider that reaches the goal, and the point of the goal. Running only that point saves time. */
 const MOVES: Record<string, [key: string, value: string, axis: string, point: string]> = {
   "09_hot_row.ini": ["system.cpus", "128", "sweep.system.terminals", "128"],

@@ -8,6 +8,7 @@ import type { SqlGame, SqlPlay } from "../runtime/sql";
 import { Game } from "../schedule/game";
 import { findCycle, isUndone, latestConflicts, remainder } from "../schedule/scene";
 import { sqlScene } from "../schedule/scene_sql";
+import { parseAddress, scheduleAddress, type ScheduleSetup } from "../ui/address";
 import { ccsim, read, root, simulator } from "./module";
 import { HEADER, randomSchedule } from "./random_schedule";
 import { picker, randomSql } from "./random_sql";
@@ -159,4 +160,20 @@ void test("a mistake in SQL has the program's line and sentence, also in a state
   assert.match(stderr, new RegExp(`:${mistake.line}:\\d+: `));
   assert.ok(stderr.replace(/\s+/g, " ").includes(mistake.sentence));
   assert.match(String(Buffer.from(text.split("\n")[mistake.line - 1] ?? "").subarray(mistake.column - 1)), /^colour/);
+});
+
+void test("an address restores the state, also where a deadlock's victim goes on as written", () => {
+  const text = read("configs/sql/gap_deadlock.sql");
+  for (const isWritten of [true, false]) {
+    const setup: ScheduleSetup = { text, algorithms: [], options: [], index: 0 };
+    const game = new Game(simulator, setup);
+    for (const session of game.script?.written ?? []) {
+      if (isWritten) game.follow(1);
+      else game.run(session);
+      const address = parseAddress(scheduleAddress(setup));
+      assert.ok("setup" in address && address.setup);
+      assert.deepEqual(new Game(simulator, address.setup).scene, game.scene);
+    }
+    assert.equal(game.state.deadlocks, 1);
+  }
 });

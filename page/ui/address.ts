@@ -1,6 +1,7 @@
 // address.ts - the part of the page's address after "#". It names a view, a lesson or a whole schedule.
 
-/** As the only entry of an order: the whole text as `ccsim play` plays it, also with its pauses inside statements. */
+/** As the last entry of an order: its steps run as in `ccsim play`, also with the pauses inside statements, and a
+ * deadlock's victim goes on. As the only entry, it stands for the whole text. */
 export const AS_WRITTEN = "*";
 
 export interface ScheduleSetup {
