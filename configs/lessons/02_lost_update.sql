@@ -24,11 +24,11 @@ Alice: BEGIN;
 Alice: SELECT balance FROM account WHERE id = 1 \gset
 Bob:   BEGIN;
 Bob:   SELECT balance FROM account WHERE id = 1 \gset
-Alice: UPDATE account SET balance = :balance + 10 WHERE id = 1;
 Alice: INSERT INTO deposit VALUES ('Alice', 10);
+Alice: UPDATE account SET balance = :balance + 10 WHERE id = 1;
+Bob:   INSERT INTO deposit VALUES ('Bob', 20);
 Bob:   UPDATE account SET balance = :balance + 20 WHERE id = 1;
 Alice: COMMIT;
-Bob:   INSERT INTO deposit VALUES ('Bob', 20);
 Bob:   COMMIT;
 
 -- invariant every deposit counts: SELECT balance = 100 + (SELECT coalesce(sum(amount), 0) FROM deposit) FROM account
