@@ -131,6 +131,7 @@ export const WORKLOADS: Workload[] = [
       "cost.cpu_access": "exp(20us)",
       "system.cpus": "16",
       "system.think_time": "exp(1ms)",
+      "sweep.system.terminals": "1..64 *2",
       "experiment.warmup": "200ms",
       "experiment.duration": "2s",
     },
@@ -202,9 +203,9 @@ export function changeWorkload(config: string, name: string): string {
   const previous = WORKLOADS.find((known) => known.name === workloadOf(config));
   for (const [key, value] of Object.entries(previous?.settings ?? {}))
     if (readValue(text, key) === value) text = writeValue(text, key, readValue(FIRST_CONFIG, key) ?? value);
-  for (const [key, value] of Object.entries({ "workload.name": name, ...workload?.settings }))
-    if (readValue(text, `sweep.${key}`) === undefined) text = writeValue(text, key, value);
-  return text;
+  for (const [key, value] of Object.entries(workload?.settings ?? {}))
+    if (readValue(text, key) === readValue(FIRST_CONFIG, key)) text = writeValue(text, key, value);
+  return writeValue(text, "workload.name", name);
 }
 
 function algorithmKey(config: string): string {
