@@ -1,5 +1,6 @@
 // piles.ts - the right side of a lane: the commits in rows, and the heap of failed attempts.
 import type { Attempt } from "./film";
+import { count } from "./finding";
 import { clamp, mix, type Pen, type Point } from "./pen";
 
 /** Draws one frame of a lane's left side. Returns where an attempt leaves it. */
@@ -52,7 +53,7 @@ export function drawPiles(pen: Pen, piles: Piles, time: number, exitOf: (attempt
       const at: Point = [mix(x, place[0], 1 - (1 - flown) ** 2), mix(y, place[1], 1 - (1 - flown) ** 2.5)];
       pen.dot(at, mix(Math.min(size * 0.42, radius * 1.6), radius, flown), fill);
     }
-    return String(ended.length);
+    return count(ended.length);
   }
 
   const across = Math.max(12, Math.ceil(Math.sqrt((Math.min(piles.commitsMost, DOTS_MOST) * width) / height)));

@@ -70,6 +70,8 @@ export interface SqlGame {
   /** For each step. `first` is the first row of its result. An ignored step follows the end of its transaction. */
   details: { verb: Verb; first: string[]; ignored: boolean; rollsBack: boolean; staysOpen: boolean }[];
   tables: { name: string; columns: string[]; rows: { versions: SqlVersion[]; locks: SqlLock[] }[]; omitted: number }[];
+  /** The writes that were rolled back, or overwritten before their commit. `before` is the committed row. */
+  undone: { table: string; writer: number; cells: string[] | null; before: string[] | null }[];
   /** The locks that belong to no row of `tables`. */
   locks: SqlLock[];
   /** Steps, and their transactions. With `range`, a search has missed a new row, which may not match its condition. */

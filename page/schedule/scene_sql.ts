@@ -41,14 +41,15 @@ function placesOf({ sessions, play }: SqlGame) {
   return play.steps.map((step) => queues[sessions.findIndex(({ name }) => name === step.session)]?.shift());
 }
 
-/** The cells that a step has written, as far as its versions still exist. */
-function changedCells({ tables }: SqlGame, step: number) {
+/** The cells that a step has written, also if it was rolled back later. */
+function changedCells({ tables, undone }: SqlGame, step: number) {
   return tables.flatMap(({ name, columns, rows }) =>
-    rows.flatMap(({ versions }) =>
-      versions.flatMap(({ writer, cells }, i) =>
-        (writer === step ? (cells ?? []) : []).flatMap((value, k) =>
-          value === versions[i - 1]?.cells?.[k] ? [] : { table: name, column: columns[k] ?? "", value },
-        ),
+    [
+      ...rows.flatMap(({ versions }) => versions.map((version, i) => ({ ...version, before: versions[i - 1]?.cells }))),
+      ...undone.filter(({ table }) => table === name),
+    ].flatMap(({ writer, cells, before }) =>
+      (writer === step ? (cells ?? []) : []).flatMap((value, k) =>
+        value === before?.[k] ? [] : { table: name, column: columns[k] ?? "", value },
       ),
     ),
   );

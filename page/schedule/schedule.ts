@@ -233,7 +233,8 @@ export class ScheduleView {
       words = failure && !isBad ? failure : scene.verdict;
     }
     fill(this.sentence, lead && el("b", {}, lead, " "), ...(script && !isBad ? withNames(words, script) : [words]));
-    this.sentence.className = words.length > 200 ? "longest" : words.length > 110 ? "long" : "";
+    const letters = lead.length + words.length;
+    this.sentence.className = letters > 200 ? "longest" : letters > 90 ? "long" : "";
     this.element.classList.toggle("broken", isBad);
     this.say.lastElementChild?.replaceWith(el("div", {}, (isBad || state.ended) && this.onward(isBad)));
   }

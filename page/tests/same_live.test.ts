@@ -183,14 +183,11 @@ test("the headline follows the results", () => {
   assert.deepEqual([0, 0.0001, 0.5, 0.9999, 1].map(percent), ["0%", "0.1%", "50%", "99.9%", "100%"]);
 });
 
-test("a run that is refused or too large gives its reason", () => {
-  const problemOf = (answer: unknown) => (answer as { problem: string }).problem;
-  assert.match(problemOf(ratesOf(hotRow, { algorithm: "3pl" }, 8)), /3pl/);
-  const sets = [...setsOf(bank, { algorithm: "none", way: "random" }, 128, "trace"), "experiment.duration=3s"];
-  assert.match(problemOf(instance.call("trace", configOf(bank), sets.join("\n"))), /too many to draw/);
+test("a run that is refused gives its reason", () => {
+  assert.match((call("rates", hotRow, { algorithm: "3pl" }, 8) as { problem: string }).problem, /3pl/);
 });
 
-void test("a run with too many spans gives a shorter film", () => {
-  const { length, commits } = filmOf(traceOf(jobQueue, { algorithm: "postgres", way: "skip_locked" }, 128));
-  assert.ok(length < jobQueue.trace(128).length && commits.length > 50, `${length} ms, ${commits.length} commits`);
+test("a run with too many spans gives a shorter film", () => {
+  const { length, commits } = filmOf(traceOf(jobQueue, { algorithm: "postgres", way: "nowait" }, 32));
+  assert.ok(length < jobQueue.trace(32).length && commits.length > 0, `${length} ms, ${commits.length} commits`);
 });

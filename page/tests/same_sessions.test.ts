@@ -177,3 +177,10 @@ void test("an address restores the state, also where a deadlock's victim goes on
     assert.equal(game.state.deadlocks, 1);
   }
 });
+
+void test("a write keeps its value in the timeline after its rollback", () => {
+  const game = gameOf(read("configs/lessons/03_dirty_read.sql"));
+  game.follow(Infinity);
+  const briefs = game.scene?.marks.map(({ brief }) => brief);
+  assert.deepEqual(briefs, ["sets 99", "sees 99", "adds a row", "commits", "rolls back"]);
+});

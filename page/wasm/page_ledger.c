@@ -87,6 +87,16 @@ static const struct version *own_version(const struct sql_client *client, const 
     return met != NULL ? met->own : NULL;
 }
 
+static void note_undone(struct page_ledger *ledger, const struct page_entry *row, const struct page_version *draft) {
+    const struct sql_relation *relation = relation_of(ledger, row->table);
+    if (relation != NULL) {
+        json_array_append_new(ledger->undone,
+                              json_pack("{so si so so}", "table", sql_show_string(relation->name), "writer",
+                                        (int)draft->writer.statement, "cells", cells_of(ledger, row, draft), "before",
+                                        cells_of(ledger, row, &row->versions.items[row->committed - 1])));
+    }
+}
+
 static void update_row(struct page_ledger *ledger, struct page_entry *row) {
     struct sql_player *player = ledger->player;
     struct store *store = player->server.store;
@@ -103,6 +113,7 @@ static void update_row(struct page_ledger *ledger, struct page_entry *row) {
         const struct page_version *draft = &row->versions.items[i];
         if (!is_same(draft,
                      own_version(&player->clients[player->attempts.items[draft->writer.txn - 1].session], row))) {
+            note_undone(ledger, row, draft);
             drop_version(row, i);
         }
     }

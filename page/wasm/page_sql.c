@@ -175,6 +175,8 @@ static void play_game(struct page_game *game, const struct page_choice *choice, 
                                        .purges = game->script.purges,
                                        .gives_up = !is_written};
     game->ledger.player = &game->player;
+    game->ledger.undone = json_array();
+    json_object_set_new(answer, "undone", game->ledger.undone);
     if (sql_player_begin(&game->player, &game->play, &request, &game->mistake)) {
         (is_written ? send_written : send_clicks)(game, order);
     }
