@@ -144,5 +144,6 @@ caption = {1|expected }
 note = A {if 1 > 0}|needs `note_at`
 names = mine|needs a colon
 names = mine:|and a name
+names = mien: Mine|`mien` is neither a value of an axis nor a metric
 CASES
 }

@@ -1,5 +1,6 @@
 /* sweep_figure.c - validates the [figure NAME] sections and builds the figures' descriptions. */
 #include <fnmatch.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -251,6 +252,36 @@ static char *sentence_of(struct experiment *sweep, const char *section, const ch
     return sentence;
 }
 
+/* Checks one key of `names`. Numbers, algorithms and metrics may be absent from this figure. */
+static void check_named(struct experiment *sweep, struct place place, const char *key) {
+    static const char *const infinite[] = {"unlimited", NULL};
+    static const struct column_kind metrics = {false, true, true, infinite, NULL};
+    struct catalog_names known = {0};
+    add_columns(sweep, &metrics, &known);
+    for (size_t i = 0; i < sweep->axes.count; i++) {
+        for (size_t k = 0; k < sweep->axes.items[i].values.count; k++) {
+            vector_push(&known, sweep->axes.items[i].values.items[k]);
+        }
+    }
+    for (size_t i = 0; i < sweep->variants.count; i++) {
+        vector_push(&known, sweep->variants.items[i].name);
+    }
+    for (size_t i = 0; i < sweep->workload_names.count; i++) {
+        vector_push(&known, sweep->workload_names.items[i]);
+    }
+    size_t count = known.count;
+    add_once(&known, key);
+    /* Another file or an argument may have replaced the values that the key refers to. The last source is --seed. */
+    bool may_be_replaced = place.source + 2 < sweep->sources.count;
+    if (known.count > count && !may_be_replaced && !isfinite(rows_value(key)) && cc_find(key) == NULL) {
+        char suggestion[SUGGESTION_BYTES];
+        text_suggestion(suggestion, sizeof suggestion, key, known.items, count);
+        mistakes_add(&sweep->mistakes, place, "names: `%s` is neither a value of an axis nor a metric%s", key,
+                     suggestion);
+    }
+    catalog_names_free(&known);
+}
+
 static void add_words(struct experiment *sweep, const char *section, const struct figure_settings *settings,
                       struct figure *figure) {
     figure->only = text_or_null(settings->only);
@@ -278,6 +309,10 @@ static void add_words(struct experiment *sweep, const char *section, const struc
                          "names: each entry needs a colon and a name, as in `2pl: Locks | occ: No locks`");
             break;
         }
+        struct text key = {0};
+        text_add(&key, "%.*s ", (int)(colon - start), start);
+        check_named(sweep, sweep_find(sweep, section, "names")->place, text_trim(key.bytes));
+        text_free(&key);
     }
     if (figure->note != NULL && figure->kind == FIGURE_MAP) {
         mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "note")->place,
