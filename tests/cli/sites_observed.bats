@@ -17,7 +17,7 @@ cell() { awk -F, -v name="$1" 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i } 
     "$ccsim" trace "$config" -o out
     [ "$(lane 4)" = "run:28-31 reply1:31-41 open:31-51 log:51-59 vote1:59-69 prepared:59-87 release:87-87 " ]
     [[ "$(lane 1)" == *"prepare4:41-51 remote:41-69 log:69-77 "*"commit4:77-87 commit:77-77 think:77-100 " ]]
-    for word in 'coordinator 1' 'at asia' prepare vote; do
+    for word in 'coordinator 1' 'site asia' prepare vote; do
         grep -q ">$word<" out/timeline.svg
     done
 }

@@ -31,6 +31,7 @@ refused() {
 @test "the deadlock that the config promises is on the graph" {
     trace -o out --no-plot >/dev/null
     [ "$(grep -c penwidth out/waits.dot)" -ge 2 ]
+    [ "$(grep -c deadlocked out/timeline.gp)" -eq "$(grep -c penwidth out/waits.dot)" ]
     grep -q ',abort,.*deadlock$' out/trace.csv
 }
 

@@ -9,6 +9,7 @@
 
 static const double LINE = 1.25, INDENT = 0.6; /* in units of the names' font */
 static const double SHIFT_MOST = 4;            /* distance of a name from its curve, in the same unit */
+static const double TIE = 0.1;                 /* closer points look like one, in about the same unit */
 static const double WIDTH_MOST = 0.25;         /* share of the canvas */
 
 struct name {
@@ -93,6 +94,17 @@ double chart_wrap_name(const struct chart_curve *curve, double font, double widt
     return widest;
 }
 
+/* Returns how far curve `a` is above `b` at their last points that visibly differ, or 0 if none do. */
+static double last_lead(const struct chart *chart, const struct chart_curve *a, const struct chart_curve *b) {
+    for (size_t i = a->points.count, k = b->points.count; i > 0 && k > 0; i--, k--) {
+        double lead = chart_y(chart, a->points.items[i - 1].y) - chart_y(chart, b->points.items[k - 1].y);
+        if (fabs(lead) > TIE * chart->data->canvas.font) {
+            return lead;
+        }
+    }
+    return 0;
+}
+
 /* Returns false if the curve has no name or does not end near the right edge. */
 static bool name_insert(const struct chart *chart, const struct chart_curve *curve, struct curve_names *names) {
     if (curve->points.count == 0 || curve->name.length == 0 || names->count == CHART_CURVES_MOST) {
@@ -108,7 +120,7 @@ static bool name_insert(const struct chart *chart, const struct chart_curve *cur
                         .height = LINE * names->font * (double)chart_line_count(&wrapped)};
     text_free(&wrapped);
     size_t i = names->count++;
-    for (; i > 0 && names->items[i - 1].end_y >= name.end_y; i--) {
+    for (; i > 0 && last_lead(chart, names->items[i - 1].curve, curve) >= 0; i--) {
         names->items[i] = names->items[i - 1];
     }
     names->items[i] = name;
@@ -137,6 +149,9 @@ static bool names_try(const struct chart *chart, double size, struct curve_names
     bool fit = chart->form == CHART_LINES && chart->figure->source != FIGURE_HISTOGRAMS;
     for (size_t i = 0; fit && i < chart->curves.count; i++) {
         fit = chart->curves.items[i].leader != i || name_insert(chart, &chart->curves.items[i], names);
+    }
+    if (chart->figure->source == FIGURE_SERIES && names->count > 1) { /* a legend, if all series end in one line */
+        fit = fit && names->items[names->count - 1].end_y - names->items[0].end_y > TIE * names->font;
     }
     double low = chart->graph.bottom - 0.6 * names->font, high = chart->graph.top + 0.6 * names->font;
     for (size_t i = 0; i < names->count; i++) {

@@ -1,11 +1,13 @@
 /* timeline_script.c - lays out the timeline and the wait-for graph. The gnuplot script selects columns by name, and
  * users can edit it and run it again. */
 #include <math.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "sim/lab/figure/drawing.h"
 #include "sim/lab/figure/timeline.h"
 
-enum { MESSAGES_NAMED = 30, MARKS_FIRST = TRACE_COMMIT };
+enum { MESSAGES_NAMED = 30, LANES_NAMED = 12, MARKS_FIRST = TRACE_COMMIT };
 
 /* ---- The timeline ---- */
 
@@ -15,17 +17,17 @@ static const struct {
     const char *title, *colour;
     double half_height;
 } looks[] = {
-    [TRACE_THINK] = {"thinks", "#DDDDDD", 0.03},
+    [TRACE_THINK] = {"idle", "#DDDDDD", 0.03},
     [TRACE_ADMISSION] = {"queued for admission", "#999999", 0.10},
     [TRACE_RUN] = {"runs", "#0072B2", 0.36},
     [TRACE_QUEUE] = {"queued for CPU or disk", "#56B4E9", 0.22},
     [TRACE_WAIT] = {"blocked", "#EE9A00", 0.14},
     [TRACE_CLIENT] = {"application's time", "#8A5A33", 0.28},
-    [TRACE_LOG] = {"log force", "#009E73", 0.36},
-    [TRACE_DELAY] = {"restart delay", "#CC79A7", 0.06},
+    [TRACE_LOG] = {"writes the log", "#009E73", 0.36},
+    [TRACE_DELAY] = {"waits to retry", "#CC79A7", 0.06},
     [TRACE_REMOTE] = {"waits for a message", "#BBBBBB", 0.06},
     [TRACE_OPEN] = {"keeps its locks", "#C6DBEF", 0.10},
-    [TRACE_PREPARED] = {"prepared", "#F0E442", 0.18},
+    [TRACE_PREPARED] = {"voted, keeps its locks", "#F0E442", 0.18},
     [TRACE_REPLICAS] = {"replication", "#7FCEB9", 0.26},
     [TRACE_TIMESTAMP] = {"oracle or commit wait", "#882255", 0.18},
     [TRACE_RELEASE] = {"releases its locks", "pointtype 12 pointsize 1.1 linewidth 2 linecolor rgb '#000000'", 0},
@@ -53,7 +55,7 @@ static void add_entry(const struct timeline_view *view, struct timeline_legend *
     legend->x += width;
 }
 
-/* A message's name stands on its arrow, just above the lower of the two lanes. Requests and replies get different heights. */
+/* A message's name stands just above the lower of the two lanes: left of a falling arrow, and right of a rising one. */
 static void add_messages(const struct timeline_view *view, struct timeline_legend *legend, struct text *out) {
     text_add(
         out,
@@ -61,14 +63,16 @@ static void add_messages(const struct timeline_view *view, struct timeline_legen
         "(column('to_ms') - column('from_ms')):(column('receiver') - column('lane')) with vectors head size screen "
         "0.009,20 fixed filled linecolor rgb '#332288' linewidth 1.2");
     add_entry(view, legend, "message", out);
-    if (view->spans[TRACE_MESSAGE] <= MESSAGES_NAMED) {
+    for (int is_down = 0; is_down < 2 && view->spans[TRACE_MESSAGE] <= MESSAGES_NAMED; is_down++) {
         text_add(
             out,
-            ", \\\n    data using (is('message') && column('to_ms') > column('from_ms') ? "
-            "(down = column('receiver') - column('lane'), part = down > 0 ? 1 - 0.38 / down : -0.62 / down, "
+            ", \\\n    data using (is('message') && column('to_ms') > column('from_ms') && "
+            "column('receiver') %s column('lane') ? (down = column('receiver') - column('lane'), part = %s / down, "
             "column('from_ms') + part * (column('to_ms') - column('from_ms'))) : (down = part = NaN)):"
-            "(column('lane') + part * down):(strcol('message')) with labels boxed font ',%.0f' textcolor rgb '#332288' notitle",
-            fmin(small_font(view), view->canvas.width / 55));
+            "(column('lane') + part * down):(strcol('message')) with labels %s font ',%.0f' "
+            "textcolor rgb '#332288' notitle",
+            is_down ? ">" : "<", is_down ? "1 - 0.38" : "-0.62",
+            is_down ? "right offset -0.8, 0" : "left offset 0.6, 0", fmin(small_font(view), view->canvas.width / 55));
     }
 }
 
@@ -126,11 +130,15 @@ static double add_lanes(const struct timeline_view *view, int lanes, double lane
         return 1.2 * view->canvas.font;
     }
     double font = ceil(fmin(small_font(view), 0.85 * lane_height)), width = 0;
-    text_add(out, "set style textbox opaque noborder margins 0.3,0.3\nset ytics font ',%g' (", font);
+    text_add(out, "set ytics scale 0 font ',%g' (", font);
     for (int i = 0; i < lanes; i++) {
-        drawing_add_quoted(out, view->lane_names[i]);
+        bool is_branch = strncmp(view->lane_names[i], "at ", 3) == 0; /* trace.json has "at us" */
+        struct text name = {0};
+        text_add(&name, "%s%s", is_branch ? "site " : "", view->lane_names[i] + (is_branch ? 3 : 0));
+        drawing_add_quoted(out, text_string(&name));
         text_add(out, " %d%s", i + 1, i + 1 < lanes ? ", " : ")\n");
-        width = fmax(width, canvas_text_width(view->lane_names[i], font));
+        width = fmax(width, canvas_text_width(text_string(&name), font));
+        text_free(&name);
     }
     return fmin(width, view->canvas.width / 3);
 }
@@ -150,6 +158,30 @@ static void add_time_axis(const struct timeline_view *view, double left, double 
     text_add(out, "set format x '%%.10g'\nset xtics %g font ',%g'\n", factor * power, round(0.9 * canvas->font));
 }
 
+/* Draws the instant of the wait-for graph. With one lane for each terminal, it marks the waiters on thick edges. */
+static void add_instant(const struct timeline_view *view, int lanes, struct text *out) {
+    bool is_late = view->at_ms > (view->from_ms + view->to_ms) / 2;
+    const char *side = is_late ? "right" : "left";
+    text_add(out, "set arrow from %.6f, graph 0 to %.6f, graph 1 nohead dashtype 2 linecolor rgb '#000000'\n",
+             view->at_ms, view->at_ms);
+    text_add(out, "set label 'time of the wait-for graph' at %.6f, graph 1 %s offset 0, 0.4 font ',%g'\n", view->at_ms,
+             side, small_font(view));
+    text_add(out, "set style textbox opaque noborder margins 0.3,0.3\n");
+    char *graph = mem_string(view->is_closed && !view->has_sites ? view->graph : "");
+    for (char *rest = graph; rest != NULL;) {
+        const char *line = strsep(&rest, "\n"), *name = strchr(line, 'T');
+        long lane = name != NULL && strstr(line, ", penwidth=4]") != NULL ? strtol(name + 1, NULL, 10) : 0;
+        if (lane >= 1 && lane <= lanes) {
+            text_add(out,
+                     "set label '%s' at %.6f, %ld %s front point pointtype 7 pointsize 1.2 linecolor rgb '#B00020' "
+                     "offset %d, 0 %s font bold . ',%g' textcolor rgb '#B00020'\n",
+                     lanes <= LANES_NAMED ? "deadlocked" : "", view->at_ms, lane, side, is_late ? -1 : 1,
+                     lanes <= LANES_NAMED ? "boxed" : "", small_font(view));
+        }
+    }
+    mem_free(graph);
+}
+
 void timeline_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
     int lanes = view->lanes < 1 ? 1 : view->lanes < TIMELINE_LANES ? view->lanes : TIMELINE_LANES;
@@ -164,7 +196,7 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
     struct timeline_legend legend = {0, legend_top(view)};
     double top = drawing_add_title(canvas, text_string(&title), text_string(&note), out);
     if (!view->has_sites) {
-        top += drawing_add_unit(canvas, view->is_closed ? "terminal" : "place", canvas->height - top, out) -
+        top += drawing_add_unit(canvas, view->is_closed ? "client" : "place", canvas->height - top, out) -
                canvas->font / 2;
     }
     double keys = legend.y + small_font(view), bottom = keys + (1.2 + DRAWING_TICS_FONTS) * canvas->font;
@@ -174,8 +206,7 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
     text_add(out, "set tmargin at screen %.3f\nset bmargin at screen %.3f\nset key Left reverse samplen 1 font ',%g'\n",
              1 - top / canvas->height, bottom / canvas->height, small_font(view));
     if (!view->has_sites || view->graph[0] != '\0') {
-        text_add(out, "set arrow from %.6f, graph 0 to %.6f, graph 1 nohead dashtype 2 linecolor rgb '#000000'\n",
-                 view->at_ms, view->at_ms);
+        add_instant(view, lanes, out);
     }
     text_add(out, "is(word) = strcol('what') eq word && column('lane') <= %d\n", lanes);
     size_t before = out->length;
@@ -212,6 +243,11 @@ void timeline_graph_script(const struct timeline_view *view, struct text *out) {
     add_label_lines(canvas->has_title ? view->words.title : "", out);
     add_label_lines(view->words.changes, out);
     add_label_lines(canvas->has_title || is_empty ? text_string(&instant) : "", out);
+    if (canvas->has_title && !is_empty) {
+        add_label_lines(view->is_closed ? "T6.117 means client 6, transaction 117." : "", out);
+        add_label_lines("An arrow points to the blocker, and names the table and the row.", out);
+        add_label_lines(strstr(view->graph, ", penwidth=4]") != NULL ? "The thick arrows are a deadlock." : "", out);
+    }
     text_add(out, "\";\n  labelloc=t; fontname=Helvetica; fontsize=%d; rankdir=%s;\n", GRAPH_FONT,
              canvas->width < 1.4 * canvas->height ? "TB" : "LR");
     if (view->has_size) {
