@@ -412,6 +412,12 @@ bool sql_parse_begins(const struct sql_token *token) {
 }
 
 static void read_statement(struct sql_parser *parser) {
+    /* A session's name is not recognized before a misspelt keyword. The mistake is the keyword. */
+    const struct sql_token *at = parser->at;
+    if (at->kind == SQL_TOKEN_WORD && !sql_parse_begins(at) && !sql_token_is(at, "error") &&
+        sql_token_is(&at[1], ":") && at[2].kind == SQL_TOKEN_WORD && !sql_parse_begins(&at[2])) {
+        parser->at += 2;
+    }
     for (size_t i = 0; i < sizeof statements / sizeof *statements; i++) {
         if (sql_accept(parser, statements[i].phrase)) {
             parser->statement->command = statements[i].command;

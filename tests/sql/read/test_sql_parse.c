@@ -166,6 +166,7 @@ static const struct example spellings[] = {
 
 static const struct example refusals[] = {
     {SQL_POSTGRES, "SELEC 1", "1:1: expected a statement, but found 'SELEC'; did you mean SELECT?"},
+    {SQL_POSTGRES, "Alice: SELEC 1", "1:8: expected a statement, but found 'SELEC'; did you mean SELECT?"},
     {SQL_POSTGRES, "SELECT a FORM t", "1:10: unexpected 'FORM'; did you mean FROM?"},
     {SQL_POSTGRES, "SELECT '\xc3\xa9' FROM t\n WHER a = 1", "2:2: unexpected 'WHER'; did you mean WHERE?"},
     {SQL_POSTGRES, "SELECT '\xc3\xa9', $1", "1:13: $1 is a placeholder; write the value"},
