@@ -28,18 +28,18 @@ static char *answer_with(json_t *(*work)(struct page_exploration *), const char 
                          uint32_t walks) {
     struct page_request request = {0};
     page_request_read(&request, algorithms, options);
-    json_t *answer;
+    char *answer;
     if (request.error.length > 0 || request.choices.count == 0) {
-        answer = json_pack("{s:o}", "error", sql_show_string(text_string(&request.error)));
+        answer = page_answer(json_pack("{s:o}", "error", sql_show_string(text_string(&request.error))));
     } else {
         const struct page_choice *choice = request.choices.items;
         struct page_exploration search = {.is_sql = sql_script_is_sql("editor", text, strlen(text)),
                                           .walks = walks,
                                           .input = {text, strlen(text), choice->algorithm, choice->options, 0}};
-        answer = work(&search);
+        answer = page_answer(work(&search));
     }
     page_request_free(&request);
-    return page_answer(answer);
+    return answer;
 }
 
 static struct explore_result result_of(const struct page_exploration *search, const struct explore_input *input,

@@ -12,10 +12,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static bool answers_none(const char *name, size_t count, struct sql_type *type) {
-    (void)name;
-    (void)count;
-    (void)type;
+static bool answers_none(struct sql_expr *call) {
+    (void)call;
     return false;
 }
 
