@@ -28,7 +28,7 @@ export class Runs {
     this.needs = needs;
     const keys = new Set(needs.map((need) => this.keyOf(need)));
     for (const key of this.results.keys()) if (key.startsWith("trace") && !keys.has(key)) this.results.delete(key);
-    for (const worker of this.idle.splice(0)) void this.work(worker);
+    while (this.idle.length > 0 && this.next()) void this.work(this.idle.pop() as JobWorker);
   }
 
   get isDone(): boolean {
@@ -59,9 +59,12 @@ export class Runs {
     return [kind, algorithm, way, clients].join();
   }
 
+  private next(): Need | undefined {
+    return this.needs.find((need) => !this.results.has(this.keyOf(need)));
+  }
+
   private async work(worker: JobWorker): Promise<void> {
-    const next = () => this.needs.find((need) => !this.results.has(this.keyOf(need)));
-    for (let need = next(); need; need = next()) {
+    for (let need = this.next(); need; need = this.next()) {
       const [kind, choice, clients] = need;
       this.results.set(this.keyOf(need), undefined);
       const call = liveCall(kind, this.config, setsOf(this.scene, choice, clients, kind));
@@ -72,7 +75,7 @@ export class Runs {
         this.keyOf(need),
         "problem" in outcome ? outcome.problem : "numbers" in outcome ? filmOf(outcome) : outcome,
       );
-      if (next()) this.onResult();
+      if (this.next()) this.onResult();
     }
     this.idle.push(worker);
     this.onResult();

@@ -150,9 +150,9 @@ export class OrdersView implements View {
       for (const [index, other] of cards.entries()) other.ariaPressed = String(index === card);
       // The browser's Back button returns from the scheduler to this card.
       history.replaceState({ card }, "");
+      void this.showMap(card, answer.cures[card - 1]);
       // On a phone, the map is above the cards.
       this.title.scrollIntoView({ block: "nearest" });
-      void this.showMap(card, answer.cures[card - 1]);
     });
     this.fixes.className = `fixes ${faultsOf(main)[0]?.kind ?? ""}`;
     const isHopeless = answer.cures.every(({ unsafe }) => unsafe);

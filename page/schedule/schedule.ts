@@ -167,6 +167,7 @@ export class ScheduleView {
     const { game, tools, element } = this;
     const { script, scene, order, state } = game;
     const focused = element.contains(document.activeElement) ? document.activeElement : null;
+    const { scrollTop = 0 } = this.stage.querySelector("#tables") ?? {};
     this.drawControls();
     element.classList.toggle("replays", replays);
     // A button with the `disabled` attribute would lose the keyboard focus.
@@ -175,11 +176,12 @@ export class ScheduleView {
     this.ending.hidden = true;
     this.stage.hidden = !scene;
     fill(this.time, script && scene && timeline(script, scene));
-    if (script && scene) this.drawStage(script, scene);
     this.drawSentence();
+    if (script && scene) this.drawStage(script, scene);
+    this.hooks.onState?.(state);
     if (focused && !focused.isConnected)
       (element.querySelector<HTMLElement>(`[id="${focused.id}"]`) ?? tools.restart).focus({ preventScroll: true });
-    this.hooks.onState?.(state);
+    this.scrollToLatest(scrollTop);
   }
 
   private drawControls(): void {
@@ -208,10 +210,13 @@ export class ScheduleView {
       }),
     );
     this.stage.style.setProperty("--sessions", String(cards.length));
-    const { scrollTop = 0 } = this.stage.querySelector("#tables") ?? {};
     if (cards.length === 2) fill(this.stage, cards[0], database(script, scene), cards[1]);
     else fill(this.stage, fill(this.cast, ...cards), database(script, scene));
-    this.stage.querySelector("#tables")?.scrollTo(0, scrollTop);
+  }
+
+  /** Scrolling forces a layout, so it comes after all changes. */
+  private scrollToLatest(tablesTop: number): void {
+    this.stage.querySelector("#tables")?.scrollTo(0, tablesTop);
     for (const turn of this.stage.querySelectorAll<HTMLElement>("li.latest"))
       turn.parentElement?.scrollTo(0, turn.offsetTop - 60);
     const newest = Array.from(this.time.querySelectorAll(".mark")).at(-1);
