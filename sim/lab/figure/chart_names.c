@@ -94,7 +94,7 @@ double chart_wrap_name(const struct chart_curve *curve, double font, double widt
     return widest;
 }
 
-/* Returns how far curve `a` is above `b` at their last points that visibly differ, or 0 if none do. */
+/* Returns how far curve `a` is above `b` at their last points that visibly differ, or else at their ends. */
 static double last_lead(const struct chart *chart, const struct chart_curve *a, const struct chart_curve *b) {
     for (size_t i = a->points.count, k = b->points.count; i > 0 && k > 0; i--, k--) {
         double lead = chart_y(chart, a->points.items[i - 1].y) - chart_y(chart, b->points.items[k - 1].y);
@@ -102,7 +102,7 @@ static double last_lead(const struct chart *chart, const struct chart_curve *a, 
             return lead;
         }
     }
-    return 0;
+    return a->points.items[a->points.count - 1].y - b->points.items[b->points.count - 1].y;
 }
 
 /* Returns false if the curve has no name or does not end near the right edge. */
