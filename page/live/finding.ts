@@ -42,7 +42,7 @@ function isDraw(a: Rates, b: Rates): boolean {
 }
 
 function drawReason(clients: number, both: readonly Rates[]): string {
-  if (clients === 1) return "There is nobody to collide with.";
+  if (clients === 1) return "A single client has no conflicts.";
   if (both.every(({ commits }) => commits === 0)) return "Nothing commits.";
   if (both.every(({ blocked }) => clients - blocked < 1.1)) return "In both, one works and the rest wait.";
   const isRare = both.every((rates) => rates.blocked < 0.2 * clients && failedShare(rates) < 0.2);

@@ -32,7 +32,7 @@ export function gatesOf(films: readonly Film[], entryOf: Entry, accesses = 0): G
 
 export function mottoOf({ before, after }: Gates): string {
   if (before) return after ? "wait, work, maybe fail" : "wait first, then work";
-  return after ? "work first, then check" : "nobody waits";
+  return after ? "work first, then check" : "no waits";
 }
 
 export const firstWork: Entry = (attempt) => attempt.spans.find(isWork)?.from ?? attempt.end;

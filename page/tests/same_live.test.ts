@@ -155,7 +155,7 @@ test("the headline follows the results", () => {
     assert.ok(left && right);
     return findingOf(scene, clients, left, right).join(" ");
   };
-  assert.equal(headline(hotRow, 1, "2pl", "occ"), "1 client: a draw. There is nobody to collide with.");
+  assert.equal(headline(hotRow, 1, "2pl", "occ"), "1 client: a draw. A single client has no conflicts.");
   assert.equal(
     headline(hotRow, 8, "occ", "2pl"),
     "8 clients: occ wins. Each has its own CPU, and the fastest commits.",
