@@ -4,6 +4,7 @@
 
 #include "sim/base/hash_table.h"
 #include "sim/base/text/text.h"
+#include "sim/lab/csv/rows.h"
 
 size_t cells_column(const struct cells *data, const char *name) {
     size_t column = 0;
@@ -11,6 +12,28 @@ size_t cells_column(const struct cells *data, const char *name) {
         column++;
     }
     return column;
+}
+
+const char *cells_named(const struct cells *data, size_t row, const char *name) {
+    size_t column = cells_column(data, name);
+    return column < data->width ? cells_at(data, row, column) : "";
+}
+
+double cells_read_value(const void *row, const char *name) {
+    const struct cells_row *at = row;
+    return rows_value(cells_named(at->file, at->row, name));
+}
+
+int cells_compare_points(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys) {
+    int order = 0;
+    for (size_t column = 0; column < keys && order == 0; column++) {
+        order = strcmp(cells_at(a, a_row, column), cells_at(b, b_row, column));
+    }
+    return order;
+}
+
+bool cells_same_point(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys) {
+    return keys <= a->width && cells_compare_points(a, a_row, b, b_row, keys) == 0;
 }
 
 struct cells_value {

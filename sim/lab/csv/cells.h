@@ -21,8 +21,29 @@ static inline const char *cells_at(const struct cells *data, size_t row, size_t 
 }
 /* Returns the index of the named column, or data->width if there is none. */
 size_t cells_column(const struct cells *data, const char *name);
+
+/* Returns the row's cell in the named column, or "" if there is no such column. */
+const char *cells_named(const struct cells *data, size_t row, const char *name);
+
+struct cells_row {
+    const struct cells *file;
+    size_t row;
+};
+
+/* A starvation_reader for a struct cells_row. */
+double cells_read_value(const void *row, const char *name);
+
+/* Every result file starts with the columns that identify a point: the algorithm, the workload and the other axes. */
+enum { CELLS_FIRST_AXIS = 2 };
+
+/* The number of these columns, from summary.csv. */
+static inline size_t cells_keys(const struct cells *summary) { return cells_column(summary, "replications"); }
+
+/* Compare the first `keys` cells of two rows. */
+int cells_compare_points(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys);
+bool cells_same_point(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys);
 /* Numbers the distinct combinations of the cells in `columns` from 0, in the order in which they first appear. Returns
- * the number for each row after the header. Free the result with mem_free. */
+ * an array that is indexed by row, in which the header has no number. Free the result with mem_free. */
 size_t *cells_number_values(const struct cells *data, const size_t *columns, size_t count);
 
 #endif

@@ -8,9 +8,9 @@
 
 #include "sim/lab/config/label.h"
 #include "sim/lab/csv/rows.h"
-#include "workloads/workload.h"
+#include "sim/lab/results/reload.h"
 
-enum { FIRST_AXIS = 2 /* the axis columns follow algorithm and workload */, LINES_MAX = 4, VALUES_MAX = 8 };
+enum { LINES_MAX = 4, VALUES_MAX = 8 };
 
 void caption_add_change(const char *set, struct text *changes) {
     if (strncasecmp(set, "figure.", strlen("figure.")) != 0 &&
@@ -21,33 +21,6 @@ void caption_add_change(const char *set, struct text *changes) {
 
 /* ---- Judging the points ---- */
 
-struct file_row {
-    const struct cells *file;
-    size_t number;
-};
-
-static double read_cell(const void *from, const char *name) {
-    const struct file_row *row = from;
-    size_t column = cells_column(row->file, name);
-    return column < row->file->width ? rows_value(cells_at(row->file, row->number, column)) : (double)NAN;
-}
-
-static size_t axes_end(const struct cells *summary) { return cells_column(summary, "replications"); }
-
-static bool is_row_of(const struct cells *summary, size_t row, const struct point *point) {
-    struct text columns = {0};
-    size_t end = axes_end(summary);
-    for (size_t column = FIRST_AXIS; column < end; column++) {
-        text_add(&columns, column > FIRST_AXIS ? "," : "");
-        rows_quoted(&columns, cells_at(summary, row, column));
-    }
-    bool same = end >= FIRST_AXIS && strcmp(cells_at(summary, row, 0), point->algorithm) == 0 &&
-                strcmp(cells_at(summary, row, 1), point->spec.workload->name) == 0 &&
-                strcmp(text_string(&columns), text_string(&point->columns)) == 0;
-    text_free(&columns);
-    return same;
-}
-
 /* Returns the number of terminals at the row's point, or 0 if no point matches. Rows are in the order of the points,
  * so the search resumes at point `*next`. */
 static double terminals_of(const struct cells *summary, size_t row, const struct experiment *experiment, size_t *next) {
@@ -55,7 +28,7 @@ static double terminals_of(const struct cells *summary, size_t row, const struct
     for (bool found = false; !found && *next < experiment_facts(experiment)->points; ++*next) {
         struct point point;
         experiment_point(experiment, *next, &point);
-        found = is_row_of(summary, row, &point);
+        found = reload_is_point(summary, row, &point);
         terminals = found ? (double)point.spec.system.terminals : 0;
         point_free(&point);
     }
@@ -69,22 +42,10 @@ struct rows_by_point {
     size_t *rows;
 };
 
-static int compare_points(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys) {
-    int order = 0;
-    for (size_t column = 0; column < keys && order == 0; column++) {
-        order = strcmp(cells_at(a, a_row, column), cells_at(b, b_row, column));
-    }
-    return order;
-}
-
-bool caption_same_point(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t count) {
-    return count <= a->width && compare_points(a, a_row, b, b_row, count) == 0;
-}
-
 static int by_point(const void *a, const void *b, void *context) {
     const struct rows_by_point *sorted = context;
     size_t left = *(const size_t *)a, right = *(const size_t *)b;
-    int order = compare_points(sorted->file, left, sorted->file, right, sorted->keys);
+    int order = cells_compare_points(sorted->file, left, sorted->file, right, sorted->keys);
     return order != 0 ? order : (left > right) - (left < right);
 }
 
@@ -103,7 +64,7 @@ static size_t find_point(const struct rows_by_point *sorted, const struct cells 
     size_t low = 0, high = sorted->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (compare_points(sorted->file, sorted->rows[middle], other, row, sorted->keys) < 0) {
+        if (cells_compare_points(sorted->file, sorted->rows[middle], other, row, sorted->keys) < 0) {
             low = middle + 1;
         } else {
             high = middle;
@@ -115,14 +76,15 @@ static size_t find_point(const struct rows_by_point *sorted, const struct cells 
 struct starvation *caption_judge(const struct cells *summary, const struct cells *runs,
                                  const struct experiment *experiment) {
     struct starvation *judged = mem_new(summary->rows, sizeof *judged);
-    struct rows_by_point sorted = sort_by_point(runs, axes_end(summary));
+    struct rows_by_point sorted = sort_by_point(runs, cells_keys(summary));
     size_t next = 0;
     for (size_t row = 1; row < summary->rows; row++) {
         double terminals = experiment != NULL ? terminals_of(summary, row, experiment, &next) : 0;
-        judged[row] = starvation_judge(read_cell, &(struct file_row){summary, row}, terminals);
+        judged[row] = starvation_judge(cells_read_value, &(struct cells_row){summary, row}, terminals);
         for (size_t i = find_point(&sorted, summary, row);
-             i < sorted.count && caption_same_point(runs, sorted.rows[i], summary, row, sorted.keys); i++) {
-            starvation_judge_replication(&judged[row], read_cell, &(struct file_row){runs, sorted.rows[i]}, terminals);
+             i < sorted.count && cells_same_point(runs, sorted.rows[i], summary, row, sorted.keys); i++) {
+            starvation_judge_replication(&judged[row], cells_read_value, &(struct cells_row){runs, sorted.rows[i]},
+                                         terminals);
         }
     }
     mem_free(sorted.rows);
@@ -148,10 +110,10 @@ static bool shows_times(const struct figure *figure) {
 bool *caption_misleading_rows(const struct figure *figure, const struct cells *data, const struct cells *summary,
                               const struct starvation *judged) {
     bool *misleading = mem_new(data->rows, sizeof *misleading);
-    size_t count = axes_end(summary), point = 1;
+    size_t count = cells_keys(summary), point = 1;
     for (size_t row = 1; shows_times(figure) && row < data->rows; row++) {
         size_t tried = 0;
-        while (tried < summary->rows && !caption_same_point(data, row, summary, point, count)) {
+        while (tried < summary->rows && !cells_same_point(data, row, summary, point, count)) {
             point = (point + 1) % summary->rows;
             tried++;
         }
@@ -179,11 +141,11 @@ struct caption {
 /* Chooses the axis whose values a caption line lists: the figure's x if that is an axis, otherwise the innermost
  * axis that varies. */
 static void choose_columns(struct caption *caption, const struct figure *figure) {
-    size_t end = axes_end(caption->summary), x = cells_column(caption->summary, figure->x);
-    for (size_t column = FIRST_AXIS; column < end; column++) {
+    size_t end = cells_keys(caption->summary), x = cells_column(caption->summary, figure->x);
+    for (size_t column = CELLS_FIRST_AXIS; column < end; column++) {
         caption->along = drawing_varies(caption->summary, column) ? column : caption->along;
     }
-    caption->along = x >= FIRST_AXIS && x < end ? x : caption->along;
+    caption->along = x >= CELLS_FIRST_AXIS && x < end ? x : caption->along;
     for (size_t column = 0; column < end; column++) {
         if (column == 0 || (column != caption->along && drawing_varies(caption->summary, column))) {
             vector_push(&caption->keys, column);

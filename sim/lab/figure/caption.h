@@ -8,9 +8,6 @@
 /* Adds one KEY=VALUE of --set to the line under a title, unless the key only concerns titles or figures. */
 void caption_add_change(const char *set, struct text *changes);
 
-/* Whether two rows belong to the same point. All result files start with the same `count` columns, which identify it. */
-bool caption_same_point(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t count);
-
 /* Checks every row of summary.csv for starvation. Free the returned array with mem_free. `experiment` supplies the
  * number of terminals if no column does, and may be NULL. `runs` holds runs.csv and may be empty. */
 struct starvation *caption_judge(const struct cells *summary, const struct cells *runs,

@@ -53,7 +53,7 @@ static void values_find(struct map *map) {
 
 /* Checks that only x, y and the group vary. Otherwise a cell would have several rows for one group. */
 static bool is_closed(const struct map *map, struct text *error) {
-    size_t axes = cells_column(map->data, "replications");
+    size_t axes = cells_keys(map->data);
     for (size_t i = 0; i < axes && i < map->data->width; i++) {
         if (i != map->x && i != map->y && i != map->group && drawing_varies(map->data, i)) {
             text_add(error, "[figure %s]: a map shows x, y and group, and `%s` varies too: pick a value with --only",

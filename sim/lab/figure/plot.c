@@ -267,7 +267,7 @@ static char **rows_along(const struct figure *figure, const struct cells *data) 
     if (figure->source != FIGURE_SUMMARY || figure->kind != FIGURE_CURVES) {
         return NULL;
     }
-    size_t end = cells_column(data, "replications"), x = cells_column(data, figure->x), along = x < end ? x : end - 1;
+    size_t end = cells_keys(data), x = cells_column(data, figure->x), along = x < end ? x : end - 1;
     struct csv_rank *ranks = mem_new(data->rows, sizeof *ranks);
     bool has_words = false, is_sorted = true;
     double start = (double)NAN, previous = (double)NAN;
@@ -298,8 +298,7 @@ static char **limits_find(const struct plot *plot, const struct figure *figure, 
         for (size_t i = 0; i < ceilings.curves.count; i++) {
             const struct ceiling *curve = &ceilings.curves.items[i];
             for (size_t row = 1; row < data->rows; row++) {
-                if (limits[row] == NULL &&
-                    caption_same_point(data, row, &drawn, curve->row, cells_column(data, "replications"))) {
+                if (limits[row] == NULL && cells_same_point(data, row, &drawn, curve->row, cells_keys(data))) {
                     limits[row] = ceiling_label(&curve->verdict);
                 }
             }

@@ -12,11 +12,6 @@
 #include "sim/lab/results/reload.h"
 #include "sim/lab/stats/metrics.h"
 
-static const char *cell_named(const struct cells *file, size_t row, const char *name) {
-    size_t column = cells_column(file, name);
-    return column < file->width ? cells_at(file, row, column) : "";
-}
-
 static void add_cells(const struct cells *file, size_t row, size_t count, struct text *out) {
     for (size_t column = 0; column < count; column++) {
         text_add(out, "%s", column > 0 ? "," : "");
@@ -29,11 +24,10 @@ static void add_comparison(const struct cells *summary, size_t row, const struct
                            struct text *out) {
     struct text cell = {0};
     if (row == 0) {
-        text_add(&cell, "against %s", cell_named(compare, 1, "compared_to"));
-    } else if (*next < compare->rows &&
-               caption_same_point(compare, *next, summary, row, cells_column(summary, "replications"))) {
-        summary_add_ratio(rows_value(cell_named(compare, *next, "throughput_tps_ratio")),
-                          rows_value(cell_named(compare, *next, "throughput_tps_ratio_ci95")), &cell);
+        text_add(&cell, "against %s", cells_named(compare, 1, "compared_to"));
+    } else if (*next < compare->rows && cells_same_point(compare, *next, summary, row, cells_keys(summary))) {
+        summary_add_ratio(rows_value(cells_named(compare, *next, "throughput_tps_ratio")),
+                          rows_value(cells_named(compare, *next, "throughput_tps_ratio_ci95")), &cell);
         ++*next;
     }
     rows_cell(out, text_string(&cell));
@@ -64,7 +58,7 @@ static void method_make(struct report_folder *folder) {
     const struct cells *summary = &folder->summary.parts;
     double least = (double)INFINITY, most = 0;
     for (size_t row = 1; row < summary->rows; row++) {
-        double replications = rows_value(cell_named(summary, row, "replications"));
+        double replications = rows_value(cells_named(summary, row, "replications"));
         least = replications < least ? replications : least;
         most = replications > most ? replications : most;
     }
@@ -148,7 +142,7 @@ void report_folder_close(struct report_folder *folder) {
 bool report_folder_choose(const struct report_folder *folder, const char *name, struct summary_columns *columns) {
     const struct cells *summary = &folder->summary.parts;
     size_t column = cells_column(summary, name);
-    if (column == summary->width || column < cells_column(summary, "replications")) {
+    if (column == summary->width || column < cells_keys(summary)) {
         return false;
     }
     for (size_t i = 0; i < columns->count; i++) {
@@ -162,7 +156,7 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
 
 static bool has_nonzero(const struct cells *summary, const char *metric) {
     for (size_t row = 1; row < summary->rows; row++) {
-        if (fabs(rows_value(cell_named(summary, row, metric))) > 0) {
+        if (fabs(rows_value(cells_named(summary, row, metric))) > 0) {
             return true;
         }
     }
@@ -201,9 +195,9 @@ static size_t *find_metric_columns(const struct cells *summary) {
 
 /* Adds the row with the columns that this build would write. */
 static void add_current_row(const struct cells *summary, const size_t *columns, size_t row, struct text *out) {
-    add_cells(summary, row, cells_column(summary, "replications") + 1, out);
+    add_cells(summary, row, cells_keys(summary) + 1, out);
     text_add(out, ",");
-    rows_cell_number(out, rows_value(cell_named(summary, row, "sim_seconds")));
+    rows_cell_number(out, rows_value(cells_named(summary, row, "sim_seconds")));
     size_t count;
     metrics_all(&count);
     for (size_t i = 0; i < 2 * count; i++) {
@@ -215,8 +209,7 @@ static void add_current_row(const struct cells *summary, const size_t *columns, 
 void report_folder_add_warnings(const struct report_folder *folder, struct text *out) {
     const struct cells *summary = &folder->summary.parts;
     const struct experiment_facts *facts = folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL;
-    if (facts == NULL || facts->points != summary->rows - 1 ||
-        cells_column(summary, "replications") != facts->axes + 2) {
+    if (facts == NULL || facts->points != summary->rows - 1 || cells_keys(summary) != facts->axes + 2) {
         return;
     }
     size_t *columns = find_metric_columns(summary);

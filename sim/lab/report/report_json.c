@@ -49,7 +49,7 @@ static json_t *limits_of(const struct report_folder *folder) {
     json_t *limits = json_array();
     for (size_t i = 0; i < ceilings.curves.count; i++) {
         const struct ceiling *curve = &ceilings.curves.items[i];
-        json_t *object = row_of(source.summary, curve->row, cells_column(source.summary, "replications"));
+        json_t *object = row_of(source.summary, curve->row, cells_keys(source.summary));
         struct text sentence = {0};
         double share = curve->verdict.share;
         ceiling_add_sentence(&curve->verdict, share, &sentence);

@@ -10,7 +10,7 @@
 #include "sim/lab/results/ceiling.h"
 #include "sim/play/sql_show/sql_show.h"
 
-enum { FIRST_AXIS = 2, LINES_MOST = 3 };
+enum { LINES_MOST = 3 };
 static const double SHOWN_FROM = 0.05, HOT_FROM = 0.25;
 
 static const char *const titles[BLAME_KINDS] = {"Statements that wait", "Rows and gaps that they wait for",
@@ -19,14 +19,9 @@ static const char *const titles[BLAME_KINDS] = {"Statements that wait", "Rows an
 
 /* ---- The worst point ---- */
 
-static const char *cell_named(const struct cells *file, size_t row, const char *name) {
-    size_t column = cells_column(file, name);
-    return column < file->width ? cells_at(file, row, column) : "";
-}
-
 /* An empty cell counts as 0. */
 static double value_named(const struct cells *file, size_t row, const char *name) {
-    return fmax(rows_value(cell_named(file, row, name)), 0);
+    return fmax(rows_value(cells_named(file, row, name)), 0);
 }
 
 static double aborted_ms(const struct cells *summary, size_t row) {
@@ -53,8 +48,8 @@ static void add_ms(double ms, struct text *out) { text_add(out, ms >= 10 ? "%.0f
 
 static void add_heading(const struct cells *summary, size_t point, struct text *out) {
     text_add(out, "%s loses the most time", cells_at(summary, point, 0));
-    for (size_t column = FIRST_AXIS; column < cells_column(summary, "replications"); column++) {
-        text_add(out, "%s %s=%s", column == FIRST_AXIS ? " at" : "", cells_at(summary, 0, column),
+    for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
+        text_add(out, "%s %s=%s", column == CELLS_FIRST_AXIS ? " at" : "", cells_at(summary, 0, column),
                  cells_at(summary, point, column));
     }
     if (isinf(lost_ms(summary, point))) {

@@ -6,50 +6,30 @@
 #include "sim/base/text/terminal.h"
 #include "sim/lab/config/label.h"
 #include "sim/lab/csv/rows.h"
+#include "sim/lab/results/reload.h"
 #include "sim/lab/results/results.h"
 #include "sim/lab/terminal/summary_table.h"
 #include "sim/play/sql_show/sql_show.h"
-#include "workloads/workload.h"
 
-enum { FIRST_AXIS = 2, NAMES_LENGTH_MOST = 100 };
+enum { NAMES_LENGTH_MOST = 100 };
 /* A sample covers this many attempts, and some more for each running transaction. */
 enum { SAMPLE_ATTEMPTS = 2000, SAMPLE_ATTEMPTS_EACH = 8, SAMPLED_CURVES_MOST = 100 };
-
-struct ceiling_row {
-    const struct cells *file;
-    size_t row;
-};
-
-static const char *cell_named(const struct cells *file, size_t row, const char *name) {
-    size_t column = cells_column(file, name);
-    return column < file->width ? cells_at(file, row, column) : "";
-}
-
-static double read_cell(const void *from, const char *name) {
-    const struct ceiling_row *at = from;
-    return rows_value(cell_named(at->file, at->row, name));
-}
-
-static size_t keys_of(const struct cells *summary) { return cells_column(summary, "replications"); }
 
 /* ---- The verdict of one point ---- */
 
 struct blames ceiling_blames(const struct cells *summary, size_t point, const struct cells *waits) {
     struct blames blames = {0};
-    size_t keys = keys_of(summary);
+    size_t keys = cells_keys(summary);
     for (size_t row = 1; row < waits->rows; row++) {
-        size_t same = 0;
-        while (same < keys && strcmp(cells_at(waits, row, same), cells_at(summary, point, same)) == 0) {
-            same++;
-        }
-        for (int kind = 0; same == keys && kind < BLAME_KINDS; kind++) {
-            if (strcmp(cell_named(waits, row, "kind"), blame_kind_names[kind]) == 0) {
+        bool is_same = cells_same_point(waits, row, summary, point, keys);
+        for (int kind = 0; is_same && kind < BLAME_KINDS; kind++) {
+            if (strcmp(cells_named(waits, row, "kind"), blame_kind_names[kind]) == 0) {
                 const char *words[BLAME_WORDS];
                 for (int i = 0; i < BLAME_WORDS; i++) {
-                    words[i] = cell_named(waits, row, rows_waits_words[i]);
+                    words[i] = cells_named(waits, row, rows_waits_words[i]);
                 }
-                blames_add(&blames, (enum blame_kind)kind, words, fmax(rows_value(cell_named(waits, row, "count")), 0),
-                           1e6 * fmax(rows_value(cell_named(waits, row, "wait_ms")), 0));
+                blames_add(&blames, (enum blame_kind)kind, words, fmax(rows_value(cells_named(waits, row, "count")), 0),
+                           1e6 * fmax(rows_value(cells_named(waits, row, "wait_ms")), 0));
             }
         }
     }
@@ -78,9 +58,9 @@ static bool sample(const struct limit_evidence *evidence, struct run_spec spec, 
 
 /* See limit_evidence.growth. */
 static double growth_of(const struct cells *summary, size_t point) {
-    size_t keys = keys_of(summary), axis = cells_column(summary, "system.terminals");
-    struct ceiling_row at = {summary, point};
-    double terminals = read_cell(&at, "system.terminals"), tps = read_cell(&at, "throughput_tps");
+    size_t keys = cells_keys(summary), axis = cells_column(summary, "system.terminals");
+    struct cells_row at = {summary, point};
+    double terminals = cells_read_value(&at, "system.terminals"), tps = cells_read_value(&at, "throughput_tps");
     double before = 0, growth = (double)NAN;
     for (at.row = 1; axis < keys && at.row < summary->rows; at.row++) {
         double other = rows_value(cells_at(summary, at.row, axis));
@@ -91,7 +71,7 @@ static double growth_of(const struct cells *summary, size_t point) {
         }
         if (is_closer) {
             before = other;
-            growth = (tps / read_cell(&at, "throughput_tps") - 1) / (terminals / other - 1);
+            growth = (tps / cells_read_value(&at, "throughput_tps") - 1) / (terminals / other - 1);
         }
     }
     return growth;
@@ -99,9 +79,9 @@ static double growth_of(const struct cells *summary, size_t point) {
 
 static struct limit_verdict judge(const struct ceiling_source *source, size_t row, const struct point *point,
                                   bool may_sample) {
-    struct ceiling_row at = {source->summary, row};
+    struct cells_row at = {source->summary, row};
     struct limit_evidence evidence = {
-        .read = read_cell, .row = &at, .algorithm = point->algorithm, .growth = growth_of(source->summary, row)};
+        .read = cells_read_value, .row = &at, .algorithm = point->algorithm, .growth = growth_of(source->summary, row)};
     struct blames blames = ceiling_blames(source->summary, row, source->waits);
     struct text sql_row = {0};
     if (blames_next(&blames, NULL) != NULL) {
@@ -134,7 +114,7 @@ static struct limit_verdict judge(const struct ceiling_source *source, size_t ro
 /* ---- The curves ---- */
 
 static bool is_numeric_axis(const struct cells *summary, size_t column) {
-    bool is_axis = column >= FIRST_AXIS && column < keys_of(summary);
+    bool is_axis = column >= CELLS_FIRST_AXIS && column < cells_keys(summary);
     for (size_t row = 1; is_axis && row < summary->rows; row++) {
         is_axis = !isnan(rows_value(cells_at(summary, row, column)));
     }
@@ -165,19 +145,6 @@ static size_t find_axis(const struct ceiling_source *source, const char *wanted,
     return 0;
 }
 
-static bool is_row_of(const struct cells *summary, size_t row, const struct point *point) {
-    struct text axes = {0};
-    for (size_t column = FIRST_AXIS; column < keys_of(summary); column++) {
-        text_add(&axes, "%s", column > FIRST_AXIS ? "," : "");
-        rows_quoted(&axes, cells_at(summary, row, column));
-    }
-    bool is_same = strcmp(cells_at(summary, row, 0), point->algorithm) == 0 &&
-                   strcmp(cells_at(summary, row, 1), point->spec.workload->name) == 0 &&
-                   strcmp(text_string(&axes), text_string(&point->columns)) == 0;
-    text_free(&axes);
-    return is_same;
-}
-
 struct ceilings ceilings_find(const struct ceiling_source *source, const char *axis) {
     const struct cells *summary = source->summary;
     struct ceilings ceilings = {.summary = summary};
@@ -201,7 +168,7 @@ struct ceilings ceilings_find(const struct ceiling_source *source, const char *a
         struct ceiling *curve = &ceilings.curves.items[next];
         struct point point;
         experiment_point(source->experiment, number, &point);
-        if (is_row_of(summary, curve->row, &point)) {
+        if (reload_is_point(summary, curve->row, &point)) {
             curve->verdict = judge(source, curve->row, &point, ceilings.curves.count <= SAMPLED_CURVES_MOST);
             next++;
         }
@@ -248,8 +215,8 @@ static bool agree(const struct ceiling *a, const struct ceiling *b) {
 
 static void add_key(const struct cells *summary, size_t row, size_t column, struct text *out) {
     const char *name = cells_at(summary, 0, column), *workload = cells_at(summary, row, 1);
-    if (column >= FIRST_AXIS) {
-        text_add(out, "%s=", label_distinct(name, summary->cells, keys_of(summary)));
+    if (column >= CELLS_FIRST_AXIS) {
+        text_add(out, "%s=", label_distinct(name, summary->cells, cells_keys(summary)));
         label_add_value(name, workload, cells_at(summary, row, column), out);
     } else {
         text_add(out, "%s", cells_at(summary, row, column));
@@ -259,7 +226,7 @@ static void add_key(const struct cells *summary, size_t row, size_t column, stru
 /* Whether `other` has the cells of `curve` in all columns that are `kept`. */
 static bool is_covered(const struct ceilings *ceilings, const struct ceiling *curve, const struct ceiling *other,
                        const bool *kept) {
-    for (size_t column = 0, keys = keys_of(ceilings->summary); column < keys; column++) {
+    for (size_t column = 0, keys = cells_keys(ceilings->summary); column < keys; column++) {
         if (kept[column] && strcmp(cells_at(ceilings->summary, curve->row, column),
                                    cells_at(ceilings->summary, other->row, column)) != 0) {
             return false;
@@ -289,7 +256,7 @@ static bool has_one_algorithm(const struct ceilings *ceilings) {
 
 /* Adds a name for the curve, without the keys on which its verdict does not depend. Marks the curves that it names. */
 static void add_name(const struct ceilings *ceilings, const struct ceiling *curve, bool *named, struct text *out) {
-    size_t keys = keys_of(ceilings->summary), start = out->length;
+    size_t keys = cells_keys(ceilings->summary), start = out->length;
     bool *kept = mem_new(keys, sizeof *kept);
     memset(kept, true, keys * sizeof *kept);
     for (size_t column = keys; column-- > 0;) {

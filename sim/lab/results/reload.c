@@ -12,8 +12,6 @@
 #include "sim/lab/results/results.h"
 #include "workloads/workload.h"
 
-enum { FIRST_AXIS = 2 };
-
 static const struct reload_kind {
     const char *name;
     results_header *header;
@@ -32,7 +30,7 @@ static enum csv_type type_of(const char *name, size_t column, const void *contex
             return CSV_TEXT;
         }
     }
-    return column < FIRST_AXIS + manifest->axes.count ? CSV_AXIS : CSV_NUMBER;
+    return column < CELLS_FIRST_AXIS + manifest->axes.count ? CSV_AXIS : CSV_NUMBER;
 }
 
 /* ---- The points ---- */
@@ -216,7 +214,7 @@ enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, 
     text_add(&path, "%s/%s.csv", source->folder, name);
     kind->header((const char *const *)manifest->axes.items, manifest->axes.count, &header);
     struct csv_layout layout = {.header = text_string(&header),
-                                .required = FIRST_AXIS + manifest->axes.count + 1,
+                                .required = CELLS_FIRST_AXIS + manifest->axes.count + 1,
                                 .type_of = type_of,
                                 .context = manifest,
                                 .restore = manifest->restore};
@@ -235,4 +233,18 @@ enum lab_exit reload_optional(struct csv *csv, const struct reload_source *sourc
     bool exists = access(text_string(&path), F_OK) == 0;
     text_free(&path);
     return exists ? reload_table(csv, source, name) : LAB_DONE;
+}
+
+bool reload_is_point(const struct cells *summary, size_t row, const struct point *point) {
+    struct text axes = {0};
+    for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
+        text_add(&axes, "%s", column > CELLS_FIRST_AXIS ? "," : "");
+        rows_quoted(&axes, cells_at(summary, row, column));
+    }
+    bool is_same = cells_keys(summary) >= CELLS_FIRST_AXIS &&
+                   strcmp(cells_at(summary, row, 0), point->algorithm) == 0 &&
+                   strcmp(cells_at(summary, row, 1), point->spec.workload->name) == 0 &&
+                   strcmp(text_string(&axes), text_string(&point->columns)) == 0;
+    text_free(&axes);
+    return is_same;
 }

@@ -19,4 +19,7 @@ enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, 
 /* Like reload_table, but a missing file gives 0 rows. */
 enum lab_exit reload_optional(struct csv *csv, const struct reload_source *source, const char *name);
 
+/* Whether a row of summary.csv belongs to the point. */
+bool reload_is_point(const struct cells *summary, size_t row, const struct point *point);
+
 #endif
