@@ -125,3 +125,12 @@ first() {
     "$ccsim" trace app.sql --set system.terminals=3 --from 0 --for 20ms -o traced
     [ "$(mlr --icsv --onidx filter "\$what == \"wait\"" 'then' cut -f on traced/trace.csv | sort -u)" = "the row $shown of u" ]
 }
+
+@test "the report has the lists of each algorithm once" {
+    app '-- transaction t' "$(add 'id = 11')"
+    for terminals in 6 2,6; do
+        under postgres,mysql,2pl -o out --set "system.terminals=$terminals" >/dev/null
+        "$ccsim" report out
+        [ "$(grep -o '[a-z0-9]* loses the most time' out/report.html | cut -d' ' -f1 | xargs)" = 'postgres mysql 2pl' ]
+    done
+}

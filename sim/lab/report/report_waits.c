@@ -212,7 +212,7 @@ void report_waits_add_html(const struct cells *summary, const struct cells *wait
                   "of every run.</p>\n");
     size_t *algorithms = cells_number_values(summary, &(size_t){0}, 1);
     for (size_t row = 1, seen = 0; row < summary->rows; row++) {
-        if (algorithms[row - 1] == seen) {
+        if (algorithms[row] == seen) {
             add_html_point(summary, find_worst(summary, cells_at(summary, row, 0)), waits, out);
             seen++;
         }
