@@ -126,6 +126,9 @@ END
     [ -z "$(notes system.connection_timeout=1ms system.mpl=8 'system.terminals=8 9')" ]
     [ -z "$(notes restart.keeps_slot=no restart.delay=1ms)" ]
     [ -z "$(notes system.io_miss=100%)" ]
+    [ -z "$(notes cost.cpu_hop=1ms 2pl.read_only=snapshot)" ]
+    [ -z "$(notes cost.cpu_hop=1ms experiment.algorithm=sqlserver sqlserver.read_committed_snapshot=yes)" ]
+    [ -z "$(notes cost.cpu_purge=1ms experiment.algorithm=sqlserver sqlserver.level=snapshot)" ]
     [ -n "$(notes 'system.io_miss=10% 20%')" ]
     with run one.ini --dry-run --only cost.io_access=0 -- system.io_miss=10% 'cost.io_access=0 1ms' >/dev/null 2>said
     [ ! -s said ]

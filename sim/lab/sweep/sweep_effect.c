@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/cc/product.h"
 #include "sim/exec/spec/geography.h"
 #include "sim/lab/sweep/sweep.h"
 
@@ -70,9 +71,11 @@ static bool locks_in_place(const struct scene *scene) {
 
 static bool is_local(const struct scene *scene) { return scene->spec->algorithm->distributed == NULL; }
 
+/* A product may keep versions for a level that only some transactions ask for. */
 static bool keeps_no_versions(const struct scene *scene) {
-    const struct cc_ops *ops = scene->spec->algorithm;
-    return !ops->draft && (ops->flags & CC_KEEPS_VERSIONS) == 0;
+    const struct cc_ops *ops = cc_variant(scene->spec->algorithm, scene->spec->algorithm_options);
+    bool may_keep = ops->product != NULL && ops->product->keeps_versions != NULL;
+    return !ops->draft && !may_keep && (ops->flags & CC_KEEPS_VERSIONS) == 0;
 }
 
 static bool knows_no_pages(const struct scene *scene) {
