@@ -167,7 +167,7 @@ all_explained() {
         "$ccsim" help "$word" | tr -s ' \n' ' ' | grep -qF "$expected" || { echo "$word" && false; }
     done <<'WORDS'
 postgres|postgres starts at READ COMMITTED
-mysql|innodb-rr is REPEATABLE READ
+mysql|mysql and mariadb start at REPEATABLE READ
 repeatable read|innodb-rr
 serializable|postgres-ser
 40001|reason ssi_pivot

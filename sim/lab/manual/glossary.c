@@ -214,9 +214,9 @@ const struct glossary_term glossary_terms[] = {
      "postgres-ser have the level in their names. docs/reference/engines/postgres.md has the rules.",
      "postgres, postgres-rc, postgres-rr, postgres-ser, 40001"},
     {"MySQL, InnoDB, MariaDB, transaction_isolation, tx_isolation",
-     "innodb-rr is REPEATABLE READ, the default of MySQL and MariaDB. innodb-ru, innodb-rc and innodb-ser are the "
-     "other levels. Set flavour = mysql for MySQL. docs/reference/engines/innodb.md has the rules.",
-     "innodb-rr, innodb-rc, innodb-ser, flavour, gap lock, 1213"},
+     "The algorithms mysql and mariadb start at REPEATABLE READ. --level chooses another level. Names such as "
+     "innodb-rr fix the level, and follow MariaDB unless flavour = mysql. docs/reference/engines/innodb.md has the rules.",
+     "mysql, mariadb, innodb-rr, innodb-rc, innodb-ser, flavour, gap lock, 1213"},
     {"SQLite, sqlite3, journal_mode, BEGIN IMMEDIATE",
      "The algorithm sqlite uses the rollback journal, like sqlite-rollback. With journal_mode = wal it uses a "
      "write-ahead log, like sqlite-wal. Both modes allow "
