@@ -1,4 +1,4 @@
-/* none - no concurrency control. It falsely promises serializability, to test that the audits and the checker
+/* none - no concurrency control. It falsely promises serializability, to test that the audits and the certifier
  * notice.
  *
  * A read sees the newest version, committed or not, and a write replaces it. No transaction waits or aborts.

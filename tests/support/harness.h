@@ -1,8 +1,8 @@
 /* harness.h - what every test file includes, instead of cmocka.h.
  *
- * A file tests/base/test_heap.c ends with
+ * A file tests/base/test_NAME.c ends with
  *
- *     TEST_GROUP(heap, cmocka_unit_test(pops_in_order), cmocka_unit_test(keeps_ties_in_sequence))
+ *     TEST_GROUP(NAME, cmocka_unit_test(pops_in_order), cmocka_unit_test(keeps_ties_in_sequence))
  *
  * and is found by its name: make lists the groups, one program runs them all. Each group runs in a process of its own,
  * so that a failed CHECK costs one group and no test leans on what another group left behind. Tests are started in the
@@ -56,7 +56,7 @@ void harness_remove_directory(void); /* what test_directory made, if anything */
 
 /* The groups, listed by make from the file names. */
 struct test_group {
-    const char *path; /* tests/base/test_heap.c */
+    const char *path; /* tests/base/test_text.c */
     const char *name; /* heap */
     const struct CMUnitTest *tests;
     const size_t *count;

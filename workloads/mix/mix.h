@@ -255,7 +255,7 @@ struct mix_scope {
     struct {
         char name[MIX_NAME_MAX + 1];
     } savepoints[STEP_SAVEPOINTS_MAX]; /* the savepoints that are set on every path to this step */
-    size_t savepoint_count, savepoint_number;
+    size_t savepoint_count;
     struct mix_memory { /* rows whose values are remembered */
         int table;
         int variable;

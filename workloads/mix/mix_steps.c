@@ -423,11 +423,13 @@ static bool read_each(struct mix_scope *scope, int depth) {
 
 /* ---- Lists of steps ---- */
 
+static const char *const step_words[] = {"rollback", "commit", "think", "if",     "each",
+                                         "expect",   "then",   "retry", "connect"};
+enum { STEP_WORDS = sizeof step_words / sizeof step_words[0] };
+
 static bool unknown_step(struct mix_scope *scope, const char *at, const char *word) {
-    static const char *const words[] = {"rollback", "commit", "think", "if",     "each",
-                                        "expect",   "then",   "retry", "connect"};
     char suggestion[SUGGESTION_BYTES];
-    const char *meant = text_suggestion(suggestion, sizeof suggestion, word, words, sizeof words / sizeof words[0]);
+    const char *meant = text_suggestion(suggestion, sizeof suggestion, word, step_words, STEP_WORDS);
     return mix_fail(scope->reader, at, "unknown step `%s`%s", word,
                     meant[0] != '\0'
                         ? meant
@@ -490,12 +492,10 @@ static bool read_step(struct mix_scope *scope, int depth, bool *ends) {
 
 /* Guesses whether a step starts at `at`. Used to recover from an error. */
 static bool looks_like_step(const char *at) {
-    static const char *const words[] = {"rollback", "commit", "think", "if",     "each",
-                                        "expect",   "then",   "retry", "connect"};
     size_t length = mix_name_length(at);
     bool is_step = length == 1 && strchr("rwusqidlpf", *at) != NULL && at[1] == '(';
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        is_step = is_step || (length == strlen(words[i]) && strncmp(at, words[i], length) == 0);
+    for (size_t i = 0; i < STEP_WORDS; i++) {
+        is_step = is_step || (length == strlen(step_words[i]) && strncmp(at, step_words[i], length) == 0);
     }
     return is_step;
 }

@@ -14,7 +14,7 @@ const char *const certifier_level_names[CERTIFIER_LEVELS] = {"RU", "RC", "RR", "
 
 _Static_assert((int)SIGHT_ROW == (int)READ_VERSION && (int)SIGHT_NO_ROW == (int)READ_ABSENT &&
                    (int)SIGHT_NO_MATCH == (int)READ_PEEK && (int)SIGHT_OWN_VERSION == (int)READ_OWN,
-               "a certifier_sight is stored as an access_kind");
+               "a certifier_sight is stored as a read_kind");
 
 struct certifier *certifier_new(enum certifier_level promise, const int64_t *now_ns) {
     struct certifier *certifier = mem_new(1, sizeof *certifier);

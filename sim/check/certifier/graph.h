@@ -137,7 +137,7 @@ struct node {
     bool reads_past, has_ended;
 };
 
-_Static_assert(offsetof(struct node, accesses) == 0, "access_list_of");
+_Static_assert(offsetof(struct node, accesses) == 0, "read_list_of");
 
 static inline struct node *node_whole(struct node *node) { return node->whole != NULL ? node->whole : node; }
 

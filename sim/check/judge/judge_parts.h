@@ -97,7 +97,9 @@ uint64_t judge_member(const struct operations *history, uint32_t life);
             judge_say(history, &(finding)->witness, __VA_ARGS__);                                              \
         }                                                                                                      \
     } while (0)
-/* `read` and `mine` belong to one transaction, whose write `mine` builds on the write `other`. */
+/* `read` and `mine` belong to one transaction. Its write `mine` replaces the write `other`, or builds on it. */
+void judge_found_lost_update(const struct operations *history, struct verdict *verdict, uint32_t read, uint32_t other,
+                             uint32_t mine);
 void judge_found_stale_read(const struct operations *history, struct verdict *verdict, uint32_t read, uint32_t other,
                             uint32_t mine);
 /* Records the first occurrence of an anomaly. The witness is formatted as in judge_say. */

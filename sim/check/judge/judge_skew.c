@@ -153,9 +153,7 @@ static void judge_update(struct skew *skew, const size_t *next, uint32_t write, 
     }
     uint32_t other = read < write ? write_between(skew, next, read, write) : OPERATIONS_NONE;
     if (other != OPERATIONS_NONE) {
-        judge_found_pair(history, &skew->verdict->anomalies[ANOMALY_P4], read, other,
-                         "%T read %R (%S), %T wrote it (%S), and %T overwrote that (%S)", read, read, read, other,
-                         other, write, write);
+        judge_found_lost_update(history, skew->verdict, read, other, write);
     } else if (returned.first != 0) {
         other = write_between(skew, next, returned.first - 1, write);
         if (other != OPERATIONS_NONE && committed(history, history->ops[other].life)) {

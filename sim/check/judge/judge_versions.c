@@ -347,9 +347,7 @@ static void find_lost_update(struct versions *versions, uint32_t read) {
     }
     uint32_t other = versions->chains[op->row].items[next - 1], mine = write_of(versions, op->life, op->row);
     if (!op_at(versions, mine)->builds) {
-        judge_found_pair(&versions->history, &versions->verdict->anomalies[ANOMALY_P4], read, other,
-                         "%T read %R (%S), %T wrote it (%S), and %T overwrote that (%S)", read, read, read, other,
-                         other, mine, mine);
+        judge_found_lost_update(&versions->history, versions->verdict, read, other, mine);
     } else if (judge_returns_rows(&versions->input->schedule->steps[op->step])) {
         judge_found_stale_read(&versions->history, versions->verdict, read, other, mine);
     }

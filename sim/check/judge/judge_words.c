@@ -52,6 +52,13 @@ uint64_t judge_member(const struct operations *history, uint32_t life) {
     return random_mix((uint64_t)history->schedule->txns[history->lives[life].txn] + 1);
 }
 
+void judge_found_lost_update(const struct operations *history, struct verdict *verdict, uint32_t read, uint32_t other,
+                             uint32_t mine) {
+    judge_found_pair(history, &verdict->anomalies[ANOMALY_P4], read, other,
+                     "%T read %R (%S), %T wrote it (%S), and %T overwrote that (%S)", read, read, read, other, other,
+                     mine, mine);
+}
+
 void judge_found_stale_read(const struct operations *history, struct verdict *verdict, uint32_t read, uint32_t other,
                             uint32_t mine) {
     judge_found_pair(

@@ -10,7 +10,7 @@
 #include "sim/base/text/text.h"
 #include "sim/lab/config/catalog.h"
 
-/* What the checker finds in a history, under the names of the columns anomalies_<name>, and the phenomena of written
+/* What the certifier finds in a history, under the names of the columns anomalies_<name>, and the phenomena of written
  * schedules. */
 struct anomaly {
     const char *name, *sentence;

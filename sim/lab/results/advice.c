@@ -363,7 +363,7 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
         add_start(advice, kind, experiment, "transactions are stuck", out);
         text_add(
             out,
-            ": those unfinished at the end were at least %.3g s old on average, far older than any that ended. The response times omit them. Run `ccsim trace' to see what they wait for, or set a longer duration.",
+            ": the unfinished ones were at least %.3g s old on average, far older than any that ended. The response times omit them. Run `ccsim trace' to see what they wait for, or set a longer duration.",
             worst);
     } else if (kind == ADVICE_UNMEASURED) {
         const struct experiment_facts *facts = experiment_facts(experiment);

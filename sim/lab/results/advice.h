@@ -22,7 +22,7 @@ enum advice_kind {
     ADVICE_SATURATED,    /* an open system cannot keep up with its arrivals */
     ADVICE_CORRELATED,   /* batches are too short to be independent */
     ADVICE_UNMEASURED,   /* the clients or CPUs are outside the range in which the costs were measured */
-    ADVICE_FREE_ABORTS,  /* a note, like the next: most attempts were refused at no cost */
+    ADVICE_FREE_ABORTS,  /* most attempts were refused at no cost. This kind and the later ones are notes */
     ADVICE_FREE_POLLS,   /* most transactions sent no statement */
     ADVICE_LATE_START,   /* the run ended before the start time of a transaction type */
     ADVICE_KINDS

@@ -122,7 +122,6 @@ static void print_beside_table(const char *words, size_t indent) {
     text_free(&wrapped);
 }
 
-/* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
 /* Adds a line such as `postgres: PostgreSQL at READ COMMITTED; innodb-rr: MariaDB`, if the table shows a product. */
 static void add_products(const struct lab *lab, struct text *out) {
     struct text all = {0}, one = {0};
@@ -145,6 +144,7 @@ static void add_products(const struct lab *lab, struct text *out) {
     text_free(&one);
 }
 
+/* Prints the title and a line such as `5 replications of 100 s after 20 s of warm-up, seed 1`. */
 static void print_method(const struct lab *lab) {
     const struct experiment_facts *facts = lab->facts;
     uint32_t least = UINT32_MAX, most = 0;

@@ -12,7 +12,7 @@ struct symptom_stuck {
     bool in_pool; /* the holders of the connections queue for further connections */
 };
 
-/* A run without commits is not judged here, but in starvation.h. */
+/* In a run without commits, only a deadlocked pool counts as stuck. starvation.h reports the other cases. */
 struct symptom_stuck symptom_stuck(starvation_reader *read, const void *row, const struct run_spec *spec);
 
 /* Whether most attempts were aborted, and nearly all of these before they used any CPU time. */

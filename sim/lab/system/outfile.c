@@ -110,7 +110,7 @@ bool outfile_open_path(struct outfile *file, const char *path) {
     return good;
 }
 
-static uint64_t digest_of(uint64_t digest, const char *bytes, size_t count) {
+uint64_t outfile_digest_bytes(uint64_t digest, const char *bytes, size_t count) {
     for (size_t i = 0; i < count; i++) {
         digest = digest_add(digest, (unsigned char)bytes[i]);
     }
@@ -125,7 +125,7 @@ uint64_t outfile_digest(const char *path) {
     uint64_t digest = 0;
     char block[BUFSIZ];
     while (!feof(file) && !ferror(file)) {
-        digest = digest_of(digest, block, fread(block, 1, sizeof block, file));
+        digest = outfile_digest_bytes(digest, block, fread(block, 1, sizeof block, file));
     }
     fclose(file);
     return digest;
@@ -148,7 +148,7 @@ static bool flush(struct outfile *file) {
 bool outfile_write(struct outfile *file, const char *bytes, size_t count) {
     text_add_bytes(&file->buffer, bytes, count);
     file->size += count;
-    file->digest = digest_of(file->digest, bytes, count);
+    file->digest = outfile_digest_bytes(file->digest, bytes, count);
     return file->buffer.length < BUFFER_BYTES ? file->error == 0 : flush(file);
 }
 

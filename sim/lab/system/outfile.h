@@ -52,6 +52,9 @@ void outfile_sweep(const char *folder);
 /* Returns the digest that an outfile with this file's content has, or 0 if the file cannot be read. */
 uint64_t outfile_digest(const char *path);
 
+/* Extends a digest, which starts as 0, by some bytes. */
+uint64_t outfile_digest_bytes(uint64_t digest, const char *bytes, size_t count);
+
 /* Creates the folder and its parents. Sets *created if the folder is new. On failure, returns false and sets errno. */
 bool outfile_make_folder(const char *folder, bool *created);
 

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "sim/base/digest.h"
 #include "sim/lab/system/outfile.h"
 
 enum { SEALED_BYTES_MOST = 256 << 20 };
@@ -37,12 +36,8 @@ static void add_png_comment(const struct text *words, struct text *out) {
 }
 
 static void add_tail(const char *format, const char *body, size_t length, struct text *out) {
-    uint64_t digest = 0;
-    for (size_t i = 0; i < length; i++) {
-        digest = digest_add(digest, (unsigned char)body[i]);
-    }
     struct text words = {0};
-    text_add(&words, "ccsim checksum %016" PRIx64, digest);
+    text_add(&words, "ccsim checksum %016" PRIx64, outfile_digest_bytes(0, body, length));
     if (strcmp(format, "png") == 0) {
         add_png_comment(&words, out);
         text_add_bytes(out, png_end, sizeof png_end - 1);
