@@ -62,26 +62,27 @@ struct version *innodb_committed(struct cc *cc, const struct innodb_place *row) 
     return store_committed(cc->store, row->table, row->key, innodb_record_of(row));
 }
 
+enum cc_status innodb_refuse_changed(struct cc *cc, struct txn *txn, const struct innodb_place *row) {
+    CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = row->table, .key = row->key);
+    return txn_refuse(txn, REASON_WRITE_CONFLICT);
+}
+
 enum cc_status innodb_lock_row(struct cc *cc, struct txn *txn, const struct innodb_place *row, unsigned mode,
                                enum patience patience) {
     const struct version *newest = innodb_newest(cc, row);
     if (innodb_violates_snapshot(cc, txn, newest)) {
-        CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = row->table, .key = row->key);
-        return txn_refuse(txn, REASON_WRITE_CONFLICT);
+        return innodb_refuse_changed(cc, txn, row);
     }
     bool is_blocked =
         innodb_lock_try(cc, txn, row, mode | INNODB_RECORD, innodb_running_writer(newest)) == INNODB_BLOCKED;
     return is_blocked ? innodb_wait(cc, txn, row, mode | INNODB_RECORD, patience) : CC_OK;
 }
 
-void innodb_lock_gap(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned mode, uint64_t writer) {
-    if (innodb_locks_gaps(txn)) {
-        innodb_lock_try(cc, txn, place, mode | INNODB_GAP, writer);
-    }
-}
-
 void innodb_lock_row_gap(struct cc *cc, struct txn *txn, const struct innodb_place *row, unsigned mode) {
-    innodb_lock_gap(cc, txn, row, mode, row->key == INT64_MAX ? 0 : innodb_running_writer(innodb_newest(cc, row)));
+    if (innodb_locks_gaps(txn)) {
+        uint64_t writer = row->key == INT64_MAX ? 0 : innodb_running_writer(innodb_newest(cc, row));
+        innodb_lock_try(cc, txn, row, mode | INNODB_GAP, writer);
+    }
 }
 
 enum cc_status innodb_enter_gap(struct cc *cc, struct txn *txn, const struct innodb_place *row) {
@@ -219,8 +220,8 @@ static enum cc_status innodb_read(struct cc *cc, struct txn *txn, struct row *ro
     bool is_source = intent != txn->intent;
     if (!innodb_is_locking(txn) || (is_source && reads_source_plainly(cc, txn, row))) {
         bool is_dirty = innodb_owner(txn)->level == INNODB_RU;
-        if (is_source &&
-            (!is_dirty || innodb_of(cc)->checks_snapshot)) { /* that option then checks the UPDATE's rows */
+        /* With snapshot_isolation, even RU takes a snapshot, against which the UPDATE's rows are checked. */
+        if (is_source && (!is_dirty || innodb_of(cc)->checks_snapshot)) {
             snapshot_open(cc, txn);
         }
         *seen = is_dirty ? *seen : snapshot_version(cc, txn, row);

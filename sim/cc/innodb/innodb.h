@@ -119,12 +119,12 @@ struct innodb_place innodb_row_from(struct cc *cc, struct table *table, int64_t 
 struct innodb_place innodb_row_upto(struct cc *cc, struct table *table, int64_t key);
 struct version *innodb_newest(struct cc *cc, const struct innodb_place *row);
 struct version *innodb_committed(struct cc *cc, const struct innodb_place *row);
+/* Aborts the transaction after innodb_violates_snapshot. */
+enum cc_status innodb_refuse_changed(struct cc *cc, struct txn *txn, const struct innodb_place *row);
 /* Locks a row without its gap. */
 enum cc_status innodb_lock_row(struct cc *cc, struct txn *txn, const struct innodb_place *row, unsigned mode,
                                enum patience patience);
-/* Locks a gap at the levels that have gap locks. It never waits. `writer` is as for innodb_lock_try. */
-void innodb_lock_gap(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned mode, uint64_t writer);
-/* Locks the gap before a row or the end. */
+/* Locks the gap before a row or the end, at the levels that have gap locks. It never waits. */
 void innodb_lock_row_gap(struct cc *cc, struct txn *txn, const struct innodb_place *row, unsigned mode);
 /* Waits until a new record may be inserted into its gap, and splits the gap. */
 enum cc_status innodb_enter_gap(struct cc *cc, struct txn *txn, const struct innodb_place *row);

@@ -89,8 +89,7 @@ static enum cc_status check_snapshot(struct cc *cc, struct txn *txn, const struc
         cc->promise_waived = true;
         return CC_OK;
     }
-    CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = place->table, .key = place->key);
-    return txn_refuse(txn, REASON_WRITE_CONFLICT);
+    return innodb_refuse_changed(cc, txn, place);
 }
 
 static enum cc_status lock_record(struct cc *cc, struct txn *txn, const struct innodb_place *place, unsigned type) {

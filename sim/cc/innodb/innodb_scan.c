@@ -55,8 +55,7 @@ static enum cc_status lock_in_scan(struct cc *cc, struct txn *txn, const struct 
         return CC_OK;
     }
     if (innodb_violates_snapshot(cc, txn, *seen)) {
-        CAUSE_REPORT(cc, .kind = CAUSE_CHANGED, .txn = txn->id, .table = row->table, .key = row->key);
-        return txn_refuse(txn, REASON_WRITE_CONFLICT);
+        return innodb_refuse_changed(cc, txn, row);
     }
     bool gaps = innodb_locks_gaps(txn);
     unsigned kind = gaps && !is_on_lower_bound(statement, row->key) ? INNODB_NEXT_KEY : INNODB_RECORD;

@@ -5,13 +5,6 @@
  * COMMITTED continues with the newest version, and the other levels abort. Every error aborts the transaction,
  * unless a schedule rolls back to a savepoint (sim/play/player/player_errors.c).
  *
- *   postgres_row.c    row locks and changed rows
- *   postgres_queue.c  the queues of tables and rows
- *   postgres_wait.c   timers and deadlocks
- *   postgres_heap.c   physical order, pruning and VACUUM
- *   postgres_ssi.c    the checks of SERIALIZABLE
- *   postgres_sql.c    the parts of SQL statements
- *
  * Sources: PostgreSQL's README.tuplock, README.HOT and lock manager README, and schedules measured on version 15.
  * Differs from the engine: a program reads one row for each key, even where a schedule shows two.
  * A row never moves to another page. Every visit prunes, however full the page is. VACUUM takes no time and no lock.
@@ -52,7 +45,20 @@ static const struct option options[] = {
      .help =
          "how often autovacuum checks the tables (autovacuum_naptime). It cleans a table in which more than 50 rows "
          "plus a fifth of the rows are dead"},
-    POSTGRES_SSI_OPTIONS(struct postgres_options, ssi),
+    {.name = "max_pred_locks_per_page",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct postgres_options, ssi.per_page),
+     .fallback = "2",
+     .max = 1e4,
+     .help = "number of rows in a heap page (226 keys) that a transaction marks as read one by one. With more rows "
+             "it marks the page. Coarser marks cause more aborts"},
+    {.name = "max_pred_locks_per_relation",
+     .type = OPTION_COUNT,
+     .offset = offsetof(struct postgres_options, ssi.per_relation),
+     .fallback = "31",
+     .max = 1e4,
+     .help = "number of rows and pages that a transaction marks as read in one table or index. With more marks it "
+             "marks the whole table or index"},
     PRODUCT_LEVEL_OPTION(struct postgres_options, level, levels, "read_committed"),
 };
 static const struct option_table common_options = {options, COMMON_OPTIONS, sizeof(struct postgres_options)};

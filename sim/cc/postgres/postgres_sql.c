@@ -20,10 +20,6 @@ static struct postgres_ssi *ssi_of(const struct cc *cc) { return postgres_of(cc)
 static bool is_tracked(const struct cc *cc, const struct txn *txn) {
     return txn->level == LEVEL_SER && postgres_ssi_tracks(ssi_of(cc), txn);
 }
-static enum cc_status status_of(struct txn *txn, bool passed) {
-    return passed ? CC_OK : txn_refuse(txn, REASON_SSI_PIVOT);
-}
-
 /* ---- What a part sees ---- */
 
 static bool is_own(const struct txn *txn, const struct version *version) { return version->writer == txn->id; }
@@ -159,7 +155,8 @@ enum cc_status postgres_sql_statement(struct cc *cc, struct txn *txn) {
     snapshot_open(cc, txn);
     enum cc_status status = txn->level == LEVEL_SER ? postgres_ssi_statement(ssi_of(cc), txn) : CC_OK;
     bool searches = part->physical || (txn->current.table->owner != NULL && txn->intent == SEE && !part->latest);
-    return status == CC_OK && searches && is_tracked(cc, txn) ? status_of(txn, check_search(cc, txn)) : status;
+    return status == CC_OK && searches && is_tracked(cc, txn) ? postgres_ssi_status(txn, check_search(cc, txn))
+                                                              : status;
 }
 
 /* The fate of a key depends on the running writer of its row, whichever column that writer has changed. */
@@ -212,7 +209,8 @@ enum cc_status postgres_sql_read(struct cc *cc, struct txn *txn, struct row *row
     postgres_heap_visit(cc, txn, row, *seen);
     txn->work.hops += postgres_txn_of(txn)->scan_hops;
     postgres_txn_of(txn)->scan_hops = 0;
-    return status_of(txn, intent != SEE || part->latest || !is_tracked(cc, txn) || check_read(cc, txn, row, *seen));
+    return postgres_ssi_status(txn, intent != SEE || part->latest || !is_tracked(cc, txn) ||
+                                        check_read(cc, txn, row, *seen));
 }
 
 enum cc_status postgres_sql_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,

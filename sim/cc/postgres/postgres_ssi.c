@@ -51,10 +51,6 @@ static inline struct backend *backend_of(struct postgres_ssi *ssi, const struct 
     return &ssi->backends.items[txn->slot];
 }
 
-static enum cc_status status_of(struct txn *txn, bool passed) {
-    return passed ? CC_OK : txn_refuse(txn, REASON_SSI_PIVOT);
-}
-
 /* ---- Pages and marks ---- */
 
 static inline int64_t heap_page(int64_t key) { return key / HEAP_PAGE_ROWS; }
@@ -257,7 +253,7 @@ enum cc_status postgres_ssi_next_row(struct postgres_ssi *ssi, struct txn *txn, 
     int64_t last = postgres_txn_of(txn)->scan_last;
     struct key_interval keys = {backend->cursor, key < last ? key : last};
     backend->cursor = key < last ? key + 1 : INT64_MAX;
-    return status_of(txn, scan_keys(ssi, backend->serial, txn->current.table, keys));
+    return postgres_ssi_status(txn, scan_keys(ssi, backend->serial, txn->current.table, keys));
 }
 
 /* ---- Statements ---- */
@@ -293,7 +289,7 @@ enum cc_status postgres_ssi_statement(struct postgres_ssi *ssi, struct txn *txn)
     struct current_statement statement = current_statement(ssi->graph.cc, txn);
     backend->source = 0;
     backend->cursor = statement.limit > 0 ? statement.first : INT64_MAX;
-    return status_of(txn, !statement.scan || statement.limit > 0 || scan(ssi, backend->serial, &statement));
+    return postgres_ssi_status(txn, !statement.scan || statement.limit > 0 || scan(ssi, backend->serial, &statement));
 }
 
 static void set_inserting(struct postgres_ssi *ssi, struct backend *backend, const struct table *table) {
@@ -341,8 +337,8 @@ enum cc_status postgres_ssi_read(struct postgres_ssi *ssi, struct txn *txn, stru
     if (backend->serial->state == SERIAL_SAFE) {
         return CC_OK;
     }
-    return status_of(txn, txn->current.plain ? look_up(ssi, backend->serial, row)
-                                             : read_for_statement(ssi, backend, row, seen));
+    return postgres_ssi_status(txn, txn->current.plain ? look_up(ssi, backend->serial, row)
+                                                       : read_for_statement(ssi, backend, row, seen));
 }
 
 static bool write_leaf(struct postgres_ssi *ssi, struct serial_txn *serial, const struct table *table,
@@ -356,7 +352,7 @@ enum cc_status postgres_ssi_claim(struct postgres_ssi *ssi, struct txn *txn, str
     struct backend *backend = backend_of(ssi, txn);
     if (change == PUT_INSERT) {
         set_inserting(ssi, backend, NULL);
-        return status_of(txn, write_leaf(ssi, backend->serial, row->table, RELATION_KEY_INDEX, row->key));
+        return postgres_ssi_status(txn, write_leaf(ssi, backend->serial, row->table, RELATION_KEY_INDEX, row->key));
     }
     if (change == LOCK_SHARE || change == LOCK_UPDATE || base->absent) {
         return CC_OK;
@@ -365,7 +361,7 @@ enum cc_status postgres_ssi_claim(struct postgres_ssi *ssi, struct txn *txn, str
     if (!backend->in_savepoint) { /* the row lock protects the read, unless a rollback can release it */
         marks_drop_row(&ssi->graph.marks, &backend->serial->owner, target.relation, row->key);
     }
-    return status_of(txn, serial_write(&ssi->graph, backend->serial, &target));
+    return postgres_ssi_status(txn, serial_write(&ssi->graph, backend->serial, &target));
 }
 
 enum cc_status postgres_ssi_update_index(struct postgres_ssi *ssi, struct txn *txn, const struct row *row) {
@@ -373,20 +369,20 @@ enum cc_status postgres_ssi_update_index(struct postgres_ssi *ssi, struct txn *t
         return CC_OK;
     }
     struct serial_txn *serial = backend_of(ssi, txn)->serial;
-    return status_of(txn, write_leaf(ssi, serial, row->table, RELATION_KEY_INDEX, row->key) &&
-                              write_leaf(ssi, serial, row->table, RELATION_VALUE_INDEX, row->own->value));
+    return postgres_ssi_status(txn, write_leaf(ssi, serial, row->table, RELATION_KEY_INDEX, row->key) &&
+                                        write_leaf(ssi, serial, row->table, RELATION_VALUE_INDEX, row->own->value));
 }
 
 enum cc_status postgres_ssi_truncate(struct postgres_ssi *ssi, struct txn *txn, const struct table *table) {
     struct mark_target target = marks_whole(relation_of(table, RELATION_HEAP));
-    return status_of(txn, serial_write(&ssi->graph, backend_of(ssi, txn)->serial, &target));
+    return postgres_ssi_status(txn, serial_write(&ssi->graph, backend_of(ssi, txn)->serial, &target));
 }
 
 void postgres_ssi_savepoint(struct postgres_ssi *ssi, struct txn *txn) { backend_of(ssi, txn)->in_savepoint = true; }
 
 enum cc_status postgres_ssi_prepare(struct postgres_ssi *ssi, struct txn *txn) {
     struct serial_txn *serial = backend_of(ssi, txn)->serial;
-    return status_of(txn, serial == NULL || serial_prepare(&ssi->graph, serial));
+    return postgres_ssi_status(txn, serial == NULL || serial_prepare(&ssi->graph, serial));
 }
 
 void postgres_ssi_end(struct postgres_ssi *ssi, struct txn *txn, bool committed) {
@@ -427,8 +423,9 @@ bool postgres_ssi_pass(struct postgres_ssi *ssi, const struct txn *txn, const st
 enum cc_status postgres_ssi_insert(struct postgres_ssi *ssi, struct txn *txn, const struct row *row) {
     struct serial_txn *serial = backend_of(ssi, txn)->serial;
     struct mark_target heap = marks_whole(relation_of(row->table, RELATION_HEAP));
-    return status_of(txn, row->table->owner != NULL ? write_leaf(ssi, serial, row->table, RELATION_KEY_INDEX, row->key)
-                                                    : serial_write(&ssi->graph, serial, &heap));
+    return postgres_ssi_status(txn, row->table->owner != NULL
+                                        ? write_leaf(ssi, serial, row->table, RELATION_KEY_INDEX, row->key)
+                                        : serial_write(&ssi->graph, serial, &heap));
 }
 
 /* ---- Display, start and stop ---- */

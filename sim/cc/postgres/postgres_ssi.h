@@ -13,28 +13,17 @@ struct postgres_ssi_options {
     int64_t per_page, per_relation;
 };
 
-/* Rows for an option table. `member` is the struct postgres_ssi_options in `struct_type`. */
-#define POSTGRES_SSI_OPTIONS(struct_type, member)                                                                      \
-    {.name = "max_pred_locks_per_page",                                                                                \
-     .type = OPTION_COUNT,                                                                                             \
-     .offset = offsetof(struct_type, member.per_page),                                                                 \
-     .fallback = "2",                                                                                                  \
-     .max = 1e4,                                                                                                       \
-     .help = "number of rows in a heap page (226 keys) that a transaction marks as read one by one. With more rows "   \
-             "it marks the page. Coarser marks cause more aborts"},                                                    \
-    {                                                                                                                  \
-        .name = "max_pred_locks_per_relation", .type = OPTION_COUNT,                                                   \
-        .offset = offsetof(struct_type, member.per_relation), .fallback = "31", .max = 1e4,                            \
-        .help = "number of rows and pages that a transaction marks as read in one table or index. With more marks it " \
-                "marks the whole table or index"                                                                       \
-    }
+static inline enum cc_status postgres_ssi_status(struct txn *txn, bool passed) {
+    return passed ? CC_OK : txn_refuse(txn, REASON_SSI_PIVOT);
+}
 
 struct postgres_ssi *postgres_ssi_start(struct cc *cc, const struct postgres_ssi_options *options);
 void postgres_ssi_stop(struct postgres_ssi *ssi);
 
 /* Call if the statement waits between opening the snapshot and postgres_ssi_statement. */
 void postgres_ssi_snapshot(struct postgres_ssi *ssi, struct txn *txn);
-/* Call at the end of cc_ops.statement. A DEFERRABLE transaction may wait, and may get a new snapshot. Plain statements need the call only until it has returned CC_OK once. */
+/* Call at the end of cc_ops.statement. A DEFERRABLE transaction may wait, and may get a new snapshot.
+ * Plain statements need the call only until it has returned CC_OK once. */
 enum cc_status postgres_ssi_statement(struct postgres_ssi *ssi, struct txn *txn);
 /* Call at the end of cc_ops.read, also for absent rows, scans and inserts. */
 enum cc_status postgres_ssi_read(struct postgres_ssi *ssi, struct txn *txn, struct row *row,

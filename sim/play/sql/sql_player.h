@@ -119,7 +119,7 @@ bool sql_player_begin(struct sql_player *player, struct sql_play *play, const st
                       struct sql_mistake *mistake);
 /* Issues a step, and runs until every session is idle or waits. */
 void sql_player_send(struct sql_player *player, struct sql_play_step step);
-/* With `concludes`, it lets the timers fire, and records the final rows and the verdict. */
+/* Records the final rows and the verdict. With `concludes`, the paused sessions go on and the timers fire first. */
 void sql_player_end(struct sql_player *player, bool concludes);
 
 extern const struct driver_ops sql_player_driver_ops;

@@ -171,7 +171,7 @@ void sql_player_unpack(struct store *store, const struct sql_values *values, con
     if (key != INT64_MAX) {
         sql_key_unpack(values, index, key, row);
     }
-    if (key != INT64_MAX && index == index->relation->indexes.items[0]) {
+    if (key != INT64_MAX && sql_holds_rows(index)) {
         unpack_row(store, values, index, key, row);
     }
 }
@@ -240,8 +240,8 @@ static const struct sql_held *find_obstacle(const struct sql_client *client, con
     int best_rank = 0;
     for (size_t i = 0; i < client->locks.count; i++) {
         const struct sql_held *lock = &client->locks.items[i];
-        bool is_mark =
-            lock->mode != NULL && strncmp(lock->mode, "SIREAD", strlen("SIREAD")) == 0; /* it blocks nothing */
+        /* A mark of SERIALIZABLE blocks nothing. */
+        bool is_mark = lock->mode != NULL && strncmp(lock->mode, "SIREAD", strlen("SIREAD")) == 0;
         int rank = is_mark || by_place(lock, request) != 0 ? 0 : 1 + 2 * (lock->gap == request->gap) + !lock->waits;
         if (rank > best_rank || (rank == best_rank && best != NULL && lock->statement > best->statement)) {
             best = lock;

@@ -72,13 +72,13 @@ static void name_statement(const struct sql_blame *blame, const struct sql_state
 
 /* In MySQL, the indexes of two tables may have the same name. */
 static void add_owner(const struct sql_index *index, struct text *out) {
-    if (index != index->relation->indexes.items[0] && !index->primary) {
+    if (!sql_holds_rows(index) && !index->primary) {
         text_add(out, " on %s", index->relation->name);
     }
 }
 
 static void add_table(const struct sql_index *index, struct text *out) {
-    bool has_rows = index == index->relation->indexes.items[0] || index->primary;
+    bool has_rows = sql_holds_rows(index) || index->primary;
     text_add(out, "the %s %s", has_rows ? "table" : "index", has_rows ? index->relation->name : index->name);
     add_owner(index, out);
 }

@@ -316,8 +316,8 @@ static bool reads(const struct sql_script *script, const struct sql_statement *s
         const char *word = at + 1 + (at[1] == '\'');
         count += strncasecmp(word, name, length) == 0 && !isalnum((unsigned char)word[length]) && word[length] != '_';
     }
-    return count >
-           (size_t)(is_assignment(statement, variable) && statement->text[0] != '\\'); /* SET @x names it once */
+    bool names_target = is_assignment(statement, variable) && statement->text[0] != '\\'; /* as in SET @x */
+    return count > (size_t)names_target;
 }
 
 /* An assignment after a read stays, so a counter or a flag starts at the value and then changes. */

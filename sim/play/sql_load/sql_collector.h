@@ -7,7 +7,7 @@
  *  1. Everything becomes unused. From now on, whatever is interned, looked up or written is marked as used.
  *  2. After a grace period, each unmarked write is in the store or is undone. The versions of the store are marked.
  *  3. After a second one, no running attempt has read an unmarked value.
- *  4. After a third one, no algorithm needs the attempts that had, because they overlap no running attempt.
+ *  4. After a third one, the attempts that read one overlap no running attempt, so no algorithm needs them.
  *  5. When the certifier has dropped them too, the variables of the clients are marked, and the rest is freed.
  *
  * A collection begins when the memory has doubled. It changes handles and labels, so no result may depend on them. */

@@ -87,9 +87,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
             sql_copy(unit, target->row, after, sql_row_width(target->relation));
         }
     }
-    if (query == unit->top) {
-        sql_count(unit, sql_constant(unit, 1));
-    }
+    sql_count(unit, query, 1);
     sql_place(unit, written);
     return next;
 }

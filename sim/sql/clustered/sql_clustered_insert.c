@@ -22,9 +22,9 @@ struct inserter {
 static bool has_query(const struct inserter *inserter) { return inserter->query->input->verb != SQL_ROWS; }
 
 /* With RETURNING, the client counts only the rows that it gets. */
-static void count(const struct inserter *inserter, int64_t amount) {
-    if (inserter->query == inserter->unit->top && inserter->query->items.count == 0) {
-        sql_count(inserter->unit, sql_constant(inserter->unit, amount));
+static void count(const struct inserter *inserter, int amount) {
+    if (inserter->query->items.count == 0) {
+        sql_count(inserter->unit, inserter->query, amount);
     }
 }
 
@@ -99,10 +99,7 @@ static void draw_serial(const struct inserter *inserter) {
                                    .b = has_query(inserter) ? 0 : (int)inserter->query->input->rows.count,
                                    .subject = column->sequence});
     sql_place(unit, is_reserved);
-    struct sql_expr *number =
-        sql_operation(unit, SQL_CAST, sql_register(unit, inserter->reserved + RESERVED_NEXT), NULL);
-    number->type = column->type;
-    sql_set(unit, value, number);
+    sql_set(unit, value, sql_cast(unit, sql_register(unit, inserter->reserved + RESERVED_NEXT), column->type));
     sql_place(unit, done);
 }
 
@@ -119,7 +116,7 @@ static void use_serial(const struct inserter *inserter) {
                                    .b = inserter->row + inserter->serial});
     sql_if(unit, sql_register(unit, inserter->generated), done);
     lock_counter(inserter);
-    sql_serial_raise(unit, inserter->relation, inserter->row);
+    sql_row_raise(unit, inserter->relation->columns.items[inserter->serial].sequence, inserter->row + inserter->serial);
     sql_place(unit, done);
 }
 
@@ -132,7 +129,7 @@ static void fetch_duplicate(const struct inserter *inserter, struct sql_index *i
     int cursor = sql_search_cursor(unit, index, index->columns.items, index->declared, inserter->row);
     struct sql_access *access = sql_search_step(unit, index, cursor, (int)index->declared, old, SQL_TO_LOCK);
     access->form.locking = LOCKING_UPDATE;
-    access->part.needs_row = !sql_is_clustered(index);
+    access->part.needs_row = !sql_holds_rows(index);
     sql_step(unit, access, inserter->retry);
     if (access->part.needs_row) {
         sql_step(unit, sql_search_fetch(unit, inserter->relation, old, LOCKING_UPDATE, SQL_TO_LOCK), inserter->retry);
@@ -140,7 +137,7 @@ static void fetch_duplicate(const struct inserter *inserter, struct sql_index *i
 }
 
 /* Counts `amount` if the row changes. */
-static void overwrite(const struct inserter *inserter, int after, const struct sql_query *assigner, int64_t amount) {
+static void overwrite(const struct inserter *inserter, int after, const struct sql_query *assigner, int amount) {
     struct sql_unit *unit = inserter->unit;
     int old = inserter->query->target->row, same = sql_label(unit);
     sql_entry_update_row(unit, inserter->relation, old, after, assigner, same);
@@ -205,7 +202,7 @@ static void validate(const struct inserter *inserter) {
     for (size_t i = 0; ignores && i < relation->columns.count; i++) {
         const struct sql_column *column = &relation->columns.items[i];
         enum sql_kind kind = column->type.kind;
-        bool has_zero = kind == SQL_TEXT || kind == SQL_INTEGER || kind == SQL_BOOLEAN || kind == SQL_DECIMAL;
+        bool has_zero = kind == SQL_TEXT || sql_kind_is_number(kind);
         if (column->not_null && column->sequence == NULL && has_zero) {
             int64_t zero =
                 kind == SQL_TEXT ? sql_text(unit->values, "", 0) : sql_convert(unit->values, 0, column->type);
@@ -277,8 +274,8 @@ int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int don
     }
     insert_row(&inserter);
     sql_place(unit, inserter.stored);
-    if (query == unit->top && query->items.count > 0) {
-        sql_count(unit, sql_constant(unit, 1));
+    if (query->items.count > 0) {
+        sql_count(unit, query, 1);
     }
     return inserter.next;
 }

@@ -188,12 +188,12 @@ static const struct row_test *size_test_new(struct sql_unit *unit, const struct 
 
 struct sql_access *sql_entry_insertion(struct sql_unit *unit, struct sql_index *index, int row) {
     int key = sql_row_key_in(unit, index, row);
-    if (sql_is_clustered(index)) {
+    if (sql_holds_rows(index)) {
         sql_copy(unit, sql_row_key(index->relation, row), key, 1);
     }
     struct sql_access *access = sql_access_new(unit, STEP_INSERT, index, key, row, SQL_TO_INSERT);
-    access->part.has_twins = index->unique && !index->is_pending && !sql_is_clustered(index);
-    access->part.resizes = sql_is_clustered(index) ? size_test_new(unit, index->relation) : NULL;
+    access->part.has_twins = index->unique && !index->is_pending && !sql_holds_rows(index);
+    access->part.resizes = sql_holds_rows(index) ? size_test_new(unit, index->relation) : NULL;
     return access;
 }
 
@@ -210,8 +210,8 @@ static void write_record(struct sql_unit *unit, const struct row_change *change,
 
 /* Marks the old entry as deleted, and inserts the new one. */
 static void move_entry(struct sql_unit *unit, const struct row_change *change, struct sql_index *index) {
-    int key = sql_is_clustered(index) ? sql_row_key(change->relation, change->before)
-                                      : sql_row_key_in(unit, index, change->before);
+    int key = sql_holds_rows(index) ? sql_row_key(change->relation, change->before)
+                                    : sql_row_key_in(unit, index, change->before);
     write_record(unit, change, sql_access_new(unit, STEP_DELETE, index, key, change->before, SQL_TO_CHANGE));
     follow_children(unit, change, index);
     if (change->after == 0) {
@@ -279,9 +279,7 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
     bool *may_differ = sql_arena_new(unit->arena, relation->columns.count, sizeof *may_differ);
     struct sql_numbers columns = {0};
     for (size_t i = 0; i < relation->columns.count; i++) {
-        const struct sql_column *column = &relation->columns.items[i];
-        may_differ[i] =
-            query == NULL || sql_query_assigns(query, (int)i) || column->generated != NULL || column->on_update != NULL;
+        may_differ[i] = sql_query_may_change(query, (int)i);
         if (may_differ[i]) {
             sql_push(unit->arena, &columns, (int)i);
         }
@@ -293,35 +291,7 @@ void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, 
     int serial = sql_serial_of(relation), done = sql_label(unit);
     if (serial >= 0 && may_differ[serial]) {
         sql_unless(unit, sql_differ(unit, before + serial, after + serial), done);
-        sql_serial_raise(unit, relation, after);
+        sql_row_raise(unit, relation->columns.items[serial].sequence, after + serial);
     }
     sql_place(unit, done);
-}
-
-/* ---- The auto-increment counter ---- */
-
-int sql_serial_of(const struct sql_relation *relation) {
-    for (size_t i = 0; i < relation->columns.count; i++) {
-        if (relation->columns.items[i].sequence != NULL && (int)i != relation->row_id) {
-            return (int)i;
-        }
-    }
-    return -1;
-}
-
-static bool raise_counter(struct sql_frame *frame, const struct sql_op *op) {
-    struct sql_sequence *counter = op->subject;
-    int64_t value = frame->registers[op->a];
-    if (sql_is_integer(value) && value >= counter->next) {
-        counter->next = value + (value < INT64_MAX);
-    }
-    return true;
-}
-
-void sql_serial_raise(struct sql_unit *unit, const struct sql_relation *relation, int row) {
-    int serial = sql_serial_of(relation);
-    sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION,
-                                   .run = raise_counter,
-                                   .a = row + serial,
-                                   .subject = relation->columns.items[serial].sequence});
 }

@@ -18,11 +18,6 @@ void sql_entry_delete_row(struct sql_unit *unit, struct sql_relation *relation, 
 void sql_entry_update_row(struct sql_unit *unit, struct sql_relation *relation, int before, int after,
                           const struct sql_query *query, int same);
 
-/* The column with AUTO_INCREMENT, or -1. */
-int sql_serial_of(const struct sql_relation *relation);
-/* Raises the auto-increment counter above the value in a row. */
-void sql_serial_raise(struct sql_unit *unit, const struct sql_relation *relation, int row);
-
 /* sql_clustered_insert.c */
 int sql_clustered_insert(struct sql_unit *unit, struct sql_query *query, int done);
 

@@ -49,7 +49,7 @@ struct sql_access *sql_search_step(struct sql_unit *unit, struct sql_index *inde
     struct sql_access *access = sql_access_new(unit, STEP_SELECT, index, cursor, row, purpose);
     access->part.equal = width > 0;
     access->part.unique = is_whole_key(index, width);
-    access->form.scan = !access->part.unique || !sql_is_clustered(index);
+    access->form.scan = !access->part.unique || !sql_holds_rows(index);
     access->form.limit = access->form.scan;
     return access;
 }
@@ -84,7 +84,7 @@ static bool releases(const struct searcher *searcher) {
 /* A key keeps only one spelling of texts that compare as equal, so a text comes from the row if that is safe. */
 static bool uses_entry_alone(const struct searcher *searcher) {
     const struct sql_source *source = searcher->loop->source;
-    bool is_enough = searcher->search->covering && !sql_is_clustered(searcher->search->index);
+    bool is_enough = searcher->search->covering && !sql_holds_rows(searcher->search->index);
     for (size_t i = 0; is_enough && !reads_dirty(searcher) && i < source->relation->columns.count; i++) {
         is_enough = !source->is_read[i] || source->relation->columns.items[i].type.kind != SQL_TEXT;
     }
@@ -107,7 +107,7 @@ static bool takes_old(const struct searcher *searcher) {
         waits |= loop->filters.items[i]->waits;
     }
     return waits && searcher->search->part.tests_first && releases(searcher) &&
-           sql_is_clustered(searcher->search->index) && !is_whole_key(searcher->search->index, searcher->width);
+           sql_holds_rows(searcher->search->index) && !is_whole_key(searcher->search->index, searcher->width);
 }
 
 static struct sql_access *next_record(const struct searcher *searcher) {
@@ -128,7 +128,7 @@ static struct sql_access *next_record(const struct searcher *searcher) {
     access->form.patience = search->patience;
     access->answer = search->answer;
     access->covers = uses_entry_alone(searcher);
-    access->filter = sql_is_clustered(search->index) ? filter_of(searcher) : NULL;
+    access->filter = sql_holds_rows(search->index) ? filter_of(searcher) : NULL;
     access->loop = loop;
     return access;
 }
@@ -148,7 +148,7 @@ static void fetch_row(const struct searcher *searcher, int unmatched, int moved)
     struct sql_unit *unit = searcher->unit;
     const struct sql_search *search = searcher->search;
     const struct sql_source *source = searcher->loop->source;
-    if (sql_is_clustered(search->index) || uses_entry_alone(searcher)) {
+    if (sql_holds_rows(search->index) || uses_entry_alone(searcher)) {
         return;
     }
     enum step_locking locking = search->part.needs_row ? search->locking : LOCKING_NONE;

@@ -22,11 +22,7 @@ struct sql_search {
     int lookup, saved; /* registers: SQL_LOOKUP_*, and the last row. 0 if it is no lookup that runs again */
 };
 
-static inline struct sql_index *sql_rows_of(const struct sql_relation *relation) { return relation->indexes.items[0]; }
-static inline bool sql_is_clustered(const struct sql_index *index) { return index == sql_rows_of(index->relation); }
 static inline bool sql_locks_gaps(const struct sql_unit *unit) { return unit->context->level >= LEVEL_RR; }
-/* Whether a column is among the first `count` of an index. */
-bool sql_index_has(const struct sql_index *index, size_t count, int column);
 
 /* ---- sql_search_plan.c ---- */
 

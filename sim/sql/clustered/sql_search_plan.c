@@ -26,15 +26,6 @@ static bool is_joined(const struct search_planner *planner, const struct sql_exp
     return false;
 }
 
-bool sql_index_has(const struct sql_index *index, size_t count, int column) {
-    for (size_t i = 0; i < count; i++) {
-        if (index->columns.items[i] == column) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool sql_search_is_constant(const struct sql_loop *loop) {
     if (loop->source->relation != NULL) {
         return ((const struct sql_search *)loop->own)->is_constant;
@@ -121,9 +112,7 @@ static bool merge_subquery(struct search_planner *planner, struct sql_expr *subq
     struct sql_query *query = subquery->query;
     struct sql_source *source = query->sources.items[0];
     struct sql_exprs conditions = {0};
-    for (size_t i = 0; i < query->conditions.count; i++) {
-        sql_push(unit->arena, &conditions, query->conditions.items[i]);
-    }
+    sql_push_all(unit->arena, &conditions, &query->conditions);
     if (subquery->op == SQL_IN_QUERY) {
         struct sql_expr *equality = sql_operation(unit, SQL_EQ, query->items.items[0].expr, subquery->args.items[0]);
         sql_push(unit->arena, &conditions, equality);
@@ -131,9 +120,7 @@ static bool merge_subquery(struct search_planner *planner, struct sql_expr *subq
     if (!finds_one_row(unit, source, &conditions)) {
         return false;
     }
-    for (size_t i = 0; i < conditions.count; i++) {
-        sql_push(unit->arena, &planner->conditions, conditions.items[i]);
-    }
+    sql_push_all(unit->arena, &planner->conditions, &conditions);
     struct sql_sources *sources = &planner->sources;
     sql_push(unit->arena, sources, source);
     for (size_t i = sources->count - 1; subquery->op == SQL_IN_QUERY && i > 0; i--) {
@@ -148,9 +135,7 @@ static void flatten(struct search_planner *planner) {
     struct sql_unit *unit = planner->unit;
     const struct sql_query *query = planner->query;
     bool is_mysql = unit->dialect == SQL_MYSQL;
-    for (size_t i = 0; i < query->sources.count; i++) {
-        sql_push(unit->arena, &planner->sources, query->sources.items[i]);
-    }
+    sql_push_all(unit->arena, &planner->sources, &query->sources);
     for (size_t i = 0; i < query->conditions.count; i++) {
         struct sql_expr *condition = query->conditions.items[i];
         struct sql_expr *subquery = condition->op == SQL_NOT ? condition->args.items[0] : condition;
@@ -175,7 +160,7 @@ static enum step_locking locking_of(const struct sql_unit *unit, const struct sq
     if ((is_change(source->home) && source == source->home->target) || source->strength >= SQL_FOR_NO_KEY_UPDATE) {
         return LOCKING_UPDATE;
     }
-    if (source->strength == SQL_UNLOCKED && !is_change(top) && top->verb != SQL_INSERT) {
+    if (source->strength == SQL_UNLOCKED && !sql_query_changes(top)) {
         locks = context->level == LEVEL_SER && context->in_transaction;
     } else if (source->strength == SQL_UNLOCKED) {
         bool is_lenient =
@@ -214,7 +199,7 @@ static enum step_patience patience_of(struct sql_unit *unit, const struct sql_so
 
 static bool covers(const struct sql_index *index, const struct sql_source *source) {
     for (size_t i = 0; i < source->relation->columns.count; i++) {
-        if (source->is_read[i] && !sql_index_has(index, index->columns.count, (int)i)) {
+        if (source->is_read[i] && !sql_numbers_have(&index->columns, index->columns.count, (int)i)) {
             return false;
         }
     }
@@ -251,7 +236,7 @@ static bool has_bound(const struct sql_bounds *bounds, enum sql_operator op) {
 static bool reads_backwards(const struct sql_plan *plan, const struct sql_loop *loop, const struct sql_index *index) {
     bool is_listed = has_bound(&loop->range, SQL_IN) && loop->equal.count + 1 + loop->listed.count == index->declared;
     for (size_t i = 0; is_listed && i < plan->order.count; i++) {
-        is_listed = sql_index_has(index, index->declared, plan->order.items[i].expr->column);
+        is_listed = sql_numbers_have(&index->columns, index->declared, plan->order.items[i].expr->column);
     }
     return loop->backwards && !is_listed;
 }
@@ -287,7 +272,7 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
     for (size_t i = 0; i < loop->equal.count; i++) {
         search->is_empty |= loop->equal.items[i].op == SQL_IS_NULL && columns[loop->equal.items[i].column].not_null;
     }
-    bool is_mysql = unit->dialect == SQL_MYSQL, is_entry = !sql_is_clustered(index);
+    bool is_mysql = unit->dialect == SQL_MYSQL, is_entry = !sql_holds_rows(index);
     bool is_changed = changes_join(unit->top) || (is_change(plan->query) && source == plan->query->target);
     search->part = (struct part){
         .backwards = reads_backwards(plan, loop, index),
@@ -310,15 +295,6 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
 
 /* ---- When the conditions are tested ---- */
 
-static void add_filter(struct sql_unit *unit, struct sql_loop *loop, struct sql_expr *condition) {
-    struct sql_exprs filters = {0};
-    for (size_t i = 0; i < loop->filters.count; i++) {
-        sql_push(unit->arena, &filters, loop->filters.items[i]);
-    }
-    sql_push(unit->arena, &filters, condition);
-    loop->filters = filters;
-}
-
 /* An outer row whose join column is NULL fails its own conditions. */
 static void reject_nulls(struct sql_unit *unit, struct sql_plan *plan, size_t depth) {
     const struct sql_loop *loop = plan->loops.items[depth];
@@ -327,7 +303,7 @@ static void reject_nulls(struct sql_unit *unit, struct sql_plan *plan, size_t de
         struct sql_expr *key = bound->op == SQL_EQ ? bound->args.items[0] : NULL;
         for (size_t j = 0; key != NULL && key->op == SQL_REGISTER && j < depth; j++) {
             if (plan->loops.items[j]->source == key->source && !key->source->left) {
-                add_filter(unit, plan->loops.items[j], sql_present(unit, key));
+                sql_push(unit->arena, &plan->loops.items[j]->filters, sql_present(unit, key));
             }
         }
     }
@@ -346,9 +322,7 @@ static void postpone_conditions(const struct search_planner *planner, struct sql
             bool waits = is_joined(planner, filter) || (sql_search_is_constant(loop) && !loop->source->left);
             sql_push(arena, waits ? &pending : &early, filter);
         }
-        for (size_t i = 0; i < loop->after.count; i++) {
-            sql_push(arena, &pending, loop->after.items[i]);
-        }
+        sql_push_all(arena, &pending, &loop->after);
         loop->filters = early;
         loop->after = (struct sql_exprs){0};
         if (depth + 1 < plan->loops.count && sql_search_is_constant(plan->loops.items[depth + 1])) {
@@ -369,9 +343,7 @@ static void postpone_conditions(const struct search_planner *planner, struct sql
 
 static bool moves_entries(const struct sql_query *update, const struct sql_index *index) {
     for (size_t i = 0; i < index->columns.count; i++) {
-        const struct sql_column *column = &index->relation->columns.items[index->columns.items[i]];
-        if (sql_query_assigns(update, index->columns.items[i]) || column->generated != NULL ||
-            column->on_update != NULL) {
+        if (sql_query_may_change(update, index->columns.items[i])) {
             return true;
         }
     }
@@ -389,8 +361,8 @@ static void plan_change(struct sql_unit *unit, struct sql_plan *plan) {
     plan->buffers |= has_bound(&loop->equal, SQL_IN_QUERY);
     if (query->verb == SQL_UPDATE) {
         plan->buffers |= query->order.count > 0 || (loop->way != SQL_BY_KEY && moves_entries(query, search->index));
-    } else if (plan->buffers &&
-               query->order.count == 0) { /* the rows of a join are deleted in the order of their keys */
+    } else if (plan->buffers && query->order.count == 0) {
+        /* The rows of a join are deleted in the order of their keys. */
         const struct sql_index *rows = sql_rows_of(query->target->relation);
         plan->order = (struct sql_orders){0};
         plan->sorts = true;
@@ -407,9 +379,7 @@ struct sql_plan *sql_search_plan(struct sql_unit *unit, struct sql_query *query)
     flatten(&planner);
     sql_search_simplify(unit, &planner.conditions, &constants);
     struct sql_plan *plan = sql_plan_new(unit, query, &planner.sources, &planner.conditions);
-    for (size_t i = 0; i < plan->before.count; i++) {
-        sql_push(unit->arena, &constants, plan->before.items[i]);
-    }
+    sql_push_all(unit->arena, &constants, &plan->before);
     plan->before = constants;
     for (size_t depth = 0; depth < plan->loops.count; depth++) {
         if (plan->loops.items[depth]->source->relation != NULL) {

@@ -8,10 +8,6 @@
 #include "sim/sql/compile/sql_scope.h"
 #include "sim/sql/compile/sql_select.h"
 
-static bool is_change(const struct sql_query *query) {
-    return query->verb == SQL_UPDATE || query->verb == SQL_DELETE || query->verb == SQL_INSERT;
-}
-
 /* ---- Sources ---- */
 
 /* Gives the source its bit and its registers. Without a relation or a query, it has no columns. */
@@ -56,7 +52,7 @@ static struct sql_query *use_named(const struct sql_scope *scope, const struct s
     struct sql_unit *unit = scope->unit;
     struct sql_named *named = scope->named;
     int count = unit->source_count;
-    if (named->query == NULL || (unit->dialect == SQL_SQLSERVER && !is_change(named->query))) {
+    if (named->query == NULL || (unit->dialect == SQL_SQLSERVER && !sql_query_changes(named->query))) {
         named->query = sql_bind_within(scope->outer, scope->with->query);
         named->source_count = unit->source_count - count;
     } else if (named->query->outer != 0) {
@@ -92,19 +88,11 @@ static bool find_named(const struct sql_scope *user, struct sql_source *source) 
     return true;
 }
 
-static bool is_locked(const struct sql_query *query, const struct sql_source *source) {
-    bool found = query->locking.of.count == 0;
-    for (size_t i = 0; i < query->locking.of.count; i++) {
-        found |= sql_same_name(query->locking.of.items[i], source->alias);
-    }
-    return found && query->locking.strength != SQL_UNLOCKED;
-}
-
 /* A query in FROM cannot use the other sources. Outside InnoDB, the locking clause applies to its tables too. */
 static void bind_derived(const struct sql_scope *scope, struct sql_source *source) {
     struct sql_scope beside = {.unit = scope->unit, .outer = scope->outer, .query = scope->query};
     struct sql_query written = *source->query;
-    if (is_locked(scope->query, source) && written.locking.strength == SQL_UNLOCKED &&
+    if (sql_locking_covers(&scope->query->locking, source) && written.locking.strength == SQL_UNLOCKED &&
         !sql_is_innodb(scope->unit->dialect)) {
         written.locking = (struct sql_locking){scope->query->locking.strength, scope->query->locking.patience, {0}};
     }
@@ -125,7 +113,7 @@ static struct sql_source *add_source(struct sql_scope *scope, const struct sql_s
     } else if (source->relation == NULL && (is_target || !find_named(scope, source))) {
         find_relation(unit, source);
     }
-    if (source->relation != NULL && is_locked(scope->query, source)) {
+    if (source->relation != NULL && sql_locking_covers(&scope->query->locking, source)) {
         source->strength = scope->query->locking.strength;
         source->patience = scope->query->locking.patience;
     }
@@ -189,7 +177,7 @@ static void expand_star(const struct sql_scope *scope, const struct sql_expr *st
         for (int k = 0; k < (relation != NULL ? (int)relation->shown.count : source->width); k++) {
             struct sql_expr *column =
                 sql_column_of(scope->unit, source, relation != NULL ? relation->shown.items[k] : k);
-            if (star->table != NULL || !sql_scope_is_shared(source, column->name)) {
+            if (star->table != NULL || !sql_names_have(&source->shared, column->name)) {
                 add_item(scope->unit, scope->query, column, column->name);
             }
         }
@@ -249,9 +237,7 @@ static struct sql_expr *bind_count(const struct sql_scope *scope, const struct s
         sql_refuse(scope->unit->mistake, written->place, "LIMIT and OFFSET must not be negative");
     }
     struct sql_scope bare = {.unit = scope->unit, .outer = scope->outer, .query = scope->query};
-    struct sql_expr *count = sql_operation(scope->unit, SQL_CAST, sql_scope_bind(&bare, written), NULL);
-    count->type.kind = SQL_INTEGER;
-    return count;
+    return sql_cast(scope->unit, sql_scope_bind(&bare, written), (struct sql_type){.kind = SQL_INTEGER});
 }
 
 /* The rows are sorted by the keys of DISTINCT ON, so the keys that ORDER BY lacks are appended to it. */
@@ -264,7 +250,7 @@ static void bind_distinct_on(const struct sql_scope *scope, const struct sql_exp
         while (at < query->order.count && !sql_strict_alike(query->order.items[at].expr, key)) {
             at++;
         }
-        if (key->waits || (unit->dialect != SQL_POSTGRES && unit->dialect != SQL_STANDARD)) {
+        if (key->waits || !sql_has_postgres_values(unit->dialect)) {
             sql_refuse(unit->mistake, keys->items[i]->place,
                        "DISTINCT ON is modelled only for PostgreSQL, and for keys without subqueries or effects");
         } else if (at >= keys->count) {
@@ -348,7 +334,7 @@ static void map_columns(struct sql_unit *unit, struct sql_query *insert) {
     const struct sql_relation *relation = insert->target->relation;
     size_t given = insert->input->items.count, named_count = insert->columns.count;
     size_t wanted = named_count > 0 ? named_count : relation->shown.count;
-    bool may_lack = named_count == 0 && (given == 0 || unit->dialect == SQL_POSTGRES || unit->dialect == SQL_STANDARD);
+    bool may_lack = named_count == 0 && (given == 0 || sql_has_postgres_values(unit->dialect));
     insert->inserted = sql_arena_new(unit->arena, relation->columns.count, sizeof(int));
     memset(insert->inserted, -1, relation->columns.count * sizeof(int));
     if (given > wanted || (given < wanted && !may_lack)) {
@@ -459,10 +445,10 @@ static const struct sql_scope *declare_with(const struct sql_scope *outer, const
     for (size_t i = 0; i < written->with.count; i++) {
         struct sql_scope scope = {.unit = unit, .outer = outer, .with = &written->with.items[i]};
         scope.named = sql_arena_new(unit->arena, 1, sizeof *scope.named);
-        if (is_change(scope.with->query) && !is_top) {
+        if (sql_query_changes(scope.with->query) && !is_top) {
             sql_refuse(unit->mistake, scope.with->query->place,
                        "a change in WITH must stand at the top of its statement");
-        } else if (is_change(scope.with->query)) {
+        } else if (sql_query_changes(scope.with->query)) {
             scope.named->query = sql_bind_within(outer, scope.with->query);
             sql_push(unit->arena, &query->changes, scope.named->query);
         }

@@ -11,6 +11,12 @@ void sql_buffer_clear(struct sql_unit *unit, int buffer) {
     sql_emit(unit, (struct sql_op){.code = SQL_OP_CLEAR, .a = buffer});
 }
 
+int sql_buffer_fresh(struct sql_unit *unit) {
+    int buffer = sql_buffer_new(unit);
+    sql_buffer_clear(unit, buffer);
+    return buffer;
+}
+
 void sql_append(struct sql_unit *unit, int buffer, int row, int width) {
     sql_emit(unit, (struct sql_op){.code = SQL_OP_APPEND, .a = buffer, .b = row, .c = width});
 }
@@ -68,15 +74,13 @@ static bool run_sort(struct sql_frame *frame, const struct sql_op *op) {
 
 void sql_sort(struct sql_unit *unit, int buffer, int width, const struct sql_orders *order) {
     struct sql_orders *kept = sql_arena_new(unit->arena, 1, sizeof *kept);
-    for (size_t i = 0; i < order->count; i++) {
-        sql_push(unit->arena, kept, order->items[i]);
-    }
+    sql_push_all(unit->arena, kept, order);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_sort, .a = buffer, .c = width, .subject = kept});
 }
 
 /* ---- Sets ---- */
 
-bool sql_set_find(struct sql_values *values, struct sql_buffer *set, const int64_t *row, size_t width, bool adds) {
+bool sql_set_add(struct sql_values *values, struct sql_buffer *set, const int64_t *row, size_t width) {
     size_t low = 0, high = set->count / width;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
@@ -85,31 +89,23 @@ bool sql_set_find(struct sql_values *values, struct sql_buffer *set, const int64
             sign = sql_compare(values, row[i], set->items[middle * width + i]);
         }
         if (sign == 0) {
-            return true;
+            return false;
         }
         low = sign > 0 ? middle + 1 : low;
         high = sign > 0 ? high : middle;
     }
-    if (adds) {
-        sql_buffer_add(set, row, width);
-        int64_t *at = set->items + low * width;
-        memmove(at + width, at, (set->count - (low + 1) * width) * sizeof *at);
-        memcpy(at, row, width * sizeof *at);
-    }
-    return false;
+    sql_buffer_add(set, row, width);
+    int64_t *at = set->items + low * width;
+    memmove(at + width, at, (set->count - (low + 1) * width) * sizeof *at);
+    memcpy(at, row, width * sizeof *at);
+    return true;
 }
 
-static bool run_find(struct sql_frame *frame, const struct sql_op *op) {
-    return !sql_set_find(frame->values, &frame->buffers[op->a], frame->registers + op->b, (size_t)op->c, op->d != 0);
+static bool run_add(struct sql_frame *frame, const struct sql_op *op) {
+    return sql_set_add(frame->values, &frame->buffers[op->a], frame->registers + op->b, (size_t)op->c);
 }
 
 void sql_remember(struct sql_unit *unit, int buffer, int row, int width, int known) {
-    sql_emit(unit,
-             (struct sql_op){
-                 .code = SQL_OP_FUNCTION, .run = run_find, .a = buffer, .b = row, .c = width, .d = 1, .target = known});
-}
-
-void sql_recall(struct sql_unit *unit, int buffer, int row, int width, int known) {
     sql_emit(unit, (struct sql_op){
-                       .code = SQL_OP_FUNCTION, .run = run_find, .a = buffer, .b = row, .c = width, .target = known});
+                       .code = SQL_OP_FUNCTION, .run = run_add, .a = buffer, .b = row, .c = width, .target = known});
 }

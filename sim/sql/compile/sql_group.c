@@ -53,7 +53,7 @@ static int64_t aggregate(struct sql_values *values, const struct sql_expr *call,
     int64_t total = SQL_NULL, count = 0;
     for (size_t at = from; at < to; at += stride) {
         const int64_t *value = &rows->items[at];
-        if (*value != SQL_NULL && !(call->distinct && sql_set_find(values, &seen, value, 1, true))) {
+        if (*value != SQL_NULL && (!call->distinct || sql_set_add(values, &seen, value, 1))) {
             total = combine(values, kind, total, *value);
             count++;
         }
@@ -101,13 +101,12 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
     struct sql_query *query = plan->query;
     int keys = (int)query->group.count, results = keys + sql_move_sources(unit, plan, 0, false) + 1;
     int width = results + (int)query->aggregates.count, row = sql_registers(unit, width);
-    int buffer = sql_buffer_new(unit), joined = sql_label(unit);
+    int buffer = sql_buffer_fresh(unit), joined = sql_label(unit);
     struct sql_orders order = {0};
-    sql_buffer_clear(unit, buffer);
     int next = sql_join(unit, plan, 0, joined);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, query->group.items[i]);
-        sql_push(unit->arena, &order, (struct sql_order){.expr = query->group.items[i]});
+        sql_push(unit->arena, &order, (struct sql_order){0});
     }
     sql_move_sources(unit, plan, row + keys, false);
     for (size_t i = 0; i < query->aggregates.count; i++) {
@@ -115,8 +114,8 @@ int sql_each_group(struct sql_unit *unit, struct sql_plan *plan, int done) {
         sql_set(unit, row + results + (int)i, args->count > 0 ? args->items[0] : sql_constant(unit, 1));
     }
     sql_append(unit, buffer, row, width);
-    if (plan->loops.count > 0 &&
-        plan->loops.items[0]->extreme) { /* InnoDB's search meets NULL only if nothing else is left */
+    /* InnoDB's search meets NULL only if nothing else is left. */
+    if (plan->loops.count > 0 && plan->loops.items[0]->extreme) {
         sql_if(unit, sql_is_innodb(unit->dialect) ? NULL : sql_present(unit, sql_register(unit, row + results)),
                joined);
     }

@@ -65,8 +65,7 @@ int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, i
 /* A loop over the distinct values of IN that are not NULL, in the register `value`. */
 static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool backwards, int value,
                        int done) {
-    int set = sql_buffer_new(unit);
-    sql_buffer_clear(unit, set);
+    int set = sql_buffer_fresh(unit);
     if (bound->op == SQL_IN_QUERY) {
         int ended = as_found ? done : sql_label(unit);
         int next = sql_each(unit, sql_materialize(unit, bound->condition->query, 0), value, 1, ended);
@@ -92,8 +91,7 @@ static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, boo
 
 /* A loop over the distinct keys of an OR that have no NULL, in the registers from `key` on. */
 static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key, int done) {
-    int set = sql_buffer_new(unit), width = 1 + (int)loop->listed.count;
-    sql_buffer_clear(unit, set);
+    int set = sql_buffer_fresh(unit), width = 1 + (int)loop->listed.count;
     for (size_t i = 0; i < loop->range.items[0].args.count; i++) {
         for (int k = 0; k < width; k++) {
             const struct sql_bound *bound = k == 0 ? &loop->range.items[0] : &loop->listed.items[k - 1];

@@ -39,8 +39,7 @@ static bool asks(const struct sql_expr *expr) {
 
 /* A text that is compared with a number is converted, so the order of its index is of no use. */
 static bool converts(const struct sql_expr *column, const struct sql_expr *value) {
-    enum sql_kind kind = value->type.kind;
-    return column->type.kind == SQL_TEXT && (kind == SQL_INTEGER || kind == SQL_BOOLEAN || kind == SQL_DECIMAL);
+    return column->type.kind == SQL_TEXT && sql_kind_is_number(value->type.kind);
 }
 
 static bool can_bound(const struct sql_expr *column, const struct sql_expr *value, const struct sql_source *source) {
@@ -393,9 +392,7 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
             later |= source->bit;
         }
     }
-    for (size_t i = 0; i < conditions->count; i++) {
-        sql_push(unit->arena, &pending, conditions->items[i]);
-    }
+    sql_push_all(unit->arena, &pending, conditions);
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
         later &= ~loop->source->bit;

@@ -31,8 +31,8 @@ struct sql_loop {
     struct sql_index *index; /* NULL with SQL_BY_ALL */
     struct sql_bounds equal; /* on the first columns of the index */
     struct sql_bounds range; /* on the next column */
-    struct sql_bounds
-        listed; /* if an OR gives `range`: the further columns of its keys, with one value or one for each key */
+    /* If an OR gives `range`: the further columns of its keys, with one value or one for each key. */
+    struct sql_bounds listed;
     struct sql_exprs conditions; /* all that can be tested once this source has a row */
     struct sql_exprs filters;    /* the conditions that the index does not answer */
     struct sql_exprs after;      /* tested after the loop's own, also on the missing row of a LEFT JOIN */

@@ -138,21 +138,24 @@ void sql_row_draw(struct sql_unit *unit, struct sql_sequence *sequence, int into
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_draw, .a = into, .subject = sequence});
 }
 
-static void store(struct sql_unit *unit, const struct sql_relation *relation, int row, int column,
-                  struct sql_expr *value) {
-    struct sql_expr *converted = sql_operation(unit, SQL_CAST, value, NULL);
-    converted->type = relation->columns.items[column].type;
-    converted->name = relation->columns.items[column].name;
-    sql_set(unit, row + column, converted);
+static bool run_raise(struct sql_frame *frame, const struct sql_op *op) {
+    struct sql_sequence *sequence = op->subject;
+    int64_t value = frame->registers[op->a];
+    if (sql_is_integer(value) && value >= sequence->next) {
+        sequence->next = value + (value < INT64_MAX);
+    }
+    return true;
 }
 
-static bool is_shown(const struct sql_relation *relation, int column) {
-    for (size_t i = 0; i < relation->shown.count; i++) {
-        if (relation->shown.items[i] == column) {
-            return true;
-        }
-    }
-    return false;
+void sql_row_raise(struct sql_unit *unit, struct sql_sequence *sequence, int value) {
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_raise, .a = value, .subject = sequence});
+}
+
+static void store(struct sql_unit *unit, const struct sql_relation *relation, int row, int column,
+                  struct sql_expr *value) {
+    struct sql_expr *converted = sql_cast(unit, value, relation->columns.items[column].type);
+    converted->name = relation->columns.items[column].name;
+    sql_set(unit, row + column, converted);
 }
 
 static void store_default(struct sql_unit *unit, struct sql_relation *relation, int row, int number, bool draws) {
@@ -162,7 +165,7 @@ static void store_default(struct sql_unit *unit, struct sql_relation *relation, 
     } else if (column->sequence == NULL && column->fallback != NULL) {
         store(unit, relation, row, number, sql_bind_to_row(unit, column->fallback, relation, row));
     } else if (sql_is_innodb(unit->dialect) && column->not_null && column->sequence == NULL &&
-               column->generated == NULL && is_shown(relation, number)) {
+               column->generated == NULL && sql_numbers_have(&relation->shown, relation->shown.count, number)) {
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_DEFAULT, .relation = relation, .name = column->name},
                  0);
     } else {
@@ -214,8 +217,7 @@ int sql_each_proposal(struct sql_unit *unit, struct sql_query *insert, int row, 
             value->type = input->items.items[place].expr->type;
             struct sql_type type = relation->columns.items[i].type;
             if (sql_is_innodb(unit->dialect) && insert->conflict == SQL_CONFLICT_IGNORES && type.kind == SQL_TEXT) {
-                value = sql_operation(unit, SQL_CAST, value, NULL); /* INSERT IGNORE cuts a long text */
-                value->type = type;
+                value = sql_cast(unit, value, type); /* INSERT IGNORE cuts a long text */
                 value->value = 1;
             }
             store(unit, relation, row, i, value);
@@ -232,6 +234,11 @@ bool sql_query_assigns(const struct sql_query *query, int column) {
         }
     }
     return false;
+}
+
+bool sql_query_may_change(const struct sql_query *query, int column) {
+    const struct sql_column *own = query != NULL ? &query->target->relation->columns.items[column] : NULL;
+    return own == NULL || own->generated != NULL || own->on_update != NULL || sql_query_assigns(query, column);
 }
 
 /* MySQL's ON UPDATE acts only if the row changes. */

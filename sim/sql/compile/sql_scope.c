@@ -46,15 +46,6 @@ struct sql_expr *sql_column_of(struct sql_unit *unit, struct sql_source *source,
     return expr;
 }
 
-bool sql_scope_is_shared(const struct sql_source *source, const char *name) {
-    for (size_t i = 0; i < source->shared.count; i++) {
-        if (sql_same_name(source->shared.items[i], name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 struct sql_expr *sql_scope_item(const struct sql_query *query, const char *name) {
     for (size_t i = 0; i < query->items.count; i++) {
         if (sql_same_name(query->items.items[i].name, name)) {
@@ -69,7 +60,7 @@ static struct sql_source *owner_of(const struct sql_scope *scope, const struct s
     struct sql_source *found = NULL;
     for (size_t i = 0; i < scope->sources.count; i++) {
         struct sql_source *source = scope->sources.items[i];
-        bool is_hidden = sql_scope_is_shared(source, expr->name) ||
+        bool is_hidden = sql_names_have(&source->shared, expr->name) ||
                          (i > 0 && scope->query != NULL && scope->query->verb == SQL_INSERT);
         if ((expr->table != NULL ? !sql_same_name(expr->table, source->alias) : is_hidden) ||
             sql_scope_column(source, expr->name) < 0) {
@@ -160,7 +151,7 @@ static void refuse_number(struct sql_unit *unit, const struct sql_expr *column, 
         (number->type.kind != SQL_INTEGER && number->type.kind != SQL_DECIMAL)) {
         return;
     }
-    bool is_moment = kind == SQL_DATE || kind == SQL_TIMESTAMP;
+    bool is_moment = sql_kind_is_moment(kind);
     if (unit->dialect == SQL_POSTGRES && (is_moment || kind == SQL_TEXT || kind == SQL_BOOLEAN)) {
         sql_refuse(unit->mistake, number->place, "PostgreSQL cannot compare %s with a number", column->name);
     } else if (sql_is_innodb(unit->dialect) && is_moment) {
@@ -195,7 +186,7 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
     call->value = sql_function_find(call->name, call->args.count);
     if (call->value >= 0) {
         call->type = sql_result_type(unit->dialect, call);
-    } else if (unit->context->answers != NULL && unit->context->answers(call)) {
+    } else if (unit->context->answers(call)) {
         call->op = SQL_ASK;
         call->waits = true;
     } else {

@@ -31,8 +31,6 @@ struct sql_expr *sql_scope_bind(const struct sql_scope *scope, const struct sql_
 int sql_scope_column(const struct sql_source *source, const char *name);
 /* The item of a bound query with this name, or NULL. */
 struct sql_expr *sql_scope_item(const struct sql_query *query, const char *name);
-/* Whether USING has merged the source's column into that of an earlier source. */
-bool sql_scope_is_shared(const struct sql_source *source, const char *name);
 /* sql_strict.c: refuses a bound query that PostgreSQL rejects. */
 void sql_strict_check(struct sql_unit *unit, const struct sql_query *query);
 /* Whether two bound expressions are the same. It cannot tell two variables, aggregates or subqueries apart. */

@@ -3,9 +3,7 @@
 struct sql_plan *sql_plan_of(struct sql_unit *unit, struct sql_query *query) {
     if (query->emitted->plan == NULL) {
         struct sql_plan *plan = query->emitted->plan = unit->context->executor->plan(unit, query);
-        for (size_t i = 0; i < plan->loops.count; i++) {
-            sql_push(unit->arena, &unit->program->loops, plan->loops.items[i]);
-        }
+        sql_push_all(unit->arena, &unit->program->loops, &plan->loops);
     }
     return query->emitted->plan;
 }
@@ -104,8 +102,7 @@ static int each_joined(struct sql_unit *unit, struct sql_plan *plan, int done) {
 static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int most, int done) {
     int keys = plan->sorts ? (int)plan->order.count : 0;
     int width = keys + sql_move_sources(unit, plan, 0, false) + (int)plan->query->aggregates.count + 1;
-    int row = sql_registers(unit, width), buffer = sql_buffer_new(unit), stored = sql_label(unit);
-    sql_buffer_clear(unit, buffer);
+    int row = sql_registers(unit, width), buffer = sql_buffer_fresh(unit), stored = sql_label(unit);
     int next = each_joined(unit, plan, stored);
     for (int i = 0; i < keys; i++) {
         sql_set(unit, row + i, plan->order.items[i].expr);
@@ -156,17 +153,14 @@ static int limit_loop(struct sql_unit *unit, int limit, int next, int done) {
 int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done) {
     const struct sql_query *query = plan->query;
     int offset = query->offset != NULL ? sql_fresh(unit, query->offset) : sql_registers(unit, 1); /* or 0 */
-    int limit = query->limit != NULL ? sql_fresh(unit, query->limit) : 0, most = 0, seen = 0;
+    int limit = query->limit != NULL ? sql_fresh(unit, query->limit) : 0, most = 0;
     if (limit != 0) {
         sql_if(unit, compared(unit, limit, SQL_EQ, 0), done);
     }
     if (limit != 0 && plan->buffers && !plan->sorts && !query->distinct) {
         most = sql_fresh(unit, sql_operation(unit, SQL_ADD, sql_register(unit, limit), sql_register(unit, offset)));
     }
-    if (query->distinct) {
-        seen = sql_buffer_new(unit);
-        sql_buffer_clear(unit, seen);
-    }
+    int seen = query->distinct ? sql_buffer_fresh(unit) : 0;
     int next = plan->sorts || plan->buffers ? each_stored(unit, plan, most, done) : each_joined(unit, plan, done);
     if (unit->context->executor->lock != NULL && locks_rows(query)) {
         unit->context->executor->lock(unit, plan, next);

@@ -16,7 +16,7 @@ struct sql_executor {
     /* Locks a joined row of a SELECT after the sort, or jumps to `skip`. May be NULL. */
     void (*lock)(struct sql_unit *unit, struct sql_plan *plan, int skip);
     /* The rows that an UPDATE or a DELETE, or an INSERT, has written. The target's registers have the row for RETURNING.
-     * These functions call sql_count if the query is unit->top. */
+     * These functions call sql_count. */
     int (*change)(struct sql_unit *unit, struct sql_query *query, int done);
     int (*insert)(struct sql_unit *unit, struct sql_query *query, int done);
 };

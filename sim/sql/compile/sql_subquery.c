@@ -44,7 +44,7 @@ int sql_materialize(struct sql_unit *unit, struct sql_query *query, int most) {
 /* A query of WITH runs only once, unless it is correlated. A change must also run to its end. */
 static bool can_stream(const struct sql_unit *unit, const struct sql_source *source) {
     const struct sql_query *query = source->query, *home = source->home, *top = unit->top;
-    if (query->verb == SQL_INSERT || query->verb == SQL_UPDATE || query->verb == SQL_DELETE) {
+    if (sql_query_changes(query)) {
         return query->emitted->readers == 1 && home->limit == NULL && (home == top || home == top->input);
     }
     bool is_read_once = query->emitted->readers <= 1;

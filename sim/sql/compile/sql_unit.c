@@ -32,6 +32,12 @@ struct sql_expr *sql_operation(struct sql_unit *unit, enum sql_operator op, stru
     return expr;
 }
 
+struct sql_expr *sql_cast(struct sql_unit *unit, struct sql_expr *expr, struct sql_type type) {
+    struct sql_expr *cast = sql_operation(unit, SQL_CAST, expr, NULL);
+    cast->type = type;
+    return cast;
+}
+
 struct sql_expr *sql_not(struct sql_unit *unit, struct sql_expr *expr) {
     return sql_operation(unit, SQL_NOT, expr, NULL);
 }
@@ -114,9 +120,10 @@ void sql_fill(struct sql_unit *unit, int first, int count, int64_t value) {
     }
 }
 
-void sql_count(struct sql_unit *unit, struct sql_expr *amount) {
-    const struct sql_expr *settled = sql_settle(unit, amount);
-    sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .expr = settled});
+void sql_count(struct sql_unit *unit, const struct sql_query *query, int amount) {
+    if (query == unit->top) {
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .a = amount});
+    }
 }
 
 void sql_control(struct sql_unit *unit, enum step_kind kind, int operand, struct sql_index *index) {

@@ -37,6 +37,7 @@ struct sql_expr *sql_register(struct sql_unit *unit, int number);
 struct sql_expr *sql_constant(struct sql_unit *unit, int64_t value);
 /* `b` may be NULL. */
 struct sql_expr *sql_operation(struct sql_unit *unit, enum sql_operator op, struct sql_expr *a, struct sql_expr *b);
+struct sql_expr *sql_cast(struct sql_unit *unit, struct sql_expr *expr, struct sql_type type);
 struct sql_expr *sql_not(struct sql_unit *unit, struct sql_expr *expr);
 struct sql_expr *sql_present(struct sql_unit *unit, struct sql_expr *expr); /* IS NOT NULL */
 /* AND. Each of the two may be NULL, which counts as true. */
@@ -58,7 +59,8 @@ void sql_set(struct sql_unit *unit, int number, struct sql_expr *expr);
 int sql_fresh(struct sql_unit *unit, struct sql_expr *expr); /* returns a new register with the value */
 void sql_copy(struct sql_unit *unit, int to, int from, int count);
 void sql_fill(struct sql_unit *unit, int first, int count, int64_t value);
-void sql_count(struct sql_unit *unit, struct sql_expr *amount);
+/* Adds to the number of changed rows, if the query is the statement itself. */
+void sql_count(struct sql_unit *unit, const struct sql_query *query, int amount);
 void sql_control(struct sql_unit *unit, enum step_kind kind, int operand, struct sql_index *index);
 /* `row` is the register of the row of failure.relation, or 0. */
 void sql_fail(struct sql_unit *unit, struct sql_failure failure, int row);
@@ -66,18 +68,18 @@ void sql_fail_if(struct sql_unit *unit, struct sql_expr *condition, struct sql_f
 
 /* ---- Buffers: sql_buffer.c ---- */
 
-int sql_buffer_new(struct sql_unit *unit); /* it is not emptied when the code runs again */
+int sql_buffer_new(struct sql_unit *unit);   /* it is not emptied when the code runs again */
+int sql_buffer_fresh(struct sql_unit *unit); /* a new buffer, which the code empties here */
 void sql_buffer_clear(struct sql_unit *unit, int buffer);
 void sql_append(struct sql_unit *unit, int buffer, int row, int width);
 /* A loop over a buffer, also over rows that its body appends. */
 int sql_each(struct sql_unit *unit, int buffer, int row, int width, int done);
-/* A stable sort. The first columns of a row are the keys, one for each entry of `order`. */
+/* A stable sort. The first columns of a row are the keys, one for each entry of `order`. It ignores their `expr`. */
 void sql_sort(struct sql_unit *unit, int buffer, int width, const struct sql_orders *order);
-/* Treats the buffer as a sorted set of rows. sql_remember adds a row. Both jump if the set had it already. */
+/* Treats the buffer as a sorted set of rows. Adds a row, or jumps if the set has it already. */
 void sql_remember(struct sql_unit *unit, int buffer, int row, int width, int known);
-void sql_recall(struct sql_unit *unit, int buffer, int row, int width, int known);
-/* The same at run time. Returns whether the set had the row. */
-bool sql_set_find(struct sql_values *values, struct sql_buffer *set, const int64_t *row, size_t width, bool adds);
+/* The same at run time. Returns false if the set has the row already. */
+bool sql_set_add(struct sql_values *values, struct sql_buffer *set, const int64_t *row, size_t width);
 
 /* ---- Steps: sql_row.c ---- */
 

@@ -30,6 +30,11 @@ void sql_arena_free(struct sql_arena *arena);
         (list)->count++;                                                                                      \
     } while (0)
 
+/* Appends the items of another list. */
+#define sql_push_all(arena, list, other)                       \
+    for (size_t pushed = 0; pushed < (other)->count; pushed++) \
+    sql_push(arena, list, (other)->items[pushed])
+
 void *sql_arena_grow(struct sql_arena *arena, const void *items, size_t *capacity, size_t size);
 
 #endif

@@ -35,8 +35,7 @@ struct sql_constraint {
     const char *parent_schema, *parent;
     struct sql_names parent_columns; /* none: the parent's primary key */
     enum sql_action on_delete, on_update;
-    bool deferred;  /* INITIALLY DEFERRED */
-    bool not_valid; /* existing rows are not tested */
+    bool deferred; /* INITIALLY DEFERRED */
 };
 
 enum sql_alteration_kind {

@@ -9,9 +9,13 @@ enum sql_dialect { SQL_STANDARD, SQL_POSTGRES, SQL_MYSQL, SQL_MARIADB, SQL_SQLIT
 
 static inline bool sql_is_innodb(enum sql_dialect dialect) { return dialect == SQL_MYSQL || dialect == SQL_MARIADB; }
 
+static inline bool sql_has_postgres_values(enum sql_dialect dialect) {
+    return dialect == SQL_STANDARD || dialect == SQL_POSTGRES;
+}
+
 /* Whether NULL follows all other values in an index and in ORDER BY. Otherwise it precedes them. */
 static inline bool sql_nulls_last(enum sql_dialect dialect) {
-    return dialect == SQL_STANDARD || dialect == SQL_POSTGRES || dialect == SQL_ORACLE;
+    return sql_has_postgres_values(dialect) || dialect == SQL_ORACLE;
 }
 
 /* Whether the default collation ignores the case of letters. */

@@ -1,4 +1,4 @@
-/* sql_object.h - the interned objects behind the handles of sql_value.h. Only this folder uses them. */
+/* sql_object.h - the interned objects behind the handles of sql_value.h. Only this folder and sql_key.c use them. */
 #ifndef CCSIM_SQL_DATA_SQL_OBJECT_H
 #define CCSIM_SQL_DATA_SQL_OBJECT_H
 
@@ -33,14 +33,6 @@ bool sql_value_holds(struct sql_values *values, int64_t value);
 int64_t sql_value_spell(struct sql_values *values, int64_t value);
 /* An explicit CAST. */
 int64_t sql_value_cast(struct sql_values *values, int64_t value, struct sql_type type);
-
-static inline bool sql_kind_is_number(enum sql_kind kind) {
-    return kind == SQL_INTEGER || kind == SQL_BOOLEAN || kind == SQL_DECIMAL;
-}
-static inline bool sql_kind_is_moment(enum sql_kind kind) { return kind == SQL_DATE || kind == SQL_TIMESTAMP; }
-static inline bool sql_has_postgres_values(enum sql_dialect dialect) {
-    return dialect == SQL_STANDARD || dialect == SQL_POSTGRES;
-}
 
 /* sql_collation.c: the order of two texts, UUIDs or opaque values. */
 int sql_collation_compare(const struct sql_values *values, const struct sql_object *a, const struct sql_object *b);

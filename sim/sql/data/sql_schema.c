@@ -3,6 +3,24 @@
 #include <string.h>
 #include <strings.h>
 
+bool sql_numbers_have(const struct sql_numbers *numbers, size_t count, int number) {
+    for (size_t i = 0; i < count; i++) {
+        if (numbers->items[i] == number) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int sql_serial_of(const struct sql_relation *relation) {
+    for (size_t i = 0; i < relation->columns.count; i++) {
+        if (relation->columns.items[i].sequence != NULL && !relation->columns.items[i].is_internal) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
 /* Whether `part` is the whole of `qualifier`, its database or its schema, as a or dbo in a.dbo. */
 static bool is_part_of(const char *part, const char *qualifier) {
     size_t length = strlen(part);

@@ -101,6 +101,14 @@ struct sql_schema {
     } revelations; /* private to sql_define.h */
 };
 
+static inline struct sql_index *sql_rows_of(const struct sql_relation *relation) { return relation->indexes.items[0]; }
+static inline bool sql_holds_rows(const struct sql_index *index) { return index == sql_rows_of(index->relation); }
+
+/* Whether `number` is among the first `count` of the list. */
+bool sql_numbers_have(const struct sql_numbers *numbers, size_t count, int number);
+/* The first column that is serial, an identity or AUTO_INCREMENT, or -1. */
+int sql_serial_of(const struct sql_relation *relation);
+
 /* `qualifier` may be NULL. It decides only between relations of the same name. Returns NULL if there is none. */
 struct sql_relation *sql_relation_find(const struct sql_schema *schema, const char *qualifier, const char *name);
 /* The number of a column among those in `shown`, or -1. */

@@ -14,6 +14,14 @@ void sql_expr_add(struct sql_arena *arena, struct sql_expr *expr, struct sql_exp
 
 bool sql_same_name(const char *a, const char *b) { return a != NULL && b != NULL && strcasecmp(a, b) == 0; }
 
+size_t sql_names_find(const struct sql_names *names, const char *name) {
+    size_t at = 0;
+    while (at < names->count && !sql_same_name(names->items[at], name)) {
+        at++;
+    }
+    return at;
+}
+
 static bool is_column(const struct sql_expr *expr) {
     return expr->op == SQL_COLUMN || (expr->op == SQL_REGISTER && expr->source != NULL);
 }

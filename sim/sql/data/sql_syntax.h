@@ -196,5 +196,20 @@ bool sql_expr_equal(const struct sql_expr *a, const struct sql_expr *b);
 /* Appends the parts between the ANDs. `expr` may be NULL. */
 void sql_expr_split(struct sql_arena *arena, struct sql_expr *expr, struct sql_exprs *out);
 bool sql_same_name(const char *a, const char *b);
+/* The position of a name in the list, or else names->count. */
+size_t sql_names_find(const struct sql_names *names, const char *name);
+
+static inline bool sql_names_have(const struct sql_names *names, const char *name) {
+    return sql_names_find(names, name) < names->count;
+}
+
+static inline bool sql_query_changes(const struct sql_query *query) {
+    return query->verb == SQL_INSERT || query->verb == SQL_UPDATE || query->verb == SQL_DELETE;
+}
+
+/* Whether a locking clause applies to the source. */
+static inline bool sql_locking_covers(const struct sql_locking *clause, const struct sql_source *source) {
+    return clause->strength != SQL_UNLOCKED && (clause->of.count == 0 || sql_names_have(&clause->of, source->alias));
+}
 
 #endif

@@ -64,8 +64,8 @@ struct sql_values {
     enum sql_strictness strictness; /* of the running statement */
     struct sql_failure failure;
     struct sql_objects *objects;
-    enum sql_liveness
-        use;      /* the least that interning gives an object. Trees and programs need SQL_PERMANENT, the default */
+    /* The least that interning gives an object. Trees and programs need SQL_PERMANENT, the default. */
+    enum sql_liveness use;
     size_t bytes; /* of the objects and the labels */
 };
 
@@ -85,6 +85,11 @@ unsigned sql_values_guesses(const struct sql_values *values);
 
 static inline bool sql_is_integer(int64_t value) { return value >= INT64_MIN + (INT64_C(1) << 32); }
 static inline bool sql_is_true(int64_t value) { return value != 0 && value != SQL_NULL; }
+static inline bool sql_kind_is_number(enum sql_kind kind) {
+    return kind == SQL_INTEGER || kind == SQL_BOOLEAN || kind == SQL_DECIMAL;
+}
+static inline bool sql_kind_is_moment(enum sql_kind kind) { return kind == SQL_DATE || kind == SQL_TIMESTAMP; }
+
 enum sql_kind sql_kind_of(const struct sql_values *values, int64_t value); /* never SQL_BOOLEAN */
 
 int64_t sql_text(struct sql_values *values, const char *bytes, size_t length);

@@ -183,9 +183,7 @@ static void set_type(struct sql_draft *draft, struct sql_relation *relation, int
 static void set_not_null(struct sql_draft *draft, struct sql_relation *relation, int column, bool not_null,
                          struct sql_place place) {
     const struct sql_index *primary = sql_constraint_primary(relation);
-    for (size_t i = 0; primary != NULL && i < primary->columns.count; i++) {
-        not_null |= primary->columns.items[i] == column;
-    }
+    not_null |= primary != NULL && sql_numbers_have(&primary->columns, primary->columns.count, column);
     if (relation->columns.items[column].not_null != not_null) {
         sql_alter_refuse_in_step(draft, place, "changing NOT NULL");
     }

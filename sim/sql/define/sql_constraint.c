@@ -225,10 +225,8 @@ const char *sql_constraint_using(const struct sql_relation *relation, int column
     }
     for (size_t i = 0; !by_name && i < relation->parents.count; i++) {
         const struct sql_reference *reference = relation->parents.items[i];
-        for (size_t k = 0; k < reference->columns.count; k++) {
-            if (reference->columns.items[k] == column) {
-                return reference->name;
-            }
+        if (sql_numbers_have(&reference->columns, reference->columns.count, column)) {
+            return reference->name;
         }
     }
     for (size_t i = 0; i < relation->columns.count; i++) {

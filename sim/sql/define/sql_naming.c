@@ -2,6 +2,7 @@
  * FORCE INDEX refer to them. SQL Server and Oracle make up random names; they get those of PostgreSQL. */
 #include <string.h>
 
+#include "sim/base/text/encoding.h"
 #include "sim/sql/define/sql_draft.h"
 
 enum { POSTGRES_NAME_MAX = 63 };
@@ -32,13 +33,6 @@ static bool is_taken(const struct sql_relation *relation, const char *name) {
     return found;
 }
 
-static int whole_characters(const char *text, size_t length) {
-    while ((text[length] & 0xC0) == 0x80 && length > 0) {
-        length--;
-    }
-    return (int)length;
-}
-
 const char *sql_naming_join(struct sql_draft *draft, const char *table, const char *middle, const char *label) {
     size_t first = strlen(table), second = strlen(middle);
     size_t room = POSTGRES_NAME_MAX - strlen(label) - 1 - (second > 0);
@@ -46,8 +40,8 @@ const char *sql_naming_join(struct sql_draft *draft, const char *table, const ch
         *(first > second ? &first : &second) -= 1;
     }
     struct text name = {0};
-    text_add(&name, "%.*s%s%.*s_%s", whole_characters(table, first), table, second > 0 ? "_" : "",
-             whole_characters(middle, second), middle, label);
+    text_add(&name, "%.*s%s%.*s_%s", (int)encoding_prefix_length(table, strlen(table), first), table,
+             second > 0 ? "_" : "", (int)encoding_prefix_length(middle, strlen(middle), second), middle, label);
     return keep(draft, &name);
 }
 

@@ -155,13 +155,12 @@ static bool is_meant(const struct reach *reach, const struct sql_relation *relat
 
 static void reach_query(void *context, const struct sql_query *query) {
     struct reach *reach = context;
-    bool changes = query->verb == SQL_UPDATE || query->verb == SQL_DELETE || query->verb == SQL_INSERT;
     for (size_t i = 0; i < query->sources.count; i++) {
         const struct sql_source *source = query->sources.items[i];
         for (size_t k = 0; k < reach->schema->relations.count; k++) {
             struct sql_relation *relation = reach->schema->relations.items[k];
-            if (is_meant(reach, relation, source->schema, source->name) && need(reach, relation) && changes &&
-                (query->target == NULL || query->target == source)) {
+            if (is_meant(reach, relation, source->schema, source->name) && need(reach, relation) &&
+                sql_query_changes(query) && (query->target == NULL || query->target == source)) {
                 reach_target(reach, query, relation);
             }
         }

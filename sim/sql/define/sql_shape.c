@@ -10,15 +10,6 @@
 
 #include "sim/sql/define/sql_draft.h"
 
-static bool contains(const struct sql_numbers *numbers, size_t count, int number) {
-    for (size_t i = 0; i < count; i++) {
-        if (numbers->items[i] == number) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool begins_with(const struct sql_index *index, const struct sql_numbers *columns) {
     return index->declared >= columns->count && index->where == NULL &&
            memcmp(index->columns.items, columns->items, columns->count * sizeof *columns->items) == 0;
@@ -33,7 +24,7 @@ static bool can_find_parent(const struct sql_draft *draft, const struct sql_inde
     }
     bool fits = index->unique && index->where == NULL && index->declared == columns->count;
     for (size_t i = 0; fits && i < columns->count; i++) {
-        fits = contains(columns, columns->count, index->columns.items[i]);
+        fits = sql_numbers_have(columns, columns->count, index->columns.items[i]);
     }
     return fits;
 }
@@ -122,7 +113,7 @@ static enum rank rank_of(enum sql_dialect dialect, struct sql_index *index, bool
 static bool is_row_id(const struct sql_index *key) {
     const struct sql_draft_relation *own = sql_draft_of(key->relation);
     return key->declared == 1 && !own->without_rowid &&
-           contains(&own->integers, own->integers.count, key->columns.items[0]);
+           sql_numbers_have(&own->integers, own->integers.count, key->columns.items[0]);
 }
 
 /* SQLite tests the key of the rows first, and then the newest index. Returns like sort_indexes. */
@@ -223,7 +214,7 @@ static void complete_columns(struct sql_draft *draft, struct sql_index *index) {
     const struct sql_index *rows = relation->indexes.items[0];
     for (size_t i = 0; i < rows->declared; i++) {
         int column = relation->place != 0 && index != rows ? relation->place : rows->columns.items[i];
-        if (!contains(&index->columns, index->columns.count, column)) {
+        if (!sql_numbers_have(&index->columns, index->columns.count, column)) {
             sql_push(draft->arena, &index->columns, column);
         }
     }

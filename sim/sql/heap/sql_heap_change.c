@@ -49,12 +49,6 @@ static int each_again(struct sql_unit *unit, const struct sql_plan *plan, int af
     return next;
 }
 
-static int empty_buffer(struct sql_unit *unit) {
-    int buffer = sql_buffer_new(unit);
-    sql_buffer_clear(unit, buffer);
-    return buffer;
-}
-
 /* Whether a subquery in SET could see a row that the statement has changed. */
 static bool computes_first(const struct sql_unit *unit, const struct sql_query *query) {
     for (size_t i = 0; i < query->assignments.count; i++) {
@@ -68,8 +62,8 @@ static bool computes_first(const struct sql_unit *unit, const struct sql_query *
 /* A loop over the rows to change. An UPDATE has each new row in write->after. */
 static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
     /* A join may find a row twice. Unless the engine skips it, the statement remembers the keys. */
-    int known = plan->loops.count > 1 && sql_heap_sees_own_writes(unit) ? empty_buffer(unit) : 0;
-    int buffer = computes_first(unit, plan->query) ? empty_buffer(unit) : 0;
+    int known = plan->loops.count > 1 && sql_heap_sees_own_writes(unit) ? sql_buffer_fresh(unit) : 0;
+    int buffer = computes_first(unit, plan->query) ? sql_buffer_fresh(unit) : 0;
     int ended = buffer != 0 ? sql_label(unit) : done, next = sql_find(unit, plan, ended);
     if (known != 0) {
         sql_remember(unit, known, sql_row_key(write->relation, write->before), 1, next);
@@ -100,7 +94,7 @@ static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_h
 int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
     struct sql_heap_write write = {.relation = query->target->relation, .before = query->target->row, .update = query};
     struct sql_plan *plan = sql_plan_of(unit, query);
-    int buffer = sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query) ? empty_buffer(unit) : 0;
+    int buffer = sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query) ? sql_buffer_fresh(unit) : 0;
     int ended = buffer != 0 ? sql_label(unit) : done, next = each_begun(unit, plan, &write, ended);
     if (buffer != 0) {
         next = each_again(unit, plan, write.after, buffer, next, ended, done);
@@ -109,8 +103,6 @@ int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
     if (write.after != 0) {
         sql_copy(unit, write.before, write.after, sql_row_width(write.relation));
     }
-    if (query == unit->top) {
-        sql_count(unit, sql_constant(unit, 1));
-    }
+    sql_count(unit, query, 1);
     return next;
 }

@@ -151,8 +151,6 @@ int sql_heap_insert(struct sql_unit *unit, struct sql_query *query, int done) {
         update_existing(&upsert);
         sql_place(unit, written);
     }
-    if (query == unit->top) {
-        sql_count(unit, sql_constant(unit, 1));
-    }
+    sql_count(unit, query, 1);
     return upsert.skip;
 }

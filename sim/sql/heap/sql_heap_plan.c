@@ -2,6 +2,7 @@
  *
  * An uncorrelated IN subquery becomes the outer loop of a join. A correlated EXISTS on one table becomes an inner loop,
  * which ends at its first row. This matters for the recheck, which keeps the old partners of a join. */
+#include "sim/base/sort.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/heap/sql_heap_shared.h"
 
@@ -30,18 +31,8 @@ static int rank_of(const struct sql_expr *condition) {
     return 2 * cost_of(condition) + (condition->op == SQL_EQ && has_cost(condition));
 }
 
-static void order_filters(struct sql_unit *unit, struct sql_loop *loop) {
-    struct sql_exprs sorted = {0};
-    for (size_t i = 0; i < loop->filters.count; i++) {
-        struct sql_expr *filter = loop->filters.items[i];
-        sql_push(unit->arena, &sorted, filter);
-        size_t at = i;
-        for (int rank = rank_of(filter); at > 0 && rank_of(sorted.items[at - 1]) > rank; at--) {
-            sorted.items[at] = sorted.items[at - 1];
-        }
-        sorted.items[at] = filter;
-    }
-    loop->filters = sorted;
+static int by_rank(const void *a, const void *b) {
+    return rank_of(*(struct sql_expr *const *)a) - rank_of(*(struct sql_expr *const *)b);
 }
 
 /* ---- Subqueries ---- */
@@ -117,9 +108,7 @@ static struct sql_loop *partner_loop(struct sql_unit *unit, const struct sql_exp
 
 static struct sql_plan *plan_with_joins(struct sql_unit *unit, struct sql_query *query) {
     struct rewriting new = {0};
-    for (size_t i = 0; i < query->sources.count; i++) {
-        sql_push(unit->arena, &new.sources, query->sources.items[i]);
-    }
+    sql_push_all(unit->arena, &new.sources, &query->sources);
     for (size_t i = 0; i < query->conditions.count; i++) {
         rewrite(unit, query, query->conditions.items[i], &new);
     }
@@ -130,7 +119,7 @@ static struct sql_plan *plan_with_joins(struct sql_unit *unit, struct sql_query 
     }
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
-        order_filters(unit, loop);
+        sort_stable(loop->filters.items, loop->filters.count, sizeof(struct sql_expr *), by_rank);
         for (size_t d = 0; d < new.distinct.count; d++) {
             loop->own = new.distinct.items[d] == loop->source ? loop->source : loop->own;
         }

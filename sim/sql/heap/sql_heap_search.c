@@ -19,7 +19,7 @@ struct source_read {
 static struct sql_access *access_new(const struct source_read *search, struct sql_index *index, int cursor) {
     struct sql_unit *unit = search->unit;
     const struct sql_source *source = search->source;
-    bool is_rows = index == source->relation->indexes.items[0];
+    bool is_rows = sql_holds_rows(index);
     struct sql_access *access = sql_heap_access(unit, STEP_SELECT, index, cursor, source->row, SQL_TO_SEARCH);
     access->loop = search->loop;
     access->holds_range = source->holds_range;
@@ -39,8 +39,7 @@ static int each_by_place(const struct source_read *search, int cursor, int done)
     struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
     access->form.scan = access->part.physical = true;
     access->form.limit = search->most;
-    access->batch = sql_buffer_new(unit);
-    sql_buffer_clear(unit, access->batch);
+    access->batch = sql_buffer_fresh(unit);
     sql_step(unit, access, done);
     return sql_each(unit, access->batch, search->source->row, sql_row_width(relation), done);
 }
@@ -102,8 +101,7 @@ static int each_of_bitmap(const struct source_read *search, int done) {
     const struct sql_source *source = search->source;
     int place = source->relation->place != 0 ? source->row + source->relation->place
                                              : sql_row_key(source->relation, source->row);
-    int width = source->width + 1, row = sql_registers(unit, width), buffer = sql_buffer_new(unit);
-    sql_buffer_clear(unit, buffer);
+    int width = source->width + 1, row = sql_registers(unit, width), buffer = sql_buffer_fresh(unit);
     int found = sql_label(unit), next = each_stored(search, found);
     sql_copy(unit, row, place, 1);
     sql_copy(unit, row + 1, source->row, source->width);
@@ -119,12 +117,8 @@ static int each_of_bitmap(const struct source_read *search, int done) {
 /* ---- Queries ---- */
 
 static int each_distinct(struct sql_unit *unit, const struct sql_source *source, int done) {
-    struct sql_order by_value = {.expr = sql_register(unit, source->row)};
-    struct sql_orders order = {0};
-    sql_push(unit->arena, &order, by_value);
-    int values = sql_materialize(unit, source->query, 0), known = sql_buffer_new(unit);
-    sql_sort(unit, values, 1, &order);
-    sql_buffer_clear(unit, known);
+    int values = sql_materialize(unit, source->query, 0), known = sql_buffer_fresh(unit);
+    sql_sort(unit, values, 1, &(struct sql_orders){&(struct sql_order){0}, 1, 1});
     int next = sql_each(unit, values, source->row, 1, done);
     sql_remember(unit, known, source->row, 1, next);
     return next;
@@ -237,15 +231,6 @@ static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, cons
     sql_place(unit, locked);
 }
 
-/* The place of a source in the list after OF. Without that place, the end of the list. */
-static size_t turn_of(const struct sql_names *of, const struct sql_source *source) {
-    size_t turn = 0;
-    while (turn < of->count && !sql_same_name(of->items[turn], source->alias)) {
-        turn++;
-    }
-    return turn;
-}
-
 /* Locks the parts of the row in the order of OF, or else of FROM. Earlier locks stay if the row is skipped. */
 void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip) {
     const struct sql_query *query = plan->query;
@@ -256,7 +241,7 @@ void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip) {
     for (size_t turn = 0; turn <= query->locking.of.count; turn++) {
         for (size_t i = 0; i < query->sources.count; i++) {
             const struct sql_source *source = query->sources.items[i];
-            if (is_locked(source) && turn_of(&query->locking.of, source) == turn) {
+            if (is_locked(source) && sql_names_find(&query->locking.of, source->alias) == turn) {
                 lock_source(unit, plan, source, moved, skip);
             }
         }

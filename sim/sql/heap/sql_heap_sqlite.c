@@ -75,15 +75,12 @@ static void update_target(struct sql_unit *unit, struct sql_query *query) {
  * then the rows of all sources. */
 static int each_found(struct sql_unit *unit, struct sql_query *query, int done) {
     const struct sql_index *rows = query->target->relation->indexes.items[0];
-    int buffer = sql_buffer_new(unit), known = sql_buffer_new(unit), all_found = sql_label(unit);
-    sql_buffer_clear(unit, buffer);
-    sql_buffer_clear(unit, known);
+    int buffer = sql_buffer_fresh(unit), known = sql_buffer_fresh(unit), all_found = sql_label(unit);
     int next = sql_find(unit, sql_plan_of(unit, query), all_found), width = (int)rows->declared;
     sql_remember(unit, known, sql_row_key(rows->relation, query->target->row), 1, next);
     struct sql_orders order = {0};
     for (size_t i = 0; i < rows->declared; i++) {
-        struct sql_order by_column = {.expr = sql_register(unit, query->target->row + rows->columns.items[i])};
-        sql_push(unit->arena, &order, by_column);
+        sql_push(unit->arena, &order, (struct sql_order){0});
         sql_append(unit, buffer, query->target->row + rows->columns.items[i], 1);
     }
     for (size_t i = 0; i < query->sources.count; i++) {
@@ -110,9 +107,7 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     } else {
         write_row(unit, query->target->relation, query->target->row, 0);
     }
-    if (query == unit->top) {
-        sql_count(unit, sql_constant(unit, 1));
-    }
+    sql_count(unit, query, 1);
     return next;
 }
 
@@ -129,13 +124,6 @@ static bool run_number(struct sql_frame *frame, const struct sql_op *op) {
     const struct sql_sequence *sequence = op->subject;
     int64_t number = sql_apply(frame->values, SQL_ADD, frame->registers[op->b], 1);
     frame->registers[op->a] = sequence->reuses || number > sequence->next ? number : sequence->next;
-    return true;
-}
-
-static bool run_note_number(struct sql_frame *frame, const struct sql_op *op) {
-    struct sql_sequence *sequence = op->subject;
-    int64_t number = frame->registers[op->a];
-    sequence->next = number >= sequence->next && number < INT64_MAX ? number + 1 : sequence->next;
     return true;
 }
 
@@ -166,10 +154,8 @@ static void replace_nulls(struct sql_unit *unit, struct sql_relation *relation, 
         if (column->not_null && column->fallback != NULL) {
             int kept = sql_label(unit);
             sql_if(unit, sql_present(unit, sql_register(unit, row + i)), kept);
-            struct sql_expr *value =
-                sql_operation(unit, SQL_CAST, sql_bind_to_row(unit, column->fallback, relation, row), NULL);
-            value->type = column->type;
-            sql_set(unit, row + i, value);
+            sql_set(unit, row + i,
+                    sql_cast(unit, sql_bind_to_row(unit, column->fallback, relation, row), column->type));
             sql_place(unit, kept);
         }
     }
@@ -214,8 +200,7 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
     refuse_duplicates(unit, relation, proposed, 0);
     sql_heap_write_new(unit, &(struct sql_query){.target = query->target}, proposed, next);
     if (sequence != NULL) {
-        int key = proposed + relation->indexes.items[0]->columns.items[0];
-        sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_note_number, .a = key, .subject = sequence});
+        sql_row_raise(unit, sequence, proposed + sql_rows_of(relation)->columns.items[0]);
     }
     sql_copy(unit, query->target->row, proposed, sql_row_width(relation));
     sql_jump(unit, written);
@@ -225,9 +210,7 @@ static int insert(struct sql_unit *unit, struct sql_query *query, int done) {
         update_target(unit, query);
     }
     sql_place(unit, written);
-    if (query == unit->top) {
-        sql_count(unit, sql_constant(unit, 1));
-    }
+    sql_count(unit, query, 1);
     return next;
 }
 

@@ -58,9 +58,7 @@ static struct sql_numbers indexed_columns(struct sql_unit *unit, const struct sq
 }
 
 static bool may_change(struct sql_unit *unit, const struct sql_heap_write *write, int number) {
-    const struct sql_column *column = &write->relation->columns.items[number];
-    bool may = write->update == NULL || sql_query_assigns(write->update, number) || column->generated != NULL ||
-               column->on_update != NULL;
+    bool may = sql_query_may_change(write->update, number);
     if (number != 0 && number == write->relation->place) {
         struct sql_numbers indexed = indexed_columns(unit, write->relation);
         for (size_t i = 0; i < indexed.count; i++) {
@@ -107,8 +105,7 @@ static struct sql_expr *moves_in(struct sql_unit *unit, const struct sql_heap_wr
 /* The step that adds the row, or its entry. */
 static struct sql_access *insertion(struct sql_unit *unit, struct sql_index *index, int row) {
     int key = sql_row_key_in(unit, index, row);
-    bool is_rows = index == index->relation->indexes.items[0];
-    if (is_rows) {
+    if (sql_holds_rows(index)) {
         sql_copy(unit, sql_row_key(index->relation, row), key, 1);
     }
     enum sql_purpose purpose = index->unique && !index->is_internal ? SQL_TO_CHECK_UNIQUE : SQL_TO_INSERT;

@@ -124,8 +124,6 @@ const struct sql_access *sql_machine_access(const struct sql_machine *machine, c
 
 /* ---- Steps ---- */
 
-static bool holds_rows(const struct sql_index *index) { return index == index->relation->indexes.items[0]; }
-
 static void find_twins(struct sql_values *values, struct sql_index *index, const int64_t *row, struct part *part) {
     int64_t prefix[SQL_KEY_COLUMNS_MAX];
     for (size_t i = 0; i < index->declared; i++) {
@@ -168,8 +166,8 @@ static void fill_step(struct sql_machine *machine, const struct sql_access *acce
         machine->part.continues = cursor[SQL_CONTINUES] != 0;
     }
     if (step->kind == STEP_INSERT || step->kind == STEP_UPDATE) {
-        step->operand = holds_rows(access->index) ? sql_row_pack(machine->values, relation, registers + access->row)
-                                                  : registers[sql_row_key(relation, access->row)];
+        step->operand = sql_holds_rows(access->index) ? sql_row_pack(machine->values, relation, registers + access->row)
+                                                      : registers[sql_row_key(relation, access->row)];
         machine->written = step->operand;
     }
     if (access->part.has_twins) {
@@ -187,7 +185,7 @@ static void fill_step(struct sql_machine *machine, const struct sql_access *acce
 static void take_row(struct sql_frame *frame, const struct sql_access *access, struct reply_row found) {
     const struct sql_relation *relation = access->index->relation;
     int64_t *row = frame->registers + access->row, *cursor = frame->registers + access->cursor;
-    if (holds_rows(access->index)) {
+    if (sql_holds_rows(access->index)) {
         sql_row_unpack(frame->values, relation, found.key, found.value, row);
         row[sql_row_key(relation, 0)] = found.key;
         row[sql_row_value(relation, 0)] = found.value;
@@ -218,7 +216,7 @@ static void take_reply(struct sql_machine *machine, const struct sql_access *acc
         for (int64_t i = 0; i < reply->count; i++) {
             take_row(frame, access, reply->rows[i]);
         }
-    } else if (reply->count > 0 && access->form.kind != STEP_DELETE && holds_rows(access->index)) {
+    } else if (reply->count > 0 && access->form.kind != STEP_DELETE && sql_holds_rows(access->index)) {
         frame->registers[sql_row_key(relation, access->row)] = frame->registers[access->cursor];
         frame->registers[sql_row_value(relation, access->row)] = machine->written;
     }
@@ -321,7 +319,7 @@ static enum sql_status advance(struct sql_machine *machine, struct step *step) {
         case SQL_OP_APPEND: append(frame, &frame->buffers[op->a], op); break;
         case SQL_OP_NEXT: pc = next_of_buffer(frame, op) ? pc : op->target; break;
         case SQL_OP_RESULT: append(frame, &machine->result, op); break;
-        case SQL_OP_COUNT: machine->count += sql_evaluate(values, op->expr, r); break;
+        case SQL_OP_COUNT: machine->count += op->a; break;
         case SQL_OP_FAIL: fail(frame, op); break;
         case SQL_OP_FUNCTION: pc = op->run(frame, op) ? pc : op->target; break;
         case SQL_OP_CALL:

@@ -326,7 +326,7 @@ static void read_reference(struct sql_parser *parser, struct sql_constraint *key
 static void add_constraint(struct sql_parser *parser, struct sql_definition *table, struct sql_alteration alteration) {
     alteration.kind = SQL_ADD_CONSTRAINT;
     sql_accept(parser, "no inherit");
-    alteration.constraint.not_valid = sql_accept(parser, "not valid");
+    sql_accept(parser, "not valid");
     sql_accept(parser, "enforced|enable");
     if (!sql_accept(parser, "not enforced")) {
         sql_push(parser->arena, &table->alterations, alteration);

@@ -7,13 +7,12 @@
 #include "sim/sql/session/sql_stage.h"
 
 static struct sql_metadata *metadata_of(const struct sql_session *session) { return &session->server->metadata; }
-static struct sql_values *values_of(const struct sql_session *session) { return &session->server->script->values; }
 static bool says(const struct sql_session *session, const char *word) {
     return strstr(session->machine.question->name, word) != NULL;
 }
 
 static enum sql_turn answer_void(struct sql_session *session) {
-    return sql_answer(session, sql_text(values_of(session), "", 0));
+    return sql_answer(session, sql_text(sql_values_of(session), "", 0));
 }
 
 static enum sql_turn send(struct sql_session *session, struct sql_ticket ticket, enum part_advisory action,
@@ -60,7 +59,7 @@ static enum sql_turn unlock_all(struct sql_session *session) { return unlock(ses
 
 /* Two keys make a text, so that they never equal one key. */
 static enum sql_turn advise(struct sql_session *session) {
-    struct sql_values *values = values_of(session);
+    struct sql_values *values = sql_values_of(session);
     size_t count = session->machine.question->args.count;
     int64_t keys[2] = {0};
     for (size_t i = 0; i < count; i++) {

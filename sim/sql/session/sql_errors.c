@@ -236,7 +236,7 @@ static void add_columns(const struct sql_relation *relation, const struct sql_nu
 
 static void add_values(const struct sql_session *session, const struct sql_relation *relation,
                        const struct sql_numbers *columns, size_t count, const char *separator, struct text *out) {
-    const struct sql_values *values = &session->server->script->values;
+    const struct sql_values *values = sql_values_of(session);
     int64_t tuple = session->result.failure.row;
     size_t width = 0;
     const int64_t *row = sql_kind_of(values, tuple) == SQL_TUPLE ? sql_tuple_of(values, tuple, &width) : NULL;
@@ -320,7 +320,7 @@ static void add_field(const struct sql_session *session, const char *at, struct 
         }
     }
     if (is_field(at, "{value}")) {
-        sql_value_add(&session->server->script->values, failure->row, SQL_UNKNOWN, out);
+        sql_value_add(sql_values_of(session), failure->row, SQL_UNKNOWN, out);
     } else if (relation == NULL) {
         return;
     } else if (is_field(at, "{definition}") && reference != NULL) {

@@ -8,8 +8,6 @@
 #include "sim/sql/session/sql_guard.h"
 #include "sim/store/key_order.h"
 
-static struct sql_values *values_of(const struct sql_session *session) { return &session->server->script->values; }
-
 static enum sql_turn refuse(struct sql_session *session, const char *need) {
     const struct sql_expr *call = session->machine.question;
     sql_refuse(session->server->mistake, call->place, "%s() needs %s", call->name, need);
@@ -29,7 +27,7 @@ static inline int64_t scaled(struct sql_session *session, int64_t value, int64_t
     int64_t product;
     bool is_whole =
         sql_is_integer(value) && !__builtin_mul_overflow(value, factor, &product) && sql_is_integer(product);
-    return is_whole ? product : scale_decimal(values_of(session), value, factor);
+    return is_whole ? product : scale_decimal(sql_values_of(session), value, factor);
 }
 
 int64_t sql_functions_duration_ns(struct sql_session *session, int64_t value, int64_t unit_ns) {
@@ -38,7 +36,7 @@ int64_t sql_functions_duration_ns(struct sql_session *session, int64_t value, in
 }
 
 bool sql_functions_is_true(struct sql_session *session, int64_t value) {
-    struct sql_values *values = values_of(session);
+    struct sql_values *values = sql_values_of(session);
     if (value != SQL_NULL && !sql_is_integer(value)) {
         value = sql_kind_of(values, value) == SQL_TEXT
                     ? sql_convert(values, value, (struct sql_type){.kind = SQL_BOOLEAN})
@@ -56,7 +54,7 @@ static enum sql_turn draw_fraction(struct sql_session *session) {
     }
     char digits[16];
     int length = snprintf(digits, sizeof digits, "0.%09u", (unsigned)stream_below(&session->stream, 1000000000));
-    return sql_answer(session, sql_number(values_of(session), digits, (size_t)length));
+    return sql_answer(session, sql_number(sql_values_of(session), digits, (size_t)length));
 }
 
 static double draw_exponential(struct stream *stream, double parameter) {
@@ -126,7 +124,7 @@ static enum sql_turn draw_uuid(struct sql_session *session) {
     int length = snprintf(digits, sizeof digits, "%08x-%04x-4%03x-%04x-%04x%08x", (unsigned)(high >> 32),
                           (unsigned)(high >> 16 & 0xffff), (unsigned)(high & 0xfff), (unsigned)(low >> 50 | 0x8000),
                           (unsigned)(low >> 32 & 0xffff), (unsigned)low);
-    struct sql_values *values = values_of(session);
+    struct sql_values *values = sql_values_of(session);
     return sql_answer(session,
                       sql_convert(values, sql_text(values, digits, (size_t)length), session->machine.question->type));
 }
@@ -152,13 +150,7 @@ static void note_drawn(struct sql_session *session, const struct sql_sequence *s
 /* The column that numbers the rows of the INSERT that is running, or -1. */
 static int serial_column(const struct sql_session *session) {
     const struct sql_query *query = session->result.program != NULL ? session->result.program->query : NULL;
-    const struct sql_relation *relation = query != NULL && query->verb == SQL_INSERT ? query->target->relation : NULL;
-    for (size_t i = 0; relation != NULL && i < relation->columns.count; i++) {
-        if (relation->columns.items[i].sequence != NULL && !relation->columns.items[i].is_internal) {
-            return (int)i;
-        }
-    }
-    return -1;
+    return query != NULL && query->verb == SQL_INSERT ? sql_serial_of(query->target->relation) : -1;
 }
 
 void sql_functions_note_start(struct sql_session *session) {
@@ -174,7 +166,7 @@ void sql_functions_note_step(struct sql_session *session, const struct step *ste
     const int64_t *registers;
     const struct sql_access *access =
         step->kind == STEP_INSERT ? sql_machine_access(&session->machine, &registers) : NULL;
-    if (access == NULL || access->index != access->index->relation->indexes.items[0]) {
+    if (access == NULL || !sql_holds_rows(access->index)) {
         return;
     }
     if (sql_dialect_of(session) == SQL_SQLITE) {
@@ -189,8 +181,8 @@ void sql_functions_note_step(struct sql_session *session, const struct step *ste
     int64_t value = registers[access->row + column];
     if (session->first_free_id <= value && value < sequence->next) {
         note_drawn(session, sequence, value);
-        if (!session->has_new_id ||
-            !sql_is_innodb(sql_dialect_of(session))) { /* MySQL keeps the first of a statement */
+        /* MySQL keeps the first value of a statement. */
+        if (!session->has_new_id || !sql_is_innodb(sql_dialect_of(session))) {
             session->last_insert_id = value;
         }
         session->has_new_id = true;
@@ -199,21 +191,10 @@ void sql_functions_note_step(struct sql_session *session, const struct step *ste
 
 /* The sequence that the first argument names, perhaps with a schema and quotes. */
 static struct sql_sequence *named_sequence(struct sql_session *session) {
-    const struct sql_schema *schema = session->server->schema;
-    struct text name = {0};
-    int64_t argument = session->machine.arguments[0];
-    const char *at =
-        sql_kind_of(values_of(session), argument) == SQL_TEXT ? sql_text_of(values_of(session), argument) : "";
-    for (at = strrchr(at, '.') != NULL ? strrchr(at, '.') + 1 : at; *at != '\0'; at++) {
-        text_add_bytes(&name, at, *at != '"');
-    }
-    struct sql_sequence *found = NULL;
-    for (size_t i = 0; i < schema->sequences.count && found == NULL; i++) {
-        struct sql_sequence *sequence = schema->sequences.items[i];
-        found = sequence->name != NULL && sql_same_name(sequence->name, text_string(&name)) ? sequence : NULL;
-    }
-    text_free(&name);
-    return found;
+    const struct sql_values *values = sql_values_of(session);
+    int64_t name = session->machine.arguments[0];
+    return sql_kind_of(values, name) == SQL_TEXT ? sql_sequence_find(session->server->schema, sql_text_of(values, name))
+                                                 : NULL;
 }
 
 static enum sql_turn use_sequence(struct sql_session *session) {
@@ -251,8 +232,8 @@ static enum sql_turn last_id(struct sql_session *session) {
 /* ---- Sleeps ---- */
 
 static enum sql_turn wake_up(struct sql_session *session) {
-    return sql_answer(session,
-                      session->machine.question->type.kind == SQL_INTEGER ? 0 : sql_text(values_of(session), "", 0));
+    return sql_answer(
+        session, session->machine.question->type.kind == SQL_INTEGER ? 0 : sql_text(sql_values_of(session), "", 0));
 }
 
 static enum sql_turn time_out(struct sql_session *session) {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/base/sort.h"
 #include "sim/sql/data/sql_definition.h"
 #include "sim/sql/define/sql_define.h"
 
@@ -141,7 +142,7 @@ static enum table_mode named_mode(const struct sql_session *session, const struc
     enum table_mode mode = TABLE_MODES;
     for (size_t i = 0; lock != NULL && i < lock->statement->tables.count; i++) {
         const struct sql_table_lock *named = &lock->statement->tables.items[i];
-        if (sql_relation_find(session->server->schema, named->schema, named->name) == lock->relation) {
+        if (sql_tables_find(session, named) == lock->relation) {
             mode = named->mode;
         }
     }
@@ -258,8 +259,9 @@ static enum sql_turn unlock_tables(struct sql_session *session) {
 }
 
 /* Tables for writing come first, and then the order of the names decides. */
-static bool precedes(const struct sql_ticket *a, const struct sql_ticket *b) {
-    return a->mode != b->mode ? a->mode > b->mode : strcmp(a->relation->name, b->relation->name) < 0;
+static int by_mode_and_name(const void *left, const void *right) {
+    const struct sql_ticket *a = left, *b = right;
+    return a->mode != b->mode ? (int)b->mode - (int)a->mode : strcmp(a->relation->name, b->relation->name);
 }
 
 /* MariaDB first takes a plain lock for READ, and upgrades it last. */
@@ -271,16 +273,12 @@ static enum sql_turn lock_tables(struct sql_session *session) {
     open_list(session);
     for (size_t i = 0; i < statement->tables.count; i++) {
         const struct sql_table_lock *named = &statement->tables.items[i];
-        want(session, sql_relation_find(session->server->schema, named->schema, named->name),
+        want(session, sql_tables_find(session, named),
              named->mode != TABLE_S ? SQL_METADATA_LOCK_WRITE
              : mysql                ? SQL_METADATA_LOCK_READ
                                     : SQL_METADATA_READ);
-        for (struct sql_ticket *at = &guard->wanted.items[i]; at > guard->wanted.items && precedes(at, at - 1); at--) {
-            struct sql_ticket other = *at;
-            *at = at[-1];
-            at[-1] = other;
-        }
     }
+    sort_stable(guard->wanted.items, guard->wanted.count, sizeof *guard->wanted.items, by_mode_and_name);
     for (size_t i = 0; i < statement->tables.count; i++) {
         struct sql_ticket named = guard->wanted.items[i];
         if (named.mode == SQL_METADATA_LOCK_WRITE) {
@@ -299,7 +297,7 @@ static enum sql_turn lock_tables(struct sql_session *session) {
 static struct sql_relation *target_of(const struct sql_session *session) {
     const struct sql_statement *statement = session->statement;
     const struct sql_table_lock *named = statement->tables.items;
-    return statement->command == SQL_TRUNCATE ? sql_relation_find(session->server->schema, named->schema, named->name)
+    return statement->command == SQL_TRUNCATE ? sql_tables_find(session, named)
                                               : sql_define_target(session->server->schema, statement);
 }
 
@@ -360,10 +358,8 @@ static enum sql_turn after_truncate(struct sql_session *session) {
     }
     store->stamp++;
     rebuild(session, relation);
-    for (size_t i = 0; i < relation->columns.count; i++) {
-        if (relation->columns.items[i].sequence != NULL && !relation->columns.items[i].is_internal) {
-            relation->columns.items[i].sequence->next = 1;
-        }
+    if (sql_serial_of(relation) >= 0) {
+        relation->columns.items[sql_serial_of(relation)].sequence->next = 1;
     }
     return sql_done(session);
 }
@@ -426,7 +422,7 @@ static enum sql_turn answer_granted(struct sql_session *session) { return sql_an
 /* The first argument as the tickets spell it. MySQL ignores the case of a name. */
 static int64_t name_of(const struct sql_session *session) {
     const struct sql_metadata *metadata = metadata_of(session);
-    struct sql_values *values = &session->server->script->values;
+    struct sql_values *values = sql_values_of(session);
     int64_t name = sql_convert(values, session->machine.arguments[0], (struct sql_type){.kind = SQL_TEXT});
     for (size_t i = 0; i < metadata->tickets.count && is_mysql(session) && name != SQL_NULL; i++) {
         const struct sql_ticket *ticket = &metadata->tickets.items[i];
@@ -439,7 +435,7 @@ static int64_t name_of(const struct sql_session *session) {
 
 enum sql_turn sql_guard_get_lock(struct sql_session *session) {
     const int64_t *arguments = session->machine.arguments;
-    int timeout = sql_compare(&session->server->script->values, arguments[1], 0);
+    int timeout = sql_compare(sql_values_of(session), arguments[1], 0);
     if (!sql_is_innodb(sql_dialect_of(session)) || session->number < 0) {
         sql_refuse(session->server->mistake, session->machine.question->place,
                    "GET_LOCK is modelled only in the sessions of MySQL and MariaDB");

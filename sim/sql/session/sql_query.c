@@ -62,9 +62,7 @@ static void prepare(struct sql_session *session) {
         if (query != NULL) {
             sql_uses_list(query, &uses);
         }
-        for (size_t i = 0; i < uses.count; i++) {
-            sql_push(&server->schema->arena, &(*known)->uses, uses.items[i]);
-        }
+        sql_push_all(&server->schema->arena, &(*known)->uses, &uses);
         vector_free(&uses);
     }
     session->prepared = *known;
@@ -86,7 +84,7 @@ static const struct sql_program *program_of(struct sql_session *session, const s
             return form->program;
         }
     }
-    struct sql_form form = {session->prepared->forms, context_of(session), server->shape, locker, NULL};
+    struct sql_form form = {session->prepared->forms, context, server->shape, locker, NULL};
     form.program = sql_compile(&server->schema->arena, &form.context, query, server->mistake);
     if (form.program != NULL) {
         session->prepared->forms = sql_arena_copy(&server->schema->arena, &form, sizeof form);

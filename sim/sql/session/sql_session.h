@@ -101,7 +101,7 @@ struct sql_savepoint {
     bool is_early;   /* InnoDB: no statement preceded it, so a rollback to it ends the engine's transaction */
     bool begins;     /* SQLite: it began the transaction */
     size_t deferred; /* machine.deferred.count before it */
-    size_t mark;     /* sql_tables.c */
+    size_t mark;     /* metadata.serial before it */
 };
 
 /* The transaction as the client sees it. */
@@ -211,10 +211,6 @@ struct sql_session {
     size_t next_index;                  /* TRUNCATE goes on at this index and key of the table `next_use` */
     int64_t next_key;
 };
-
-static inline bool sql_query_changes(const struct sql_query *query) {
-    return query->verb == SQL_INSERT || query->verb == SQL_UPDATE || query->verb == SQL_DELETE;
-}
 
 void sql_session_init(struct sql_session *session, struct sql_server *server, int number);
 void sql_session_free(struct sql_session *session);

@@ -10,12 +10,16 @@
 /* The value of a variable that was never set. No other value is a handle this high. */
 #define SQL_UNSET (INT64_MIN + (INT64_C(1) << 32) - 1)
 
+static inline struct sql_values *sql_values_of(const struct sql_session *session) {
+    return &session->server->script->values;
+}
+
 static inline enum sql_dialect sql_dialect_of(const struct sql_session *session) {
-    return session->server->script->values.dialect;
+    return sql_values_of(session)->dialect;
 }
 /* Whether errors abort, and the other rules of PostgreSQL's transactions hold. */
 static inline bool sql_is_like_postgres(const struct sql_session *session) {
-    return sql_dialect_of(session) == SQL_POSTGRES || sql_dialect_of(session) == SQL_STANDARD;
+    return sql_has_postgres_values(sql_dialect_of(session));
 }
 
 /* ---- sql_session.c ---- */
@@ -130,10 +134,7 @@ sql_stage sql_query_run;
 sql_stage sql_tables_command;
 /* Refuses such a statement before the play if it is not modelled. */
 void sql_tables_check(struct sql_server *server, const struct sql_statement *statement);
-/* MySQL's BEGIN ends LOCK TABLES. */
-void sql_tables_unlock(struct sql_session *session);
-/* Returns the mark of a new savepoint. sql_tables_return follows each rollback to it. */
-size_t sql_tables_mark(struct sql_session *session);
+/* Call it after a rollback to the savepoint with this `mark`. */
 void sql_tables_return(struct sql_session *session, size_t mark);
 /* Call it when the client's transaction has ended, or a failure has rolled all of it back. */
 void sql_tables_end(struct sql_session *session, bool committed);

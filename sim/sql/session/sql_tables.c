@@ -156,10 +156,6 @@ enum sql_turn sql_tables_command(struct sql_session *session) {
     return lock_named(session);
 }
 
-void sql_tables_unlock(struct sql_session *session) { sql_guard_unlock(session); }
-
-size_t sql_tables_mark(struct sql_session *session) { return session->server->metadata.serial; }
-
 void sql_tables_return(struct sql_session *session, size_t mark) {
     sql_guard_return(session, mark);
     while (session->defined.count > 0 && session->defined.items[session->defined.count - 1].serial > mark) {

@@ -6,11 +6,8 @@
  *   SAVEPOINT outside  an error                nothing            begins      an error      begins
  *   SET TRANSACTION    this transaction        the next one       -           the session   begins
  *   an error undoes    back to the savepoint   the statement, unless the engine aborts */
+#include "sim/sql/session/sql_guard.h"
 #include "sim/sql/session/sql_stage.h"
-
-static enum sql_turn fail_plainly(struct sql_session *session, const char *code, const char *message) {
-    return sql_raise(session, code, "%s", message);
-}
 
 /* ---- Traits ---- */
 
@@ -176,7 +173,7 @@ static enum sql_turn set_savepoint(struct sql_session *session) {
         return fail_outside_block(session);
     }
     if (begins && dialect == SQL_SQLSERVER) {
-        return fail_plainly(session, "628", "Cannot issue SAVE TRANSACTION when there is no active transaction.");
+        return sql_raise(session, "628", "Cannot issue SAVE TRANSACTION when there is no active transaction.");
     }
     if (begins && sql_is_innodb(dialect)) {
         return sql_done(session);
@@ -193,7 +190,7 @@ static enum sql_turn set_savepoint(struct sql_session *session) {
                                       .is_early = sql_is_innodb(dialect) && !session->is_open,
                                       .begins = begins && dialect == SQL_SQLITE,
                                       .deferred = session->machine.deferred.count,
-                                      .mark = sql_tables_mark(session)};
+                                      .mark = session->server->metadata.serial};
     vector_push(&session->savepoints, savepoint);
     struct step step = {.kind = STEP_SAVEPOINT, .savepoint = (uint8_t)savepoint.slot};
     return savepoint.is_early ? sql_done(session) : sql_send(session, step, sql_done);
@@ -310,12 +307,12 @@ static enum sql_turn open_block(struct sql_session *session) {
 }
 
 static enum sql_turn unlock_and_open(struct sql_session *session) {
-    sql_tables_unlock(session);
+    sql_guard_unlock(session);
     return open_block(session);
 }
 
 static enum sql_turn fail_nested(struct sql_session *session) {
-    return fail_plainly(session, "SQLITE_ERROR", "cannot start a transaction within a transaction");
+    return sql_raise(session, "SQLITE_ERROR", "cannot start a transaction within a transaction");
 }
 
 static enum sql_turn begin_block(struct sql_session *session) {
@@ -344,13 +341,13 @@ static enum sql_turn change_traits(struct sql_session *session) {
     merge(session, &traits, session->statement->traits);
     bool is_late = transaction->has_queried || session->savepoints.count > 0;
     if (is_late && traits.level != before.level && sql_is_like_postgres(session)) {
-        return fail_plainly(session, "25001",
-                            transaction->has_queried
-                                ? "SET TRANSACTION ISOLATION LEVEL must be called before any query"
-                                : "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
+        return sql_raise(session, "25001",
+                         transaction->has_queried
+                             ? "SET TRANSACTION ISOLATION LEVEL must be called before any query"
+                             : "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
     if (is_late && before.read_only && !traits.read_only) {
-        return fail_plainly(session, "25001", "transaction read-write mode must be set before any query");
+        return sql_raise(session, "25001", "transaction read-write mode must be set before any query");
     }
     if (traits.level != before.level && (is_late || transaction->has_locked)) {
         sql_refuse(session->server->mistake, session->statement->place,
@@ -367,8 +364,8 @@ static enum sql_turn set_transaction(struct sql_session *session) {
     case SQL_MYSQL:
     case SQL_MARIADB:
         if (in_block) {
-            return fail_plainly(session, "1568",
-                                "Transaction characteristics can't be changed while a transaction is in progress");
+            return sql_raise(session, "1568",
+                             "Transaction characteristics can't be changed while a transaction is in progress");
         }
         session->next_traits =
             session->has_next_traits ? session->next_traits : (struct sql_traits){.level = LEVEL_OWN};
@@ -377,7 +374,7 @@ static enum sql_turn set_transaction(struct sql_session *session) {
         return sql_done(session);
     case SQL_ORACLE:
         return session->is_open
-                   ? fail_plainly(session, "ORA-01453", "SET TRANSACTION must be first statement of transaction")
+                   ? sql_raise(session, "ORA-01453", "SET TRANSACTION must be first statement of transaction")
                    : open_block(session);
     case SQL_SQLITE:
     case SQL_SQLSERVER: merge(session, &session->settings.traits, session->statement->traits); break;

@@ -69,11 +69,7 @@ static const struct sql_source *target_of(const struct sql_query *query) {
 }
 
 static struct sql_locking locking_of(const struct sql_source *source, struct sql_locking clause) {
-    bool applies = clause.of.count == 0;
-    for (size_t i = 0; i < clause.of.count; i++) {
-        applies |= sql_same_name(clause.of.items[i], source->alias);
-    }
-    applies &= clause.strength != SQL_UNLOCKED;
+    bool applies = sql_locking_covers(&clause, source);
     return (struct sql_locking){.strength = applies ? clause.strength : source->strength,
                                 .patience = applies ? clause.patience : source->patience};
 }
