@@ -37,6 +37,7 @@ interface Paragraph {
 }
 
 const KEY = /^(algorithms|goal|reached|live|predict|choice|answer|explanation)\s*:\s*(.*)$/i;
+const INVISIBLE = /[\u00AD\u200B\uFEFF]|^[\u200E\u200F]/gm;
 const COMMENT = /^\s*([#;]+|--+)\s*/;
 
 function paragraphsOf(comments: string[]): Paragraph[] {
@@ -100,13 +101,15 @@ function conditionsOf(head: Paragraph[], kind: Lesson["kind"]): Pick<Lesson, "re
 }
 
 export function parseLesson(text: string): Lesson {
-  const lines = text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
+  const lines = text.replace(INVISIBLE, "").split(/\r\n?|\n/);
   const length = headLength(lines);
   const head = paragraphsOf(lines.slice(0, length));
   const texts = (wanted: string) => head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
   const [title = "", ...prose] = texts("");
   const keyed = head.some(({ key }) => ["goal", "predict", "explanation"].includes(key));
-  const kind = lines.some((line) => /^\s*\[.+\]/.test(line)) ? "experiment" : "schedule";
+  // Only the first line behind the comments decides, because a line of SQL may begin with a name in brackets.
+  const first = lines.find((line) => line.trim() !== "" && !COMMENT.test(line)) ?? "";
+  const kind = /^\s*\[.+\]/.test(first) ? "experiment" : "schedule";
   const { question, problems } = questionOf(head);
   const conditions = conditionsOf(head, kind);
   return {
@@ -116,6 +119,7 @@ export function parseLesson(text: string): Lesson {
     situation: keyed ? prose : [],
     algorithms: texts("algorithms")
       .join(",")
+      .toLowerCase()
       .split(/[\s,]+/)
       .filter(Boolean),
     goal: texts("goal").join(" "),

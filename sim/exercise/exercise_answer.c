@@ -86,7 +86,9 @@ static bool has_only_bare_numbers(const char *line) {
 
 /* Returns the step that words such as "step 4" name, or NULL. */
 static const struct exercise_step *numbered_step(const struct exercise *exercise, const char *at) {
-    long number = strncmp(at, "step ", strlen("step ")) == 0 ? strtol(at + strlen("step "), NULL, 10) : 0;
+    long number = strncmp(at, "step", strlen("step")) == 0 && strchr(" \t", at[strlen("step")]) != NULL
+                      ? strtol(at + strlen("step"), NULL, 10)
+                      : 0;
     return number >= 1 && number <= exercise->count ? &exercise->steps[number - 1] : NULL;
 }
 
@@ -111,7 +113,8 @@ static void read_words(const struct exercise *exercise, const char *line, struct
         } else if (question->if_no == EVIDENCE_STEP && !has_evidence(answer) && numbered_step(exercise, at) != NULL) {
             answer->has_step = true;
             answer->step = *numbered_step(exercise, at);
-            length = strlen("step ") + strspn(at + strlen("step "), DIGITS);
+            length = strlen("step") + strspn(at + strlen("step"), " \t");
+            length += strspn(at + length, DIGITS);
         } else if (at[0] == 't' && at[1] >= '0' && at[1] <= '9') {
             length = 1 + strspn(at + 1, DIGITS);
             take_txn(&reader, length > 4 ? 0 : (int)strtol(at + 1, NULL, 10));

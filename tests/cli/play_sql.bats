@@ -227,3 +227,15 @@ SQL
     run -0 ccsim play batches.sql -a postgres
     says 'T1 pauses before it commits'
 }
+
+@test "a lesson names its algorithm in any case, and an unknown name gets a warning" {
+    printf '\xef\xbb\xbf--\xc2\xa0Algorithms : MySQL\r\nT1: BEGIN' >a.sql
+    "$ccsim" play a.sql | grep '^mysql: '
+    sed -i 's/MySQL/mysq/' a.sql
+    "$ccsim" play a.sql 2>&1 | grep '^a.sql:1: warning: there is no algorithm'
+}
+
+@test "an exported spec has plain SQL, and drops each table by its exact name" {
+    printf '%s\n' 'CREATE TABLE “a  b” (id int);' 'T1: CREATE TABLE "c; d" (id int);' >a.sql
+    "$ccsim" play a.sql --export spec | grep -F 'DROP TABLE IF EXISTS "a  b", "c; d" CASCADE;'
+}

@@ -192,6 +192,17 @@ CASES
     done
 }
 
+@test "a cost and a type count however they are typed" {
+    schema
+    for cost in '--cost:30ms' $'--\tCost : 30ms' $'--\xc2\xa0cost:\xc2\xa030ms'; do
+        script '  --transaction  a, weight 0' 'SELECT 1;' '--  transaction b' "UPDATE c SET n = 1 WHERE id = 1; $cost"
+        bench --set weights.b=2
+        [ "$(cell commits)" = 6 ]
+    done
+    script 'SELECT 1;' '-- cost: 30ms'
+    refused 'script.sql:2:1: a cost stands behind a statement'
+}
+
 @test "a scan of a table stops at its LIMIT, unless an aggregate needs all rows" {
     schema
     while IFS='|' read -r query rows; do

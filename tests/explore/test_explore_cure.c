@@ -72,6 +72,16 @@ static void new_statements_stay_in_their_session(void **state) {
            "LOCK TABLE", "5 + step w { LOCK TABLE t IN EXCLUSIVE MODE; " WRITE " }\n");
 }
 
+static void names_and_texts_are_printed_as_written(void **state) {
+    (void)state;
+    expect(
+        "postgres",
+        "CREATE TABLE \"a \"\"b\" (id int PRIMARY KEY, v text);\nT1: BEGIN; UPDATE “a \"\"b” SET v = 'x  y' WHERE id = 1; COMMIT;\n",
+        "LOCK TABLE", "LOCK TABLE \"a \"\"b\" IN EXCLUSIVE MODE; UPDATE \"a \"\"b\" SET v = 'x  y'");
+    expect("mysql", "CREATE TABLE `a b` (id int PRIMARY KEY, `k;` int);\nT1: DELETE FROM `a b` WHERE `k;` = 1;\n",
+           "CREATE INDEX", "CREATE INDEX a_b_k__idx ON `a b` (`k;`);");
+}
+
 static void a_transaction_does_not_cross_a_branch(void **state) {
     (void)state;
     expect("postgres", TABLE "-- T1\n" READ " \\gset\n\\if :v > 0\n" WRITE ";\n\\endif\n", "FOR UPDATE",
@@ -131,6 +141,7 @@ static void pairs_and_other_outcomes_are_reported(void **state) {
 }
 
 TEST_GROUP(explore_cure, cmocka_unit_test(new_statements_stay_in_their_session),
+           cmocka_unit_test(names_and_texts_are_printed_as_written),
            cmocka_unit_test(a_transaction_does_not_cross_a_branch), cmocka_unit_test(each_product_gets_its_own_syntax),
            cmocka_unit_test(a_level_in_the_file_is_replaced),
            cmocka_unit_test(rows_are_locked_only_by_values_that_are_known),

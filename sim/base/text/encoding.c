@@ -66,6 +66,18 @@ size_t encoding_letter_length(const char *bytes, size_t length) {
     return length_in(bytes, length, letters, sizeof letters / sizeof letters[0]);
 }
 
+size_t encoding_blank_length(const char *bytes, size_t length) {
+    static const uint32_t blanks[][2] = {
+        {0xa0, 0xa0}, {0x2000, 0x200a}, {0x202f, 0x202f}, {0x205f, 0x205f}, {0x3000, 0x3000}};
+    return length_in(bytes, length, blanks, sizeof blanks / sizeof blanks[0]);
+}
+
+size_t encoding_invisible_length(const char *bytes, size_t length) {
+    static const uint32_t marks[][2] = {{0xad, 0xad},     {0x200b, 0x200b}, {0x200e, 0x200f},
+                                        {0x202a, 0x202e}, {0x2060, 0x2069}, {0xfeff, 0xfeff}};
+    return length_in(bytes, length, marks, sizeof marks / sizeof marks[0]);
+}
+
 size_t encoding_prefix_length(const char *bytes, size_t length, size_t limit) {
     if (length <= limit) {
         return length;

@@ -17,6 +17,13 @@ const char *encoding_problem(const char *bytes, size_t length);
  * letter, including its marks and digits. General punctuation, arrows and mathematical signs do not. */
 size_t encoding_letter_length(const char *bytes, size_t length);
 
+/* Returns the length of the non-ASCII blank at the start of `bytes`, such as a no-break space, or 0. */
+size_t encoding_blank_length(const char *bytes, size_t length);
+
+/* Returns the length of the invisible character at the start of `bytes`, or 0. Web pages and word processors leave
+ * zero-width spaces, soft hyphens and marks of direction in copied text. A byte order mark counts too. */
+size_t encoding_invisible_length(const char *bytes, size_t length);
+
 /* Returns the length of the longest prefix that has at most `limit` bytes and splits no character. */
 size_t encoding_prefix_length(const char *bytes, size_t length, size_t limit);
 

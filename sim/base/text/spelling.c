@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text/encoding.h"
 
 #define DIGITS "0123456789"
 #define BLANKS " \t"
@@ -61,10 +62,13 @@ char *spelling_unquoted(const char *text) {
 
 /* Adds the first character of `text`, or its ASCII form. Returns the number of bytes read. */
 static size_t add_ascii(const char *text, struct text *out) {
-    static const char *const forms[][2] = {{"\u00a0", " "}, {"\u2009", " "}, {"\u202f", " "}, {"\ufeff", ""},
-                                           {"\u2002", " "}, {"\u2003", " "}, {"\u2007", " "}, {"\u3000", " "},
-                                           {"\u200b", ""},  {"\u00b5", "u"}, {"\u03bc", "u"}, {"\u2212", "-"},
-                                           {"≤", "<="},     {"≥", ">="}};
+    static const char *const forms[][2] = {{"\u00b5", "u"}, {"\u03bc", "u"}, {"\u2212", "-"}, {"≤", "<="}, {"≥", ">="}};
+    size_t blank = encoding_blank_length(text, strnlen(text, 3)),
+           invisible = encoding_invisible_length(text, strnlen(text, 3));
+    if (blank + invisible > 0) {
+        text_add_bytes(out, " ", blank > 0);
+        return blank + invisible;
+    }
     for (size_t i = 0; (unsigned char)*text >= 0x80 && i < sizeof forms / sizeof forms[0]; i++) {
         if (starts_with(text, forms[i][0])) {
             text_add(out, "%s", forms[i][1]);

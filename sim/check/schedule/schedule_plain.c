@@ -22,14 +22,17 @@ static size_t simplify_characters(char *text, size_t size) {
     static const struct {
         const char *from;
         char to;
-    } plain[] = {{"\u00a0", ' '}, {"\u2002", ' '}, {"\u2003", ' '}, {"\u2009", ' '}, {"\u202f", ' '}, {"\u3000", ' '},
-                 {"\u200b", 0},   {"−", '-'},      {"–", '-'},      {"—", '-'},      {"｜", '|'}};
+    } plain[] = {{"−", '-'}, {"–", '-'}, {"—", '-'}, {"｜", '|'}};
     bool has_newline = memchr(text, '\n', size) != NULL;
     size_t kept = 0;
     for (size_t at = 0; at < size;) {
-        size_t replaced = encoding_mark_length(&text[at], size - at);
+        size_t replaced = encoding_invisible_length(&text[at], size - at);
+        size_t blank = encoding_blank_length(&text[at], size - at);
         char box = plain_box(&text[at]);
-        if (box != 0) {
+        if (blank > 0) {
+            text[kept++] = ' ';
+            replaced = blank;
+        } else if (box != 0) {
             text[kept++] = box;
             replaced = strlen("│");
         }
@@ -37,8 +40,7 @@ static size_t simplify_characters(char *text, size_t size) {
              i++) {
             if (strncmp(&text[at], plain[i].from, strlen(plain[i].from)) == 0) {
                 replaced = strlen(plain[i].from);
-                text[kept] = plain[i].to;
-                kept += plain[i].to != 0;
+                text[kept++] = plain[i].to;
             }
         }
         if (replaced == 0) {

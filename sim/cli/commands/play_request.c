@@ -4,13 +4,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 #include <unistd.h>
 
-#include "sim/base/text/encoding.h"
+#include "sim/base/text/spelling.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/shipped.h"
 #include "sim/play/sql/sql_level.h"
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_script.h"
 
 void play_request_free(struct play_request *request) {
@@ -25,22 +25,30 @@ void play_request_free(struct play_request *request) {
 /* ---- The default algorithms ---- */
 
 /* The first name of `-- algorithms:` in the leading comments, or NULL. */
-static const struct cc_ops *named_in_comments(const struct text *input) {
-    static const char key[] = "algorithms:";
-    const char *at = text_string(input) + encoding_mark_length(text_string(input), input->length);
-    for (at += strspn(at, " \t\r\n"); strncmp(at, "--", 2) == 0; at += strspn(at, " \t\r\n")) {
-        char name[64];
-        at += strspn(at, "- \t");
-        if (strncasecmp(at, key, strlen(key)) == 0 && sscanf(at + strlen(key), " %63[^, \t\r\n]", name) == 1) {
-            return cc_find(name);
+static const struct cc_ops *named_in_comments(const struct play_request *request, const struct text *input) {
+    struct text plain = {0};
+    sql_plain_add(text_string(input), input->length, &plain);
+    const struct cc_ops *named = NULL;
+    char *rest = plain.bytes, *line, name[64];
+    for (unsigned number = 1; (line = strsep(&rest, "\n")) != NULL && strchr("-`", *text_trim(line)) != NULL;
+         number++) {
+        const char *names = sql_plain_after_key(line, "algorithms:");
+        if (names != NULL && sscanf(names, "%63[^, \t]", name) == 1) {
+            spelling_lower(name, strlen(name));
+            named = cc_find(name);
+            if (named == NULL) {
+                fprintf(stderr, "%s:%u: warning: there is no algorithm `%s', so the default is used\n",
+                        play_request_source(request), number, name);
+            }
+            break;
         }
-        at += strcspn(at, "\r\n");
     }
-    return NULL;
+    text_free(&plain);
+    return named;
 }
 
 const char *play_request_sql_algorithm(const struct play_request *request, const struct text *input) {
-    const struct cc_ops *named = named_in_comments(input);
+    const struct cc_ops *named = named_in_comments(request, input);
     if (named != NULL && request->level == NULL && !request->as_tester && !request->exports) {
         return named->name;
     }

@@ -8,6 +8,7 @@
 #include "sim/lab/sweep/sweep_sql.h"
 #include "sim/play/sql/sql_play.h"
 #include "sim/play/sql_load/sql_load.h"
+#include "sim/sql/read/sql_plain.h"
 
 static bool is_same_engine(const struct cc_ops *a, const struct cc_ops *b) {
     return a == b || (a->engine != NULL && b->engine != NULL && strcmp(a->engine->name, b->engine->name) == 0);
@@ -26,9 +27,16 @@ static void take_deadlock_timeout(const struct point *point, const struct cc_ops
     }
 }
 
+static bool has_costs(const char *sql) {
+    while ((sql = strstr(sql, "--")) != NULL && sql_plain_after_key(sql, "cost:") == NULL) {
+        sql += strspn(sql, "-");
+    }
+    return sql != NULL;
+}
+
 static void take_sql(struct explore_config *config, const struct run_spec *spec) {
     const struct sql_load_options *options = spec->workload_options;
-    if (spec->workload == &workload_sql && strstr(text_string(&options->bundle->text), "-- cost:") != NULL) {
+    if (spec->workload == &workload_sql && has_costs(text_string(&options->bundle->text))) {
         text_add(&config->costs.sql, "%s", text_string(&options->bundle->text));
         text_add(&config->sentence, " A statement that its SQL lacks pays only the costs of [cost].");
     }

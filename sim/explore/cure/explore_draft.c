@@ -5,18 +5,10 @@
 #include <string.h>
 
 #include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/session/sql_stage.h"
 
 /* ---- Statements ---- */
-
-/* As the reader does, it drops the byte order mark and the carriage returns, so that the places agree. */
-static void copy_bytes(struct text *out, const char *bytes, size_t length) {
-    for (size_t i = length >= 3 && memcmp(bytes, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0; i < length; i++) {
-        if (bytes[i] != '\r' || i + 1 == length || bytes[i + 1] != '\n') {
-            text_add_bytes(out, bytes[i] == '\r' ? "\n" : &bytes[i], 1);
-        }
-    }
-}
 
 static bool is_before(struct sql_place a, struct sql_place b) {
     return a.line < b.line || (a.line == b.line && a.column < b.column);
@@ -162,7 +154,7 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
     struct sql_script *script = &draft->script;
     struct sql_mistake mistake = {0};
     bool is_good = sql_script_read(script, input->bytes, input->length, draft->dialect, &mistake);
-    copy_bytes(&draft->bytes, input->bytes, input->length);
+    sql_plain_add(input->bytes, input->length, &draft->bytes); /* as the reader does, so that the places agree */
     const struct sql_lexer start = {draft->bytes.bytes,
                                     draft->bytes.bytes + draft->bytes.length,
                                     {1, 1},
@@ -231,11 +223,10 @@ const char *explore_draft_words(struct explore_draft *draft, const struct sql_to
 }
 
 const char *explore_draft_name(struct explore_draft *draft, const char *name) {
-    size_t length = strlen(name);
     for (size_t i = 0; i < draft->parts.count; i++) {
         for (const struct sql_token *token = draft->parts.items[i].tokens; token->kind != SQL_TOKEN_END; token++) {
-            if (token->kind == SQL_TOKEN_NAME && token->length == length + 2 &&
-                memcmp(token->start + 1, name, length) == 0) {
+            if (token->kind == SQL_TOKEN_NAME &&
+                strcmp(sql_token_text(&draft->arena, token, SQL_POSTGRES), name) == 0) {
                 return explore_draft_words(draft, token, token + 1);
             }
         }

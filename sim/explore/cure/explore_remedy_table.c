@@ -1,4 +1,8 @@
 /* explore_remedy_table.c - an index in place of a scan of the whole table, and locks on whole tables. */
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/base/text/encoding.h"
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/compile/sql_plan.h"
 #include "sim/sql/define/sql_define.h"
@@ -30,6 +34,20 @@ static const struct sql_column *compared_column(const struct explore_draft *draf
     return is_long && (sql_is_innodb(draft->dialect) || draft->dialect == SQL_SQLSERVER) ? NULL : column;
 }
 
+/* A short name that needs no quotes. */
+static const char *plain_name(struct explore_draft *draft, const char *words) {
+    enum { NAME_BYTES = 50 };
+    char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), NAME_BYTES));
+    for (char *at = name; *at != '\0';) {
+        size_t letter = encoding_letter_length(at, strlen(at));
+        if (letter == 0 && !(at == name ? isalpha((unsigned char)*at) : isalnum((unsigned char)*at))) {
+            *at = '_';
+        }
+        at += letter > 0 ? letter : 1;
+    }
+    return name;
+}
+
 /* The index has the columns of the equalities, and then one with a range. */
 static void propose_index(struct explore_draft *draft, const struct sql_loop *loop, const struct explore_part *last_ddl,
                           struct explore_remedy *all, struct explore_remedies *out) {
@@ -51,7 +69,7 @@ static void propose_index(struct explore_draft *draft, const struct sql_loop *lo
     }
     if (columns != NULL) {
         const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
-        const char *create = explore_draft_format(draft, "CREATE INDEX %.50s_idx ON %s", name, on);
+        const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s", plain_name(draft, name), on);
         struct explore_remedy one = {.kind = EXPLORE_REMEDY_INDEX,
                                      .title = explore_draft_format(draft, "add an index on %s", on),
                                      .is_long_shot = true};

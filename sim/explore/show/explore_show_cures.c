@@ -67,6 +67,26 @@ static void add_sentence(const char *words, struct text *out) {
     }
 }
 
+/* The reader copies the line, so a text in quotes keeps all its blanks. */
+static void add_sql(const char *line, struct text *out) {
+    char *copy = mem_string(line), *start = copy, quote = '\0';
+    for (char *at = copy; *at != '\0'; at++) {
+        if (quote != '\0' && (*at == ' ' || *at == '\t')) {
+            char blank = *at;
+            *at = '\0';
+            sql_show_add_plain(start, out);
+            text_add_bytes(out, &blank, 1);
+            start = at + 1;
+        } else if (*at == quote) {
+            quote = '\0';
+        } else if (quote == '\0' && strchr("'\"`", *at) != NULL) {
+            quote = *at;
+        }
+    }
+    sql_show_add_plain(start, out);
+    mem_free(copy);
+}
+
 static void add_share(double share, const char *words, struct text *out) {
     text_add(out, "; %s%.0f%% of the %s", share < 0.01 ? "under " : "", share < 0.01 ? 1 : 100 * share, words);
 }
@@ -143,7 +163,7 @@ static void add_safe(const struct explore_cure *cure, size_t number, const char 
     for (size_t i = 0; i < cure->change.count; i++) {
         const struct explore_cure_line *line = &cure->change.items[i];
         text_add(out, "%7" PRIu32 " %c ", line->number, line->is_added ? '+' : '-');
-        sql_show_add_plain(line->text, out);
+        add_sql(line->text, out);
         text_add(out, "\n");
     }
 }

@@ -210,18 +210,19 @@ static void settle(struct ini_input *reader) {
     reader->expects_call = false;
 }
 
-/* Removes byte order marks. Before the value, it also turns the no-break spaces of web pages into blanks. */
+/* Removes byte order marks. Before the value, it also removes the other invisible characters of web pages, and turns
+ * their no-break spaces into blanks. */
 static void clean_line(char *line) {
-    static const char no_break[] = "\u00a0";
     const char *end = line + strlen(line), *value = line + column_of_value(line) - 1;
     char *to = line;
     for (const char *from = line; from < end;) {
-        size_t mark = encoding_mark_length(from, (size_t)(end - from));
+        size_t rest = (size_t)(end - from), blank = from <= value ? encoding_blank_length(from, rest) : 0;
+        size_t mark = from <= value ? encoding_invisible_length(from, rest) : encoding_mark_length(from, rest);
         if (mark > 0) {
             from += mark;
-        } else if (from <= value && strncmp(from, no_break, strlen(no_break)) == 0) {
+        } else if (blank > 0) {
             *to++ = ' ';
-            from += strlen(no_break);
+            from += blank;
         } else {
             *to++ = *from++;
         }

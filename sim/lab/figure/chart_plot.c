@@ -49,10 +49,10 @@ void chart_add_symbol(const struct chart *chart, const struct chart_curve *curve
 }
 
 /* Adds a gnuplot condition that selects the rows whose `column` equals that of `row`. gnuplot's strcol cuts a quoted
- * cell at its first comma, so such rows are selected by number. */
+ * cell at its first comma, and takes a backslash for an escape, so such rows are selected by number. */
 static void add_same(const struct cells *data, size_t column, size_t row, struct text *out) {
     const char *cell = cells_at(data, row, column);
-    if (strpbrk(cell, ",\"") == NULL) {
+    if (strpbrk(cell, ",\"\\") == NULL) {
         text_add(out, "strcol('%s') eq ", cells_at(data, 0, column));
         drawing_add_quoted(out, cell);
         return;

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "sim/base/text/encoding.h"
+#include "sim/lab/system/outfile.h"
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_token.h"
 
 enum { WEIGHT_MAX = 1000000, NAME_BYTES = 32 };
@@ -103,9 +105,7 @@ bool pgbench_file_load(const char *path, struct text *out, struct text *errors) 
     } else if (strlen(bytes) < length || length > SQL_FILE_BYTES_MAX) {
         text_add(errors, "%s:1: this is not a text of at most %d MiB\n", path, SQL_FILE_BYTES_MAX >> 20);
     } else {
-        for (const char *at = bytes + encoding_mark_length(bytes, length); *at != '\0'; at++) {
-            text_add_bytes(out, *at == '\r' ? "\n" : at, at[0] != '\r' || at[1] != '\n');
-        }
+        sql_plain_add(bytes, length, out);
     }
     if (file != NULL) {
         fclose(file);
@@ -175,6 +175,10 @@ void pgbench_file_add(struct pgbench_scripts *scripts, const char *argument, con
         text_add(errors, "%s: the weight must be a whole number from 1 to %d, as in a.sql@3\n", argument, WEIGHT_MAX);
     } else if (builtin != NULL || pgbench_file_load(script.path, &text, errors)) {
         parse(&script, &text, defines, errors);
+        char *saved = builtin == NULL ? outfile_load(script.path) : NULL;
+        const char *plain = strchr(text.bytes, '\n') + 1;
+        script.plain = saved != NULL && strcmp(saved, plain) != 0 ? mem_string(plain) : NULL;
+        mem_free(saved);
     }
     script.name = make_name(scripts, script.path);
     vector_push(scripts, script);
@@ -190,6 +194,7 @@ void pgbench_file_free(struct pgbench_scripts *scripts) {
         vector_free(&script->commands);
         mem_free(script->sql);
         mem_free(script->path);
+        mem_free(script->plain);
         mem_free(script->name);
     }
     vector_free(scripts);

@@ -19,6 +19,7 @@ struct pgbench_command {
 
 struct pgbench_script {
     char *path, *name; /* `name` is that of the transaction type */
+    char *plain;       /* the text for pgbench, or NULL if the file has exactly these bytes (sql_plain.h) */
     int64_t weight;
     bool branches, rolls_back;
     struct sql_script *sql;

@@ -163,6 +163,17 @@ void pgbench_process_close(struct pgbench_process *process) {
 
 /* --- one job --- */
 
+/* A server rejects a byte order mark or a curly quote, so pgbench gets a plain copy of such a script. */
+static struct text path_of(const struct pgbench_process *process, const struct pgbench_script *script) {
+    struct text path = {0};
+    if (script->plain != NULL) {
+        text_add(&path, "%s/plain-%s.sql", process->folder.bytes, script->name);
+    } else {
+        text_add(&path, "%s", script->path);
+    }
+    return path;
+}
+
 /* A job of 0 seconds runs its script once. */
 static void build_command(const struct pgbench_process *process, const struct pgbench_job *job,
                           struct pgbench_words *words) {
@@ -182,8 +193,10 @@ static void build_command(const struct pgbench_process *process, const struct pg
     }
     for (size_t i = 0; i < job->script_count; i++) {
         const struct pgbench_script *script = &job->scripts[i];
-        ADD_WORD(words, "--%s=%s@%" PRId64, pgbench_builtin(script->path) != NULL ? "builtin" : "file", script->path,
+        struct text path = path_of(process, script);
+        ADD_WORD(words, "--%s=%s@%" PRId64, pgbench_builtin(script->path) != NULL ? "builtin" : "file", path.bytes,
                  job->script_count > 1 ? script->weight : 1);
+        text_free(&path);
     }
     for (size_t i = 0; i < process->defines.count; i++) {
         ADD_WORD(words, "--define=%s", process->defines.items[i]);
@@ -234,18 +247,24 @@ static bool await(pid_t child, int seconds) {
     return status == 0 && interrupted == 0;
 }
 
-static bool write_probe(const struct pgbench_process *process, const char *sql) {
-    FILE *file = fopen(process->probe.bytes, "we");
-    if (file == NULL) {
+static bool write_script(const char *path, const char *sql, struct text *errors) {
+    FILE *file = fopen(path, "we");
+    bool written = file != NULL && fputs(sql, file) >= 0;
+    if ((file != NULL && fclose(file) != 0) || !written) {
+        text_add(errors, "%s: %s\n", path, strerror(errno));
         return false;
     }
-    bool written = fputs(sql, file) >= 0;
-    return fclose(file) == 0 && written;
+    return true;
 }
 
 static bool run(const struct pgbench_process *process, const struct pgbench_job *job, struct text *errors) {
-    if (job->sql != NULL && !write_probe(process, job->sql)) {
-        text_add(errors, "%s: %s\n", process->probe.bytes, strerror(errno));
+    bool written = job->sql == NULL || write_script(process->probe.bytes, job->sql, errors);
+    for (size_t i = 0; i < job->script_count && written; i++) {
+        struct text path = path_of(process, &job->scripts[i]);
+        written = job->scripts[i].plain == NULL || write_script(path.bytes, job->scripts[i].plain, errors);
+        text_free(&path);
+    }
+    if (!written) {
         return false;
     }
     pid_t child;

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/base/text/spelling.h"
+
 struct lesson_reader {
     struct lesson *lesson;
     uint32_t line;
@@ -42,6 +44,7 @@ static bool read_key(struct lesson_reader *reader, const char *line) {
     const char *rest, *answer = after_key(line, "answer:");
     if ((rest = after_key(line, "algorithms:")) != NULL) {
         begin_part(reader, &lesson->algorithms, " ", rest);
+        spelling_lower(lesson->algorithms.bytes, lesson->algorithms.length);
         lesson->algorithms_line = reader->line;
     } else if ((rest = after_key(line, "predict:")) != NULL) {
         begin_part(reader, &lesson->question, "\n\n", rest);

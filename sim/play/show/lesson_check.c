@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/option/option.h"
+#include "sim/base/text/spelling.h"
 #include "sim/cc/cc.h"
 #include "sim/play/show/facts.h"
 #include "sim/play/show/lesson.h"
@@ -91,7 +92,8 @@ static void check_facts(struct checker *checker, const struct play *play, char *
 /* Fills `error` if the line is unusable. */
 static void check_line(struct checker *checker, const struct schedule *schedule, char *words, struct text *error) {
     char *settings = squeeze(strsep(&words, ":"));
-    const char *name = strsep(&settings, " ");
+    char *name = strsep(&settings, " ");
+    spelling_lower(name, strlen(name));
     const struct cc_ops *algorithm = cc_find(name);
     if (words == NULL || text_trim(words)[0] == '\0') {
         text_add(error, "write it as `# expect ALGORITHM: FACT; FACT'");

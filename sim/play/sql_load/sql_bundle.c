@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/sql/read/sql_plain.h"
+
 /* ---- Files ---- */
 
 size_t sql_bundle_path_length(const char *word) {
@@ -35,15 +37,13 @@ static bool read_bytes(const char *path, struct text *out, struct text *error) {
 /* Whether a line is `-- transaction NAME`, alone or with a weight. Such words also occur in the comments of pgbench
  * scripts. So a line without a weight counts only in lower case, and before the first random number. */
 static bool marks_types(const char *text) {
-    static const char mark[] = "-- transaction ";
     bool draws = false;
-    for (const char *at = text; *at != '\0'; at += strspn(at, "\r\n")) {
-        const char *end = at + strcspn(at, "\r\n");
-        if (strncasecmp(at, mark, strlen(mark)) == 0) {
-            const char *name = at + strlen(mark), *rest = name + strcspn(name, " ,\r\n");
-            rest += strspn(rest, " ,");
-            if (strncasecmp(rest, "weight", 6) == 0 ||
-                (rest == end && !draws && strncmp(at, mark, strlen(mark)) == 0)) {
+    for (const char *at = text; *at != '\0'; at += strspn(at, " \t\n")) {
+        const char *end = at + strcspn(at, "\n"), *name = sql_plain_after_key(at, "transaction ");
+        if (name != NULL) {
+            const char *rest = name + strcspn(name, " \t,\n");
+            rest += strspn(rest, " \t,");
+            if (strncasecmp(rest, "weight", 6) == 0 || (rest == end && !draws && at[strspn(at, "- \t")] == 't')) {
                 return true;
             }
         }
@@ -70,11 +70,11 @@ static void add_mark(struct sql_bundle *bundle, const char *path, const char *we
 }
 
 bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *error) {
-    struct text path = {0}, bytes = {0};
+    struct text path = {0}, bytes = {0}, plain = {0};
     text_add_bytes(&path, word, sql_bundle_path_length(word));
     bool good = read_bytes(text_string(&path), &bytes, error);
-    size_t skipped = strncmp(text_string(&bytes), "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
-    const char *text = text_string(&bytes) + skipped, *weight = word + path.length;
+    sql_plain_add(text_string(&bytes), bytes.length, &plain);
+    const char *text = text_string(&plain), *weight = word + path.length;
     bool is_script = bundle->files.count > 0 && !marks_types(text);
     if (good && weight[0] != '\0' && !is_script) {
         text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
@@ -90,27 +90,25 @@ bool sql_bundle_add(struct sql_bundle *bundle, const char *word, struct text *er
     }
     vector_push(&bundle->files,
                 ((struct sql_bundle_file){mem_string(text_string(&path)), bundle->lines, is_script, 0}));
-    for (size_t i = skipped; i < bytes.length; i++) {
-        if (bytes.bytes[i] == '\r' && bytes.bytes[i + 1] != '\n') {
-            bytes.bytes[i] = '\n';
-        }
-        bundle->lines += bytes.bytes[i] == '\n';
+    for (size_t i = 0; i < plain.length; i++) {
+        bundle->lines += text[i] == '\n';
     }
-    text_add_bytes(&bundle->text, text, bytes.length - skipped);
+    text_add_bytes(&bundle->text, text, plain.length);
     text_add(&bundle->text, "\n");
     bundle->lines++;
     text_free(&path);
     text_free(&bytes);
+    text_free(&plain);
     return good;
 }
 
 void sql_bundle_embed(struct sql_bundle *bundle, const char *path, size_t header_line, const struct text *section) {
     vector_push(&bundle->files,
                 ((struct sql_bundle_file){.path = mem_string(path), .lines_above = (uint32_t)header_line}));
-    text_add_bytes(&bundle->text, text_string(section), section->length);
+    sql_plain_add(text_string(section), section->length, &bundle->text);
     for (const char *at = bundle->text.bytes; at != NULL; at = strchr(at, '\n')) {
         at += bundle->lines++ > 0;
-        if (strncasecmp(at, "-- transaction ", strlen("-- transaction ")) == 0) {
+        if (sql_plain_after_key(at, "transaction ") != NULL) {
             vector_push(&bundle->marks, bundle->lines);
         }
     }

@@ -32,29 +32,36 @@ static void add_sql(const struct export *export, const struct sql_statement *sta
 
 /* Adds a name in double quotes, with the number of a step unless it is 0. */
 static void add_name(const char *name, uint32_t step, struct text *out) {
-    struct text plain = {0};
-    sql_show_add_plain(name, &plain);
     text_add(out, "\"");
-    for (const char *at = text_string(&plain); *at != '\0'; at++) {
+    for (const char *at = name; *at != '\0'; at++) {
         text_add(out, "%c%s", *at, *at == '"' ? "\"" : "");
     }
     if (step > 0) {
         text_add(out, "_%" PRIu32, step);
     }
     text_add(out, "\"");
+}
+
+static void add_session_name(const struct export *export, int session, uint32_t step) {
+    struct text plain = {0};
+    sql_show_add_plain(sql_words_session(export->play, session), &plain);
+    add_name(text_string(&plain), step, export->out);
     text_free(&plain);
 }
 
 static void add_step_name(const struct export *export, uint32_t number) {
-    int session = sql_words_statement(export->play, number)->statement->session;
-    add_name(sql_words_session(export->play, session), number + 1, export->out);
+    add_session_name(export, sql_words_statement(export->play, number)->statement->session, number + 1);
 }
 
-/* The schema keeps no quotes, so the text of the set-up shows whether the name needs them. */
+/* The schema keeps no quotes, so the text of the statements shows whether the name needs them. */
 static void add_table_name(const struct export *export, const char *name) {
     struct text quoted = {0};
     add_name(name, 0, &quoted);
     bool needs_quotes = strstr(text_string(export->out), text_string(&quoted)) != NULL;
+    for (size_t i = 0; i < export->play->script->steps.count; i++) {
+        const struct sql_statement *step = export->play->script->steps.items[i];
+        needs_quotes |= step->command == SQL_DEFINE && strstr(step->text, text_string(&quoted)) != NULL;
+    }
     text_add(export->out, "%s", needs_quotes ? text_string(&quoted) : name);
     text_free(&quoted);
 }
@@ -87,7 +94,7 @@ static void add_session(const struct export *export, int session, bool has_deadl
     const struct sql_play *play = export->play;
     struct text *out = export->out;
     text_add(out, "\nsession ");
-    add_name(sql_words_session(play, session), 0, out);
+    add_session_name(export, session, 0);
     text_add(out, "\nsetup\n{\n  SET default_transaction_isolation = '%s';%s\n  %s\n}\n", level_sql_names[play->level],
              has_deadlock ? " SET deadlock_timeout = '1ms';" : "", plan_settings);
     for (uint32_t i = 0; i < play->statements.count; i++) {

@@ -115,12 +115,13 @@ static struct sql_statement *read_sleep(struct sql_reader *reader, const struct 
     struct sql_lexer arguments = take_arguments(reader);
     int64_t unit_us = 1000000;
     const char *end = arguments.end;
-    if (end - arguments.at >= 3 && end[-1] == 's') {
-        const char *unit = end[-2] == 'm' || end[-2] == 'u' ? end - 2 : end - 1;
+    if (end - arguments.at >= 3 && (end[-1] | 0x20) == 's') {
+        int scale = end[-2] | 0x20;
+        const char *unit = scale == 'm' || scale == 'u' ? end - 2 : end - 1;
         struct sql_lexer ahead = arguments;
         bool is_joined = sql_token_next(&ahead).kind != SQL_TOKEN_VARIABLE && strchr("0123456789", unit[-1]) != NULL;
         if (is_joined || unit[-1] == ' ' || unit[-1] == '\t') {
-            unit_us = *unit == 'm' ? 1000 : *unit == 'u' ? 1 : unit_us;
+            unit_us = scale == 'm' ? 1000 : scale == 'u' ? 1 : unit_us;
             arguments.end = unit;
         }
     }

@@ -2,6 +2,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_reader.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -83,17 +84,18 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
     if (has_suffix(name, ".sql") || has_suffix(name, ".spec") || sql_detect_log(bytes, length, &at) != NULL) {
         return true;
     }
-    const char *end = bytes + length;
-    for (at = begins_with(bytes, end, "\xEF\xBB\xBF") ? bytes + 3 : bytes; at < end;) {
+    struct text plain = {0};
+    sql_plain_add(bytes, length, &plain);
+    bool found = false;
+    const char *end = text_string(&plain) + plain.length;
+    for (at = text_string(&plain); at < end && !found;) {
         const char *stop = sql_line_end(at, end);
-        if (line_has_statement((struct sql_lexer){.at = at, .end = stop}) ||
-            (*at != '#' && contains(at, stop, "=# CREATE TABLE")) ||
-            (*at != '#' && contains(at, stop, "=# create table"))) {
-            return true;
-        }
+        found = line_has_statement((struct sql_lexer){.at = at, .end = stop}) ||
+                (*at != '#' && (contains(at, stop, "=# CREATE TABLE") || contains(at, stop, "=# create table")));
         at = stop + (stop < end);
     }
-    return false;
+    text_free(&plain);
+    return found;
 }
 
 /* ---- Dialects ---- */
@@ -161,7 +163,7 @@ static void count_signs(const struct sql_token *last, int *weights) {
         }
     }
     const char *end = last->start + last->length;
-    if (*last->start == '`' && !begins_with(last->start, end, "``")) {
+    if (*last->start == '`' && last->kind == SQL_TOKEN_NAME) {
         weights[SQL_MYSQL] |= WEAK;
     } else if (begins_with(last->start, end, "/*!")) {
         weights[SQL_MYSQL] |= STRONG;
@@ -176,9 +178,6 @@ static void count_signs(const struct sql_token *last, int *weights) {
 
 enum sql_dialect sql_script_dialect(const char *bytes, size_t length) {
     struct sql_lexer lexer = {.at = bytes, .end = bytes + length};
-    if (begins_with(bytes, lexer.end, "\xEF\xBB\xBF")) {
-        lexer.at += 3;
-    }
     if (sql_spec_begins(lexer)) {
         return SQL_POSTGRES;
     }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_script.h"
 #include "sim/store/level.h"
 
@@ -388,6 +389,8 @@ static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struc
         } else if (token.kind != SQL_TOKEN_COMMENT) {
             if (memchr(token.start, '\0', token.length) != NULL) {
                 sql_refuse(mistake, token.place, "the statement contains a zero byte");
+            } else if (sql_plain_problem(&token) != NULL) {
+                sql_refuse(mistake, token.place, "%s", sql_plain_problem(&token));
             }
             refuse_splice(parser->file, &token);
             add_token(tokens, token);

@@ -9,22 +9,14 @@
 
 enum { WEIGHT_DIGITS_MAX = 9 };
 
-static const char *behind_blanks(const char *at) {
-    for (;;) {
-        at += strspn(at, " \t");
-        if (strncmp(at, "\xC2\xA0", 2) != 0) {
-            return at;
-        }
-        at += 2;
-    }
-}
+static const char *behind_blanks(const char *at) { return at + strspn(at, " \t"); }
 
 static size_t name_length(const char *at) {
     size_t length = 0;
     for (;; length++) {
         unsigned char c = (unsigned char)at[length];
         bool is_letter = ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || c == '_';
-        /* C2 and E2 begin the no-break space, dashes and curly quotes. */
+        /* C2 and E2 begin signs, dashes and curly quotes. */
         if (!is_letter && (c < '0' || c > '9') && (c < 0x80 || c == 0xC2 || c == 0xE2)) {
             return length;
         }

@@ -1,5 +1,6 @@
 /* sql_pace.c - reads the comments that begin with `pace:` (struct sql_pace). */
 #include <string.h>
+#include <strings.h>
 
 #include "sim/sql/read/sql_reader.h"
 
@@ -10,7 +11,7 @@ static bool take(const char **at, const char *words) {
     const char *rest = *at;
     while (*words != '\0') {
         size_t length = strcspn(words, " ");
-        if (strcspn(rest, " \t") != length || strncmp(rest, words, length) != 0) {
+        if (strcspn(rest, " \t") != length || strncasecmp(rest, words, length) != 0) {
             return false;
         }
         rest += length + strspn(rest + length, " \t");

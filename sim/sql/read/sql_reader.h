@@ -11,7 +11,7 @@ struct sql_reader {
     struct sql_mistake *mistake;
     struct sql_parse parse;
     struct sql_lexer lexer;
-    char *bytes; /* a copy of the file with \n for each line's end. The reader overwrites prompts with spaces */
+    char *bytes; /* the file after sql_plain_add. The reader overwrites prompts with spaces */
 };
 
 /* sql_script.c */

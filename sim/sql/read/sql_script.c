@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/base/text/encoding.h"
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_reader.h"
 
 const char *sql_line_end(const char *at, const char *end) {
@@ -69,20 +71,15 @@ static void refuse_at(struct sql_reader *reader, const char *at, const char *mes
     sql_refuse(reader->mistake, reader->lexer.place, "%s", message);
 }
 
-/* Copies the file without its byte order mark and its carriage returns. */
 static void load(struct sql_reader *reader, const char *bytes, size_t length) {
-    char *to = reader->bytes = sql_arena_new(reader->arena, length + 1, 1);
-    for (size_t i = length >= 3 && memcmp(bytes, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0; i < length; i++) {
-        if (bytes[i] != '\r') {
-            *to++ = bytes[i];
-        } else if (i + 1 == length || bytes[i + 1] != '\n') {
-            *to++ = '\n';
-        }
-    }
+    struct text plain = {0};
+    sql_plain_add(bytes, length, &plain);
+    reader->bytes = sql_arena_string(reader->arena, text_string(&plain), plain.length);
+    const char *to = reader->bytes + plain.length;
+    text_free(&plain);
     reader->lexer = (struct sql_lexer){.at = reader->bytes, .end = to, .place = {1, 1}};
-    if (length >= 2 && (memcmp(bytes, "\xFF\xFE", 2) == 0 || memcmp(bytes, "\xFE\xFF", 2) == 0 ||
-                        (bytes[0] == '\0') != (bytes[1] == '\0'))) {
-        refuse_at(reader, reader->bytes, "the file is in UTF-16; save it as UTF-8");
+    if (encoding_problem(bytes, length) != NULL) {
+        refuse_at(reader, reader->bytes, encoding_problem(bytes, length));
         return;
     }
     for (const char *at = reader->bytes; at < to;) {

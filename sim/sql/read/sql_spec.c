@@ -13,6 +13,9 @@ static struct sql_token next(struct sql_lexer *lexer) {
     for (;;) {
         struct sql_lexer before = *lexer;
         struct sql_token token = sql_token_next(lexer);
+        if (token.kind == SQL_TOKEN_COMMENT && *token.start == '`') {
+            continue;
+        }
         if (token.kind == SQL_TOKEN_END || *token.start != '#') {
             return token;
         }

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/sql/read/sql_plain.h"
 #include "sim/sql/read/sql_reader.h"
 
 struct splitter {
@@ -39,9 +40,7 @@ static const char *comment_text(const struct sql_token *comment) {
     return comment->start + strspn(comment->start, *comment->start == '/' ? "" : "-# \t");
 }
 
-static bool is_pace(const struct sql_token *comment) {
-    return strncmp(comment_text(comment), "pace:", strlen("pace:")) == 0;
-}
+static bool is_pace(const struct sql_token *comment) { return sql_plain_after_key(comment->start, "pace:") != NULL; }
 
 /* ---- Sessions ---- */
 
@@ -157,11 +156,21 @@ static bool is_invariant(const struct sql_token *comment) {
            strchr(" \t:", comment_text(comment)[strlen("invariant")]) != NULL;
 }
 
-/* The query of an invariant goes on in the comments below it that are indented by two or more spaces. */
+/* The query of an invariant goes on in the comments below it that are indented by two or more spaces. A web page may
+ * have swallowed the spaces, or added empty lines, so a clause in capitals continues the query too. */
 static const char *join_invariant(struct sql_reader *reader, const char *end) {
-    while (strncmp(end, "\n--  ", strlen("\n--  ")) == 0 || strncmp(end, "\n--\t", strlen("\n--\t")) == 0) {
-        sql_reader_blank(reader, end + 1, 2);
-        end = sql_line_end(end + 1, reader->lexer.end);
+    static const char *const clauses[] = {"SELECT ", "FROM ", "JOIN ", "WHERE ", "AND ", "OR ", "GROUP BY ", "HAVING "};
+    for (const char *at; strncmp(at = end + strspn(end, " \t\n"), "--", 2) == 0;) {
+        const char *words = at + 2 + strspn(at + 2, " \t");
+        bool continues = at == end + 1 + strspn(end + 1, " \t") && (words > at + 3 || at[2] == '\t');
+        for (size_t i = 0; i < sizeof clauses / sizeof *clauses; i++) {
+            continues |= strncmp(words, clauses[i], strlen(clauses[i])) == 0;
+        }
+        if (!continues) {
+            break;
+        }
+        sql_reader_blank(reader, at, 2);
+        end = sql_line_end(at, reader->lexer.end);
     }
     return end;
 }
@@ -213,7 +222,7 @@ static void read_comment_line(struct splitter *splitter, const struct sql_token 
     }
     sql_token_next(&reader->lexer);
     if (is_pace(comment)) {
-        const char *text = comment_text(comment) + strlen("pace:");
+        const char *text = sql_plain_after_key(comment->start, "pace:");
         sql_pace_read(reader, sql_arena_string(reader->arena, text, (size_t)(reader->lexer.at - text)), comment->place);
         return;
     }
@@ -236,11 +245,8 @@ static void read_comment_line(struct splitter *splitter, const struct sql_token 
 
 /* ---- Statements ---- */
 
-/* Whether the token is sqlcmd's GO, SQL*Plus's slash or a fence of Markdown, and is the first of its line. */
+/* Whether the token is sqlcmd's GO or SQL*Plus's slash, and is the first of its line. */
 static bool is_separator(const struct sql_token *token, struct sql_lexer lexer) {
-    if (strncmp(token->start, "```", 3) == 0) {
-        return true;
-    }
     if (!sql_token_is(token, "go") && !(sql_token_is(token, "/") && lexer.dialect == SQL_ORACLE)) {
         return false;
     }
@@ -253,7 +259,8 @@ static bool is_separator(const struct sql_token *token, struct sql_lexer lexer) 
 static bool interrupts(struct splitter *splitter, const struct sql_token *token) {
     struct sql_reader *reader = splitter->reader;
     if (token->kind == SQL_TOKEN_COMMENT) {
-        return sql_mark_in_comment(reader, token).form == SQL_MARK_ALONE || is_invariant(token) || is_pace(token);
+        return sql_mark_in_comment(reader, token).form == SQL_MARK_ALONE || is_invariant(token) || is_pace(token) ||
+               *token->start == '`';
     }
     struct sql_mark mark;
     if (sql_mark_prefix(reader, reader->lexer, &mark) > 0) {

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/base/text/encoding.h"
+
 /* ---- Characters ---- */
 
 static bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -20,23 +22,16 @@ static size_t prefix(const char *at, const char *end, const char *text) {
 }
 
 static size_t space_length(const char *at, const char *end) {
-    static const char *const wide[] = {"\xc2\xa0",     "\xe2\x80\x82", "\xe2\x80\x83", "\xe2\x80\x89",
-                                       "\xe2\x80\x8b", "\xe2\x80\xaf", "\xe3\x80\x80", "\xef\xbb\xbf"};
     if (at >= end) {
         return 0;
     }
     if ((unsigned char)*at < 0x80) {
         return *at == ' ' || (*at >= '\t' && *at <= '\r');
     }
-    size_t length = 0;
-    for (size_t i = 0; length == 0 && i < sizeof wide / sizeof *wide; i++) {
-        length = prefix(at, end, wide[i]);
-    }
-    return length;
+    return encoding_blank_length(at, (size_t)(end - at)) + encoding_invisible_length(at, (size_t)(end - at));
 }
 
-/* The straight form of the curly quote at `at`, which has three bytes; or 0. */
-static char curly(const char *at, const char *end) {
+char sql_token_curly(const char *at, const char *end) {
     if (prefix(at, end, "\xe2\x80\x98") || prefix(at, end, "\xe2\x80\x99")) {
         return '\'';
     }
@@ -44,7 +39,8 @@ static char curly(const char *at, const char *end) {
 }
 
 static bool begins_word(const char *at, const char *end) {
-    return at < end && (is_letter(*at) || ((unsigned char)*at >= 0x80 && !space_length(at, end) && !curly(at, end)));
+    return at < end &&
+           (is_letter(*at) || ((unsigned char)*at >= 0x80 && !space_length(at, end) && !sql_token_curly(at, end)));
 }
 
 static const char *word_end(const char *at, const char *end) {
@@ -81,8 +77,8 @@ static struct quote quote_open(const char *at, const char *end, enum sql_dialect
     if (mark == end) {
         return quote;
     }
-    quote.is_curly = curly(mark, end) != '\0';
-    quote.closer = (char)(quote.is_curly ? curly(mark, end) : *mark == '[' ? ']' : *mark);
+    quote.is_curly = sql_token_curly(mark, end) != '\0';
+    quote.closer = (char)(quote.is_curly ? sql_token_curly(mark, end) : *mark == '[' ? ']' : *mark);
     if (quote.closer == '\'' || (mark == at && (quote.closer == '"' || *at == '`' || *at == '['))) {
         quote.body = mark + (quote.is_curly ? 3 : 1);
         quote.escapes = lower(*at) == 'e' || (sql_is_innodb(dialect) && *at != '`' && *at != '[');
@@ -104,7 +100,7 @@ static char *unescape(char c, char *out) {
 /* Returns the end of the closing quote, or NULL. Writes the content to `out` unless that is NULL. */
 static const char *quote_close(const struct quote *quote, const char *end, char *out) {
     for (const char *at = quote->body; at < end; at++) {
-        if (quote->is_curly && curly(at, end) == quote->closer) {
+        if (quote->is_curly && sql_token_curly(at, end) == quote->closer) {
             return at + 3;
         }
         if (*at == '\\' && quote->escapes && at + 1 < end) {
@@ -159,11 +155,18 @@ static const char *comment_close(const char *at, const char *end, bool nests) {
     return NULL;
 }
 
+/* A word processor's line separator ends the line too, so that a comment hides no statement. */
 static const char *line_end(const char *at, const char *end) {
-    while (at < end && *at != '\n' && *at != '\r') {
+    while (at < end && *at != '\n' && *at != '\r' && !prefix(at, end, "\u2028") && !prefix(at, end, "\u2029")) {
         at++;
     }
     return at;
+}
+
+/* Whether the rest of the line is a fence of Markdown, such as ```sql. */
+static bool is_fence(const char *at, const char *end) {
+    const char *rest = prefix(at, end, "```") ? word_end(at + 3, end) : NULL;
+    return rest != NULL && (rest == end || space_length(rest, end) > 0);
 }
 
 static const char *number_end(const char *at, const char *end) {
@@ -222,7 +225,7 @@ static const char *scan(const struct sql_lexer *lexer, bool joined, enum sql_tok
     bool follows_word = joined && (word_end(at - 1, end) != at - 1 || at[-1] == ')' || at[-1] == ']');
     bool subtracts = mysql && follows_word && at + 2 < end && is_digit(at[2]); /* a--1 */
     *kind = SQL_TOKEN_COMMENT;
-    if ((prefix(at, end, "--") && !subtracts) ||
+    if ((prefix(at, end, "--") && !subtracts) || is_fence(at, end) ||
         (*at == '#' && (mysql || at + 1 == end || at[1] == '#' || space_length(at + 1, end)))) {
         return line_end(at, end);
     }

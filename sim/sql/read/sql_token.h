@@ -21,7 +21,7 @@ enum sql_token_kind {
     SQL_TOKEN_SYMBOL,      /* punctuation or an operator. A colon right behind a word, as in T1:, is a symbol */
     SQL_TOKEN_VARIABLE,    /* :a, :'a', @a or @@a */
     SQL_TOKEN_PLACEHOLDER, /* $1, ?, :1, %s or %(a)s */
-    SQL_TOKEN_COMMENT,     /* with its opening characters and without the line's end; also MySQL's versioned comment */
+    SQL_TOKEN_COMMENT,     /* with its opening characters and without the line's end; also a fence of Markdown */
     SQL_TOKEN_COMMAND,     /* a backslash and the letters behind it, such as \gset; its arguments are further tokens */
     SQL_TOKEN_UNCLOSED     /* a quote or a comment without an end. It reaches to the end of the range */
 };
@@ -47,6 +47,8 @@ void sql_lexer_skip(struct sql_lexer *lexer, const char *to);
 /* Whether the token is this word, symbol or command. `text` is in lower case; the token may be in any case. */
 bool sql_token_is(const struct sql_token *token, const char *text);
 bool sql_token_spells(const struct sql_token *token, const char *text, size_t length); /* `text` is not terminated */
+/* The straight form of the curly quote at `at`, which has three bytes; or 0. */
+char sql_token_curly(const char *at, const char *end);
 /* A terminated copy of the token. Names, strings and variables lose their quotes, escapes and prefixes. */
 char *sql_token_text(struct sql_arena *arena, const struct sql_token *token, enum sql_dialect dialect);
 

@@ -73,6 +73,24 @@ static void every_mark_names_its_session(void **state) {
     try_all(examples, COUNT(examples), true);
 }
 
+static void pasted_text_is_plain_outside_its_quotes(void **state) {
+    (void)state;
+    static const struct example examples[] = {
+        {"\u200Esel\u00ADect\u202F1; --\u2007\u200BT1\r", "T1[select 1]"},
+        {"T1: select ‘O’’Brien’ as “a b”, '‘\u00A0–\u200B’'", "T1[select 'O''Brien' as \"a b\", '‘\u00A0–\u200B’']"},
+        {"-- session a\nmysql> begin;\n| it's |\nmysql> select\u00A0'a\u00A0b';", "a[begin]a[select 'a\u00A0b']"},
+        {"--\u00A0invariant\u00A0a:\u00A0SELECT 1\n\n  -- WHERE true\n-- And prose", "{a|SELECT 1\n\n     WHERE true}"},
+        {"```sql\nsession a step x { select 1; }\n```", "a[select 1]"},
+        {"-- session a\n\\SLEEP\u00A02\u00A0MS", "a[\\SLEEP 2 MS]"},
+        {"begin; -- T1\n--Pace : T2 Goes On", "2:1: the file has no session T2"},
+        {"T1: select 2 –1", "1:14: this is a typographic dash; write - for a minus, and -- before a comment"},
+        {"T1: select ‚a‘", "1:12: this is a typographic quote; write ' around a text, and \" around a name"},
+        {"-- a\u2028T1: begin", "1:5: this is a word processor's line separator; write a plain line break"},
+    };
+    try_all(examples, COUNT(examples), true);
+    assert_int_equal(sql_script_dialect("```\nENGINE=InnoDB\n```", strlen("```\nENGINE=InnoDB\n```")), SQL_MYSQL);
+}
+
 static void prompts_and_their_output_are_skipped(void **state) {
     (void)state;
     static const struct example examples[] = {
@@ -234,6 +252,7 @@ static void the_text_shows_its_kind_and_dialect(void **state) {
 }
 
 TEST_GROUP(sql_script, cmocka_unit_test(every_mark_names_its_session),
+           cmocka_unit_test(pasted_text_is_plain_outside_its_quotes),
            cmocka_unit_test(prompts_and_their_output_are_skipped),
            cmocka_unit_test(unclear_input_is_refused_with_its_place), cmocka_unit_test(limits_are_refused),
            cmocka_unit_test(commands_of_pgbench_become_statements), cmocka_unit_test(copy_becomes_an_insert),

@@ -1,0 +1,122 @@
+#include "sim/sql/read/sql_plain.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "sim/base/text/encoding.h"
+#include "sim/sql/read/sql_script.h"
+
+static void add_lines(const char *at, const char *end, struct text *out) {
+    for (const char *stop; (stop = memchr(at, '\r', (size_t)(end - at))) != NULL;) {
+        text_add_bytes(out, at, (size_t)(stop - at));
+        text_add_bytes(out, "\n", 1);
+        at = stop + 1 + (stop + 1 < end && stop[1] == '\n');
+    }
+    text_add_bytes(out, at, (size_t)(end - at));
+}
+
+static void add_unquoted(const char *at, const char *end, struct text *out) {
+    while (at < end) {
+        size_t blank = encoding_blank_length(at, (size_t)(end - at));
+        size_t invisible = encoding_invisible_length(at, (size_t)(end - at));
+        text_add_bytes(out, blank > 0 ? " " : at, invisible == 0);
+        at += blank + invisible > 0 ? blank + invisible : 1;
+    }
+}
+
+static void add_quoted(const struct sql_token *token, struct text *out) {
+    const char *at = token->start, *end = at + token->length, *opener = at;
+    while (*opener == '_' || (*opener >= '0' && *opener <= '9') ||
+           ((*opener | 0x20) >= 'a' && (*opener | 0x20) <= 'z')) {
+        opener++; /* a prefix such as E */
+    }
+    char straight = sql_token_curly(opener, end);
+    if (straight != '\0') {
+        text_add(out, "%.*s%c", (int)(opener - at), at, straight);
+        at = opener + strlen("“");
+    }
+    size_t closer = straight != '\0' && end[-1] != straight ? strlen("”") : 0;
+    text_add_bytes(out, at, (size_t)(end - at) - closer);
+    text_add_bytes(out, &straight, closer > 0);
+}
+
+/* The output of a client may have an apostrophe, as in `| it's |`. It opens no string. */
+static bool is_apostrophe(const struct sql_token *before, const struct sql_token *token) {
+    return before->kind == SQL_TOKEN_WORD && before->start + before->length == token->start &&
+           memchr(token->start, '\n', token->length) != NULL;
+}
+
+static void add_tokens(const struct text *text, struct text *out) {
+    struct sql_lexer lexer = {
+        text->bytes, text->bytes + text->length, {1, 1}, sql_script_dialect(text->bytes, text->length)};
+    const char *done = lexer.at;
+    struct sql_token before = {0};
+    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END; before = token) {
+        bool is_quoted = token.kind == SQL_TOKEN_STRING || token.kind == SQL_TOKEN_NAME;
+        if (is_quoted && is_apostrophe(&before, &token)) {
+            lexer.at = token.start + 1;
+        } else if (is_quoted) {
+            add_unquoted(done, token.start, out);
+            add_quoted(&token, out);
+            done = lexer.at;
+        } else if (sql_token_is(&before, "stdin") && sql_token_is(&token, ";")) {
+            const char *data = strchr(lexer.at, '\n'), *stop = data != NULL ? strstr(data, "\n\\.") : NULL;
+            if (stop != NULL) {
+                add_unquoted(done, data, out);
+                text_add_bytes(out, data, (size_t)(stop - data));
+                done = lexer.at = stop;
+            }
+        }
+    }
+    add_unquoted(done, lexer.end, out);
+}
+
+void sql_plain_add(const char *bytes, size_t length, struct text *out) {
+    size_t ascii = 0;
+    while (ascii < length && (unsigned char)bytes[ascii] < 0x80) {
+        ascii++;
+    }
+    if (ascii == length) {
+        add_lines(bytes, bytes + length, out);
+        return;
+    }
+    struct text lines = {0};
+    add_lines(bytes, bytes + length, &lines);
+    add_tokens(&lines, out);
+    text_free(&lines);
+}
+
+const char *sql_plain_problem(const struct sql_token *token) {
+    static const char *const kinds[][2] = {
+        {"‐‑‒–—―−", "this is a typographic dash; write - for a minus, and -- before a comment"},
+        {"´‚„«»′″", "this is a typographic quote; write ' around a text, and \" around a name"},
+        {"；，（）＝：", "this is a full-width sign; write its ASCII form"},
+        {"\u2028\u2029", "this is a word processor's line separator; write a plain line break"}};
+    for (size_t i = 0; token->kind == SQL_TOKEN_WORD && i < token->length; i++) {
+        unsigned char lead = (unsigned char)token->start[i];
+        size_t size = lead < 0xE0 ? 2 : 3;
+        for (size_t k = 0; lead >= 0xC2 && i + size <= token->length && k < sizeof kinds / sizeof *kinds; k++) {
+            if (memmem(kinds[k][0], strlen(kinds[k][0]), token->start + i, size) != NULL) {
+                return kinds[k][1];
+            }
+        }
+    }
+    return NULL;
+}
+
+const char *sql_plain_after_key(const char *text, const char *key) {
+    size_t length = strlen(key) - 1;
+    const char *word = text + strspn(text, " \t");
+    if (strncmp(word, "--", 2) != 0 && *word != '#') {
+        return NULL;
+    }
+    word += strspn(word, "-# \t");
+    if (strncasecmp(word, key, length) != 0) {
+        return NULL;
+    }
+    const char *rest = word + length + strspn(word + length, " \t");
+    if (key[length] == ':') {
+        return *rest == ':' ? rest + 1 + strspn(rest + 1, " \t") : NULL;
+    }
+    return rest > word + length ? rest : NULL;
+}

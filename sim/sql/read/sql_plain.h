@@ -1,0 +1,23 @@
+/* sql_plain.h - turns saved or pasted SQL into the text that its author saw.
+ *
+ * Every reader of SQL passes its bytes through sql_plain_add. So the marks in comments need to know only ASCII blanks,
+ * and the SQL that ccsim writes back is valid on a server. */
+#ifndef CCSIM_SQL_READ_SQL_PLAIN_H
+#define CCSIM_SQL_READ_SQL_PLAIN_H
+
+#include "sim/base/text/text.h"
+#include "sim/sql/read/sql_token.h"
+
+/* Appends the text with \n at each line's end, straight quotes and ASCII blanks, and without invisible characters.
+ * Inside quotes and in the data of COPY, only the line ends change. Each line keeps its number. */
+void sql_plain_add(const char *bytes, size_t length, struct text *out);
+
+/* Returns a message if the token has a character that a word processor puts in place of ASCII. Otherwise returns NULL.
+ * Such a character is not replaced, because a dash may have been a minus or the start of a comment. */
+const char *sql_plain_problem(const struct sql_token *token);
+
+/* If the terminated text begins with a comment such as `-- KEY`, returns what follows the key and its blanks. Otherwise
+ * returns NULL. Case and blanks do not matter. `key` ends with a colon or a blank. */
+const char *sql_plain_after_key(const char *text, const char *key);
+
+#endif
