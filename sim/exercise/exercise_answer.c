@@ -1,8 +1,9 @@
 /* exercise_answer.c - reads answers. An answer begins with the number of its exercise, and continues on the next lines
  * until it is complete. Its words are a yes or a no, a list of transactions, or a step. Other words are skipped, and so
- * is an explanation that follows a complete answer. */
+ * is an explanation that follows a complete answer. Other text after a complete answer can only make it unclear. */
 #include "sim/exercise/exercise_answer.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,6 +37,18 @@ static void take_txn(struct answer_reader *reader, int txn) {
 
 static bool has_evidence(const struct exercise_answer *answer) { return answer->has_step || answer->txns.count > 0; }
 
+/* Digits without a T, such as 213 or a spreadsheet's 2.0. Returns their length. */
+static size_t take_digits(struct answer_reader *reader, const char *at) {
+    long number = *at - '0';
+    size_t length = exercise_read_number(at, &number);
+    char digits[24];
+    snprintf(digits, sizeof digits, "%ld", number);
+    for (const char *digit = digits; *digit != '\0'; digit++) {
+        take_txn(reader, *digit - '0');
+    }
+    return length > 0 ? length : 1;
+}
+
 /* Returns false if the rest of the line is an explanation. */
 static bool take_word(struct answer_reader *reader, const char *word, size_t length) {
     struct exercise_answer *answer = reader->answer;
@@ -64,12 +77,16 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     } else if (reader->in_list && reader->wants_aborted &&
                exercise_is_among(word, length, " commit commits committed ")) {
         answer->doubt = "it may list the transactions that commit";
-    } else if (reader->in_list && exercise_is_among(word, length, " after leftarrow gets ")) {
+    } else if (reader->in_list && (answer->says_no || reader->denies) && exercise_is_among(word, length, " waits ")) {
+        answer->doubt = "it may list waits instead of commits";
+    } else if (reader->in_list && (exercise_is_among(word, length, " after leftarrow gets ") ||
+                                   (answer->txns.count > 1 && exercise_is_among(word, length, " first ")))) {
         answer->doubt = "its transactions may be in reverse order";
     } else if (exercise_is_among(word, length, " or ") && has_evidence(answer)) {
         answer->doubt = "it offers alternatives";
     }
-    reader->in_list &= exercise_is_among(word, length, " and then before to rightarrow waits for ");
+    reader->in_list &= exercise_is_among(
+        word, length, " and then before first followed by finally commits to rightarrow waits for rw wr ww ");
     return true;
 }
 
@@ -92,11 +109,13 @@ static const struct exercise_step *numbered_step(const struct exercise *exercise
     return number >= 1 && number <= exercise->count ? &exercise->steps[number - 1] : NULL;
 }
 
-static void read_words(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
+/* Returns the remark that follows the evidence, or an empty string. */
+static const char *read_words(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
     struct answer_reader reader = {
         .answer = answer, .wants_aborted = question->if_no == EVIDENCE_ABORTED, .is_first = true};
     bool takes_digits = has_only_bare_numbers(line);
+    const char *remark = "";
     for (const char *at = line; *at != '\0';) {
         struct exercise_step step;
         size_t length = exercise_read_step(at, &step), letters = strspn(at, LETTERS), digits = strspn(at, DIGITS);
@@ -124,19 +143,20 @@ static void read_words(const struct exercise *exercise, const char *line, struct
                 break;
             }
         } else if (digits > 0 && takes_digits) {
-            length = 1;
-            take_txn(&reader, *at - '0');
+            length = take_digits(&reader, at);
         } else if (reader.in_list && strncmp(at, "<-", 2) == 0 && at[2] != '>') {
             answer->doubt = "its transactions may be in reverse order";
         } else if (answer->txns.count > 1 && (at[0] == '(' || (at[0] == '.' && at[1] == ' ')) && at[1] != 't' &&
                    exercise_read_step(at + 1, &step) == 0) {
-            break; /* a remark follows the list */
+            remark = at;
+            break;
         }
         reader.was_negation &= length > 0 || *at == ' ';
         reader.is_first &= length == 0;
         at += length > 0 ? length : 1;
     }
     answer->says_no |= reader.denies && !answer->says_yes;
+    return remark;
 }
 
 static bool is_empty(const struct exercise_answer *answer) {
@@ -145,6 +165,30 @@ static bool is_empty(const struct exercise_answer *answer) {
 
 static bool is_complete(const struct exercise *exercise, const struct exercise_answer *answer) {
     return has_evidence(answer) || (answer->says_yes && exercise_questions[exercise->kind].if_yes == EVIDENCE_NONE);
+}
+
+/* Reads one line of an answer. Only the later_ fields record the text that follows a complete answer. */
+static void read_line(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
+    const char *remark = is_complete(exercise, answer) ? line : read_words(exercise, line, answer);
+    while (*remark != '\0') {
+        struct exercise_answer later = {0};
+        remark = read_words(exercise, remark, &later);
+        answer->later_yes |= later.says_yes;
+        answer->later_no |= later.says_no && !later.says_no_cycle;
+        answer->has_later_evidence |= has_evidence(&later);
+    }
+}
+
+/* Whether the text after a number makes it a date or a time: 3/12, 3:45, 3.12.2026 or 3rd May 2026. */
+static bool is_date(const char *at) {
+    if (at[0] != '\0' && strchr("-/:", at[0]) != NULL && strspn(at + 1, DIGITS) == 2) {
+        return true;
+    }
+    at += strspn(at, LETTERS);
+    at += strspn(at, " ./-");
+    at += strspn(at, LETTERS DIGITS);
+    at += strspn(at, " ./-");
+    return strncmp(at, "20", 2) == 0 && strspn(at, DIGITS) == 4;
 }
 
 /* Reads "3.", "(3)", "| 3 |" or "Exercise 3 (strict):". Returns the rest of the line, or NULL if it has no number. */
@@ -156,19 +200,8 @@ static const char *after_number(const char *line, long *number) {
     }
     at += letters;
     at += strspn(at, " .#");
-    size_t digits = strspn(at, DIGITS);
-    if (digits == 0 || digits > 6) {
-        return NULL;
-    }
-    *number = strtol(at, NULL, 10);
-    at += digits;
-    if (strchr("-/:", at[0]) != NULL && at[0] != '\0' && strspn(at + 1, DIGITS) == 2) {
-        return NULL; /* a date or a time */
-    }
-    if (at[0] == '.' && at[1] == '0') {
-        at += 1 + strspn(at + 1, "0"); /* a spreadsheet's 3.0 */
-    }
-    return at;
+    size_t length = exercise_read_number(at, number);
+    return length > 0 && !is_date(at + length) ? at + length : NULL;
 }
 
 static bool looks_like_answer(const struct exercise *exercise, const char *line) {
@@ -194,7 +227,7 @@ static bool read_in_order(const struct exercise_sheet *sheet, const struct answe
         if (looks_like_answer(&sheet->items[found < sheet->count ? found : 0], lines->items[i]) &&
             found++ < sheet->count) {
             answers[found - 1] = (struct exercise_answer){.line = (int)i + 1};
-            read_words(&sheet->items[found - 1], lines->items[i], &answers[found - 1]);
+            read_line(&sheet->items[found - 1], lines->items[i], &answers[found - 1]);
         }
     }
     return found == sheet->count;
@@ -209,14 +242,14 @@ static bool is_same(const struct exercise_answer *a, const struct exercise_answe
 static struct exercise_answer read_answer(const struct exercise *exercise, const struct answer_lines *lines,
                                           size_t first, const char *rest) {
     struct exercise_answer answer = {.line = (int)first + 1};
-    read_words(exercise, rest, &answer);
+    read_line(exercise, rest, &answer);
+    bool has_words = strpbrk(rest, LETTERS) != NULL;
     long number;
     for (size_t i = first + 1; i < lines->count && after_number(lines->items[i], &number) == NULL; i++) {
-        if (!is_complete(exercise, &answer)) {
-            read_words(exercise, lines->items[i], &answer);
-        }
+        read_line(exercise, lines->items[i], &answer);
+        has_words |= strpbrk(lines->items[i], LETTERS) != NULL;
     }
-    if (is_empty(&answer) && strpbrk(rest, LETTERS) == NULL) {
+    if (is_empty(&answer) && !has_words) {
         answer.line = 0;
     }
     return answer;

@@ -15,7 +15,9 @@ struct exercise_answer {
     struct exercise_txns txns; /* as written, so a cycle may repeat its first transaction */
     bool has_step, has_more_steps;
     struct exercise_step step; /* the first one */
-    const char *doubt;         /* why the answer is unclear, or NULL */
+    bool later_yes, later_no;  /* in the remarks and lines after the evidence, which may be the real conclusion */
+    bool has_later_evidence;
+    const char *doubt; /* why the answer is unclear, or NULL */
 };
 
 /* Reads the answers into `answers`, which has a zeroed entry for each exercise. Adds a line to `notes` for each answer

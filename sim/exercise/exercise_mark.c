@@ -149,6 +149,14 @@ static const char *doubt_about(const struct exercise *exercise, const struct exe
     return answer->doubt;
 }
 
+/* A student may list the edges first, and draw the conclusion afterwards. */
+static bool may_conclude_later(const struct exercise_answer *answer, bool yes, enum exercise_mark mark) {
+    if (answer->says_yes || answer->says_no) {
+        return mark == MARK_PARTLY && answer->has_later_evidence;
+    }
+    return (yes ? answer->later_no : answer->later_yes) || (mark != MARK_RIGHT && answer->has_later_evidence);
+}
+
 enum exercise_mark exercise_mark(const struct exercise *exercise, const struct exercise_solution *solution,
                                  const struct exercise_answer *answer, struct text *why) {
     if (answer->line == 0) {
@@ -159,13 +167,18 @@ enum exercise_mark exercise_mark(const struct exercise *exercise, const struct e
     const char *doubt = doubt_about(exercise, solution, answer);
     struct text fault = {0};
     enum exercise_mark mark = MARK_WRONG;
+    if (doubt == NULL && yes == solution->yes) {
+        check_evidence(exercise, solution, answer, &fault);
+        mark = fault.length == 0 ? MARK_RIGHT : has_verdict ? MARK_PARTLY : MARK_WRONG;
+    }
+    if (doubt == NULL && may_conclude_later(answer, yes, mark)) {
+        doubt = "its conclusion may follow its first list or step";
+    }
     if (doubt != NULL) {
         mark = MARK_UNCLEAR;
         text_add(why, "Read line %d yourself: %s. ", answer->line, doubt);
-    } else if (yes == solution->yes) {
-        check_evidence(exercise, solution, answer, &fault);
-        mark = fault.length == 0 ? MARK_RIGHT : has_verdict ? MARK_PARTLY : MARK_WRONG;
-        text_add(why, "%s%s", text_string(&fault), fault.length > 0 ? " " : "");
+    } else if (fault.length > 0) {
+        text_add(why, "%s ", fault.bytes);
     }
     text_free(&fault);
     if (mark != MARK_RIGHT) {

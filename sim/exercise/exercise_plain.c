@@ -2,6 +2,7 @@
 #include "sim/exercise/exercise_plain.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/text/spelling.h"
@@ -14,6 +15,32 @@ bool exercise_is_among(const char *word, size_t length, const char *words) {
         }
     }
     return false;
+}
+
+size_t exercise_read_number(const char *text, long *number) {
+    enum { DIGITS_MOST = 6 };
+    size_t whole = strspn(text, "0123456789"), length = whole, shift = 0;
+    const char *fraction = text + whole + (text[whole] == '.' || text[whole] == ',');
+    size_t places = strspn(fraction, "0123456789");
+    const char *after = places > 0 ? fraction + places : text + whole;
+    if (after[0] == 'e' && isdigit((unsigned char)after[after[1] == '+' ? 2 : 1])) {
+        char *end;
+        shift = strtoul(after + 1, &end, 10);
+        length = (size_t)(end - text);
+    } else if (text[whole] == '.' && strspn(fraction, "0") == places) {
+        length = (size_t)(after - text);
+    } else {
+        places = 0; /* as in `1.2 1 3', which answers exercise 1 */
+    }
+    if (whole == 0 || shift > DIGITS_MOST || whole + shift > DIGITS_MOST ||
+        (places > shift && strspn(fraction + shift, "0") < places - shift)) {
+        return 0;
+    }
+    *number = strtol(text, NULL, 10);
+    for (size_t i = 0; i < shift; i++) {
+        *number = 10 * *number + (i < places ? fraction[i] - '0' : 0);
+    }
+    return length;
 }
 
 /* Returns the text in lower-case ASCII as far as possible, without markup, and with \n at the end of each line. */
@@ -87,6 +114,7 @@ static void remove_sheet(const struct exercise_sheet *sheet, char *text) {
     }
     remove_passage(text, exercise_sheet_instructions, exercise_sheet_example);
     for (int topic = 0; topic < EXERCISE_TOPICS; topic++) {
+        remove_passage(text, exercise_topics[topic].title, exercise_topics[topic].conventions);
         remove_passage(text, exercise_topics[topic].conventions, "");
     }
     for (int kind = 0; kind < ASK_KINDS; kind++) {
@@ -149,18 +177,22 @@ static void add_row(const struct answer_table *table, const char *line, struct t
     const char *number = "";
     const char *cell = line;
     for (int column = 0; table->separator != 0 && *cell != '\0'; column++) {
-        size_t length = cell_length(cell, table->separator);
+        size_t width = cell_length(cell, table->separator);
         if (column == table->number_column) {
             number = cell + strspn(cell, " \"");
         } else if (column >= COLUMNS_MOST || !table->is_ignored[column]) {
-            text_add(&rest, ",%.*s", (int)length, cell);
+            text_add(&rest, ",%.*s", (int)width, cell);
         }
-        cell += length + (cell[length] != '\0');
+        cell += width + (cell[width] != '\0');
     }
-    int digits = (int)strspn(number, "0123456789");
-    const char *after = number + digits + strspn(number + digits, ".0"); /* a spreadsheet's 3.0 */
-    bool is_row = digits > 0 && rest.length > 0 && strchr(",;\t|\"", after[strspn(after, " ")]) != NULL;
-    text_add(out, "%.*s%s", is_row ? digits : 0, number, is_row ? rest.bytes : line);
+    long value;
+    size_t length = exercise_read_number(number, &value);
+    const char *after = number + length + strspn(number + length, ". ");
+    if (length > 0 && rest.length > 0 && strchr(",;\t|\"", *after) != NULL) {
+        text_add(out, "%ld %s", value, rest.bytes);
+    } else {
+        text_add(out, "%s", line);
+    }
     text_free(&rest);
 }
 
