@@ -13,6 +13,7 @@
 static const struct exercise_method {
     enum judge_property property;
     const char *algorithm, *settings[2][2];
+    const char *without_abort; /* the reason for a yes, for which the player records no cause */
 } methods[ASK_KINDS] = {
     [ASK_SERIALIZABLE] = {.property = JUDGE_CONFLICT_SERIALIZABLE},
     [ASK_RECOVERABLE] = {.property = JUDGE_RECOVERABLE},
@@ -20,9 +21,15 @@ static const struct exercise_method {
     [ASK_STRICT] = {.property = JUDGE_STRICT},
     /* The detector starts only when no step can run, so the record has the whole wait-for graph. */
     [ASK_DEADLOCK] = {.algorithm = "2pl", .settings = {{"detect", "after(1s)"}}},
-    [ASK_TIMESTAMPS] = {.algorithm = "to", .settings = {{"strict", "no"}, {"recoverable", "no"}}},
-    [ASK_VALIDATION] = {.algorithm = "occ"},
-    [ASK_FIRST_COMMITTER] = {.algorithm = "si-fcw"},
+    [ASK_TIMESTAMPS] = {.algorithm = "to",
+                        .settings = {{"strict", "no"}, {"recoverable", "no"}},
+                        .without_abort = "No step conflicts with an earlier step that has a larger timestamp"},
+    [ASK_VALIDATION] =
+        {.algorithm = "occ",
+         .without_abort =
+             "No transaction has read an item that another committed between its start and its validation"},
+    [ASK_FIRST_COMMITTER] = {.algorithm = "si-fcw",
+                             .without_abort = "No two overlapping transactions write the same item"},
     [ASK_WRITE_SKEW] = {.algorithm = "si-fcw"},
 };
 
@@ -167,8 +174,14 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
         if (exercise->kind == ASK_TIMESTAMPS) { /* the rest of the cause speaks of the added begin steps */
             text_add(&solution->reason, "%.*s with a larger timestamp", (int)strcspn(cause, ";"), cause);
         } else {
-            text_add(&solution->reason, "%s%s", solution->reason.length > 0 ? " " : "", cause);
+            const char *end = strstr(cause, " is refused"); /* the sheet speaks of aborts */
+            CHECK(end != NULL);
+            text_add(&solution->reason, "%s%.*s aborts.", solution->reason.length > 0 ? " " : "", (int)(end - cause),
+                     cause);
         }
+    }
+    if (solution->txns.count == 0) {
+        text_add(&solution->reason, "%s", methods[exercise->kind].without_abort);
     }
     answer(exercise, solution->txns.count == 0, solution);
 }
@@ -217,6 +230,9 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
         }
     }
     answer(exercise, play->cycles.count > 0, solution);
+    if (!solution->yes && solution->has_wait) {
+        text_add(&solution->reason, ". The waits form no cycle, and the transactions commit in the order given");
+    }
     for (size_t i = 0; i < play->events.count; i++) {
         const struct play_event *event = &play->events.items[i];
         if (event->kind == PLAY_DEADLOCK) {
