@@ -26,6 +26,8 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     done
     awk '{ print } /^`[a-z]/ { getline <"key.txt"; $1 = "Answer:"; print }' exercises.md | fold -s >filled.md
     [ "$("$ccsim" exercises --mark exercises.md filled.md)" = 'filled.md: 28 of 28 right' ]
+    awk '{ print } /^`[a-z]/ && !done++ { getline <"key.txt"; $1 = ""; print }' exercises.md >one.md
+    [[ $("$ccsim" exercises --mark exercises.md one.md) == 'one.md: 1 of 28 right, 27 missing'* ]]
     run -2 "$ccsim" exercises --mark exercises.md exercises.md
     [[ $output == *'found no answers'* ]]
 }
@@ -37,6 +39,18 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     cmp exercises.md first/exercises.md
     PATH=$build:$PATH bash -c "$command --format md --seed 5"
     run ! cmp -s exercises.md first/exercises.md
+}
+
+@test "replacing other exercises prints the command that restores them" {
+    for format in html tex md; do
+        "$ccsim" exercises --seed 3 --topic 2pl -n 2 --format $format --output week
+        cp week/exercises.$format handed_out
+        "$ccsim" exercises --seed 3 --topic 2pl -n 2 --format $format -o week 2>note
+        [ ! -s note ]
+        "$ccsim" exercises -n 2 --format $format -o week 2>note
+        PATH=$build:$PATH bash -c "$(sed 's/.*To get them back: //' note) --format $format"
+        cmp exercises.$format handed_out
+    done
 }
 
 @test "a foreign or edited file stays, and neither sheet is written" {
@@ -61,6 +75,8 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     [[ $output == *'from 6 to 12'* ]]
     run -2 "$ccsim" exercises --topic deadlok
     [[ $output == *'did you mean deadlocks'* ]]
+    run -2 "$ccsim" exercises --format pdf
+    [[ $output == *pdflatex* ]]
     run -2 "$ccsim" exercises --mark exercises.html
     [ -z "$(find . -name 'exercises.*')" ]
 }
@@ -92,4 +108,9 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     done
     run -2 "$ccsim" exercises --mark ann.txt sheet.md
     [[ $output == *'found no exercise'* ]]
+    echo '%PDF-1.5' >sheet.pdf
+    for sheet in sheet.pdf .; do
+        run -2 "$ccsim" exercises --mark $sheet ann.txt
+        [[ $output == *'--mark takes the sheet that ccsim wrote'* ]]
+    done
 }

@@ -33,7 +33,7 @@ static const struct argp_option options[] = {
      "reads and writes in a schedule, 2 to 4 for each transaction (default: 2 for each, and 2 more)", 0},
     {"seed", KEY_SEED, "N", 0, "another seed gives other exercises (default: 1)", 0},
     {"format", KEY_FORMAT, "html|latex|markdown", 0, "the format of both sheets (default: html)", 0},
-    {"out", 'o', "DIR", 0, "the folder for both sheets (default: the current folder)", 0},
+    {"output", 'o', "DIR", 0, "the folder for both sheets (default: the current folder)", 0},
     {"mark", KEY_MARK, "FILE", 0, "mark the ANSWERS to the exercises on this saved sheet", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the sheets, or the marks, as one JSON object", 0},
     {0}};
@@ -63,7 +63,9 @@ static enum exercise_format format_named(const char *command, const char *word) 
             return (enum exercise_format)i;
         }
     }
-    cli_bad_usage(command, "--format: `%s' is not html, latex or markdown", word);
+    cli_bad_usage(
+        command, "--format: `%s' is not html, latex or markdown%s", word,
+        manual_same_name(word, "pdf") ? ". For a PDF, print the HTML sheet, or run pdflatex on the LaTeX sheet" : "");
 }
 
 static error_t parse(int key, char *text, struct argp_state *state) {
@@ -130,8 +132,24 @@ static void add_command(const struct exercise_request *request, struct text *out
     }
 }
 
+/* Marking needs the sheet that was handed out, and only its solutions record how to write it again. */
+static void note_replaced(const char *solutions_path, const char *command) {
+    char *content = outfile_load(solutions_path);
+    const char *old = content != NULL ? strstr(content, "ccsim exercises --seed") : NULL;
+    if (old != NULL) {
+        size_t length = strcspn(old, "<\n");
+        while (old[length] == '\n' && old[length - 1] == '\\') {
+            length += 1 + strcspn(old + length + 1, "<\n");
+        }
+        if (length != strlen(command) || strncmp(old, command, length) != 0) {
+            fprintf(stderr, "ccsim: note: this replaces other exercises. To get them back: %.*s\n", (int)length, old);
+        }
+    }
+    mem_free(content);
+}
+
 /* Writes neither file unless both may be written. */
-static enum lab_exit save(const struct exercises_arguments *arguments, struct text contents[2]) {
+static enum lab_exit save(const struct exercises_arguments *arguments, const char *command, struct text contents[2]) {
     static const char *const names[] = {"exercises", "solutions"};
     const char *folder = arguments->folder != NULL ? arguments->folder : "";
     struct text paths[2] = {{0}}, error = {0};
@@ -148,6 +166,9 @@ static enum lab_exit save(const struct exercises_arguments *arguments, struct te
     if (end == LAB_DONE && *folder != '\0' && !outfile_make_folder(folder, &created)) {
         fprintf(stderr, "ccsim: cannot create the folder %s: %s\n", folder, strerror(errno));
         end = LAB_INCOMPLETE;
+    }
+    if (end == LAB_DONE && ownership_holds(paths[1].bytes, OWNERSHIP_SHEET)) {
+        note_replaced(paths[1].bytes, command);
     }
     for (int i = 0; i < 2 && end == LAB_DONE; i++) {
         seal_add(&contents[i], arguments->format == EXERCISE_LATEX ? "pdf" : "html"); /* % begins a comment in both */
@@ -173,7 +194,7 @@ static enum lab_exit write_sheets(const struct exercises_arguments *arguments) {
         add_command(&arguments->request, &command);
         exercise_sheet_write(&sheet, arguments->format, &contents[0]);
         exercise_sheet_write_solutions(&sheet, arguments->format, command.bytes, &contents[1]);
-        end = save(arguments, contents);
+        end = save(arguments, command.bytes, contents);
     } else {
         fprintf(stderr, "ccsim: %s. Ask for fewer, or raise --steps or --transactions\n", error.bytes);
     }

@@ -32,9 +32,14 @@ static void convert_utf16(struct text *content) {
     *content = narrow;
 }
 
-static bool load(const char *path, struct text *content) {
+/* `advice` follows the message about a folder or a file that is not text. */
+static bool load(const char *path, const char *advice, struct text *content) {
     if (!outfile_load_bytes(strcmp(path, "-") == 0 ? "/dev/stdin" : path, content)) {
-        fprintf(stderr, "ccsim: cannot read %s: %s\n", path, strerror(errno));
+        if (errno == EISDIR) {
+            fprintf(stderr, "ccsim: %s is a folder. %s\n", path, advice);
+        } else {
+            fprintf(stderr, "ccsim: cannot read %s: %s\n", path, strerror(errno));
+        }
         return false;
     }
     if (encoding_problem(text_string(content), content->length) != NULL) {
@@ -42,7 +47,7 @@ static bool load(const char *path, struct text *content) {
     }
     const char *text = text_string(content);
     if (strlen(text) < content->length || strncmp(text, "%PDF", 4) == 0 || strncmp(text, "{\\rtf", 5) == 0) {
-        fprintf(stderr, "%s:1: the file is not plain text. Save it as text, not as a document, RTF or PDF\n", path);
+        fprintf(stderr, "%s:1: the file is not plain text. %s\n", path, advice);
         return false;
     }
     return true;
@@ -91,7 +96,8 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
     struct text content = {0}, notes = {0};
     struct exercise_answer *answers = mem_new(sheet->count, sizeof *answers);
     fflush(stdout);
-    bool is_read = load(path, &content) && exercise_answers_read(sheet, path, text_string(&content), answers, &notes);
+    bool is_read = load(path, "Give each student's answers as a text file, not as a document, RTF or PDF", &content) &&
+                   exercise_answers_read(sheet, path, text_string(&content), answers, &notes);
     fputs(text_string(&notes), stderr);
     if (is_read) {
         report(sheet, solutions, path, answers, marks);
@@ -105,7 +111,8 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
 enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
     struct text content = {0}, error = {0};
     struct exercise_sheet sheet = {0};
-    bool is_read = load(sheet_path, &content) && exercise_sheet_read(&sheet, sheet_path, text_string(&content), &error);
+    bool is_read = load(sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md", &content) &&
+                   exercise_sheet_read(&sheet, sheet_path, text_string(&content), &error);
     if (error.length > 0) {
         fprintf(stderr, "%s\n", error.bytes);
     }
