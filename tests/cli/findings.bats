@@ -55,7 +55,7 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     grep -q '>70%' out/f.svg
     run ! shows Plain
     run -0 "$ccsim" plot out --set 'figure.f.note_at=occ, 3'
-    [[ "$output" == *'note_at: no point has `3`'* ]]
+    [[ "$output" == *'note_at: no point has `3`. The figure is drawn without it'* ]]
 }
 
 @test "a share below 100% is not rounded up to it, and a formula takes percentages and blanks" {

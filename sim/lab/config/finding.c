@@ -169,7 +169,8 @@ bool finding_check(const char *pattern, bool is_claim, struct text *error) {
     struct finding_reader finding = {.at = pattern, .error = error};
     mem_free(read_sentence(&finding));
     if (!finding.failed && is_claim && finding.conditions == 0) {
-        text_add(error, "a claim needs a condition that checks it, such as {if commits(occ, 8) > commits(2pl, 8)}");
+        text_add(error, "a claim needs a condition that checks it, such as {if commits(occ, 8) > commits(2pl, 8)}. "
+                        "A title or a caption needs none");
         return false;
     }
     return !finding.failed;

@@ -117,7 +117,8 @@ static void warn_left_out(const struct plot *plot, const struct figure *figure, 
         is_changed |= strncasecmp(plot->sets.items[i], "figure.", strlen("figure.")) != 0;
     }
     if (reason->length > 0 && !is_changed) {
-        fprintf(stderr, "ccsim: warning: [figure %s] %s: %s\n", figure->name, key, text_string(reason));
+        fprintf(stderr, "ccsim: warning: [figure %s] %s: %s. The figure is drawn without it\n", figure->name, key,
+                text_string(reason));
     }
     text_free(reason);
 }
