@@ -50,6 +50,10 @@ export class LessonView implements View {
 
   onKey(event: KeyboardEvent): void {
     if (this.stage === "Try") this.trial?.onKey?.(event);
+    else if (/^[a-z]$/i.test(event.key)) {
+      const index = event.key.toLowerCase().charCodeAt(0) - "a".charCodeAt(0);
+      this.element.querySelectorAll<HTMLElement>(".prediction button")[index]?.click();
+    }
   }
 
   stop(): void {

@@ -58,9 +58,10 @@ export function preview({ sessions, written }: Script, isNumbered: boolean): HTM
       el("ol", { class: isNumbered && "numbered" }, ...items),
     );
   });
-  const hasVariables = sessions.some(({ turns }) => turns.flat().some(({ text }) => text.includes("\\gset")));
+  const sql = sessions.flatMap(({ turns }) => turns.flat().map(({ text }) => text)).join("\n");
+  const variable = /\\gset.*?[\s(=](:[a-z_]\w*)/is.exec(sql)?.[1];
   const note =
-    hasVariables &&
-    el("div", { class: "note" }, "\\gset stores each column of the result in a variable, such as :id for id.");
+    variable !== undefined &&
+    el("div", { class: "note" }, `\\gset stores each column of the result in a variable, such as ${variable}.`);
   return el("div", {}, el("div", { class: "preview" }, ...cards), note);
 }

@@ -90,6 +90,7 @@ async function playsEveryLesson(page: Page): Promise<void> {
     await page.evaluate((name) => (location.hash = `lesson=${name}`), parse(file).name);
     await waitForText(page, "h1", title);
     await assertOneScreen(page, file);
+    if (file.startsWith("06")) assert.match(await shown(page, ".lesson .note"), /such as :doctors\./);
     await press(
       page,
       `.prediction button:nth-of-type(${(question?.choices.findIndex(({ right }) => right) ?? 0) + 1})`,
@@ -106,7 +107,7 @@ async function playsEveryLesson(page: Page): Promise<void> {
 
 async function missesAndReaches(page: Page): Promise<void> {
   await assertAccessible(page);
-  await press(page, ".prediction button");
+  await page.keyboard.press("a"); // the first choice
   for (const key of "aaabbb") await page.keyboard.press(key as "a");
   assert.match(await shown(page, "#goal-status"), /not reached/);
   for (const key of "rbaba") await page.keyboard.press(key as "a");
