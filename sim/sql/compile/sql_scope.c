@@ -167,6 +167,8 @@ static bool is_outer_aggregate(const struct sql_scope *scope, const struct sql_e
     return call->uses != 0 && (call->uses & own) == 0;
 }
 
+#define INSTEAD "write the result as a value, or remove the part of the file that needs it"
+
 static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_expr *call) {
     struct sql_unit *unit = scope->unit;
     if (sql_group_knows(unit->dialect, call)) {
@@ -189,9 +191,12 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
     } else if (unit->context->answers(call)) {
         call->op = SQL_ASK;
         call->waits = true;
+    } else if (strspn(call->name, "&<>-#@~!*^|") > 0) {
+        sql_refuse(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
+        return sql_constant(unit, SQL_NULL);
     } else {
-        sql_refuse(unit->mistake, call->place, "the function %s with %zu argument%s is not modelled", call->name,
-                   call->args.count, call->args.count == 1 ? "" : "s");
+        sql_refuse(unit->mistake, call->place, "the function %s with %zu argument%s is not modelled; " INSTEAD,
+                   call->name, call->args.count, call->args.count == 1 ? "" : "s");
         return sql_constant(unit, SQL_NULL);
     }
     return call;
@@ -227,6 +232,12 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
     }
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);
+    }
+    for (size_t i = 0; expr->op == SQL_CONCAT && unit->dialect == SQL_POSTGRES && i < expr->args.count; i++) {
+        if (expr->args.items[i]->type.kind == SQL_OPAQUE) {
+            sql_refuse(unit->mistake, expr->place,
+                       "the operator || is not modelled for JSON, arrays and similar types; " INSTEAD);
+        }
     }
     if ((expr->op >= SQL_EQ && expr->op <= SQL_SAME) || expr->op == SQL_IN) {
         for (size_t i = 1; i < expr->args.count; i++) {

@@ -168,6 +168,22 @@ void sql_expected(struct sql_parser *parser, const char *what) {
     }
 }
 
+void sql_expected_statement(struct sql_parser *parser) {
+    const struct sql_token *token = parser->at, *start = token;
+    while (start != parser->last &&
+           !sql_phrase_at(start, "select|insert|update|delete|begin|start|commit|rollback|create table")) {
+        start++;
+    }
+    if (start == parser->last || shown_length(token) == 0 || meant_keyword(parser, token) != NULL) {
+        sql_expected(parser, "a statement");
+    } else {
+        sql_stop(parser, token->place,
+                 "expected a statement, but found '%.*s'; from a log or a client's output, keep only the SQL, and end "
+                 "each statement with a semicolon",
+                 shown_length(token), token->start);
+    }
+}
+
 void sql_unmodelled(struct sql_parser *parser, const char *what) {
     sql_stop(parser, parser->at->place, "ccsim does not model %s", what);
 }

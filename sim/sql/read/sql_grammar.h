@@ -50,8 +50,9 @@ void sql_expect(struct sql_parser *parser, const char *phrase);
 const struct sql_token *sql_behind_brackets(const struct sql_token *token);
 void sql_skip_brackets(struct sql_parser *parser);
 
-/* Mistakes. The first three are at the cursor. */
+/* Mistakes. The first four are at the cursor. */
 void sql_expected(struct sql_parser *parser, const char *what);
+void sql_expected_statement(struct sql_parser *parser); /* it also recognizes the prefix of a line in a log */
 void sql_unmodelled(struct sql_parser *parser, const char *what);
 void sql_forbid(struct sql_parser *parser, const char *phrase, const char *what); /* if it sees the phrase */
 void sql_stop(struct sql_parser *parser, struct sql_place place, const char *format, ...)

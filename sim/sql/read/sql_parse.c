@@ -220,7 +220,7 @@ static void read_assign(struct sql_parser *parser) {
 
 static void read_set(struct sql_parser *parser) {
     struct sql_statement *statement = parser->statement;
-    sql_forbid(parser, "constraints", "SET CONSTRAINTS");
+    sql_forbid(parser, "constraints", "SET CONSTRAINTS; declare the foreign key with or without INITIALLY DEFERRED");
     sql_forbid(parser, "transaction snapshot", "exported snapshots");
     sql_forbid(parser, "global transaction|global transaction_isolation|global tx_isolation",
                "a global isolation level; write SET SESSION in each session");
@@ -374,14 +374,15 @@ static const struct {
 
 static const struct {
     const char *phrase, *what;
-} refused[] = {{"merge", "MERGE"},
-               {"call|exec", "procedures"},
+} refused[] = {{"merge", "MERGE; write INSERT, UPDATE or DELETE"},
+               {"call|exec", "procedures; write their statements in place of the call"},
                {"prepare transaction|xa", "prepared transactions"},
                {"prepare|execute|deallocate", "prepared statements; write the statement with its values"},
                {"declare|fetch|open|close|move", "DECLARE and cursors"},
                {"if|while|loop", "procedural code; write \\if for a branch"},
                {"copy|load", "COPY and LOAD DATA; write INSERT"},
                {"explain|describe|desc", "EXPLAIN and DESCRIBE; the answer shows the plan of each statement"},
+               {"show create", "SHOW CREATE; keep only the CREATE TABLE that it prints, and end it with a semicolon"},
                {"show", "SHOW; --locks shows the locks"},
                {"delimiter", "DELIMITER, which precedes triggers and procedures"},
                {"rename", "the renaming of tables"},
@@ -418,6 +419,9 @@ static void read_statement(struct sql_parser *parser) {
         sql_token_is(&at[1], ":") && at[2].kind == SQL_TOKEN_WORD && !sql_parse_begins(&at[2])) {
         parser->at += 2;
     }
+    if (sql_sees(parser, "(") && sql_peek(parser, 1)->kind == SQL_TOKEN_NUMBER) { /* Django logs the duration first */
+        sql_expected_statement(parser);
+    }
     for (size_t i = 0; i < sizeof statements / sizeof *statements; i++) {
         if (sql_accept(parser, statements[i].phrase)) {
             parser->statement->command = statements[i].command;
@@ -431,7 +435,7 @@ static void read_statement(struct sql_parser *parser) {
         sql_forbid(parser, refused[i].phrase, refused[i].what);
     }
     if (parser->at != parser->last) {
-        sql_expected(parser, "a statement");
+        sql_expected_statement(parser);
     }
 }
 

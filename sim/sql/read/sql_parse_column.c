@@ -49,8 +49,9 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
     }
     if (column->type.kind == SQL_UNKNOWN) {
         char hint[64];
+        const char *meant = text_suggestion(hint, sizeof hint, name, common, sizeof common / sizeof *common);
         sql_stop(parser, place, "ccsim does not model the type %.40s%s", name,
-                 text_suggestion(hint, sizeof hint, name, common, sizeof common / sizeof *common));
+                 *meant != '\0' ? meant : "; write a common type, such as text");
     }
 }
 

@@ -5,6 +5,7 @@
 
 /* Objects that change no lock and no result. */
 static const char idle_objects[] = "database|schema|extension|role|user|statistics|publication|tablespace";
+static const char partitions[] = "partitions; write one table without them";
 
 struct sql_definition *sql_definition_begin(struct sql_parser *parser, enum sql_definition_kind kind) {
     struct sql_statement *statement = parser->statement;
@@ -36,19 +37,19 @@ const char *sql_sequence_in(struct sql_parser *parser, const struct sql_expr *ex
 static void refuse_object(struct sql_parser *parser, const char *expected) {
     static const struct {
         const char *phrase, *what;
-    } objects[] = {{"trigger", "triggers"},
-                   {"function|aggregate", "functions"},
-                   {"procedure|proc", "procedures"},
-                   {"view", "views"},
+    } objects[] = {{"trigger", "triggers; remove this one, and write its statements in the sessions that fire it"},
+                   {"function|aggregate", "functions; remove this one, and write its statements in place of each call"},
+                   {"procedure|proc", "procedures; remove this one, and write its statements in place of each call"},
+                   {"view", "views; remove this one, and write its query in place of each use"},
                    {"rule", "rules"},
                    {"policy", "policies of row security"},
-                   {"domain", "domains"},
+                   {"domain", "domains; remove this one, and give its columns the base type"},
                    {"event", "events"},
                    {"package", "packages"},
                    {"type", "types other than CREATE TYPE ... AS ENUM"},
                    {"collation", "collations of your own"},
                    {"foreign table|virtual table|server", "foreign and virtual tables"},
-                   {"attach partition", "partitions"}};
+                   {"attach partition", partitions}};
     for (size_t ahead = 0; ahead < 16; ahead++) {
         for (size_t i = 0; i < sizeof objects / sizeof *objects; i++) {
             if (sql_phrase_at(sql_peek(parser, ahead), objects[i].phrase)) {
@@ -67,7 +68,7 @@ static void refuse_object(struct sql_parser *parser, const char *expected) {
 /* Returns false if no option follows. */
 static bool read_table_option(struct sql_parser *parser, struct sql_definition *table) {
     struct sql_alteration counter = {.kind = SQL_SET_COUNTER, .place = parser->at->place};
-    sql_forbid(parser, "partition|attach partition|detach partition", "partitions");
+    sql_forbid(parser, "partition|attach partition|detach partition", partitions);
     sql_forbid(parser, "inherits|inherit", "inheritance");
     sql_forbid(parser, "with system versioning", "system versioning");
     sql_forbid(parser, "as|select|like", "CREATE TABLE with AS or LIKE; list the columns, then INSERT the rows");
@@ -269,7 +270,7 @@ static void read_drop_part(struct sql_parser *parser, struct sql_definition *tab
 
 static void read_alteration(struct sql_parser *parser, struct sql_definition *table) {
     struct sql_alteration alteration = {.kind = SQL_MODIFY_COLUMN, .place = parser->at->place};
-    sql_forbid(parser, "add partition|drop partition|truncate partition", "partitions");
+    sql_forbid(parser, "add partition|drop partition|truncate partition", partitions);
     sql_forbid(parser, "rename to|rename as|rename index|rename key|rename constraint|set schema",
                "the renaming of tables, indexes and constraints");
     sql_forbid(parser, "enable row level|force row level", "row security");

@@ -121,7 +121,8 @@ static struct sql_source *read_source(struct sql_parser *parser) {
         sql_forbid(parser, "(", "a join in brackets at this place");
         source = sql_read_table(parser);
         if (sql_sees(parser, "(") && !sql_sees(parser, "( nolock|( updlock|( holdlock")) {
-            sql_stop(parser, place, "ccsim does not model the function %.40s in FROM", source->name);
+            sql_stop(parser, place, "ccsim does not model the function %.40s in FROM; write its rows with VALUES",
+                     source->name);
         }
     }
     const char *alias = sql_read_alias(parser);
