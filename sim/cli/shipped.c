@@ -195,7 +195,7 @@ static bool is_own_file(const char *path) {
 }
 
 /* Says what to do about a word that was not found. Adds nothing for a file name that resembles no known name. */
-static void explain_unknown(enum shipped_kind kind, const char *word, struct text *out) {
+static void explain_unknown(const char *command, enum shipped_kind kind, const char *word, struct text *out) {
     struct shipped_list known = shipped_list(kind), others = shipped_list(SHIPPED_ANY ^ kind);
     bool is_installed = known.count > 0;
     add_folder(&known, kind, ".", 1, 0);
@@ -207,8 +207,9 @@ static void explain_unknown(enum shipped_kind kind, const char *word, struct tex
     text_free(&as_sql);
     const char *nearest = shipped_nearest(&known, word), *noun = kind_words[kind].noun;
     if (other != NULL) {
-        text_add(out, "`%s' is one of the %ss. Use: ccsim %s %s", word, kind_words[other->kind].noun, other->command,
-                 other->name);
+        bool explores = other->kind == SHIPPED_SQL && strcmp(command, "ccsim explore") == 0;
+        text_add(out, "`%s' is one of the %ss. Use: ccsim %s %s", word, kind_words[other->kind].noun,
+                 explores ? "explore" : other->command, other->name);
     } else if (nearest != NULL) {
         text_add(out, "there is no file or %s `%s'; did you mean %s?", noun, word, nearest);
     } else if (strpbrk(word, "./") == NULL) {
@@ -252,7 +253,7 @@ const char *shipped_resolve(const char *command, enum shipped_kind kind, const c
     const char *path = find_by_name(kind, word);
     struct text message = {0};
     if (path == NULL && !is_folder(word) && (strchr(word, '/') == NULL || starts_with(word, "configs/"))) {
-        explain_unknown(kind, word, &message);
+        explain_unknown(command, kind, word, &message);
     }
     if (message.length > 0) {
         cli_bad_usage(command, "%s", message.bytes);

@@ -299,3 +299,26 @@ CASES
     [ "$status" -eq 0 ]
     [[ $output == *" 90 orders"* ]]
 }
+
+@test "a note says that a row, a session or a BEGIN may be missing" {
+    note() { echo "CREATE TABLE t (id int PRIMARY KEY, n int); $1" | ccsim explore - --json | jq -r .note; }
+    one='UPDATE t SET n = n + 1 WHERE id = 1;' two='UPDATE t SET n = n + 1 WHERE id = 2;'
+    both=$'\n'"T1: BEGIN; $one"$'\n'"T1: $two COMMIT;"$'\n'"T2: BEGIN; $two $one COMMIT;"
+    rows='INSERT INTO t VALUES (1, 0), (2, 0);'
+    [ "$(note "$rows $both")" = null ]
+    [[ $(note "$both") == 'the statement in line 2 changes no row'* ]]
+    [[ $(note "INSERT INTO t VALUES (1, 0); $both") == 'the statement in line 3 changes no row'* ]]
+    [[ $(note $'\nT1: SELECT n FROM t FOR UPDATE;\nT2: SELECT 1;') == *'line 2 finds no row'* ]]
+    [ "$(note "$rows"$'\nT1: DELETE FROM t;\nT2: DELETE FROM t;')" = null ]
+    [ "$(ccsim explore gap_deadlock.sql --json | jq -r .note)" = null ]
+    [[ $(note "$rows ${both%T2*}") == *'only one session'* ]]
+    [ "$(note "$rows"$'\n-- transaction add\n'"$one")" = null ]
+    [[ $(note "$rows"$'\n'"T1: $one $two"$'\n'"T2: $two $one") == 'no session has a BEGIN'* ]]
+}
+
+@test "the name of an SQL example without .sql leads to the example" {
+    run -2 ccsim explore last_seat
+    says 'last_seat is a schedule. For the SQL example, write last_seat.sql'
+    run -2 ccsim explore gap_deadlock
+    says 'ccsim explore gap_deadlock.sql'
+}

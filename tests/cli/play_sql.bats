@@ -239,3 +239,39 @@ SQL
     printf '%s\n' 'CREATE TABLE “a  b” (id int);' 'T1: CREATE TABLE "c; d" (id int);' >a.sql
     "$ccsim" play a.sql --export spec | grep -F 'DROP TABLE IF EXISTS "a  b", "c; d" CASCADE;'
 }
+
+@test "a lock that only a foreign key explains names that key" {
+    run -0 ccsim play foreign_key.sql
+    says 'T2 holds a shared lock on it for the foreign key comment_post (step 4)'
+    sed 's/UPDATE post SET.*/SELECT id FROM post FOR UPDATE;/' "$configs/sql/foreign_key.sql" >parent.sql
+    run -0 ccsim play parent.sql -a postgres
+    says 'T2 holds a KEY SHARE lock on it for the foreign key comment_post (step 4)'
+    sed 's/comment VALUES (\(.\), 1)/comment SELECT \1, id FROM post/' "$configs/sql/foreign_key.sql" >read.sql
+    run -0 ccsim play read.sql
+    says 'T2 holds a shared lock on it (step 4)'
+}
+
+@test "sessions that never overlap get a hint at explore" {
+    sed -n '1,/^INSERT/p' "$configs/sql/foreign_key.sql" >serial.sql
+    grep '^T.:' "$configs/sql/foreign_key.sql" | sort -s -k 1,1 >>serial.sql
+    run -0 ccsim play serial.sql
+    [[ ${lines[-1]} == *'ccsim explore'* ]]
+    run -0 ccsim play foreign_key.sql -a postgres
+    [[ ${lines[-1]} == serializable:* ]]
+}
+
+@test "notes name a variable without a value, and a join that the server may reorder" {
+    with() { { head -n 2 seat.sql && printf '%s\n' "$@"; } | ccsim play - --json | jq -r .note; }
+    [[ $(with 'T1: DELETE FROM seat WHERE id = :id;') == 'the variable id is never set'* ]]
+    [ "$(with '\set id 1' 'T1: DELETE FROM seat WHERE id = :id;')" = null ]
+    [[ $(with 'T1: DELETE a FROM seat a JOIN seat b ON a.num = b.num WHERE b.id = 1;') == *'step 1 scans all of seat'* ]]
+    [ "$(with 'T1: DELETE a FROM seat b JOIN seat a ON a.num = b.num WHERE b.id = 1;')" = null ]
+}
+
+@test "operators on JSON are refused, and do not treat it as a text" {
+    for operator in '||' '->>'; do
+        echo "CREATE TABLE t (j jsonb);"$'\n'"T1: UPDATE t SET j = j $operator '{}';" >json.sql
+        run -2 ccsim play json.sql
+        says "the operator $operator is not modelled" 'write the result as a value'
+    done
+}

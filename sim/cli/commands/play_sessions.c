@@ -227,6 +227,25 @@ static void play_file(struct played_file *file, const struct text *input) {
     report_bugs(file, &file->play);
 }
 
+/* Whether several sessions ran one after the other, and nothing went wrong. */
+static bool is_uneventful(const struct sql_play *play) {
+    size_t blocks = 0;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *statement = &play->statements.items[i];
+        bool begins = i == 0 || statement->statement->session != statement[-1].statement->session;
+        blocks += begins;
+        if (statement->outcome == SQL_PLAY_FAILED || (begins && i > 0 && statement[-1].stays_open)) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < play->events.count; i++) {
+        if (play->events.items[i].kind != SQL_PLAY_DONE) {
+            return false;
+        }
+    }
+    return blocks > 1 && blocks == play->script->sessions.count;
+}
+
 static int play_algorithms(struct play_request *request, const struct text *input) {
     struct played_file *files = mem_new(request->algorithms.count + 1, sizeof *files);
     VECTOR(const struct sql_play *) plays = {0};
@@ -252,6 +271,10 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
         sql_show_comparison(plays.items, plays.count, &out);
         printf("\n%s", text_string(&out));
         text_free(&out);
+    }
+    if (plays.count > 0 && prints_text && is_uneventful(plays.items[0])) {
+        terminal_print_wrapped(stdout, "\nThe sessions ran one after the other. `ccsim explore' tries all orders.\n",
+                               0);
     }
     for (size_t i = 0; i < count; i++) {
         sql_play_free(&files[i].play);

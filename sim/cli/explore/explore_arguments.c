@@ -86,7 +86,10 @@ static error_t take(int key, char *text, struct argp_state *state) {
     case 'q': arguments->quiet = true; return 0;
     case ARGP_KEY_ARG:
         if (play->arguments.count > 0) {
-            cli_bad_usage(command, "unexpected argument `%s'. Give one file, or one schedule in quotes", text);
+            cli_bad_usage(
+                command,
+                "unexpected argument `%s'. Give one schedule in quotes, or one file with the schema and all sessions",
+                text);
         }
         vector_push(&play->arguments, text);
         return 0;

@@ -12,6 +12,7 @@
 #include "sim/cli/explore/explore_examples.h"
 #include "sim/cli/explore/explore_fix.h"
 #include "sim/cli/schedule_input.h"
+#include "sim/cli/shipped.h"
 #include "sim/explore/cure/explore_level.h"
 #include "sim/explore/schedule/explore_schedule.h"
 #include "sim/explore/show/explore_show_cures.h"
@@ -38,12 +39,25 @@ static void raise_status(struct explore_command *command, int status) {
 
 /* ---- What to search ---- */
 
+/* A name without .sql is a schedule, but some SQL examples have the same name. */
+static void note_namesake(const struct play_request *play) {
+    struct shipped_list examples = shipped_list(SHIPPED_SQL);
+    struct text name = {0};
+    text_add(&name, "%s.sql", play->argument);
+    if (strcmp(play->source, play->argument) != 0 && shipped_find(&examples, name.bytes) != NULL) {
+        fprintf(stderr, "ccsim: note: %s is a schedule. For the SQL example, write %s\n", play->argument, name.bytes);
+    }
+    text_free(&name);
+    shipped_list_free(&examples);
+}
+
 /* Returns false after a mistake in a schedule. */
 static bool choose_algorithms(struct explore_command *command) {
     struct play_request *play = &command->arguments.play;
     const struct text *input = &command->input;
     bool is_good = true;
     if (!command->arguments.is_sql) {
+        note_namesake(play);
         struct schedule_book book = {0};
         schedule_parse(&book, play_request_source(play), text_string(input), input->length,
                        &(struct schedule_header){0});

@@ -98,6 +98,7 @@ struct explore_subject {
     struct text heading;   /* what runs: "postgres: PostgreSQL at READ COMMITTED" */
     struct text bounds;    /* sentences on the sessions and values that stand for transaction types. May be empty */
     struct text note;      /* what the model was not measured for. May be empty */
+    struct text omission;  /* what the input may lack, if the search finds nothing. May be empty */
     uint32_t line, column; /* of the mistake */
     struct text mistake;
 };

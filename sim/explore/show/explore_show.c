@@ -149,6 +149,12 @@ void explore_show_verdict(const struct explore_result *result, struct text *out)
     }
 }
 
+void explore_show_note(const struct explore_result *result, struct text *out) {
+    const struct explore_subject *subject = result->subject;
+    text_add(out, "%s", explore_is_unsafe(&result->answer) ? "" : text_string(&subject->omission));
+    text_add(out, "%s%s", out->length > 0 && subject->note.length > 0 ? "; " : "", text_string(&subject->note));
+}
+
 /* ---- Lines ---- */
 
 /* Ends the current line of `out` with `words`, and clears them. */
@@ -191,10 +197,13 @@ void explore_show_details(const struct explore_result *result, size_t width, str
         sql_show_add_plain(text_string(&subject->bounds), &words);
         end_line(&words, 2, width, out);
     }
-    if (subject->note.length > 0) {
+    struct text note = {0};
+    explore_show_note(result, &note);
+    if (note.length > 0) {
         text_add(&words, "note: ");
-        sql_show_add_plain(text_string(&subject->note), &words);
+        sql_show_add_plain(text_string(&note), &words);
         end_line(&words, 2, width, out);
     }
+    text_free(&note);
     text_free(&words);
 }

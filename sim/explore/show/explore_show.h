@@ -33,6 +33,8 @@ void explore_show_error(const char *code, struct text *out);
 void explore_show_finding(const struct explore_answer *answer, const struct explore_finding *finding, struct text *out);
 /* Adds the whole answer as one phrase, such as "safe in all 20 orders". */
 void explore_show_verdict(const struct explore_result *result, struct text *out);
+/* What the answer rests on, and what a file without findings may lack. `out` is empty. */
+void explore_show_note(const struct explore_result *result, struct text *out);
 /* Adds a line with the label and the verdict of each result. */
 void explore_show_table(const struct explore_result *const *results, size_t count, size_t width, struct text *out);
 /* Adds what ran, a line for each finding, the bounds of the search, and what the model was not measured for. */

@@ -38,8 +38,9 @@ json_t *explore_show_json(const struct explore_result *result) {
             json_array_append_new(findings, finding_json(answer, finding));
         }
     }
-    struct text sentence = {0};
+    struct text sentence = {0}, note = {0};
     explore_show_verdict(result, &sentence);
+    explore_show_note(result, &note);
     json_t *object =
         json_pack("{ss so ss so sb sb sb sI sI so so so so so}", "algorithm", result->input.algorithm->name, "level",
                   string_or_null(explore_show_level(&result->input)), "switch",
@@ -48,7 +49,8 @@ json_t *explore_show_json(const struct explore_result *result) {
                   answer->is_complete, "all_orders", answer->has_all_orders, "orders", (json_int_t)answer->orders,
                   "broken", (json_int_t)answer->orders_with[EXPLORE_BROKEN], "codes", codes, "findings", findings,
                   "bounds", string_or_null(text_string(&result->subject->bounds)), "note",
-                  string_or_null(text_string(&result->subject->note)), "finals", finals);
+                  string_or_null(text_string(&note)), "finals", finals);
+    text_free(&note);
     text_free(&sentence);
     return object;
 }

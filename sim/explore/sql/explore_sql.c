@@ -202,7 +202,7 @@ static bool play_walk(struct explore_subject *subject, struct explore_walk *walk
 
 static void free_file(struct explore_subject *subject) {
     struct explore_file *file = (struct explore_file *)subject;
-    struct text *texts[] = {&subject->heading, &subject->bounds,       &subject->note,
+    struct text *texts[] = {&subject->heading, &subject->bounds,       &subject->note, &subject->omission,
                             &subject->mistake, &file->mistake.message, &file->source};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         text_free(texts[i]);
@@ -272,6 +272,7 @@ static void rehearse(struct explore_file *file, bool draws_high) {
         text_add(&file->subject.heading, "%s", text_string(&play.heading));
         sql_notes_add_unmeasured(&play, &file->subject.note);
         note_missing_commit(&play, &file->subject.note);
+        sql_notes_add_omission(&play, &file->subject.omission);
     }
     sql_play_free(&play);
 }

@@ -20,7 +20,8 @@ struct export {
 
 static void add_sql(const struct export *export, const struct sql_statement *statement) {
     if (strchr(statement->text, '}') != NULL) {
-        sql_refuse(export->mistake, statement->place, "a spec cannot contain the character }");
+        sql_refuse(export->mistake, statement->place,
+                   "a spec cannot contain the character }. Write another value, such as NULL");
     } else if (statement->command >= SQL_ASSIGN || statement->stores.count > 0) {
         sql_refuse(export->mistake, statement->place,
                    "a spec has no variables, and no commands such as \\if or \\gset");

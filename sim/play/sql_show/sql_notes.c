@@ -1,4 +1,5 @@
 /* sql_notes.c - what an answer rests on: the plan of each statement, and the measurements behind the model. */
+#include <inttypes.h>
 #include <string.h>
 
 #include "sim/play/sql_show/sql_words.h"
@@ -145,13 +146,29 @@ static unsigned constructs_of(const struct sql_play *play) {
     return found;
 }
 
+/* Whether a join begins with a scan of a whole table, and only its later tables have a condition. */
+static bool joins_blindly(const struct sql_loop *loop) {
+    const struct sql_query *query = loop->source->home;
+    return loop->way == SQL_BY_ALL && loop->source->relation != NULL && loop->conditions.count == 0 && query != NULL &&
+           query->sources.count > 1 && query->sources.items[0] == loop->source && query->where != NULL &&
+           !query->sources.items[1]->left;
+}
+
 /* Names the first statement that locks, and whose condition may give the server a better plan. */
 static void add_doubt(const struct sql_play *play, struct text *out) {
     enum sql_dialect dialect = play->script->values.dialect;
     for (size_t i = 0; i < play->statements.count && dialect != SQL_SQLITE; i++) {
         const struct sql_play_statement *statement = &play->statements.items[i];
         for (size_t k = 0; sql_notes_plan_matters(play, statement) && k < statement->program->loops.count; k++) {
-            if (sql_loop_is_doubtful(statement->program->loops.items[k], dialect)) {
+            const struct sql_loop *loop = statement->program->loops.items[k];
+            if (joins_blindly(loop)) {
+                text_add(out,
+                         "%sccsim joins in the written order, so step %zu scans all of %s. If EXPLAIN begins with "
+                         "another table, write that table first",
+                         out->length > 0 ? "; " : "", i + 1, loop->source->relation->name);
+                return;
+            }
+            if (sql_loop_is_doubtful(loop, dialect)) {
                 text_add(
                     out,
                     "%sccsim uses no index for an OR, NOT or <> in step %zu. The server may use one, and lock less or in another order",
@@ -208,6 +225,36 @@ static bool leaves_strict_mode(const struct sql_statements *statements) {
     return false;
 }
 
+static bool sets_variable(const struct sql_statements *statements, size_t variable) {
+    for (size_t i = 0; i < statements->count; i++) {
+        for (size_t k = 0; k < statements->items[i]->stores.count; k++) {
+            if (statements->items[i]->stores.items[k] == variable) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The name of a variable that a statement has read as NULL because the file never sets it, or NULL. A placeholder such
+ * as :id looks like a variable. */
+static const char *find_unset_variable(const struct sql_play *play) {
+    const struct sql_script *script = play->script;
+    for (size_t variable = 0; variable < script->variables.count; variable++) {
+        bool is_set = sets_variable(&script->setup, variable) || sets_variable(&script->steps, variable);
+        for (size_t i = 0; i < play->statements.count && !is_set; i++) {
+            const struct sql_play_statement *statement = &play->statements.items[i];
+            const struct sql_program *program = statement->outcome == SQL_PLAY_OK ? statement->program : NULL;
+            for (size_t k = 0; program != NULL && k < program->inputs.count; k++) {
+                if (program->inputs.items[k].variable == variable) {
+                    return script->variables.items[variable];
+                }
+            }
+        }
+    }
+    return NULL;
+}
+
 void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     size_t start = out->length;
     unsigned guesses = sql_values_guesses(&play->script->values);
@@ -219,8 +266,66 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     if (leaves_strict_mode(&play->script->steps) || leaves_strict_mode(&play->script->setup)) {
         text_add(out, "%sccsim ignores sql_mode, and stays in strict mode", out->length > start ? "; " : "");
     }
+    const char *unset = find_unset_variable(play);
+    if (unset != NULL) {
+        text_add(out, "%sthe variable %s is never set, so it is NULL. Write its value instead",
+                 out->length > start ? "; " : "", unset);
+    }
     if ((guesses & SQL_GUESSES_FLOATS) != 0) {
         text_add(out, "%sccsim computes floats as exact decimals, but the server rounds them in binary",
                  out->length > start ? "; " : "");
+    }
+}
+
+/* ---- What the file may lack ---- */
+
+static bool is_change(const struct sql_play_statement *statement) {
+    return statement->outcome == SQL_PLAY_OK && statement->program != NULL && statement->has_count;
+}
+
+/* Whether an UPDATE, a DELETE or a locking read of a table has met no row. */
+static bool misses(const struct sql_play_statement *statement) {
+    const struct sql_program *program = statement->program;
+    if (statement->outcome != SQL_PLAY_OK || program == NULL || program->query->verb == SQL_INSERT ||
+        program->query->locking.patience == SQL_SKIP_LOCKED) {
+        return false;
+    }
+    return is_change(statement) ? statement->count == 0
+                                : program->query->locking.strength != SQL_UNLOCKED && statement->rows.count == 0;
+}
+
+/* Whether another session has changed a table that the statement searches. */
+static bool follows_change(const struct sql_play *play, const struct sql_play_statement *statement) {
+    for (const struct sql_play_statement *other = play->statements.items; other < statement; other++) {
+        if (other->statement->session == statement->statement->session || !is_change(other) || other->count == 0) {
+            continue;
+        }
+        const struct sql_source *target = other->program->query->target;
+        for (size_t i = 0; target != NULL && i < statement->program->loops.count; i++) {
+            if (statement->program->loops.items[i]->source->relation == target->relation) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void sql_notes_add_omission(const struct sql_play *play, struct text *out) {
+    const struct sql_play_statement *miss = NULL;
+    bool has_transaction = false, has_pair = false;
+    size_t changes[SQL_SESSIONS_MAX] = {0};
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *statement = &play->statements.items[i];
+        has_transaction |= statement->stays_open;
+        has_pair |= is_change(statement) && ++changes[statement->statement->session] > 1;
+        miss = miss == NULL && misses(statement) && !follows_change(play, statement) ? statement : miss;
+    }
+    if (play->script->sessions.count == 1) {
+        text_add(out, "the file has only one session, so nothing competes with it. Add a second one");
+    } else if (miss != NULL) {
+        text_add(out, "the statement in line %" PRIu32 " %s no row. If it needs one, add that row to the set-up",
+                 miss->statement->place.line, miss->has_count ? "changes" : "finds");
+    } else if (has_pair && !has_transaction) {
+        text_add(out, "no session has a BEGIN, so each statement commits by itself");
     }
 }

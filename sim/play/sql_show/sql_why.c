@@ -81,6 +81,36 @@ static void add_need(const struct sql_play *play, const struct sql_play_wait *wa
 
 /* ---- The blockers ---- */
 
+/* Names the foreign key for which a change has locked a row of a table that it does not mention. */
+static void add_foreign_key(const struct sql_play *play, const struct sql_play_lock *lock, struct text *out) {
+    if (lock->statement == SQL_PLAY_NONE || lock->target.scope != SQL_PLAY_ON_KEY || lock->target.index == NULL) {
+        return;
+    }
+    const struct sql_relation *locked = lock->target.index->relation;
+    const struct sql_program *program = sql_words_statement(play, lock->statement)->program;
+    const struct sql_source *target = program != NULL ? program->query->target : NULL;
+    bool is_mentioned = target == NULL || target->relation == locked || program->query->changes.count > 0;
+    for (size_t i = 0; !is_mentioned && i < program->loops.count; i++) {
+        is_mentioned = program->loops.items[i]->source->relation == locked;
+    }
+    if (is_mentioned) {
+        return;
+    }
+    const struct sql_references *sides[] = {&target->relation->parents, &target->relation->children};
+    const char *name = NULL;
+    size_t count = 0;
+    for (size_t side = 0; side < 2; side++) {
+        for (size_t i = 0; i < sides[side]->count; i++) {
+            const struct sql_reference *reference = sides[side]->items[i];
+            if (reference->parent == locked || reference->child == locked) {
+                name = reference->name;
+                count++;
+            }
+        }
+    }
+    text_add(out, " for %s%s", count == 1 ? "the foreign key " : "a foreign key", count == 1 ? name : "");
+}
+
 static void add_blocker(const struct sql_play *play, const struct sql_play_wait *wait,
                         const struct sql_play_blocker *blocker, struct text *out) {
     const struct sql_play_lock *lock = &blocker->lock;
@@ -106,6 +136,7 @@ static void add_blocker(const struct sql_play *play, const struct sql_play_wait 
             text_add(out, " on ");
             sql_words_add_target(play, &lock->target, lock->gap, out);
         }
+        add_foreign_key(play, lock, out);
         sql_words_add_step(lock->statement, out);
     } else if (lock->statement != SQL_PLAY_NONE) {
         text_add(out, "%s has used it", NAME(blocker->session));
