@@ -21,10 +21,13 @@ export function withNames(sentence: string, { sessions }: Script): Child[] {
   });
 }
 
-/** Lets a line break before a clause rather than inside one. */
+/** Lets a line break before a clause rather than inside one. A box of two lines would stand above the words before it,
+ * so a clause ends with its line. */
 function clauses(text: string): Child[] {
-  const [first, ...others] = text.split(/ (?=(?:FROM|WHERE|SET|VALUES|ORDER BY|FOR|ON|AND) )/);
-  return [first, ...others.flatMap((clause) => [" ", el("span", { class: "clause" }, clause)])];
+  return text.split(/(\n)/).flatMap((line) => {
+    const [first, ...others] = line.split(/ (?=(?:FROM|WHERE|SET|VALUES|ORDER BY|FOR|ON|AND) )/);
+    return [first, ...others.flatMap((clause) => [" ", el("span", { class: "clause" }, clause)])];
+  });
 }
 
 export function linesOf(turn: Turn, result: Child): HTMLElement[] {

@@ -29,6 +29,7 @@ void test("a lesson reads the same however it was typed and saved", () => {
     TEXT.replaceAll("\n", " \r\n"),
     TEXT.replaceAll("# ", "  #"),
     TEXT.replaceAll("#", "--"),
+    "```sql\n" + TEXT + "```",
     TEXT.replaceAll("# ", "\u200B#\u00A0").replace("2pl", "2PL"),
     `${TEXT}CREATE TABLE t (\n  [id] [int]);`,
     TEXT.replace("# predict:", "\n# Predict :"),

@@ -37,7 +37,8 @@ interface Paragraph {
 }
 
 const KEY = /^(algorithms|goal|reached|live|predict|choice|answer|explanation)\s*:\s*(.*)$/i;
-const INVISIBLE = /[\u00AD\u200B\uFEFF]|^[\u200E\u200F]/gm;
+// Invisible characters, and the fences of Markdown.
+const PASTED = /[\u00AD\u200B\uFEFF]|^[\u200E\u200F]|^```\w*/gm;
 const COMMENT = /^\s*([#;]+|--+)\s*/;
 
 function paragraphsOf(comments: string[]): Paragraph[] {
@@ -101,7 +102,7 @@ function conditionsOf(head: Paragraph[], kind: Lesson["kind"]): Pick<Lesson, "re
 }
 
 export function parseLesson(text: string): Lesson {
-  const lines = text.replace(INVISIBLE, "").split(/\r\n?|\n/);
+  const lines = text.replace(PASTED, "").split(/\r\n?|\n/);
   const length = headLength(lines);
   const head = paragraphsOf(lines.slice(0, length));
   const texts = (wanted: string) => head.filter(({ key }) => key === wanted).map((paragraph) => paragraph.text);
