@@ -156,3 +156,12 @@ CASES
     refused "no such type" app.sql --set weights.x=1
     refused "cannot read" gone.sql
 }
+
+@test "a run that uses up the labels of an index stops, and names the index" {
+    app "CREATE TABLE p (path text); INSERT INTO p VALUES ('');" '-- transaction zigzag' \
+        "UPDATE p SET path = path || CASE WHEN random(0, 1) = 0 THEN 'a' ELSE 'z' END;" \
+        "UPDATE c SET tag = (SELECT path || 'm' FROM p) WHERE id = 1;"
+    run run_sql app.sql --set system.terminals=1
+    [ "$status" -eq 2 ]
+    [[ $output == *"app.sql:6:1: the index c_tag_key of c: ccsim cannot number its keys"* ]]
+}

@@ -40,6 +40,17 @@ static size_t width_of(const struct sql_values *values, const struct sql_index *
     return is_short ? index->declared : index->columns.count;
 }
 
+/* sql_label_of, whose failure names the index. */
+static int64_t label_of(struct sql_values *values, struct sql_index *index, const int64_t *items, size_t count,
+                        enum sql_side side, bool is_row) {
+    bool had_failed = values->failure.kind != SQL_NO_FAILURE;
+    int64_t label = sql_label_of(values, &index->labels, items, count, side, is_row);
+    if (!had_failed && values->failure.kind == SQL_FAILS_LIMIT) {
+        values->failure.index = index;
+    }
+    return label;
+}
+
 int64_t sql_key_of(struct sql_values *values, struct sql_index *index, const int64_t *row) {
     if (sql_key_is_integer(values, index)) {
         int64_t key = row[index->columns.items[0]];
@@ -59,7 +70,7 @@ int64_t sql_key_of(struct sql_values *values, struct sql_index *index, const int
     for (size_t i = 0; i < count; i++) {
         items[i] = row[index->columns.items[i]];
     }
-    return sql_label_of(values, &index->labels, items, width_of(values, index, items, count), SQL_AT, true);
+    return label_of(values, index, items, width_of(values, index, items, count), SQL_AT, true);
 }
 
 void sql_key_unpack(const struct sql_values *values, const struct sql_index *index, int64_t key, int64_t *row) {
@@ -143,14 +154,14 @@ static struct sql_range span(struct sql_values *values, struct sql_index *index,
         return range;
     }
     if (count == width_of(values, index, items, count)) {
-        int64_t key = sql_label_of(values, &index->labels, items, count, SQL_AT, false);
+        int64_t key = label_of(values, index, items, count, SQL_AT, false);
         return (struct sql_range){key, key, true, true};
     }
     if (needs_first) {
-        range.first = sql_label_of(values, &index->labels, items, count, SQL_BEFORE, false);
+        range.first = label_of(values, index, items, count, SQL_BEFORE, false);
     }
     if (needs_last) {
-        range.last = sql_label_of(values, &index->labels, items, count, SQL_BEHIND, false);
+        range.last = label_of(values, index, items, count, SQL_BEHIND, false);
     }
     return range;
 }

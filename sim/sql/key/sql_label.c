@@ -281,7 +281,9 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
     node->is_used = true;
     memcpy(node->items, items, count * sizeof *items);
     if (!place(values, node, neighbours[0], neighbours[1])) {
-        sql_value_limit(values, "ccsim cannot number the keys of an index, because too many fall between two others");
+        sql_value_limit(
+            values,
+            "ccsim cannot number its keys, because too many fall between two others. Shorten the run, or begin the index with a column of numbers");
         (*labels)->count--;
         mem_free(node);
         return 0;

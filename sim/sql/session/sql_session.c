@@ -166,7 +166,12 @@ static void note_failure(struct sql_session *session, struct sql_failure failure
 
 enum sql_turn sql_raise_with(struct sql_session *session, struct sql_failure failure) {
     if (failure.kind == SQL_FAILS_LIMIT) {
-        sql_refuse(session->server->mistake, session->statement->place, "%s", failure.name);
+        if (failure.index != NULL) {
+            sql_refuse(session->server->mistake, session->statement->place, "the index %s of %s: %s",
+                       failure.index->name, failure.index->relation->name, failure.name);
+        } else {
+            sql_refuse(session->server->mistake, session->statement->place, "%s", failure.name);
+        }
         return sql_done(session);
     }
     note_failure(session, failure);
