@@ -134,3 +134,19 @@ first() {
         [ "$(grep -o '[a-z0-9]* loses the most time' out/report.html | cut -d' ' -f1 | xargs)" = 'postgres mysql 2pl' ]
     done
 }
+
+@test "a rollback names the constraint that its statement violates" {
+    app 'CREATE TABLE b (id int PRIMARY KEY, a int NOT NULL, n int, CONSTRAINT small CHECK (n < 5),' \
+        'CONSTRAINT owner FOREIGN KEY (a) REFERENCES a (id)); INSERT INTO b VALUES (1, 11, 0);' \
+        '-- transaction big' 'BEGIN;' 'UPDATE b SET n = 9;' 'COMMIT;' '-- transaction orphan' 'UPDATE b SET a = 99;' \
+        '-- transaction empty' 'UPDATE b SET a = NULL;' '-- transaction twin' 'INSERT INTO b VALUES (1, 11, 0);' \
+        '-- transaction unwilling' 'BEGIN;' 'UPDATE b SET n = 1;' 'ROLLBACK;'
+    under postgres -o out >said
+    diff - <(mlr --icsv --onidx filter "\$kind == \"rollback\"" 'then' cut -o -f place,cause out/waits.csv | LC_ALL=C sort -u) <<'END'
+app.sql:10 the constraint owner
+app.sql:12 NOT NULL of a
+app.sql:14 the constraint b_pkey
+app.sql:7 the constraint small
+END
+    grep -q '%  app.sql:7 (the constraint small)  UPDATE b SET n = 9$' said
+}

@@ -6,7 +6,7 @@
 #include "sim/base/hash_table.h"
 #include "sim/base/text/text.h"
 
-const char *const blame_kind_names[BLAME_KINDS] = {"statement", "row", "table", "deadlock", "failure"};
+const char *const blame_kind_names[BLAME_KINDS] = {"statement", "row", "table", "deadlock", "failure", "rollback"};
 
 struct blame_node {
     struct blame_entry blame; /* must come first */

@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum blame_kind { BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE, BLAME_KINDS };
+enum blame_kind { BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE, BLAME_ROLLBACK, BLAME_KINDS };
 extern const char *const blame_kind_names[BLAME_KINDS];
 static inline bool blame_is_wait(enum blame_kind kind) { return kind <= BLAME_TABLE; }
 

@@ -13,9 +13,12 @@
 enum { LINES_MOST = 3 };
 static const double SHOWN_FROM = 0.05, HOT_FROM = 0.25;
 
-static const char *const titles[BLAME_KINDS] = {"Statements that wait", "Rows and gaps that they wait for",
-                                                "Tables and indexes that they wait for", "Statements that deadlock",
-                                                "Statements that fail"};
+static const char *const titles[BLAME_KINDS] = {"Statements that wait",
+                                                "Rows and gaps that they wait for",
+                                                "Tables and indexes that they wait for",
+                                                "Statements that deadlock",
+                                                "Statements that fail",
+                                                "Statements that violate a constraint"};
 
 /* ---- The worst point ---- */
 
@@ -68,8 +71,8 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
 /* The kinds in the order in which they are shown. The larger loss comes first. */
 static const enum blame_kind *order_of(const struct cells *summary, size_t point) {
     static const enum blame_kind orders[2][BLAME_KINDS] = {
-        {BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE},
-        {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE}};
+        {BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE, BLAME_ROLLBACK},
+        {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_ROLLBACK}};
     return orders[aborted_ms(summary, point) > value_named(summary, point, "time_lock_wait_ms")];
 }
 
@@ -86,7 +89,7 @@ static void add_title(const struct blames *blames, enum blame_kind kind, struct 
     if (kind == BLAME_STATEMENT) {
         text_add(out, ", by share of all waiting");
     } else if (!blame_is_wait(kind)) {
-        text_add(out, ", by share of %.0f %s%s", count, kind == BLAME_DEADLOCK ? "deadlock" : "abort",
+        text_add(out, ", by share of %.0f %s%s", count, kind == BLAME_FAILURE ? "abort" : blame_kind_names[kind],
                  count == 1 ? "" : "s");
     }
 }
@@ -111,7 +114,7 @@ static void add_entry(const struct blame_entry *blame, double share, size_t widt
     struct text start = {0}, place = {0};
     text_add(&start, share < 0.005 ? "<1%%" : "%.0f%%", 100 * share);
     text_add(&place, "%s", word_of(blame, BLAME_PLACE));
-    if (blame->kind == BLAME_FAILURE) {
+    if (blame->kind >= BLAME_FAILURE) {
         text_add(&place, " (%s)", word_of(blame, BLAME_CAUSE));
     }
     add_line(start.bytes, text_string(&place), word_of(blame, place.length > 0 ? BLAME_TEXT : BLAME_CAUSE), width, out);

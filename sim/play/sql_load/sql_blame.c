@@ -230,6 +230,23 @@ static void on_abort(void *state, const struct actor *actor, int reason) {
     }
 }
 
+void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *terminal) {
+    const struct sql_statement *own = terminal->statements->items[terminal->position - 1];
+    const struct sql_failure *failure = &terminal->session.result.failure;
+    const char *name = failure->reference != NULL ? failure->reference->name
+                       : failure->index != NULL   ? failure->index->name
+                       : failure->name != NULL    ? failure->name
+                                                  : "";
+    struct blame_entry *entry = blames_at(&blame->world->result->blames, BLAME_ROLLBACK, text_digest(id_of(own), name));
+    if (entry->count++ == 0) {
+        bool is_null = failure->kind == SQL_FAILS_NOT_NULL || failure->kind == SQL_FAILS_NO_DEFAULT;
+        struct text cause = {0};
+        text_add(&cause, "%s%s", is_null ? "NOT NULL of " : "the constraint ", name);
+        name_statement(blame, own, entry->words);
+        take_cause(entry, &cause);
+    }
+}
+
 static const char *awaited(void *state, const struct actor *actor) {
     return text_string(&waiter_of(blame_of(state), actor)->awaited);
 }

@@ -22,6 +22,8 @@ struct sql_blame {
 
 /* Starts to watch the world. The workload's state must begin with a pointer to `blame`. */
 void sql_blame_open(struct sql_blame *blame);
+/* Charges a rollback to the client's latest statement, which has violated a constraint. */
+void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *terminal);
 void sql_blame_free(struct sql_blame *blame);
 
 #endif

@@ -345,6 +345,9 @@ static void next(void *state, const void *arguments, void *registers, const stru
     if (!load->mistake.found) {
         sql_terminal_next(terminal_of(arguments), reply, step);
         lock_timeout(state, arguments); /* a SET may have run */
+        if (step->kind == STEP_ROLLBACK && terminal_of(arguments)->session.result.code != NULL) {
+            sql_blame_rollback(&load->blame, terminal_of(arguments));
+        }
     }
     if (load->mistake.found) {
         stop(load);
