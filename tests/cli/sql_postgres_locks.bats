@@ -87,3 +87,20 @@ TRUNCATE u|no table u
 LOCK TABLE u|no table u
 END
 }
+
+@test "a subquery in GROUP BY or OFFSET waits for its table" {
+    for clause in 'GROUP BY (SELECT max(v) FROM t)' 'OFFSET (SELECT max(v) FROM t)'; do
+        printf '%s\n' 'BEGIN; LOCK TABLE t; -- T1' "SELECT 1 $clause; -- T2" 'COMMIT; -- T1' | play
+        is '.steps[2].resumed_after' 3
+    done
+}
+
+@test "two updates of an indexed column by key are serializable, although both replace the key's entry" {
+    play <<'END'
+CREATE INDEX ON t (v);
+BEGIN; UPDATE t SET v = 2 WHERE id = 1; -- T1
+UPDATE t SET v = 3 WHERE id = 1; -- T2
+COMMIT; -- T1
+END
+    is '[.steps[2].resumed_after, .serializable]' '[3,true]'
+}

@@ -27,11 +27,7 @@ static bool is_joined(const struct search_planner *planner, const struct sql_exp
 }
 
 bool sql_search_is_constant(const struct sql_loop *loop) {
-    if (loop->source->relation != NULL) {
-        return ((const struct sql_search *)loop->own)->is_constant;
-    }
-    const struct sql_expr *limit = loop->source->query->limit;
-    return limit != NULL && limit->op == SQL_VALUE && limit->value == 1;
+    return loop->source->relation != NULL && ((const struct sql_search *)loop->own)->is_constant;
 }
 
 bool sql_search_reads(struct sql_unit *unit, const struct sql_query *query, const struct sql_relation *relation,

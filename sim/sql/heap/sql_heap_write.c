@@ -117,10 +117,6 @@ static struct sql_access *insertion(struct sql_unit *unit, struct sql_index *ind
 static void insert_or_fail(struct sql_unit *unit, struct sql_access *access) {
     const struct sql_index *index = access->index;
     struct sql_failure failure = {.kind = SQL_FAILS_DUPLICATE, .relation = index->relation, .index = index};
-    if (index->is_pending) {
-        failure.kind = SQL_FAILS_LIMIT;
-        failure.name = "a duplicate in a unique index that a later step creates is not modelled";
-    }
     int duplicate = sql_label(unit), inserted = sql_label(unit);
     sql_step(unit, access, duplicate);
     sql_jump(unit, inserted);
@@ -138,6 +134,7 @@ static void remove_entries(struct sql_unit *unit, const struct sql_heap_write *w
         int key = sql_row_key_in(unit, index, write->before);
         struct sql_access *access = sql_heap_access(unit, STEP_DELETE, index, key, write->before, SQL_TO_CHANGE);
         access->part.latest = true;
+        access->part.located = true; /* the search may have found the row through an older version of this entry */
         sql_step(unit, access, removed);
         sql_place(unit, removed);
     }

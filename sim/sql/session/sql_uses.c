@@ -47,10 +47,14 @@ static void list_subqueries(const struct sql_query *query, const struct scope *s
     for (size_t i = 0; i < query->assignments.count; i++) {
         list_expr(query->assignments.items[i].expr, scope, out);
     }
+    for (size_t i = 0; i < query->group.count; i++) {
+        list_expr(query->group.items[i], scope, out);
+    }
     list_expr(query->having, scope, out);
     for (size_t i = 0; i < query->order.count; i++) {
         list_expr(query->order.items[i].expr, scope, out);
     }
+    list_expr(query->offset, scope, out);
     list_expr(query->limit, scope, out);
 }
 
