@@ -62,10 +62,7 @@ static void choose_algorithm(struct page_request *request, char *name) {
         mem_free(names);
         return;
     }
-    if (choice.algorithm->options != NULL) {
-        choice.options = mem_new(1, choice.algorithm->options->size);
-        options_default(choice.algorithm->options, choice.options);
-    }
+    choice.options = options_new(choice.algorithm->options, NULL);
     vector_push(&request->choices, choice);
 }
 

@@ -147,11 +147,7 @@ static void solve_locks(const struct exercise *exercise, const struct schedule *
 static void play_with(const struct exercise_method *method, const struct schedule *schedule, unsigned records,
                       struct play *play) {
     const struct cc_ops *algorithm = cc_find(method->algorithm);
-    void *options = NULL;
-    if (method->settings[0][0] != NULL) {
-        options = mem_new(1, algorithm->options->size);
-        options_default(algorithm->options, options);
-    }
+    void *options = method->settings[0][0] != NULL ? options_new(algorithm->options, NULL) : NULL;
     for (size_t i = 0; i < 2 && method->settings[i][0] != NULL; i++) {
         struct text error = {0};
         CHECK(option_parse(option_find(algorithm->options, method->settings[i][0]), method->settings[i][1], options,

@@ -306,6 +306,18 @@ void options_default(const struct option_table *table, void *values) {
     }
 }
 
+void *options_new(const struct option_table *table, const void *values) {
+    if (table == NULL) {
+        return NULL;
+    }
+    void *made = mem_new(1, table->size);
+    if (values != NULL) {
+        return memcpy(made, values, table->size);
+    }
+    options_default(table, made);
+    return made;
+}
+
 const struct option *option_find(const struct option_table *table, const char *name) {
     for (size_t i = 0; i < table->count; i++) {
         if (strcmp(table->options[i].name, name) == 0) {

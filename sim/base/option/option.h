@@ -100,6 +100,8 @@ struct option_table {
 /* Sets every option that has a default. The struct must be zeroed before. Aborts if a default does not parse: that is
  * a bug in a table. */
 void options_default(const struct option_table *table, void *values);
+/* Returns a copy of `values`, or the defaults if `values` is NULL. Returns NULL if `table` is. Free it with mem_free. */
+void *options_new(const struct option_table *table, const void *values);
 
 /* Parses `text` into the option's field in `values`. If the text is invalid, returns false and leaves the field
  * unchanged. It then adds one sentence without a full stop to `error`, such as "`5` has no unit (ns, us, ms, s, min,

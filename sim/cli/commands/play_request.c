@@ -106,19 +106,15 @@ static bool set_option(const struct play_request *request, const struct cc_ops *
 }
 
 void *play_request_options(const struct play_request *request, const struct cc_ops *algorithm) {
-    if (algorithm->options == NULL) {
-        return NULL;
-    }
-    void *values = mem_new(1, algorithm->options->size);
-    options_default(algorithm->options, values);
-    for (size_t i = 0; i < request->settings.count; i++) {
+    void *values = options_new(algorithm->options, NULL);
+    for (size_t i = 0; values != NULL && i < request->settings.count; i++) {
         (void)set_option(request, algorithm, request->settings.items[i], values);
     }
     return values;
 }
 
 bool play_request_applies(const struct play_request *request, const struct cc_ops *algorithm, const char *setting) {
-    void *values = mem_new(1, algorithm->options != NULL ? algorithm->options->size : 1);
+    void *values = options_new(algorithm->options, NULL);
     bool applies = set_option(request, algorithm, setting, values);
     mem_free(values);
     return applies;

@@ -7,15 +7,6 @@
 #include "sim/cc/cc.h"
 #include "workloads/workload.h"
 
-static void *new_options(const struct option_table *table) {
-    if (table == NULL) {
-        return NULL;
-    }
-    void *values = mem_new(1, table->size);
-    options_default(table, values);
-    return values;
-}
-
 /* The defaults are parsed once, because that takes as long as playing a schedule. */
 static const struct run_spec *default_run(void) {
     static struct run_spec run;
@@ -36,8 +27,8 @@ bool spec_open(struct spec *spec, const char *algorithm, const char *workload) {
     if (spec->run.algorithm == NULL || spec->run.workload == NULL) {
         return false;
     }
-    spec->algorithm_options = new_options(spec->run.algorithm->options);
-    spec->workload_options = new_options(spec->run.workload->options);
+    spec->algorithm_options = options_new(spec->run.algorithm->options, NULL);
+    spec->workload_options = options_new(spec->run.workload->options, NULL);
     spec->run.algorithm_options = spec->algorithm_options;
     spec->run.workload_options = spec->workload_options;
     return true;

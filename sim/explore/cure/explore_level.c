@@ -19,15 +19,7 @@ unsigned explore_level_others(const struct explore_input *input, const struct ex
 
 void *explore_level_options(const struct explore_input *input, const char *level) {
     const struct option_table *table = input->algorithm->options;
-    if (table == NULL) {
-        return NULL;
-    }
-    void *options = mem_new(1, table->size);
-    if (input->options != NULL) {
-        memcpy(options, input->options, table->size);
-    } else {
-        options_default(table, options);
-    }
+    void *options = options_new(table, input->options);
     struct text error = {0};
     CHECK(level == NULL || option_parse(option_find(table, "level"), level, options, &error));
     return options;

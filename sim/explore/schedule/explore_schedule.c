@@ -197,20 +197,10 @@ static void describe(struct explore_schedule *self, const struct schedule *sched
     driver_add_heading(cc_variant(self->algorithm, self->options), self->options, &subject->heading);
 }
 
-static void *copy_options(const struct explore_input *input) {
-    const struct option_table *table = input->algorithm->options;
-    if (table == NULL) {
-        return NULL;
-    }
-    void *options = mem_new(1, table->size);
-    options_default(table, options);
-    return input->options != NULL ? memcpy(options, input->options, table->size) : options;
-}
-
 struct explore_subject *explore_schedule_new(const struct explore_input *input) {
     struct explore_schedule *self = mem_new(1, sizeof *self);
     self->algorithm = input->algorithm;
-    self->options = copy_options(input);
+    self->options = options_new(input->algorithm->options, input->options);
     schedule_parse(&self->book, SCHEDULE_ARGUMENT, input->bytes, input->length, NULL);
     struct play_refusal refusal = refusal_of(self);
     self->subject = (struct explore_subject){.play = play_walk,

@@ -294,10 +294,7 @@ struct explore_subject *explore_sql_new(const struct explore_input *input) {
     file->subject = (struct explore_subject){.play = play_walk, .free = free_file, .has_steps = true};
     file->cast.values = input->values > 0 ? input->values : VALUES_DEFAULT;
     text_add_bytes(&file->source, input->bytes, input->length);
-    if (input->options != NULL) {
-        file->options =
-            memcpy(mem_new(1, input->algorithm->options->size), input->options, input->algorithm->options->size);
-    }
+    file->options = input->options != NULL ? options_new(input->algorithm->options, input->options) : NULL;
     file->request = (struct sql_play_request){.script = script,
                                               .algorithm = input->algorithm,
                                               .options = file->options,

@@ -163,12 +163,8 @@ static bool is_like_detect_wait(const struct replay *replay, const struct play *
     if (detect == NULL || !replay->is_short) {
         return false;
     }
-    void *options = mem_new(1, table->size);
+    void *options = options_new(table, replay->options);
     struct text error = {0};
-    options_default(table, options);
-    if (replay->options != NULL) {
-        memcpy(options, replay->options, table->size);
-    }
     bool is_like = option_parse(detect, "wait", options, &error);
     if (is_like) {
         struct play play;

@@ -147,12 +147,6 @@ static void open_steps(struct player *player) {
     }
 }
 
-static void keep_options(struct play *play, const void *options) {
-    if (play->algorithm->options != NULL) {
-        play->options = memcpy(mem_new(1, play->algorithm->options->size), options, play->algorithm->options->size);
-    }
-}
-
 static void describe_algorithm(struct play *play, const struct world *world) {
     const struct cc_ops *ops = play->algorithm;
     const void *options = world->cc.options;
@@ -178,7 +172,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     }
     player->play->algorithm = cc_variant(player->play->algorithm, spec->run.algorithm_options);
     player->ops = *player->play->algorithm;
-    keep_options(player->play, spec->run.algorithm_options);
+    player->play->options = options_new(player->ops.options, spec->run.algorithm_options);
     player_watch(player);
     player_cause_open(player);
     open_rows(player);

@@ -103,11 +103,7 @@ static void check_line(struct checker *checker, const struct schedule *schedule,
         text_add(error, "there is no algorithm `%s'. `ccsim list algorithms' prints the names", name);
         return;
     }
-    void *options = NULL;
-    if (algorithm->options != NULL) {
-        options = mem_new(1, algorithm->options->size);
-        options_default(algorithm->options, options);
-    }
+    void *options = options_new(algorithm->options, NULL);
     if (set_options(algorithm, settings, options, error) && play_admits_sites(schedule, algorithm, options, error)) {
         const struct schedule_step *step = play_cannot_run(schedule, algorithm, cc_levels(algorithm, options));
         if (step != NULL) {
