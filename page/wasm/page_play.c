@@ -8,6 +8,7 @@
 #include "sim/cc/product.h"
 #include "sim/lab/config/look.h"
 #include "sim/play/show/play.h"
+#include "sim/play/show/play_refusal.h"
 
 /* The page plays after each edit and cannot react meanwhile. The time grows faster than the size of a schedule. */
 enum { STEPS_MAX = 500, TXNS_MAX = 50, ALL_STEPS_MAX = 2000 };
@@ -148,37 +149,15 @@ static json_t *list_mistakes(const struct schedule_mistake *items, size_t count)
     return list;
 }
 
-static json_t *refusal_at(uint32_t line, uint32_t column, const char *algorithm, struct text *sentence) {
-    json_t *mistake = page_mistake(line, column, page_string(sentence));
-    json_object_set_new(mistake, "algorithm", json_string(algorithm));
-    return mistake;
-}
-
-static json_t *describe_unsupported(const struct schedule_step *step, const char *algorithm, unsigned levels) {
-    struct text sentence = {0};
-    text_add(&sentence, "%s cannot run %.*s. ", algorithm, (int)step->length, step->text);
-    if (step->kind == SCHEDULE_LOCK_TABLE) {
-        text_add(&sentence, "It has no LOCK TABLE");
-    } else {
-        text_add(&sentence, "Its isolation levels are: ");
-        level_list(levels, &sentence);
-    }
-    return refusal_at(step->line, step->column, algorithm, &sentence);
-}
-
 static json_t *play_all(const struct page_request *request, const struct schedule *schedule) {
     json_t *plays = json_array(), *unsupported = json_array();
     for (size_t i = 0; i < request->choices.count; i++) {
         const struct page_choice *choice = &request->choices.items[i];
-        struct text error = {0};
-        if (!play_admits_sites(schedule, choice->algorithm, choice->options, &error)) {
-            json_array_append_new(unsupported, refusal_at(schedule->line, 1, choice->algorithm->name, &error));
-            continue;
-        }
-        unsigned levels = cc_levels(choice->algorithm, choice->options);
-        const struct schedule_step *step = play_cannot_run(schedule, choice->algorithm, levels);
-        if (step != NULL) {
-            json_array_append_new(unsupported, describe_unsupported(step, choice->algorithm->name, levels));
+        struct play_refusal refusal = play_refusal_of(schedule, choice->algorithm, choice->options);
+        if (refusal.sentence.length > 0) {
+            json_t *mistake = page_mistake(refusal.line, refusal.column, page_string(&refusal.sentence));
+            json_object_set_new(mistake, "algorithm", json_string(choice->algorithm->name));
+            json_array_append_new(unsupported, mistake);
             continue;
         }
         struct play play;

@@ -6,8 +6,6 @@ const char *const level_names[LEVEL_COUNT] = {"RU", "RC", "RR", "SI", "SER"};
 const char *const level_sql_names[LEVEL_COUNT] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SNAPSHOT",
                                                   "SERIALIZABLE"};
 
-void level_list(unsigned levels, struct text *out) { level_list_as(levels, level_names, out); }
-
 void level_list_as(unsigned levels, const char *const *names, struct text *out) {
     const char *separator = "";
     for (int level = 0; level < LEVEL_COUNT; level++) {

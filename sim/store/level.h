@@ -12,9 +12,7 @@ extern const char *const level_names[LEVEL_COUNT];
 /* "READ UNCOMMITTED", "READ COMMITTED", ... */
 extern const char *const level_sql_names[LEVEL_COUNT];
 
-/* Adds the names of a bit set of levels: "RC, SI, SER". */
-void level_list(unsigned levels, struct text *out);
-/* The same with other names, such as level_sql_names. */
+/* Adds the names of a bit set of levels. `names` is level_names or level_sql_names. */
 void level_list_as(unsigned levels, const char *const *names, struct text *out);
 
 /* Reads the name of a level in any usual spelling. Returns false if `text` is anything else. */

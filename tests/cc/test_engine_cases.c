@@ -127,7 +127,7 @@ static bool product_agrees(const struct spec *spec, const struct schedule *sched
         return true;
     }
     struct play play;
-    play_schedule(&play, schedule, product, options, true);
+    play_record(&play, schedule, product, options, PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
     json_t *got = play_json(&play, false);
     json_object_set(got, "algorithm", json_object_get(wanted, "algorithm"));
     json_object_set_new(got, "level", json_null());
@@ -144,7 +144,8 @@ static bool plays_right(const json_t *wanted, const char *sites, const char *pat
     struct play play;
     parse(wanted, sites, &book);
     open_spec(wanted, *sites != '\0', &spec);
-    play_schedule(&play, &book.schedules[0], spec.run.algorithm, spec.algorithm_options, true);
+    play_record(&play, &book.schedules[0], spec.run.algorithm, spec.algorithm_options,
+                PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
     json_t *got = play_json(&play, false);
     const char *wrong = difference(wanted, got, &play);
     if (prepares_in_parallel(wanted, &play)) {

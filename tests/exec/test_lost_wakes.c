@@ -179,10 +179,10 @@ static void a_play_names_the_waiter_its_step_and_its_blocker(void **state) {
         struct play play;
         plant(cases[i][0], false);
         schedule_parse(&book, "case", cases[i][1], strlen(cases[i][1]), NULL);
-        play_schedule(&play, &book.schedules[0], &broken, NULL, false);
+        play_record(&play, &book.schedules[0], &broken, NULL, 0);
         assert_contains(text_string(&play.lost_wake), cases[i][2]);
         play_free(&play);
-        play_schedule(&play, &book.schedules[0], sound, NULL, false);
+        play_record(&play, &book.schedules[0], sound, NULL, 0);
         assert_string_equal(text_string(&play.lost_wake), "");
         play_free(&play);
         schedule_book_free(&book);

@@ -33,8 +33,8 @@ static void play_all(const struct schedule *schedule) {
             options = mem_new(1, algorithm->options->size);
             options_default(algorithm->options, options);
         }
-        play_schedule(&once, schedule, algorithm, options, true);
-        play_schedule(&again, schedule, algorithm, options, false);
+        play_record(&once, schedule, algorithm, options, PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
+        play_record(&again, schedule, algorithm, options, 0);
         check_play(&once);
         CHECK(ends_alike(&once, &again));
         play_free(&once);

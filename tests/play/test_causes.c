@@ -393,7 +393,7 @@ static void an_algorithm_without_reports_still_gets_names(void **state) {
     silent.read = refuse_reads;
     trial_open(&trial, "none", "w1(x) r2(x)");
     play_free(&trial.play);
-    play_schedule(&trial.play, &trial.book.schedules[0], &silent, NULL, false);
+    play_record(&trial.play, &trial.book.schedules[0], &silent, NULL, 0);
     assert_last_cause_begins(&trial.play, "T2 wants to read x, which T1 wrote; T2 failed optimistic validation");
     trial_close(&trial);
 }

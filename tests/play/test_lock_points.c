@@ -38,7 +38,7 @@ static void play_text(struct play *play, struct schedule_book *book, const char 
     *book = (struct schedule_book){0};
     schedule_parse(book, "test", schedule, strlen(schedule), NULL);
     assert_int_equal(book->mistake_count, 0);
-    play_schedule(play, &book->schedules[0], ops, options, true);
+    play_record(play, &book->schedules[0], ops, options, PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
     mem_free(options);
 }
 

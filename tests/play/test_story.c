@@ -89,8 +89,8 @@ static void check_conflicts(const struct play *play) {
 
 static void check_play(const struct schedule *schedule, const struct cc_ops *algorithm) {
     struct play play, unobserved;
-    play_schedule(&play, schedule, algorithm, NULL, true);
-    play_schedule(&unobserved, schedule, algorithm, NULL, false);
+    play_record(&play, schedule, algorithm, NULL, PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
+    play_record(&unobserved, schedule, algorithm, NULL, 0);
     assert_string_equal(text_string(&play.ran), text_string(&unobserved.ran));
     assert_int_equal(play.recorded_events, unobserved.events.count);
     for (size_t i = 0; i < play.events.count; i++) {

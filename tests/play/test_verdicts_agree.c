@@ -184,7 +184,7 @@ static void compare_parsed(struct tally *tally, const struct cc_ops *ops, const 
     struct cc_ops copy = *ops;
     struct play play;
     copy.flags = CC_SHOWS_DIRTY | CC_SITES;
-    play_schedule(&play, &book->schedules[0], is_none ? &copy : ops, options, false);
+    play_record(&play, &book->schedules[0], is_none ? &copy : ops, options, 0);
     assert_string_equal(text_string(&play.lost_wake), "");
     if (play.judged) {
         bool is_broken = !is_none && play.has_sites && play.promise_broken;

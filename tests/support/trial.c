@@ -32,7 +32,7 @@ void trial_open(struct trial_play *trial, const char *algorithm, const char *sch
     *trial = (struct trial_play){.options = open_options(ops, setting)};
     schedule_parse(&trial->book, "trial", schedule, strlen(schedule), NULL);
     assert_int_equal(trial->book.mistake_count, 0);
-    play_schedule(&trial->play, &trial->book.schedules[0], ops, trial->options, true);
+    play_record(&trial->play, &trial->book.schedules[0], ops, trial->options, PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
 }
 
 void trial_close(struct trial_play *trial) {

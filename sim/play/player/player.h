@@ -243,20 +243,13 @@ enum { PLAY_FEW_BLOCKERS = 207 };
 enum { PLAY_RECORD_DISPLAY = 16, PLAY_DISPLAY_STEPS_MAX = 100, PLAY_DISPLAY_ROWS_MAX = 26 };
 
 /* Plays the schedule. `options` holds the algorithm's options, or is NULL for the defaults. `records` is a set of
- * PLAY_RECORD bits. Free the result with play_free. */
+ * PLAY_RECORD bits. A level that the algorithm lacks is ignored, and such a LOCK TABLE is skipped: see play_refusal_of.
+ * Free the result with play_free. */
 void play_record(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
                  const void *options, unsigned records);
-/* play_record with the moments and the story if `detailed` is set, or else with none. */
-void play_schedule(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
-                   const void *options, bool detailed);
 void play_free(struct play *play);
 
-/* Returns the first step that asks for a level outside the bit set `levels`, or for a LOCK TABLE that the algorithm
- * lacks. Returns NULL if there is none. play_schedule ignores such a level and skips such a LOCK TABLE. */
-const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm,
-                                            unsigned levels);
-
-/* Returns false with a message if the schedule has several sites and the algorithm cannot run at them. play_schedule
+/* Returns false with a message if the schedule has several sites and the algorithm cannot run at them. play_record
  * then uses one site. `options` holds the algorithm's options. */
 bool play_admits_sites(const struct schedule *schedule, const struct cc_ops *algorithm, const void *options,
                        struct text *error);

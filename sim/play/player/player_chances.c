@@ -287,8 +287,3 @@ void play_record(struct play *play, const struct schedule *schedule, const struc
         try_wake_orders(&replay, met);
     }
 }
-
-void play_schedule(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
-                   const void *options, bool detailed) {
-    play_record(play, schedule, algorithm, options, detailed ? PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY : 0);
-}

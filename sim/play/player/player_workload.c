@@ -220,7 +220,7 @@ static enum declaration declares(const void *state, const void *arguments) {
     return (enum declaration)said;
 }
 
-/* A level that the algorithm does not support falls back to its default. play_cannot_run detects such requests. */
+/* A level that the algorithm does not support falls back to its default. play_refusal_of detects such requests. */
 static int isolation(const void *state, const void *arguments) {
     const struct player *player = player_of(state);
     uint32_t current = player->txns[((const struct player_arguments *)arguments)->txn].current;
@@ -246,19 +246,6 @@ static int client_site(const void *state, const void *arguments) {
         txn->site = (uint8_t)(player->schedule->steps[txn->current].site - 1);
     }
     return txn->site;
-}
-
-const struct schedule_step *play_cannot_run(const struct schedule *schedule, const struct cc_ops *algorithm,
-                                            unsigned levels) {
-    bool locks_tables = algorithm->engine != NULL && algorithm->engine->lock_table != NULL;
-    for (size_t i = 0; i < schedule->step_count; i++) {
-        const struct schedule_step *step = &schedule->steps[i];
-        if ((step->level != 0 && (levels & 1u << (step->level - 1)) == 0) ||
-            (step->kind == SCHEDULE_LOCK_TABLE && !locks_tables)) {
-            return step;
-        }
-    }
-    return NULL;
 }
 
 /* Counts the rows that the transaction's remaining steps access. A predicate counts as all rows. */

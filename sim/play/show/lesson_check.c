@@ -7,6 +7,7 @@
 #include "sim/cc/cc.h"
 #include "sim/play/show/facts.h"
 #include "sim/play/show/lesson.h"
+#include "sim/play/show/play_refusal.h"
 
 struct checker {
     const char *source;
@@ -89,7 +90,7 @@ static void check_facts(struct checker *checker, const struct play *play, char *
     text_free(&facts);
 }
 
-/* Fills `error` if the line is unusable. */
+/* Fills the empty text `error` if the line is unusable. */
 static void check_line(struct checker *checker, const struct schedule *schedule, char *words, struct text *error) {
     char *settings = squeeze(strsep(&words, ":"));
     char *name = strsep(&settings, " ");
@@ -104,16 +105,14 @@ static void check_line(struct checker *checker, const struct schedule *schedule,
         return;
     }
     void *options = options_new(algorithm->options, NULL);
-    if (set_options(algorithm, settings, options, error) && play_admits_sites(schedule, algorithm, options, error)) {
-        const struct schedule_step *step = play_cannot_run(schedule, algorithm, cc_levels(algorithm, options));
-        if (step != NULL) {
-            text_add(error, "%s cannot run %.*s", name, (int)step->length, step->text);
-        } else {
-            struct play play;
-            play_record(&play, schedule, algorithm, options, strstr(words, "after") != NULL ? PLAY_RECORD_MOMENTS : 0);
-            check_facts(checker, &play, words);
-            play_free(&play);
-        }
+    if (set_options(algorithm, settings, options, error)) {
+        *error = play_refusal_of(schedule, algorithm, options).sentence;
+    }
+    if (error->length == 0) {
+        struct play play;
+        play_record(&play, schedule, algorithm, options, strstr(words, "after") != NULL ? PLAY_RECORD_MOMENTS : 0);
+        check_facts(checker, &play, words);
+        play_free(&play);
     }
     mem_free(options);
 }
