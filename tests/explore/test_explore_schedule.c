@@ -98,7 +98,8 @@ static void mistakes_have_a_place(void **state) {
         uint32_t line, column;
     } cases[] = {{"r1(x) c1\nr2(x) c2", "a second schedule", 2, 1}, {"", "no schedule", 1, 1},
                  {"init x=1\nr1(x) f1(s)", "no savepoint s", 2, 7}, {"r1(x) b2:rc", "b2:rc asks for", 1, 7},
-                 {"table u: k\nr1(k) l2(u,X)", "LOCK TABLE", 2, 7}, {"site B: y\nr1(x) r2(y)", "sites", 2, 1}};
+                 {"table u: k\nr1(k) l2(u,X)", "LOCK TABLE", 2, 7}, {"site B: y\nr1(x) r2(y)", "sites", 2, 1},
+                 {"ts T1=2 T2=1\nr1(x) w2(x)", "`ts' line", 2, 1}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct explore_subject *subject = subject_of("mvto", cases[i].text);
         assert_non_null(strstr(text_string(&subject->mistake), cases[i].words));

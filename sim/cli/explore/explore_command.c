@@ -61,10 +61,6 @@ static bool choose_algorithms(struct explore_command *command) {
         struct schedule_book book = {0};
         schedule_parse(&book, play_request_source(play), text_string(input), input->length,
                        &(struct schedule_header){0});
-        if (book.mistake_count == 0 && book.schedules[0].timestamps != NULL) {
-            schedule_mistake(&book, play_request_source(play), book.schedules[0].line, 1,
-                             "explore takes the timestamps from the order of the begins. Remove the `ts' line");
-        }
         is_good = book.mistake_count == 0;
         if (is_good && play->algorithms.count == 0) {
             struct lesson lesson;

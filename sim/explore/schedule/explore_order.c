@@ -17,7 +17,6 @@ static void add_commit(struct explore_order *order, uint32_t txn) {
 
 void explore_order_open(struct explore_order *order, const struct schedule *written) {
     *order = (struct explore_order){.schedule = *written, .written = written};
-    order->schedule.timestamps = NULL; /* they follow the order of the begins */
     bool has_ends = false;
     for (size_t i = 0; i < written->step_count; i++) {
         has_ends |= written->steps[i].kind == SCHEDULE_COMMIT || written->steps[i].kind == SCHEDULE_ROLLBACK;

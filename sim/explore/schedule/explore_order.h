@@ -30,7 +30,7 @@ struct explore_order {
     char commits[EXPLORE_ORDER_TXNS_MAX][16];    /* the texts of the added commits */
 };
 
-/* `written` has at most EXPLORE_ORDER_TXNS_MAX transactions, and must outlive the order. */
+/* `written` has at most EXPLORE_ORDER_TXNS_MAX transactions and no timestamps, and must outlive the order. */
 void explore_order_open(struct explore_order *order, const struct schedule *written);
 void explore_order_close(struct explore_order *order);
 /* Builds the order that the search takes with this path (struct explore_walk). Further entries of the path are ignored. */

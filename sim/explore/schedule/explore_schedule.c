@@ -168,6 +168,9 @@ static struct play_refusal refusal_of(const struct explore_schedule *self) {
         refusal.line = book->schedules[1].line;
         text_add(&refusal.sentence, "a second schedule begins here, but explore takes only one. To continue the first "
                                     "one, indent this line");
+    } else if (book->schedules[0].timestamps != NULL) {
+        refusal.line = book->schedules[0].line;
+        text_add(&refusal.sentence, "explore takes the timestamps from the order of the begins. Remove the `ts' line");
     } else if (book->schedules[0].txn_count > EXPLORE_ORDER_TXNS_MAX) {
         refusal.line = book->schedules[0].line;
         text_add(&refusal.sentence, "explore takes at most %d transactions", EXPLORE_ORDER_TXNS_MAX);
