@@ -16,6 +16,10 @@ setup() {
     "$ccsim" plot out --s=figure.speed.title=Short --f svg
     grep -q Short out/speed.svg
     "$ccsim" play --h | grep Usage
+    "$ccsim" play 'w1(x)' --l --i x=7 | grep 'x=7'
+    "$ccsim" play last_seat --exp
+    run "$ccsim" calibrate tpcb-like --s 5 --t eight.txt --lo one.log
+    [[ $output == *'no measurement given'* ]]
     "$ccsim" run stored.ini --dry-run -qo --f | grep 'into --f$'
     run "$ccsim" run stored.ini --se 1
     [[ $status -eq 2 && $output == *ambiguous* ]]
