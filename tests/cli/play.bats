@@ -72,6 +72,10 @@ TABLE
     fi
 }
 
+@test "the comparison names the reason of a transaction's last abort" {
+    "$ccsim" play 'b1 w2(x) r3(x) a2 b3 w3(y) w1(y) c1' -a bamboo,si | grep '^bamboo .*abort (wounded)'
+}
+
 @test "several algorithms: each its table, then side by side" {
     "$ccsim" play 'r1(x) r2(y) w1(y,1) w2(x,2) c1 c2' --algorithm 2pl,si >table
     cat >expected <<'TABLE'

@@ -8,25 +8,18 @@
 #include "sim/play/show/play_columns.h"
 
 static void add_ending(const struct play *play, uint32_t txn, struct text *out) {
-    const char *word = "unfinished";
+    const struct play_end *end = NULL;
+    uint32_t reason = REASON_NONE;
     for (size_t i = 0; i < play->ends.count; i++) {
-        if (play->ends.items[i].txn == txn) {
-            word = play_end_names[play->ends.items[i].kind];
-        }
+        end = play->ends.items[i].txn == txn ? &play->ends.items[i] : end;
     }
-    text_add(out, "%s", word);
-    for (size_t i = play->step_count; i-- > 0;) { /* find the reason of the last abort */
-        const struct play_step *step = &play->steps[i];
-        if (play->step_txns[i] == txn && step->outcome == PLAY_ABORT && strcmp(word, "abort") == 0) {
-            text_add(out, " (%s)", reason_texts[step->reason].name);
-            return;
-        }
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct play_event *event = &play->events.items[i];
+        reason = event->txn == txn && event->outcome == PLAY_ABORT ? event->reason : reason;
     }
-    for (size_t i = 0; i < play->killed.count; i++) {
-        if (play->killed.items[i].txn == txn && strcmp(word, "abort") == 0) {
-            text_add(out, " (%s)", reason_texts[play->killed.items[i].reason].name);
-            return;
-        }
+    text_add(out, "%s", end != NULL ? play_end_names[end->kind] : "unfinished");
+    if (end != NULL && end->kind == PLAY_ABORTED) {
+        text_add(out, " (%s)", reason_texts[reason].name);
     }
 }
 
