@@ -47,10 +47,6 @@ static bool satisfied(const struct check *check, const struct verdict *verdict) 
 
 /* --- JSON and graphviz --- */
 
-static json_t *answer_json(enum judge_answer answer) {
-    return answer == JUDGE_OPEN ? json_null() : json_boolean(answer == JUDGE_YES);
-}
-
 static json_t *numbers_json(const int64_t *numbers, size_t count) {
     json_t *list = json_array();
     for (size_t i = 0; i < count; i++) {
@@ -63,19 +59,6 @@ static void add_pair_json(int64_t from, int64_t to, const char *steps, void *use
     (void)steps;
     int64_t pair[] = {from, to};
     json_array_append_new(user, numbers_json(pair, 2));
-}
-
-static json_t *found_json(const struct verdict *verdict, enum anomaly_name from, enum anomaly_name to,
-                          json_t *witnesses) {
-    json_t *list = json_array();
-    for (enum anomaly_name name = from; name <= to; name++) {
-        if (verdict->anomalies[name].found) {
-            json_array_append_new(list, json_string(anomaly_texts[name].name));
-            json_object_set_new(witnesses, anomaly_texts[name].name,
-                                json_string(text_string(&verdict->anomalies[name].witness)));
-        }
-    }
-    return list;
 }
 
 static json_t *levels_json(const struct verdict *verdict, check_level_test *test, enum judge_answer answer) {
@@ -118,19 +101,18 @@ static json_t *locks_json(const struct schedule *schedule) {
 
 static void print_json(const struct check *check, const struct schedule_book *book, const struct schedule *schedule,
                        const char *written, const struct verdict *verdict) {
-    json_t *object = json_object(), *reasons = json_object(), *witnesses = json_object(), *conflicts = json_array();
+    json_t *object = json_object(), *reasons = json_object(), *conflicts = json_array();
     bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     json_object_set_new(object, "schedule", json_string(written));
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, judge_property_keys[p], answer_json(verdict_answer(verdict, p)));
+        json_object_set_new(object, judge_property_keys[p], play_json_answer(verdict_answer(verdict, p)));
         json_object_set_new(reasons, judge_property_keys[p], json_string(check_reason(verdict, p)));
         if (p == JUDGE_CONFLICT_SERIALIZABLE) {
             json_object_set_new(object, good ? "serial_order" : "cycle",
                                 numbers_json(verdict->order, verdict->order_count));
         }
     }
-    json_object_set_new(object, "phenomena", found_json(verdict, ANOMALY_P0, ANOMALY_A5B, witnesses));
-    json_object_set_new(object, "anomalies", found_json(verdict, ANOMALY_G0, ANOMALY_G2, witnesses));
+    json_t *witnesses = play_json_add_findings(verdict, object);
     json_object_set_new(object, "levels", levels_json(verdict, check_level_answer, JUDGE_YES));
     json_object_set_new(object, "levels_not_judged", levels_json(verdict, check_level_answer, JUDGE_OPEN));
     if (check->required >= 0) {

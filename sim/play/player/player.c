@@ -14,6 +14,7 @@
 
 const char *const play_outcome_names[PLAY_OUTCOMES] = {"ok", "abort", "error", "wait", "skip"};
 const char *const play_end_names[] = {"commit", "rollback", "abort"};
+const char *const play_end_verbs[] = {"commits", "rolls back", "is aborted"};
 
 static void note(struct player *player, enum play_event_kind kind, uint32_t step, uint32_t txn) {
     struct play_event event = {.kind = kind, .during = player->now, .step = step, .txn = txn};

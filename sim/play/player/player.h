@@ -81,7 +81,7 @@ struct play_step {
 };
 
 enum play_end_kind { PLAY_COMMIT, PLAY_ROLLBACK, PLAY_ABORTED };
-extern const char *const play_end_names[];
+extern const char *const play_end_names[], *const play_end_verbs[];
 struct play_end {
     uint32_t txn;
     enum play_end_kind kind;

@@ -56,8 +56,6 @@ static void compare_clauses(struct contrast *contrast, struct text clauses[2]) {
 
 /* Returns a clause for each transaction, about its last end. */
 static struct text *describe_ends(const struct play *play) {
-    static const char *const verbs[] = {
-        [PLAY_COMMIT] = "commits", [PLAY_ROLLBACK] = "rolls back", [PLAY_ABORTED] = "is aborted"};
     size_t count = play->schedule->txn_count;
     struct text *clauses = mem_new(count, sizeof *clauses);
     const struct play_end **ends = mem_new(count, sizeof(const struct play_end *));
@@ -73,7 +71,7 @@ static struct text *describe_ends(const struct play *play) {
     }
     for (size_t i = 0; i < count; i++) {
         text_add(&clauses[i], "T%" PRId64 " %s", play->schedule->txns[i],
-                 ends[i] != NULL ? verbs[ends[i]->kind] : "never ends");
+                 ends[i] != NULL ? play_end_verbs[ends[i]->kind] : "never ends");
         if (ends[i] != NULL && ends[i]->kind == PLAY_ABORTED) {
             text_add(&clauses[i], " (%s)", reason_texts[reasons[i]].name);
         }

@@ -57,13 +57,11 @@ static void add_step(const struct play *play, uint32_t index, struct text *out) 
 }
 
 static void add_ends(const struct play *play, struct text *out) {
-    static const char *const verbs[] = {
-        [PLAY_COMMIT] = "commits", [PLAY_ROLLBACK] = "rolls back", [PLAY_ABORTED] = "is aborted"};
     const int64_t *txns = play->schedule->txns;
     for (uint32_t i = 0; i < play->schedule->txn_count; i++) {
         const char *verb = "is unfinished";
         for (size_t k = 0; k < play->ends.count; k++) {
-            verb = play->ends.items[k].txn == i ? verbs[play->ends.items[k].kind] : verb;
+            verb = play->ends.items[k].txn == i ? play_end_verbs[play->ends.items[k].kind] : verb;
         }
         text_add(out, "T%" PRId64 " %s\n", txns[i], verb);
     }
@@ -88,14 +86,6 @@ static void add_ends(const struct play *play, struct text *out) {
     }
 }
 
-static const struct {
-    enum judge_property property;
-    const char *word;
-} rollback_words[] = {{JUDGE_RECOVERABLE, "recoverable"},
-                      {JUDGE_CASCADELESS, "cascadeless"},
-                      {JUDGE_STRICT, "strict"},
-                      {JUDGE_RIGOROUS, "rigorous"}};
-
 static void add_verdict(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
     bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
@@ -111,9 +101,8 @@ static void add_verdict(const struct play *play, struct text *out) {
     if (!good && verdict->properties[JUDGE_VIEW_SERIALIZABLE] == JUDGE_YES) {
         text_add(out, "not serializable but view-serializable\n");
     }
-    for (size_t i = 0; i < sizeof rollback_words / sizeof rollback_words[0]; i++) {
-        bool yes = verdict->properties[rollback_words[i].property] == JUDGE_YES;
-        text_add(out, "%s%s\n", yes ? "" : "not ", rollback_words[i].word);
+    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
+        text_add(out, "%s%s\n", verdict->properties[p] == JUDGE_YES ? "" : "not ", judge_property_keys[p]);
     }
     for (enum anomaly_name name = 0; name < ANOMALY_COUNT; name++) {
         text_add(out, "%s %s\n", verdict->anomalies[name].found ? "found" : "no", anomaly_texts[name].name);

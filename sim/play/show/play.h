@@ -18,7 +18,11 @@ void play_dot(const struct play *play, struct text *out);
 json_t *play_json(const struct play *play, bool locks);
 /* Adds the SQL and the engine's errors to the result of play_json. */
 void play_json_add_sql(const struct play *play, json_t *object);
+/* These three also serve `ccsim check --json`. */
 json_t *play_json_caveats(const struct caveats *caveats);
+json_t *play_json_answer(enum judge_answer answer);
+/* Sets the fields `phenomena` and `anomalies`, and returns the object of their witnesses. */
+json_t *play_json_add_findings(const struct verdict *verdict, json_t *object);
 
 /* The lines above the table: the algorithm and the initial rows. */
 void play_add_start(const struct play *play, bool sql, size_t width, struct text *out);

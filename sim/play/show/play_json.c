@@ -141,7 +141,7 @@ static json_t *json_sites(const struct schedule *schedule) {
     return object;
 }
 
-static json_t *json_answer(enum judge_answer answer) {
+json_t *play_json_answer(enum judge_answer answer) {
     return answer == JUDGE_OPEN ? json_null() : json_boolean(answer == JUDGE_YES);
 }
 
@@ -158,28 +158,33 @@ static json_t *json_found(const struct verdict *verdict, enum anomaly_name from,
     return list;
 }
 
+json_t *play_json_add_findings(const struct verdict *verdict, json_t *object) {
+    json_t *witnesses = json_object();
+    json_object_set_new(object, "phenomena", json_found(verdict, ANOMALY_P0, ANOMALY_A5B, witnesses));
+    json_object_set_new(object, "anomalies", json_found(verdict, ANOMALY_G0, ANOMALY_G2, witnesses));
+    return witnesses;
+}
+
 static json_t *json_verdict(const struct play *play) {
     const struct verdict *verdict = &play->verdict;
     if (!play->judged) {
         return json_null();
     }
-    json_t *object = json_object(), *witnesses = json_object(), *order = json_array();
+    json_t *object = json_object(), *order = json_array();
     for (enum judge_property p = 0; p < JUDGE_PROPERTIES; p++) {
-        json_object_set_new(object, judge_property_keys[p], json_answer(verdict_answer(verdict, p)));
+        json_object_set_new(object, judge_property_keys[p], play_json_answer(verdict_answer(verdict, p)));
     }
     enum judge_answer serializable = verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE);
     if (serializable == JUDGE_YES && (verdict->anomalies[ANOMALY_G1A].found || verdict->anomalies[ANOMALY_G1B].found)) {
         serializable = JUDGE_NO; /* the conflict graph does not show reads of values that were never committed */
     }
-    json_object_set_new(object, "serializable", json_answer(serializable));
+    json_object_set_new(object, "serializable", play_json_answer(serializable));
     for (size_t i = 0; i < verdict->order_count; i++) {
         json_array_append_new(order, json_integer(verdict->order[i]));
     }
     bool good = verdict->properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
     json_object_set_new(object, good ? "serial_order" : "cycle", order);
-    json_object_set_new(object, "phenomena", json_found(verdict, ANOMALY_P0, ANOMALY_A5B, witnesses));
-    json_object_set_new(object, "anomalies", json_found(verdict, ANOMALY_G0, ANOMALY_G2, witnesses));
-    json_object_set_new(object, "witnesses", witnesses);
+    json_object_set_new(object, "witnesses", play_json_add_findings(verdict, object));
     return object;
 }
 

@@ -52,10 +52,6 @@ void play_add_serial(const struct play *play, struct text *out) {
 }
 
 static void add_properties(const struct play *play, struct text *out) {
-    static const char *const names[JUDGE_PROPERTIES] = {[JUDGE_RECOVERABLE] = "recoverable",
-                                                        [JUDGE_CASCADELESS] = "cascadeless",
-                                                        [JUDGE_STRICT] = "strict",
-                                                        [JUDGE_RIGOROUS] = "rigorous"};
     const struct verdict *verdict = &play->verdict;
     const char *before = "";
     bool depends = verdict->otherwise[JUDGE_RECOVERABLE].length > 0;
@@ -67,7 +63,8 @@ static void add_properties(const struct play *play, struct text *out) {
     }
     for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES; p++) {
         if (play->verdict.properties[p] != JUDGE_OPEN) {
-            text_add(out, "%s%s%s", before, play->verdict.properties[p] == JUDGE_NO ? "not " : "", names[p]);
+            text_add(out, "%s%s%s", before, play->verdict.properties[p] == JUDGE_NO ? "not " : "",
+                     judge_property_keys[p]);
             before = ", ";
         }
     }
@@ -76,7 +73,7 @@ static void add_properties(const struct play *play, struct text *out) {
         bool continues = p + 1 < JUDGE_PROPERTIES && strcmp(words, text_string(&verdict->otherwise[p + 1])) == 0;
         if (words[0] != '\0') {
             bool begins = strcmp(words, text_string(&verdict->otherwise[p - 1])) != 0;
-            text_add(out, "%s%*s%s%s%s", begins ? "\n" : "", begins ? LABEL_WIDTH : 0, "", names[p],
+            text_add(out, "%s%*s%s%s%s", begins ? "\n" : "", begins ? LABEL_WIDTH : 0, "", judge_property_keys[p],
                      continues ? ", " : ": ", continues ? "" : words);
         }
     }
