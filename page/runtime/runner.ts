@@ -42,8 +42,6 @@ export interface Facts {
   colours: { colour: string; colourText: string; colourDark: string }[];
   points: number;
   replications: number;
-  /** The effective config, with every option. */
-  echo: string;
   headers: Record<Table, string>;
 }
 

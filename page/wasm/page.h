@@ -1,6 +1,6 @@
 /* page.h - the functions that the web page calls in the WebAssembly module.
  *
- * Each returns JSON, which the caller frees with page_free. simulator.ts and runner.ts declare its types. A function
+ * Each returns JSON, which the caller frees with page_free. The files of page/runtime declare its types. A function
  * may overwrite its text arguments. No answer depends on an earlier call, so the page can replace a failed instance
  * at any time. */
 #ifndef CCSIM_PAGE_WASM_PAGE_H

@@ -87,12 +87,9 @@ static json_t *describe_experiment(const struct experiment *experiment) {
         json_object_set_new(headers, results_table_names[i], header_of(experiment, results_table_headers[i]));
     }
     json_object_set_new(headers, "summary.csv", header_of(experiment, rows_summary_header));
-    struct text echo = {0};
-    experiment_echo(experiment, &echo);
-    return json_pack("{s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o, s:o}", "title", facts->title, "axes", axes, "workloads",
+    return json_pack("{s:s, s:o, s:o, s:o, s:i, s:i, s:o, s:o}", "title", facts->title, "axes", axes, "workloads",
                      workloads, "figures", figures, "points", (int)facts->points, "replications",
-                     (int)facts->replications, "echo", page_string(&echo), "headers", headers, "colours",
-                     list_colours());
+                     (int)facts->replications, "headers", headers, "colours", list_colours());
 }
 
 char *page_open(const char *config) {

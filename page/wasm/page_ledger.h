@@ -38,8 +38,8 @@ struct page_ledger {
     struct sql_player *player;
     VECTOR(struct page_entry) rows; /* sorted by table and key */
     VECTOR(struct page_search) searches;
-    json_t
-        *undone; /* a list that the caller owns; it gets the writes that are rolled back or overwritten uncommitted */
+    /* The caller owns this list. It gets the writes that are rolled back, or overwritten before their commit. */
+    json_t *undone;
 };
 
 /* A value as a string, so that JavaScript does not round it. */

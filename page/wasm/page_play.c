@@ -40,12 +40,11 @@ char *page_algorithms(void) {
         const struct cc_ops *ops = cc_registry[i];
         struct look look = look_of(ops);
         const struct look_colour *colour = &look_colours[look.hue];
-        json_array_append_new(list, json_pack("{s:s, s:s, s:b, s:s, s:s, s:s, s:s}", "name", ops->name, "summary",
-                                              ops->summary, "engine", ops->engine != NULL || ops->distributed != NULL,
-                                              "title", look.title, "colour", colour->light, "colourText", colour->text,
-                                              "colourDark", colour->dark));
-        json_object_set_new(json_array_get(list, i), "levels", list_levels(ops));
-        json_object_set_new(json_array_get(list, i), "options", list_options(ops));
+        json_array_append_new(list, json_pack("{s:s, s:s, s:b, s:s, s:s, s:s, s:s, s:o, s:o}", "name", ops->name,
+                                              "summary", ops->summary, "engine",
+                                              ops->engine != NULL || ops->distributed != NULL, "title", look.title,
+                                              "colour", colour->light, "colourText", colour->text, "colourDark",
+                                              colour->dark, "levels", list_levels(ops), "options", list_options(ops)));
     }
     return page_answer(list);
 }

@@ -209,8 +209,6 @@ char *exercise_plain(const struct exercise_sheet *sheet, const char *text) {
         }
         text_add(&plain, "\n");
     }
-    char *result = mem_string(text_string(&plain));
-    text_free(&plain);
     mem_free(simple);
-    return result;
+    return plain.bytes;
 }

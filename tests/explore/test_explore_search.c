@@ -41,7 +41,6 @@ static void check_answer(struct explore *search) {
     explore_conclude(search, &answer);
     assert_true(answer.is_complete);
     assert_int_equal(answer.orders, ORDERS);
-    assert_int_equal(answer.unsafe_orders, 6 * 84);
     assert_int_equal(answer.findings.items[0].orders, 6 * 84);
     assert_string_equal(text_string(&answer.findings.items[0].example), "011100222");
     assert_int_equal(answer.findings.items[0].switches, 3);

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/sql/read/sql_grammar.h"
 #include "sim/sql/read/sql_plain.h"
@@ -239,7 +240,8 @@ const char *explore_draft_table(struct explore_draft *draft, const struct sql_re
     return explore_draft_join(draft, schema, ".", explore_draft_name(draft, relation->name));
 }
 
-bool explore_index_is_key(const struct sql_index *index) {
+/* Whether the index is unique, and only has columns that a statement can name. */
+static bool is_usable_key(const struct sql_index *index) {
     bool is_key = index->unique && !index->is_internal && index->where == NULL;
     for (size_t i = 0; is_key && i < index->declared; i++) {
         is_key = !index->relation->columns.items[index->columns.items[i]].is_internal;
@@ -251,7 +253,7 @@ const char *explore_draft_key(struct explore_draft *draft, const struct sql_rela
     const struct sql_index *key = NULL;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        key = explore_index_is_key(index) && (key == NULL || index->primary) ? index : key;
+        key = is_usable_key(index) && (key == NULL || index->primary) ? index : key;
     }
     const char *names = NULL;
     for (size_t i = 0; key != NULL && i < key->declared; i++) {
@@ -285,4 +287,12 @@ const struct sql_token *explore_token_find(const struct sql_token *from, const c
 const struct sql_token *explore_clause_end(const struct sql_token *from) {
     return explore_token_find(from, "group by|having|order by|limit|offset|fetch|for|lock in|into|union|returning|"
                                     "on conflict|on duplicate key");
+}
+
+static bool is_value(const struct sql_token *token) {
+    return token->kind == SQL_TOKEN_STRING || token->kind == SQL_TOKEN_NUMBER || token->kind == SQL_TOKEN_VARIABLE;
+}
+
+bool explore_tokens_are_alike(const struct sql_token *a, const struct sql_token *b) {
+    return (is_value(a) && is_value(b)) || (a->length == b->length && strncasecmp(a->start, b->start, a->length) == 0);
 }

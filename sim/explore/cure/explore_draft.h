@@ -71,7 +71,7 @@ const struct sql_token *explore_part_token(const struct explore_part *part, stru
 const struct sql_token *explore_token_find(const struct sql_token *from, const char *phrase);
 /* The token behind the clause that begins at `from`, such as a WHERE clause. */
 const struct sql_token *explore_clause_end(const struct sql_token *from);
-/* Whether the index is unique, and only has columns that a statement can name. */
-bool explore_index_is_key(const struct sql_index *index);
+/* Whether the tokens are equal except for letter case, or both are values or variables. */
+bool explore_tokens_are_alike(const struct sql_token *a, const struct sql_token *b);
 
 #endif

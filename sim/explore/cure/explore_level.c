@@ -1,9 +1,6 @@
 #include "sim/explore/cure/explore_level.h"
 
-#include <string.h>
-
 #include "sim/base/assertion.h"
-#include "sim/base/memory.h"
 #include "sim/cc/cc.h"
 #include "sim/play/sql/sql_play.h"
 

@@ -1,8 +1,6 @@
 /* explore_remedy_read.c - FOR UPDATE on reads, and SKIP LOCKED on claims.
  *
  * The reads are locked in groups: those that differ only in their values, those of one table, and all. */
-#include <strings.h>
-
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_plan.h"
@@ -151,16 +149,11 @@ static void lock_read(struct explore_draft *draft, const struct explore_read *re
 
 /* ---- Groups of reads ---- */
 
-static bool is_value(const struct sql_token *token) {
-    return token->kind == SQL_TOKEN_STRING || token->kind == SQL_TOKEN_NUMBER || token->kind == SQL_TOKEN_VARIABLE;
-}
-
 static bool are_alike(const struct explore_read *a, const struct explore_read *b) {
     const struct sql_token *x = explore_part_token(a->part, a->query->place);
     const struct sql_token *y = explore_part_token(b->part, b->query->place);
     for (; x < a->part->stop && y < b->part->stop; x++, y++) {
-        if (!(is_value(x) && is_value(y)) &&
-            (x->length != y->length || strncasecmp(x->start, y->start, x->length) != 0)) {
+        if (!explore_tokens_are_alike(x, y)) {
             return false;
         }
     }

@@ -1,9 +1,8 @@
 #include "sim/explore/cure/explore_tariff.h"
 
 #include <string.h>
-#include <strings.h>
 
-#include "sim/sql/read/sql_token.h"
+#include "sim/explore/cure/explore_draft.h"
 
 static struct sql_token next_token(struct sql_lexer *lexer) {
     for (;;) {
@@ -14,10 +13,6 @@ static struct sql_token next_token(struct sql_lexer *lexer) {
             return token;
         }
     }
-}
-
-static bool is_value(const struct sql_token *token) {
-    return token->kind == SQL_TOKEN_STRING || token->kind == SQL_TOKEN_NUMBER || token->kind == SQL_TOKEN_VARIABLE;
 }
 
 static bool is_end(const struct sql_token *token) {
@@ -32,7 +27,7 @@ static bool are_similar(const struct sql_statement *a, const struct sql_statemen
         if (is_end(&x) || is_end(&y)) {
             return is_end(&x) && is_end(&y) && a->command == b->command;
         }
-        if (!(is_value(&x) && is_value(&y)) && (x.length != y.length || strncasecmp(x.start, y.start, x.length) != 0)) {
+        if (!explore_tokens_are_alike(&x, &y)) {
             return false;
         }
     }

@@ -10,9 +10,6 @@
 
 static void count_leaf(struct explore_answer *answer, unsigned kinds, uint64_t paths) {
     answer->orders = explore_paths_add(answer->orders, paths);
-    if ((kinds & ((1u << EXPLORE_RETRY) - 1)) != 0) {
-        answer->unsafe_orders = explore_paths_add(answer->unsafe_orders, paths);
-    }
     for (unsigned kind = 0; kind < EXPLORE_KINDS; kind++) {
         answer->orders_with[kind] = explore_paths_add(answer->orders_with[kind], (kinds >> kind & 1) * paths);
     }

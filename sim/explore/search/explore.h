@@ -42,8 +42,7 @@ struct explore_answer {
     bool is_complete;                        /* all passes are done */
     bool has_all_orders;                     /* the first pass is done, so the counts are exact */
     uint64_t orders;                         /* of whole statements, as far as they were searched */
-    uint64_t orders_with[EXPLORE_KINDS];     /* those with a fact of this kind */
-    uint64_t unsafe_orders;                  /* those with an unsafe fact */
+    uint64_t orders_with[EXPLORE_KINDS];     /* the orders with a fact of this kind */
     VECTOR(struct explore_finding) findings; /* by kind, then by name */
     VECTOR(struct explore_tile) map;         /* each order, or the simplest one for each set of kinds */
     uint64_t walks;                          /* the number of plays. It depends on how the work was shared */

@@ -14,7 +14,6 @@ struct explore_serial_answer {
     bool is_given;
 };
 
-/* The answers so far, for one script and one request. {0} has none. */
 /* A value that a random function has given. */
 struct explore_draw {
     int session;
@@ -23,6 +22,7 @@ struct explore_draw {
     bool is_used; /* by the running serial play */
 };
 
+/* The answers so far, for one script and one request. {0} has none. */
 struct explore_serial {
     VECTOR(struct explore_draw) draws; /* of the play in question; the caller collects them */
     VECTOR(struct explore_serial_answer) answers;

@@ -294,7 +294,7 @@ struct explore_subject *explore_sql_new(const struct explore_input *input) {
     file->subject = (struct explore_subject){.play = play_walk, .free = free_file, .has_steps = true};
     file->cast.values = input->values > 0 ? input->values : VALUES_DEFAULT;
     text_add_bytes(&file->source, input->bytes, input->length);
-    file->options = input->options != NULL ? options_new(input->algorithm->options, input->options) : NULL;
+    file->options = options_new(input->algorithm->options, input->options);
     file->request = (struct sql_play_request){.script = script,
                                               .algorithm = input->algorithm,
                                               .options = file->options,

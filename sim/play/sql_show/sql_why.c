@@ -155,7 +155,7 @@ static void add_conflict(const struct sql_play *play, const struct sql_play_wait
     }
 }
 
-void sql_why_add_wait(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
+static void add_wait(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     text_add(out, "%s waits for ", NAME(wait->session));
     sql_words_add_blockers(play, wait, out);
     text_add(out, ": ");
@@ -355,8 +355,6 @@ void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct te
              statement->rolls_back && failure->kind != SQL_NO_FAILURE ? ". The transaction is rolled back" : "");
 }
 
-/* ---- Events ---- */
-
 /* ---- Pauses ---- */
 
 static void add_next_access(const struct sql_play *play, const struct sql_play_wait *pause, struct text *out) {
@@ -412,7 +410,7 @@ void sql_why_add_event(const struct sql_play *play, const struct sql_play_event 
                  event->statement + 1);
         sql_words_add_result(sql_words_statement(play, event->statement), out);
         break;
-    case SQL_PLAY_WAITS: sql_why_add_wait(play, &play->waits.items[event->first], out); break;
+    case SQL_PLAY_WAITS: add_wait(play, &play->waits.items[event->first], out); break;
     case SQL_PLAY_POSTPONED:
         text_add(out, "%s still waits, so step %" PRIu32 " is put off", name, event->statement + 1);
         break;

@@ -48,9 +48,8 @@ uint32_t sql_words_breaker(const struct sql_play *play, size_t invariant);
 
 /* ---- sql_why.c: waits and failures ---- */
 
-/* "T2 waits for T1: its insert of num = 40 must check ..." */
-void sql_why_add_wait(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out);
-/* The same for one edge of a deadlock. Returns the statement that took the lock, or SQL_PLAY_NONE. */
+/* One edge of a deadlock: "T2 (step 4) waits for T1: its insert of num = 40 must check ...". Returns the statement that
+ * took the lock, or SQL_PLAY_NONE. */
 uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_event *deadlock, uint32_t edge,
                           struct text *out);
 void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct text *out);
