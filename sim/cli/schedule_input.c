@@ -1,10 +1,23 @@
 #include "sim/cli/schedule_input.h"
 
 #include <inttypes.h>
-#include <stdio.h>
+#include <unistd.h>
 
 #include "sim/base/text/terminal.h"
 #include "sim/play/show/play.h"
+
+bool schedule_input_is_written(const char *argument) {
+    return access(argument, F_OK) != 0 && schedule_looks_like(argument);
+}
+
+bool schedule_input_read(FILE *stream, struct text *out) {
+    char buffer[4096];
+    size_t count;
+    while ((count = fread(buffer, 1, sizeof buffer, stream)) > 0) {
+        text_add_bytes(out, buffer, count);
+    }
+    return ferror(stream) == 0;
+}
 
 static void print_message(const struct schedule_mistake *message, const char *kind) {
     struct text line = {0};

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "sim/base/memory.h"
 #include "sim/base/text/text.h"
@@ -184,43 +183,23 @@ static void print_dot(const struct schedule *schedule, size_t number, const stru
 
 /* --- reading --- */
 
-static bool read_all(FILE *file, const char *name, struct text *out) {
-    char block[65536];
-    size_t count;
-    while ((count = fread(block, 1, sizeof block, file)) > 0) {
-        text_add_bytes(out, block, count);
-    }
-    if (ferror(file)) {
-        fprintf(stderr, "%s: cannot be read: %s\n", name, strerror(errno));
-        return false;
-    }
-    return true;
-}
-
-static bool read_file(const char *path, struct text *out) {
-    FILE *file = fopen(path, "rb");
-    if (file == NULL) {
-        fprintf(stderr, "%s: cannot be opened: %s\n", path, strerror(errno));
-        return false;
-    }
-    bool good = read_all(file, path, out);
-    fclose(file);
-    return good;
-}
-
 /* Reads the input from standard input, a file or the argument itself. Sets *source to its name for messages. */
 static bool read_argument(const char *argument, const char **source, struct text *out) {
-    struct stat status;
-    *source = argument;
-    if (strcmp(argument, "-") == 0) {
-        return read_all(stdin, "-", out);
-    }
-    if (stat(argument, &status) != 0 && schedule_looks_like(argument)) {
+    if (schedule_input_is_written(argument)) {
         *source = SCHEDULE_ARGUMENT;
         text_add(out, "%s", argument);
         return true;
     }
-    return read_file(argument, out);
+    *source = argument;
+    FILE *file = strcmp(argument, "-") == 0 ? stdin : fopen(argument, "rb");
+    bool is_read = file != NULL && schedule_input_read(file, out);
+    if (!is_read) {
+        fprintf(stderr, "%s: cannot be %s: %s\n", argument, file == NULL ? "opened" : "read", strerror(errno));
+    }
+    if (file != NULL && file != stdin) {
+        fclose(file);
+    }
+    return is_read;
 }
 
 /* --- the command --- */

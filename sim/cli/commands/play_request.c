@@ -4,10 +4,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/base/text/spelling.h"
 #include "sim/cc/cc.h"
+#include "sim/cli/schedule_input.h"
 #include "sim/cli/shipped.h"
 #include "sim/play/sql/sql_level.h"
 #include "sim/sql/read/sql_plain.h"
@@ -159,39 +159,28 @@ void play_request_take_level(struct play_request *request) {
 
 /* ---- The input ---- */
 
-bool play_request_is_written(const char *source) { return access(source, F_OK) != 0 && schedule_looks_like(source); }
-
 bool play_request_names_sql(const char *source) {
     const char *extension = strrchr(source, '.');
     return extension != NULL && (strcmp(extension, ".sql") == 0 || strcmp(extension, ".spec") == 0);
 }
 
-static bool read_stream(FILE *stream, struct text *out) {
-    char buffer[4096];
-    size_t count;
-    while ((count = fread(buffer, 1, sizeof buffer, stream)) > 0) {
-        text_add_bytes(out, buffer, count);
-    }
-    return ferror(stream) == 0;
-}
-
 static void read_source(const struct play_request *request, struct text *out) {
     const char *source = request->source;
     if (strcmp(source, "-") == 0) {
-        if (!read_stream(stdin, out)) {
+        if (!schedule_input_read(stdin, out)) {
             cli_bad_usage(request->command, "cannot read standard input: %s", strerror(errno));
         }
         return;
     }
-    FILE *file = play_request_is_written(source) ? NULL : fopen(source, "r");
+    FILE *file = schedule_input_is_written(source) ? NULL : fopen(source, "r");
     if (file != NULL) {
-        bool good = read_stream(file, out);
+        bool good = schedule_input_read(file, out);
         int problem = errno;
         fclose(file);
         if (!good) {
             cli_bad_usage(request->command, "cannot read %s: %s", source, strerror(problem));
         }
-    } else if (play_request_is_written(source)) {
+    } else if (schedule_input_is_written(source)) {
         text_add(out, "%s", source);
     } else {
         cli_bad_usage(request->command, "%s: %s%s", source, strerror(errno),
@@ -205,7 +194,7 @@ bool play_request_open(struct play_request *request, size_t number, struct text 
         shipped_resolve(request->command, play_request_names_sql(request->argument) ? SHIPPED_SQL : SHIPPED_SCHEDULE,
                         request->argument);
     read_source(request, input);
-    return !play_request_is_written(request->source) &&
+    return !schedule_input_is_written(request->source) &&
            sql_script_is_sql(request->source, text_string(input), input->length);
 }
 
@@ -213,5 +202,5 @@ const char *play_request_source(const struct play_request *request) {
     if (strcmp(request->source, "-") == 0) {
         return "standard input";
     }
-    return play_request_is_written(request->source) ? SCHEDULE_ARGUMENT : request->source;
+    return schedule_input_is_written(request->source) ? SCHEDULE_ARGUMENT : request->source;
 }

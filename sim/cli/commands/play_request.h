@@ -35,8 +35,6 @@ void play_request_check_settings(const struct play_request *request);
 /* The algorithm's options after --set, or NULL if it has none. Free them with mem_free. */
 void *play_request_options(const struct play_request *request, const struct cc_ops *algorithm);
 
-/* Whether the argument is itself a schedule. An existing file of that name takes precedence. */
-bool play_request_is_written(const char *source);
 /* Whether the name ends in .sql or .spec. */
 bool play_request_names_sql(const char *source);
 /* Makes an argument the current one, and reads it. Returns whether it is SQL. */

@@ -6,6 +6,7 @@
 
 #include "sim/cc/cc.h"
 #include "sim/cli/commands/play_sessions.h"
+#include "sim/cli/schedule_input.h"
 #include "sim/lab/system/outfile.h"
 #include "sim/lab/system/ownership.h"
 #include "sim/lab/system/release.h"
@@ -66,7 +67,7 @@ static const char *format_of(const struct explore_arguments *arguments) { return
 static void name_file(const struct explore_arguments *arguments, const struct explore_result *result, size_t index,
                       struct text *path) {
     const char *source = arguments->play.source, *folder = arguments->folder, *slash = strrchr(source, '/');
-    bool is_file = strcmp(source, "-") != 0 && !play_request_is_written(source);
+    bool is_file = strcmp(source, "-") != 0 && !schedule_input_is_written(source);
     const char *stem = !is_file ? "example" : slash != NULL ? slash + 1 : source, *dot = strrchr(stem, '.');
     text_clear(path);
     text_add(path, "%s%s%s%.*s-%zu-%s.%s", folder[0] == '-' ? "./" : "", folder,
