@@ -1,5 +1,5 @@
 // main.ts - the shell: the tabs, the theme, and the view that the address names.
-import { lessonAddress, parseAddress, type Address } from "./ui/address";
+import { lessonAddress, parseAddress, setupOf, type Address } from "./ui/address";
 import { button, el, fill } from "./ui/dom";
 import { licences, loadSimulator, type NamedText } from "./runtime/embedded";
 import { ExperimentView } from "./experiment/experiment";
@@ -136,7 +136,7 @@ class Shell {
         return ["lessons", this.lesson(address.name)];
       case "schedule":
         if (address.setup) this.schedule = scheduleTab(simulator, address.setup);
-        this.schedule ??= scheduleTab(simulator, given && { algorithms: [], options: [], index: 0, ...given });
+        this.schedule ??= scheduleTab(simulator, given && { ...setupOf(given.text), ...given });
         return ["schedule", this.schedule];
       case "orders":
         return ["orders", new OrdersView(simulator, address.setup)];

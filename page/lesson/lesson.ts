@@ -2,8 +2,8 @@
 import { ExperimentView } from "../experiment/experiment";
 import type { NamedText } from "../runtime/embedded";
 import type { Experiment, Simulator } from "../runtime/simulator";
-import { Game } from "../schedule/game";
-import { ScheduleView, type ScheduleState } from "../schedule/schedule";
+import { Game, type ScheduleState } from "../schedule/game";
+import { ScheduleView } from "../schedule/schedule";
 import { scheduleAddress, type ScheduleSetup } from "../ui/address";
 import { button, choiceSwitch, download, el, fill, paragraphs, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";

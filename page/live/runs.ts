@@ -1,5 +1,4 @@
 // runs.ts - computes a scene's traces and rates in workers, and keeps them. The view says what it needs first.
-import { messageOf } from "../runtime/instance";
 import { type Kind, type LiveAnswer, liveCall, type Rates } from "../runtime/live";
 import type { JobWorker } from "../runtime/runner";
 import { type Film, filmOf } from "./film";
@@ -68,7 +67,7 @@ export class Runs {
       const [kind, choice, clients] = need;
       this.results.set(this.keyOf(need), undefined);
       const call = liveCall(kind, this.config, setsOf(this.scene, choice, clients, kind));
-      const reply = await worker.call(call).catch((error: unknown) => ({ problem: messageOf(error) }));
+      const reply = await worker.call(call);
       const outcome = "answer" in reply ? (reply.answer as LiveAnswer) : reply;
       if (this.isStopped) return;
       this.results.set(

@@ -1,15 +1,14 @@
 // orders.ts - the view "All orders": what `ccsim explore --fix` finds, as a map of each level beside the cures.
-import { scheduleAddress, type ScheduleSetup } from "../ui/address";
+import { atLevel, scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
 import { button, el, fill } from "../ui/dom";
 import { sqlExamples } from "../runtime/embedded";
-import { messageOf } from "../runtime/instance";
 import { type Cure, type Cures, type Orders, type Refusal, type Search, type Tile, WALKS } from "../runtime/orders";
 import { changedLines, cureCards } from "./orders_cures";
 import { OrdersMap, problemOf } from "./orders_map";
-import { atLevel, playedSetup, searchSetup, setupOf } from "./orders_setup";
+import { playedSetup, searchSetup } from "./orders_setup";
 import { capital, faultsOf, headline, tally } from "./orders_words";
 import type { JobWorker } from "../runtime/runner";
-import type { Algorithm, Simulator } from "../runtime/simulator";
+import { menuName, type Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
 
 type Entry = "orders" | "cures";
@@ -94,10 +93,9 @@ export class OrdersView implements View {
     const offered = simulator.algorithms.filter(
       ({ name, levels }) => !isSql || levels.length > 0 || name === algorithm,
     );
-    const labelOf = ({ name, title, levels }: Algorithm) => (levels.length > 0 ? title : `${title} (${name})`);
     offer(
       this.databases,
-      offered.map((each) => [each.name, labelOf(each)]),
+      offered.map((each) => [each.name, menuName(each)]),
       algorithm,
     );
     this.edit.textContent = isSql ? "Edit the SQL" : "Edit the schedule";
@@ -115,7 +113,7 @@ export class OrdersView implements View {
     const [worker] = this.simulator.startWorkers(1) as [JobWorker];
     this.workers.set(entry, worker);
     const values = [text, algorithms.join("\n"), options.join("\n"), this.walks];
-    const reply = await worker.call({ entry, values }).catch((error: unknown) => ({ problem: messageOf(error) }));
+    const reply = await worker.call({ entry, values });
     if (this.workers.get(entry) !== worker) return undefined;
     this.end(entry);
     return ("problem" in reply ? { error: reply.problem } : reply.answer) as Answer | Refusal;

@@ -2,6 +2,7 @@
 import { button, el, fill, svg } from "../ui/dom";
 import { icon } from "../ui/icon";
 import type { Level, Refusal, Search, Tile, Turn } from "../runtime/orders";
+import { colourOf } from "../schedule/schedule_sessions";
 import type { Playable } from "./orders_setup";
 import {
   capital,
@@ -19,7 +20,6 @@ import {
 /** The scheduler's address for an order at a level. */
 type AddressOf = (level: string | null, order: Playable) => string;
 
-const colourOf = (number: number) => `var(--session-${number % 6})`;
 const lanesOf = (turns: readonly Turn[]) => [...new Set(turns.map(({ number }) => number))].sort((a, b) => a - b);
 const keyOf = ({ turns, example }: Tile) => example ?? turns.map(({ number }) => number).join();
 
@@ -34,7 +34,7 @@ function miniature(turns: readonly Turn[]): SVGElement {
   );
   const dots = lanes.map((lane) => {
     const own = points.filter((_, index) => turns[index]?.number === lane);
-    return svg("path", { d: `M${own.join("h.01M")}h.01`, style: `--c:${colourOf(lane)}` });
+    return svg("path", { d: `M${own.join("h.01M")}h.01`, style: colourOf(lane) });
   });
   return svg(
     "svg",
@@ -148,7 +148,7 @@ export class OrdersMap {
     for (const { element, key } of this.tiles) element.classList.toggle("same", key === pointed);
     const lanes = lanesOf(tile.turns);
     const cell = (tag: "b" | "span", number: number, column: number, words: string) =>
-      el(tag, { style: `grid-area:${lanes.indexOf(number) + 1}/${column};--c:${colourOf(number)}` }, words);
+      el(tag, { style: `grid-area:${lanes.indexOf(number) + 1}/${column};${colourOf(number)}` }, words);
     fill(
       this.spelled,
       ...lanes.map((lane) => cell("b", lane, 1, tile.turns.find(({ number }) => number === lane)?.session ?? "")),

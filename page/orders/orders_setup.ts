@@ -1,10 +1,8 @@
 // orders_setup.ts - turns a setup of the scheduler into a search, and an order back into a setup. It uses no DOM.
 import type { Tile } from "../runtime/orders";
 import type { Simulator } from "../runtime/simulator";
-import { AS_WRITTEN, type ScheduleSetup } from "../ui/address";
+import { AS_WRITTEN, atLevel, type ScheduleSetup } from "../ui/address";
 import { parseLesson } from "../ui/lesson_file";
-
-export const setupOf = (text: string): ScheduleSetup => ({ text, algorithms: [], options: [], index: 0 });
 
 /** A search takes one schedule. The other schedules become blank lines, so a mistake keeps its line. */
 function onlySchedule(simulator: Simulator, { text, index }: ScheduleSetup): string {
@@ -30,13 +28,6 @@ export function searchSetup(simulator: Simulator, given: ScheduleSetup): Schedul
     options: given.options,
     index: 0,
   };
-}
-
-/** `level` is a name such as "READ COMMITTED" or "read_committed". */
-export function atLevel(setup: ScheduleSetup, level?: string | null): ScheduleSetup {
-  if (!level) return setup;
-  const others = setup.options.filter((option) => !/^(.*\.)?\s*level\s*=/.test(option));
-  return { ...setup, options: [...others, `level=${level.toLowerCase().replaceAll(" ", "_")}`] };
 }
 
 /** A tile, or a finding. If it has a file of its own, that file is played instead of the turns. */

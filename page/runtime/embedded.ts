@@ -1,5 +1,5 @@
 // embedded.ts - what bundle.mjs puts into the page: the simulator, the lessons, the examples and the licences.
-import type { Call } from "./instance";
+import { type Call, messageOf, type Reply } from "./instance";
 import type { Job, JobWorker } from "./runner";
 import { Simulator } from "./simulator";
 
@@ -62,7 +62,7 @@ function startWorker(script: string, module: WebAssembly.Module): JobWorker {
     });
   return {
     run: send,
-    call: send,
+    call: (call) => send<Reply>(call).catch((error: unknown) => ({ problem: messageOf(error) })),
     stop() {
       fail("The experiment was cancelled.");
     },

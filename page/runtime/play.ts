@@ -1,5 +1,5 @@
-// play.ts - the types of `ccsim play --json`. Steps and events are numbered from 0. A transaction is its written
-// number: 2 for T2.
+// play.ts - the fields of `ccsim play --json` that the page reads. Steps and events are numbered from 0.
+// A transaction is its written number: 2 for T2.
 
 export type Outcome = "ok" | "abort" | "error" | "wait" | "skip";
 export type Ending = "commit" | "rollback" | "abort";
@@ -30,7 +30,6 @@ export interface PlayEvent {
   /** The timestamps or sets that decided the event, and those that hold after it. Only some algorithms have them. */
   remarks?: string[];
   state?: string[];
-  reason?: string;
   /** The written values; null for a deleted row. */
   wrote?: [string, number | null][];
   /** The event ends the transaction's attempt. */
@@ -45,17 +44,9 @@ export interface Span {
   until: number;
 }
 
-export interface Wait {
-  transaction: number;
-  for: number;
-}
-
 export interface Lock {
-  row: string | null;
-  granule?: string;
-  table?: string;
-  site?: string;
-  gap: boolean;
+  /** The resource: "x", "gap before y", "table". */
+  on: string;
   transaction: number;
   mode: string;
   granted: boolean;
@@ -75,9 +66,8 @@ export interface Version {
 export interface States {
   /** The number of events whose states were recorded. It is below `events.length` only for huge schedules. */
   recorded: number;
-  waits: (Wait & Span)[];
-  /** By resource, in queue order. `on` names the resource: "x", "gap before y", "table". */
-  locks: (Lock & Span & { on: string })[];
+  /** By resource, in queue order. */
+  locks: (Lock & Span)[];
   /** By row, oldest first. */
   versions: (Version & Span)[];
 }
@@ -86,8 +76,7 @@ export interface States {
 export interface Conflict {
   from: number;
   to: number;
-  kind: "ww" | "wr" | "rw";
-  row: string;
+
   /** The step of `from` and the step of `to`. */
   ops: [string, string];
   sentence: string;
@@ -95,35 +84,8 @@ export interface Conflict {
 
 /** The last outcome of a written step. */
 export interface Step {
-  op: string;
-  outcome: Outcome;
-  waits_for?: number[];
-  resumed_after?: number;
-  /** Replaces `resumed_after` if a distributed database wounds the waiting transaction. */
-  wounded_after?: number;
-  ran_after?: number;
-  reason?: string;
   rows?: [string, number][];
-  count?: number;
-  locks?: Lock[];
-  sql?: string;
-  error_code?: string;
   error_text?: string;
-}
-
-export interface Verdict {
-  serializable: boolean | null;
-  conflict_serializable: boolean | null;
-  view_serializable: boolean | null;
-  recoverable: boolean | null;
-  cascadeless: boolean | null;
-  strict: boolean | null;
-  rigorous: boolean | null;
-  serial_order?: number[];
-  cycle?: number[];
-  phenomena: string[];
-  anomalies: string[];
-  witnesses: Record<string, string>;
 }
 
 export interface Play {
@@ -131,16 +93,10 @@ export interface Play {
   /** "READ COMMITTED", if the algorithm has the option `level`. */
   level: string | null;
   steps: Step[];
-  /** The site of each row, if there are several sites. */
-  sites?: Record<string, string>;
-  ends: [number, Ending][];
-  killed: [transaction: number, step: number, reason: string][];
   final: Record<string, number>;
-  ran: string;
-  verdict: Verdict | null;
-  caveats: { kind: string; transaction?: number; message: string }[];
-  depends_on: { kind: string; message: string }[];
-  levels_broken?: boolean;
+  verdict: { serializable: boolean | null } | null;
+  caveats: { message: string }[];
+  depends_on: { message: string }[];
   sql_setup?: string;
   program: ProgramStep[];
   events: PlayEvent[];

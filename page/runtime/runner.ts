@@ -71,7 +71,7 @@ export interface Outcome {
 export interface JobWorker {
   run(job: Job): Promise<Outcome>;
   call(call: Call): Promise<Reply>;
-  /** Also rejects the running job. */
+  /** The running job is rejected, and the running call gets a problem as its reply. */
   stop(): void;
 }
 export type StartWorker = (module: WebAssembly.Module) => JobWorker;

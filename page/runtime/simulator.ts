@@ -23,6 +23,9 @@ export interface Algorithm {
   options: string[];
 }
 
+/** The name in a menu. A product needs only its title. */
+export const menuName = ({ name, title, levels }: Algorithm) => (levels.length > 0 ? title : `${title} (${name})`);
+
 /** Lines and columns count from 1. Line 0 is the whole input, and column 0 is the whole line. */
 export interface Mistake {
   line: number;

@@ -1,6 +1,6 @@
 // game.ts - the state of the scheduler: a text, an algorithm and the clicks so far. It uses no DOM.
 import type { Mistake, Simulator } from "../runtime/simulator";
-import { AS_WRITTEN, type ScheduleSetup } from "../ui/address";
+import { AS_WRITTEN, atLevel, type ScheduleSetup } from "../ui/address";
 import { parseLesson } from "../ui/lesson_file";
 import { canRun, count, remainder, type Scene, type Script } from "./scene";
 import { readNotation } from "./scene_notation";
@@ -32,8 +32,6 @@ export interface ScheduleState {
   /** The transactions that the database has rolled back. */
   aborts: number;
   commits: number;
-  /** As in `ccsim play --json`: "lost_update" for SQL, "G-single" for the short notation. */
-  anomalies: string[];
   serializable: boolean | null;
 }
 
@@ -86,7 +84,7 @@ export class Game {
   }
 
   get state(): ScheduleState {
-    const { marks = [], broken = [], deadlocks = [], anomalies = [], serializable = null } = this.scene ?? {};
+    const { marks = [], broken = [], deadlocks = [], serializable = null } = this.scene ?? {};
     return {
       ended: this.scene !== undefined && this.order.length === this.script?.written.length,
       broken,
@@ -94,7 +92,6 @@ export class Game {
       waits: new Set(marks.flatMap(({ session, turn, brief }) => (brief === "waits" ? `${session} ${turn}` : []))).size,
       aborts: count(marks, ({ ends }) => ends === "abort"),
       commits: count(marks, ({ ends }) => ends === "commit"),
-      anomalies,
       serializable,
     };
   }
@@ -148,7 +145,7 @@ export class Game {
       this.choose(sibling);
       return;
     }
-    this.setup.options = [...this.setup.options.filter((option) => !/(^|\.)level=/.test(option)), `level=${level}`];
+    this.setup.options = atLevel(this.setup, level).options;
     this.load();
   }
 

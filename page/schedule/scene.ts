@@ -67,7 +67,6 @@ export interface Scene {
   level: string;
   /** These describe the committed transactions. In the short notation, they are known only at the end. */
   serializable: boolean | null;
-  anomalies: string[];
   verdict: string;
   notes: string[];
   final: string;

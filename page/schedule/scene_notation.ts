@@ -4,6 +4,7 @@
 // A scene ends before the first event of a step that has not been clicked.
 import { after, type Play, type PlayEvent, type ProgramStep, type Step } from "../runtime/play";
 import type { Mistake, Played, Simulator } from "../runtime/simulator";
+import { levelValue } from "../ui/address";
 import { canRun, remainder, type Lock, type Mark, type Scene, type Script, type Table } from "./scene";
 
 const MODES: Record<string, string> = {
@@ -114,9 +115,8 @@ function sceneOf(play: Play, script: Script, order: number[], sessionOf: Session
     deadlocks: events.flatMap(({ cycle }, index) =>
       cycle ? [cycle.flatMap((transaction) => waiterAt(index, sessionOf(transaction)))] : [],
     ),
-    level: play.level?.toLowerCase().replace(" ", "_") ?? "",
+    level: levelValue(play.level ?? ""),
     serializable: isOver ? (play.verdict?.serializable ?? null) : null,
-    anomalies: isOver ? (play.verdict?.anomalies ?? []) : [],
     verdict: play.conclusion,
     sql: [play.sql_setup, ...play.program.map((step, index) => sqlLine(step, play.steps[index]))].join("\n"),
     notes: [

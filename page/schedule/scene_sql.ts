@@ -1,6 +1,7 @@
 // scene_sql.ts - the scenes of SQL sessions.
 import type { Mistake, Simulator } from "../runtime/simulator";
 import type { SqlEvent, SqlGame, SqlLock, SqlStatement } from "../runtime/sql";
+import { levelValue } from "../ui/address";
 import {
   findCycle,
   latestConflicts,
@@ -221,9 +222,8 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
     broken: play.broken,
     conflicts: conflictsOf(game, marks, marksOf),
     deadlocks: game.deadlocks.map((steps) => steps.flatMap((step) => marksOf[step]?.[0] ?? [])),
-    level: play.level.toLowerCase().replace(" ", "_"),
+    level: levelValue(play.level),
     serializable: play.serializable,
-    anomalies: play.anomalies,
     verdict: verdictOf(game),
     notes: play.note ? [`Note: ${play.note}.`] : [],
     final: finalOf(game),

@@ -1,5 +1,5 @@
 // schedule.ts - "You are the scheduler": the student clicks which session runs next, in SQL or in the short notation.
-import type { Simulator } from "../runtime/simulator";
+import { menuName, type Simulator } from "../runtime/simulator";
 import { scheduleAddress, type ScheduleSetup } from "../ui/address";
 import { button, choiceSwitch, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
@@ -10,8 +10,6 @@ import { describeMistake, Editor } from "./schedule_editor";
 import { SESSION_KEYS, sessionCard, withNames } from "./schedule_sessions";
 import { database } from "./schedule_tables";
 import { timeline } from "./schedule_timeline";
-
-export type { ScheduleState };
 
 export interface ScheduleHooks {
   /** It stands beside the level switch. */
@@ -31,9 +29,7 @@ function algorithmMenu(simulator: Simulator, id: string, label: string, onChoose
       { label },
       ...simulator.algorithms
         .filter((algorithm) => algorithm.engine === engine)
-        .map(({ name, title, summary, levels }) =>
-          el("option", { value: name, title: summary }, levels.length > 0 ? title : `${title} (${name})`),
-        ),
+        .map((each) => el("option", { value: each.name, title: each.summary }, menuName(each))),
     );
   const menu = el("select", { id, "aria-label": label }, group("Databases", true), group("Textbook algorithms", false));
   menu.addEventListener("change", () => {

@@ -1,7 +1,7 @@
 // schedule_tab.ts - the scheduler outside a lesson, with examples, a download and an address that follows the clicks.
 import { schedules, sqlExamples, type NamedText } from "../runtime/embedded";
 import type { Simulator } from "../runtime/simulator";
-import { scheduleAddress, type ScheduleSetup } from "../ui/address";
+import { scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
 import { button, download, el, fill, paragraphs } from "../ui/dom";
 import { parseLesson } from "../ui/lesson_file";
 import type { View } from "../ui/view";
@@ -9,9 +9,8 @@ import { ScheduleView } from "./schedule";
 
 const FIRST = "last_seat.sql";
 
-function setupOf({ text }: Pick<NamedText, "text"> = { text: "" }): ScheduleSetup {
-  return { text: text.replace(/^#\s+(expect|ccsim) .*\n/gm, ""), algorithms: [], options: [], index: 0 };
-}
+/** An example without its expectations and commands. */
+const shortened = (text = "") => text.replace(/^#\s+(expect|ccsim) .*\n/gm, "");
 
 function examples(): HTMLSelectElement {
   const group = (label: string, files: NamedText[]) =>
@@ -20,7 +19,7 @@ function examples(): HTMLSelectElement {
       { label },
       ...files.map((file) => {
         const words = file.name.replace(/\.\w+$/, "").replaceAll("_", " ");
-        return el("option", { value: setupOf(file).text, title: parseLesson(file.text).title }, words);
+        return el("option", { value: shortened(file.text), title: parseLesson(file.text).title }, words);
       }),
     );
   return el(
@@ -49,7 +48,7 @@ function linkButton(setup: ScheduleSetup, status: HTMLElement): HTMLElement {
 
 export function scheduleTab(
   simulator: Simulator,
-  setup = setupOf(sqlExamples.find(({ name }) => name === FIRST)),
+  setup = setupOf(shortened(sqlExamples.find(({ name }) => name === FIRST)?.text)),
 ): View {
   const headline = el("h1", { dir: "auto" });
   const status = el("span", { role: "status" });
@@ -70,7 +69,7 @@ export function scheduleTab(
   };
   const view = new ScheduleView(simulator, setup, { headline, onState, explanation });
   chooser.addEventListener("change", () => {
-    Object.assign(setup, setupOf({ text: chooser.value }), { order: undefined });
+    Object.assign(setup, setupOf(chooser.value), { order: undefined });
     view.reload();
   });
   const save = button(

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { playedSetup, type Playable, searchSetup, setupOf } from "../orders/orders_setup";
+import { playedSetup, type Playable, searchSetup } from "../orders/orders_setup";
 import { faultsOf, groupsOf, headline, tally, total } from "../orders/orders_words";
 import type { NamedText } from "../runtime/embedded";
 import { Instance } from "../runtime/instance";
 import { type Cures, type Kind, type Orders, type Refusal, type Search, type Tile, WALKS } from "../runtime/orders";
 import { Game } from "../schedule/game";
-import { parseAddress, scheduleAddress } from "../ui/address";
+import { parseAddress, scheduleAddress, setupOf } from "../ui/address";
 import { ccsim, embedded, module, simulator } from "./module";
 import { HEADER, randomSchedule } from "./random_schedule";
 

@@ -17,6 +17,18 @@ export interface ScheduleSetup {
   order?: string[];
 }
 
+export const setupOf = (text: string): ScheduleSetup => ({ text, algorithms: [], options: [], index: 0 });
+
+/** The value of the option `level` for a name such as "READ COMMITTED". */
+export const levelValue = (name: string) => name.toLowerCase().replaceAll(" ", "_");
+
+/** `level` is a name or a value of the option. */
+export function atLevel(setup: ScheduleSetup, level?: string | null): ScheduleSetup {
+  if (!level) return setup;
+  const others = setup.options.filter((option) => !/^(.*\.)?\s*level\s*=/.test(option));
+  return { ...setup, options: [...others, `level=${levelValue(level)}`] };
+}
+
 export type Address =
   | { view: "start" | "lessons" | "experiment" | "licences" }
   | { view: "lesson"; name: string }
