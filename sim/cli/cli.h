@@ -1,4 +1,4 @@
-/* cli.h - the program's commands, one file each. A command gets "ccsim COMMAND" as argv[0] and returns the exit
+/* cli.h - the program's commands. A command gets "ccsim COMMAND" as argv[0] and returns the exit
  * code. */
 #ifndef CCSIM_CLI_CLI_H
 #define CCSIM_CLI_CLI_H
