@@ -160,3 +160,12 @@ thousand='1000\tpublic\tt\tt\n\nCREATE TABLE t (id integer, n integer DEFAULT 0,
     refuses 'a.sql:1:17: calibrate needs the latency' a.sql -- ./fake
     [ "$(grep -c -- --time calls)" -eq 0 ]
 }
+
+@test "a write that misses the generated rows is named" {
+    script '\set k random(1, 10)' 'BEGIN;' 'UPDATE t SET n = n + 1 WHERE id = :k;' 'UPDATE t SET n = 0 WHERE id = :k AND n * n < 0;' \
+        'DELETE FROM t WHERE id = :k AND n % 5 = 4;' '\sleep 5 ms' 'COMMIT;'
+    calibrate --rows t=10 2>said
+    [ "$(grep -o '^a.sql:[0-9]*: this statement changes no row' said | cut -d: -f2)" = 4 ]
+    grep '^; a.sql:4: ' out.ini
+    grep -x 'y = response_p95_ms' out.ini
+}

@@ -63,3 +63,32 @@ INI
         done
     done
 }
+
+# shop LINE...: writes shop.ini, in which only the SQL takes time.
+shop() {
+    printf '%s\n' '[experiment]' 'algorithm = postgres' 'replications = 2' 'warmup = 100ms' 'duration = 2s' '[system]' \
+        'terminals = 1' 'cpus = unlimited' '[cost]' 'cpu_access = 0' 'wake = 0' '[workload]' 'name = sql' '[sql]' \
+        'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0);' "$@" >shop.ini
+}
+
+@test "price_error and the sensitivity cover the costs of SQL and its sleeps inside a transaction" {
+    shop '-- transaction buy' '\sleep 7 ms' 'BEGIN;' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 2ms' '\sleep 10 ms' 'COMMIT;'
+    "$ccsim" plan shop.ini -q --json --vary system.terminals --to 1 --slo 'response_mean_ms < 99' --set experiment.price_error=20% >out
+    jq -e '.answers[0].metrics.response_mean_ms == 7 + 12 / 0.8' out
+    jq -e '[.sensitivity[] | [.price, .value]] == [["the sleeps inside transactions", 23.25], ["the `-- cost:` comments", 22.25]]' out
+    jq -e '.assumed | test("raised by 25%")' out
+}
+
+@test "a percentile of all transactions does not hide a slow type or its backlog" {
+    shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
+        '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
+    sentence() { "$ccsim" plan shop.ini -q --json --from "$1" --to "$1" --slo "$2" | jq -r .sentence; }
+    sentence 1500 'response_p95_ms < 50' | grep 'for buy alone, response_p95_ms reaches .* the backlog grows by [12]'
+    sentence 200 'response_p95_ms < 50' | grep 'for buy alone' | grep -v backlog
+    sentence 200 'response_p95_ms < 900' | grep carries | grep -v Warning
+}
+
+@test "a wrong name of the clients or of a metric leads to the right one" {
+    "$ccsim" plan hot.ini --vary clients --slo 'commits > 1' 2>&1 | grep 'is system.terminals'
+    plan --slo 'p95 < 50ms' 2>&1 | grep 'such as response_p95_ms'
+}

@@ -18,8 +18,8 @@ static const struct argp_option options[] = {
      0},
     {"max-abort-rate", KEY_MAX_ABORT_RATE, "SHARE", 0, "the same as --slo 'abort_rate <= SHARE'", 0},
     {"vary", KEY_VARY, "KEY", 0,
-     "the key to vary: system.arrival_rate (the default), system.terminals, system.mpl, system.cpus, or any other "
-     "numeric key, such as cost.round_trip",
+     "the key to vary: system.arrival_rate (the default), system.terminals (clients), system.mpl (the pool), "
+     "system.cpus, or any other numeric key, such as cost.round_trip",
      0},
     {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
     {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
@@ -64,6 +64,9 @@ static void take_abort_rate(struct plan_arguments *arguments, const char *share)
 static void take_variable(struct plan_arguments *arguments, const char *key) {
     arguments->key = cli_named(arguments->command, "--vary: the key's", key);
     arguments->vary = PLANNER_OTHER;
+    if (strcasecmp(key, "clients") == 0 || strcasecmp(key, "system.clients") == 0) {
+        cli_bad_usage(arguments->command, "--vary %s: the number of clients is system.terminals", key);
+    }
     for (int i = 0; i < PLANNER_OTHER; i++) {
         if (strcasecmp(key, planner_keys[i]) == 0) {
             arguments->vary = (enum planner_variable)i;

@@ -176,7 +176,9 @@ const char *calibration_algorithm(const struct calibration *calibration) {
 
 static void write_comments(const struct calibration *calibration, const struct calibration_part *part,
                            struct text *out) {
-    text_add(out, "; Written by ccsim calibrate. One client got %.2f transactions a second.\n; This config %s.\n",
+    text_add(out,
+             "; Written by ccsim calibrate. How do throughput and response time depend on the number of clients?\n"
+             "; One client got %.2f transactions a second.\n; This config %s.\n",
              1e3 / part->cycle_ms, text_string(&calibration->sentence));
     for (const char *line = text_string(&calibration->notes); *line != '\0'; line += strcspn(line, "\n") + 1) {
         text_add(out, "; %.*s\n", (int)strcspn(line, "\n"), line);
@@ -266,8 +268,8 @@ void calibration_write(struct calibration *calibration, const struct calibration
         text_add(out, "\n[%s]\ndetect       = after(%" PRId64 "ms) ; the server's deadlock_timeout\n",
                  calibration_algorithm(calibration), calibration->deadlock_ms);
     }
-    text_add(
-        out,
-        "\n[sweep]\nsystem.terminals = 1 2 4 8 16\n\n[figure throughput]\nx = system.terminals\ny = throughput_tps\n");
+    text_add(out, "\n[sweep]\nsystem.terminals = 1 2 4 8 16\n"
+                  "\n[figure throughput]\nx = system.terminals\ny = throughput_tps\n"
+                  "\n[figure response]\nx = system.terminals\ny = response_p95_ms\n");
     calibration_write_sql(calibration, part->first, part->count, out);
 }

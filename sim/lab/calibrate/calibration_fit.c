@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "sim/lab/calibrate/calibration.h"
+#include "sim/play/sql_load/sql_load.h"
 
 enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MOST_PERCENT = 50 };
 static const double waiter_typical_ms = .025, waiter_most_ms = 1;
@@ -20,16 +21,51 @@ static struct experiment *load(struct calibration *calibration, const char *conf
     return experiment;
 }
 
-bool calibration_try(struct calibration *calibration) {
+/* A write without a row takes no lock, so the config would predict too little contention. */
+static void note_miss(void *context, size_t line) {
+    struct calibration *calibration = context;
+    for (size_t s = 0; s < calibration->sources.count; s++) {
+        const struct pgbench_script *script = &calibration->sources.items[s];
+        for (size_t i = 0; i < script->commands.count; i++) {
+            const struct pgbench_command *command = &script->commands.items[i];
+            if (command->config_line == line && command->changes_rows) {
+                text_add(&calibration->notes,
+                         "%s:%zu: this statement changes no row in the simulation, so it takes no row locks. "
+                         "If it changes rows on your server, give tables and rows with --schema.\n",
+                         script->path, command->line);
+            }
+        }
+    }
+}
+
+/* Loads all scripts with the default costs. */
+static struct experiment *load_scripts(struct calibration *calibration) {
     struct text config = {0};
     text_add(&config, "[experiment]\nalgorithm = %s\n[system]\nterminals = 1\n", calibration_algorithm(calibration));
     calibration_write_sql(calibration, 0, calibration->sources.count, &config);
     struct experiment *experiment = load(calibration, config.bytes);
-    if (experiment != NULL) {
-        experiment_free(experiment);
-    }
     text_free(&config);
-    return experiment != NULL;
+    return experiment;
+}
+
+bool calibration_try(struct calibration *calibration) {
+    struct experiment *experiment = load_scripts(calibration);
+    bool loads = experiment != NULL;
+    experiment_free(experiment);
+    return loads;
+}
+
+static bool check_writes(struct calibration *calibration) {
+    struct experiment *experiment = load_scripts(calibration);
+    if (experiment == NULL) {
+        return false;
+    }
+    struct point point;
+    experiment_point(experiment, 0, &point);
+    sql_load_visit_misses(&point.spec, note_miss, calibration);
+    point_free(&point);
+    experiment_free(experiment);
+    return true;
 }
 
 static bool rolls_back(const struct calibration *calibration) {
@@ -269,8 +305,9 @@ static double describe_tests(struct calibration *calibration, const struct calib
 enum lab_exit calibration_fit(struct calibration *calibration) {
     calibration->waiter_ms = waiter_typical_ms;
     bool has_cpus = calibration->cpus > 0;
-    enum lab_exit end = has_cpus ? LAB_DONE : check_one_client(calibration);
+    enum lab_exit end = !check_writes(calibration) ? LAB_USAGE : has_cpus ? LAB_DONE : check_one_client(calibration);
     if (end != LAB_DONE) {
+        text_add(&calibration->errors, "%s", end == LAB_BROKEN ? text_string(&calibration->notes) : "");
         return end;
     }
     struct calibration_part all = calibration_part(calibration, 0, calibration->scripts.count);

@@ -196,8 +196,8 @@ static bool has_cpu_time(const struct experiment *experiment) {
     }
     if (!any) {
         fputs("ccsim: cannot say how many CPUs are needed, because the config has no CPU time for statements or rows. "
-              "A latency does not show how much of it is CPU time. Measure the server's CPU time for one statement, "
-              "set cost.cpu_statement to it, and subtract it from the statements' costs\n",
+              "A latency does not show how much of it is CPU time. Calibrate with --cpus, or move the server's CPU "
+              "time for one statement from the statements' costs to cost.cpu_statement\n",
               stderr);
     }
     return any;

@@ -143,6 +143,21 @@ static void find_starvation(const struct planner *planner, struct answer *answer
     point_free(&point);
 }
 
+/* A percentile of all transactions hides a rare type, and the queue at a row that few transactions need. */
+static void find_hidden_delays(const struct planner *planner, struct answer *answer) {
+    bool is_slow = answer->piles_up = answer->found;
+    struct slow_type slowest = {0};
+    for (size_t r = 1; r <= (size_t)planner->facts->replications; r++) {
+        const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
+        answer->piles_up = answer->piles_up && outcome->piles_up;
+        is_slow = is_slow && outcome->slow_type.name[0] != '\0';
+        slowest = outcome->slow_type.margin < slowest.margin ? outcome->slow_type : slowest;
+    }
+    if (is_slow) {
+        answer->slow_type = slowest;
+    }
+}
+
 struct rung planner_rung(const struct planner *planner, size_t point, double value) {
     struct rung rung = {.value = value, .met = true};
     size_t throughput = metric_number("throughput_tps"), response = metric_number("response_mean_ms"), count = 0;
@@ -227,4 +242,5 @@ void planner_measure(struct planner *planner, struct answer *answer) {
     find_limits(planner, answer);
     planner_find_failures(planner, answer);
     find_starvation(planner, answer);
+    find_hidden_delays(planner, answer);
 }

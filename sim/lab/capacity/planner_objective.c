@@ -19,8 +19,9 @@ static size_t metric_named(const char *name, struct text *error) {
         }
     }
     char suggestion[128];
+    const char *hint = text_suggestion(suggestion, sizeof suggestion, name, names, count);
     text_add(error, "there is no metric `%s'%s", name,
-             text_suggestion(suggestion, sizeof suggestion, name, names, count));
+             hint[0] != '\0' ? hint : ". `ccsim list metrics' has the names, such as response_p95_ms");
     return count;
 }
 

@@ -30,6 +30,13 @@ enum probe_end {
     PROBE_LOST       /* its worker died */
 };
 
+/* The transaction type that misses a limit on the response time by the most, judged on its own. */
+struct slow_type {
+    char name[64]; /* empty: every type meets the limits */
+    size_t objective;
+    double value, margin;
+};
+
 /* The result of a probe. A worker is a fork of this process, so it sends the struct as raw bytes. */
 struct probe_outcome {
     enum probe_end end;
@@ -39,6 +46,8 @@ struct probe_outcome {
     struct toll toll;
     char hot_row[56]; /* SQL's name of the row with the most waiting time, or empty */
     double hot_row_ns;
+    struct slow_type slow_type;
+    bool piles_up; /* the backlog of an open system has clearly grown, even if `keeps_up` tolerates that */
 };
 
 struct probe {
@@ -101,12 +110,14 @@ struct answer {
     size_t failed_runs;           /* runs that crashed or were stopped; with any of them, `found` is false */
     const struct probe *failed;   /* the failed run with the lowest value, or NULL */
     struct starvation starvation; /* from the first replication that starves at `value` */
+    struct slow_type slow_type;   /* the slowest of all replications; empty unless each has a slow type */
+    bool piles_up;                /* in every replication */
 };
 
 /* The result at the recommended value when one price is 10% higher. */
 struct effect {
     char name[PLANNER_NAME_SIZE];
-    double price_ms; /* the mean in the config; for a mix, the sum over the steps */
+    double price_ms; /* the mean in the config; for a mix, the sum over the steps; NaN in SQL */
     double value;    /* the mean of planner.effect_metric; NaN: overloaded */
     bool met;
 };

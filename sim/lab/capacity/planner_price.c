@@ -1,7 +1,7 @@
 /* planner_price.c - the prices on which an answer rests: lists them, raises them, and measures their effect.
  *
  * A price is a time that a transaction spends: a key of [cost], the application's time inside a transaction, the
- * prices or the pauses in the steps of a mix, or the network of [sites].
+ * prices or the pauses in the steps of a mix or in SQL, or the network of [sites].
  * Think times between transactions and timeouts are not prices. */
 #include <inttypes.h>
 #include <math.h>
@@ -13,12 +13,16 @@
 #include "sim/lab/capacity/planner_parts.h"
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/symptom.h"
+#include "sim/play/sql_load/sql_load.h"
 #include "workloads/mix/mix.h"
 
 #define RAISE 1.1 /* the factor on one price that measures its effect */
 
 /* sites.round_trip and sites.links count as one price. */
 #define TRIPS "the mean round trip between sites"
+/* SQL is read in each run, so these prices have no mean here. */
+#define SQL_COSTS  "the `-- cost:` comments"
+#define SQL_SLEEPS "the sleeps inside transactions"
 
 /* One distribution of a point. Several steps of a mix share a name. */
 struct price {
@@ -87,6 +91,11 @@ void planner_raise_prices(const struct planner *planner, const char *raised, str
         }
     }
     point->spec.sites.trip_surcharge = factor_of(planner, raised, TRIPS) - 1;
+    if (point->spec.workload == &workload_sql) {
+        struct sql_load_options *sql = point->workload_options;
+        sql->cost_surcharge = factor_of(planner, raised, SQL_COSTS) - 1;
+        sql->sleep_surcharge = factor_of(planner, raised, SQL_SLEEPS) - 1;
+    }
     vector_free(&prices);
 }
 
@@ -124,6 +133,13 @@ static void list_effects(struct planner *planner, struct point *point) {
     struct effect trips = {.name = TRIPS, .met = true, .price_ms = geography_mean_trip_ns(&point->spec) / 1e6};
     if (trips.price_ms > 0) {
         vector_push(&planner->effects, trips);
+    }
+    const struct sql_load_options *sql = point->spec.workload == &workload_sql ? point->workload_options : NULL;
+    if (sql != NULL && sql->has_costs) {
+        vector_push(&planner->effects, ((struct effect){.name = SQL_COSTS, .met = true, .price_ms = (double)NAN}));
+    }
+    if (sql != NULL && sql->has_sleeps) {
+        vector_push(&planner->effects, ((struct effect){.name = SQL_SLEEPS, .met = true, .price_ms = (double)NAN}));
     }
     vector_free(&prices);
 }
@@ -201,9 +217,13 @@ void planner_add_assumptions(const struct planner *planner, const struct answer 
         add_system(&point.spec.system, geography_count(&point.spec), out);
     }
     for (size_t i = 0; i < planner->effects.count; i++) {
-        text_add(out, "%s%s ", i == 0 ? "; " : ", ", planner->effects.items[i].name);
-        planner_add_number(planner->effects.items[i].price_ms, out);
-        text_add(out, " ms");
+        const struct effect *effect = &planner->effects.items[i];
+        text_add(out, "%s%s", i == 0 ? "; " : ", ", effect->name);
+        if (!isnan(effect->price_ms)) {
+            text_add(out, " ");
+            planner_add_number(effect->price_ms, out);
+            text_add(out, " ms");
+        }
     }
     text_add(out, "; all other keys of [cost] are 0");
     if (planner->request->vary == PLANNER_MPL && distribution_is_zero(&point.spec.cost.cpu_switch) &&
@@ -211,6 +231,10 @@ void planner_add_assumptions(const struct planner *planner, const struct answer 
         text_add(out, ", so a large pool loses no time to context switches (cost.cpu_switch)");
     }
     text_add(out, ".");
+    if (planner->facts->price_error > 0) {
+        text_add(out, " All figures come from runs with these costs raised by %.3g%% (price_error).",
+                 100 * (factor_of(planner, NULL, "") - 1));
+    }
     point_free(&point);
 }
 

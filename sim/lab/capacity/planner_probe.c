@@ -13,8 +13,9 @@
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/pilot.h"
 #include "sim/lab/system/workers.h"
+#include "workloads/workload.h"
 
-enum { MESSAGES_MOST = 20 };
+enum { MESSAGES_MOST = 20, PILE_LEAST = 20 };
 
 const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
                                                  "system.cpus"};
@@ -75,6 +76,11 @@ static double patience_of(const char *metric) {
     return is_tail ? 5 : 20;
 }
 
+static bool limits_response(const struct planner_objective *objective) {
+    size_t count;
+    return objective->below && strncmp(metrics_all(&count)[objective->metric].name, "response_", 9) == 0;
+}
+
 /* Returns the number of live transactions at which an open system is stopped as overloaded. By Little's law, it is
  * the arrival rate times the longest plausible response time (at most 10 s), plus a reserve. */
 static uint64_t live_max(const struct planner *planner, const struct run_spec *spec) {
@@ -83,9 +89,8 @@ static uint64_t live_max(const struct planner *planner, const struct run_spec *s
     double patience_ms = 10e3;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
-        const char *name = metrics[objective->metric].name;
-        if (objective->below && strncmp(name, "response_", 9) == 0) {
-            patience_ms = fmin(patience_ms, patience_of(name) * objective->limit);
+        if (limits_response(objective)) {
+            patience_ms = fmin(patience_ms, patience_of(metrics[objective->metric].name) * objective->limit);
         }
     }
     double rate = planner_value_of(PLANNER_ARRIVAL_RATE, spec);
@@ -155,15 +160,36 @@ static void add_replay(const struct planner *planner, const struct probe *probe,
     }
 }
 
+static void copy_name(char *buffer, size_t size, const char *name) {
+    size_t length = encoding_prefix_length(name, strlen(name), size - sizeof "...");
+    snprintf(buffer, size, "%.*s%s", (int)length, name, name[length] != '\0' ? "..." : "");
+}
+
 static void name_hot_row(const struct blames *blames, struct probe_outcome *outcome) {
     const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
     if (row != NULL) {
-        const char *name = row->words[BLAME_CAUSE];
-        size_t length = encoding_prefix_length(name, strlen(name), sizeof outcome->hot_row - sizeof "...");
-        snprintf(outcome->hot_row, sizeof outcome->hot_row, "%.*s%s", (int)length, name,
-                 name[length] != '\0' ? "..." : "");
+        copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
         outcome->hot_row_ns = row->wait_ns;
     }
+}
+
+static struct slow_type find_slow_type(const struct planner *planner, const struct run_spec *spec,
+                                       const struct run_result *result) {
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    struct slow_type slow = {0};
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct metric *metric = &metrics[objective->metric];
+        for (size_t t = 0; t < result->type_count && limits_response(objective); t++) {
+            double value = metric->get(&result->types[t], metric->argument);
+            if (!isnan(value) && objective_margin(objective, value) < slow.margin) {
+                slow = (struct slow_type){.objective = i, .value = value, .margin = objective_margin(objective, value)};
+                copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
+            }
+        }
+    }
+    return slow;
 }
 
 static void summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
@@ -181,6 +207,9 @@ static void summarize(const struct planner *planner, const struct run_spec *spec
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
     }
     outcome->toll = *result->toll;
+    outcome->slow_type = find_slow_type(planner, spec, result);
+    outcome->piles_up =
+        spec->system.terminals == 0 && result->live_change >= PILE_LEAST && result->live_change > result->live_before;
 }
 
 /* Runs a probe. The reply is a struct probe_outcome, followed by a message if the run was stopped or broke a

@@ -178,6 +178,8 @@ static void add_limits(const struct answer *answer, struct text *out) {
 /* Turns rounding noise around zero into 0. */
 static double tidy(double value) { return fabs(value) < 1e-9 ? 0 : value; }
 
+static char sign_of(double value) { return tidy(value) < 0 ? '-' : '+'; }
+
 static void add_law(const struct answer *answer, struct text *out) {
     const struct usl *usl = &answer->usl;
     if (answer->failed != NULL) {
@@ -195,7 +197,8 @@ static void add_law(const struct answer *answer, struct text *out) {
         text_add(out, "no law can be fitted to %zu values\n", answer->rung_count);
         return;
     }
-    text_add(out, "X(N) = %.4g N / (1 + %.4g (N - 1) + %.4g N (N - 1))", usl->c, tidy(usl->a), tidy(usl->b));
+    text_add(out, "X(N) = %.4g N / (1 %c %.4g (N - 1) %c %.4g N (N - 1))", usl->c, sign_of(usl->a), fabs(tidy(usl->a)),
+             sign_of(usl->b), fabs(tidy(usl->b)));
     const char *before = ", which does not hold at N =";
     for (size_t i = 0; i < answer->rung_count; i++) {
         if (usl_misses(usl, &answer->sweep[i])) {

@@ -291,6 +291,22 @@ static void add_starvation(const struct planner *planner, struct text *out) {
     }
 }
 
+static void add_hidden_delays(const struct planner *planner, const struct answer *best, struct text *out) {
+    size_t count;
+    const struct slow_type *slow = &best->slow_type;
+    if (slow->name[0] != '\0') {
+        text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
+                 metrics_all(&count)[planner->request->objectives[slow->objective].metric].name);
+        planner_add_number(slow->value, out);
+        text_add(out, ".");
+    }
+    if (best->piles_up) {
+        text_add(out, " Warning: the backlog grows by ");
+        planner_add_number(statistics_round(answer_metric(best, "backlog_growth_tps"), 2), out);
+        text_add(out, " a second there, so this load may not be sustainable. Add an objective on response_max_ms.");
+    }
+}
+
 static void add_unmeasured(const struct planner *planner, struct text *out) {
     size_t count = 0;
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -351,6 +367,9 @@ void planner_add_sentence(const struct planner *planner, struct text *out) {
         }
     } else {
         add_failures(planner, out);
+    }
+    if (planner_best(planner) != NULL) {
+        add_hidden_delays(planner, planner_best(planner), out);
     }
     add_unmeasured(planner, out);
     add_starvation(planner, out);

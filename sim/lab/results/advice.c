@@ -372,7 +372,7 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
         symptom_add_range(facts->measured_clients, facts->measured_cpus, out);
         text_add(
             out,
-            ". Outside this range, the error can be far larger than price_error. Calibrate with the load that you plan for.");
+            ". Outside this range, the error can be far larger than price_error. Run pgbench with the load that you plan for, and calibrate from saved reports with --test.");
     } else if (kind == ADVICE_BURST) {
         add_start(advice, kind, experiment, "the burst did not end", out);
         text_add(out, ": only %.9g transactions ended on average, and burst_s omits such runs. Set a longer duration.",

@@ -27,7 +27,7 @@ static void read_cost(struct sql_script *script, const struct sql_token *comment
     text_free(&error);
 }
 
-const struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake) {
+struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake) {
     if (mistake->found || strcasestr(text->bytes, "cost") == NULL) {
         return NULL;
     }
@@ -49,6 +49,15 @@ const struct sql_cost *sql_cost_read(struct sql_script *script, const struct tex
         }
     }
     return found ? costs : NULL;
+}
+
+void sql_cost_raise(struct sql_cost *costs, const struct sql_script *script, double share) {
+    for (size_t i = 0; costs != NULL && share != 0 && i < script->steps.count; i++) {
+        struct sql_cost *cost = &costs[script->steps.items[i]->place.line];
+        if (cost->statement == script->steps.items[i]) {
+            cost->time = distribution_scaled(&cost->time, 1 + share);
+        }
+    }
 }
 
 void sql_bill_pay(struct sql_bill *bill, struct step *step) {

@@ -23,7 +23,9 @@ struct sql_bill {
 };
 
 /* Returns an entry for each line of the text, in the script's arena. Returns NULL if no statement has a cost. */
-const struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake);
+struct sql_cost *sql_cost_read(struct sql_script *script, const struct text *text, struct sql_mistake *mistake);
+/* Raises each cost by this share. `costs` may be NULL. */
+void sql_cost_raise(struct sql_cost *costs, const struct sql_script *script, double share);
 
 static inline void sql_bill_start(struct sql_bill *bill, const struct sql_statement *statement) {
     const struct sql_cost *cost = bill->costs != NULL ? &bill->costs[statement->place.line] : NULL;

@@ -111,6 +111,11 @@ bool sql_load_attach(struct sql_load_options *options, const struct sql_bundle *
         const struct sql_script_session *type = &script.sessions.items[i];
         vector_push(&options->types, ((struct sql_load_type){mem_string(type->name), type->weight}));
     }
+    for (size_t i = 0; i < script.steps.count; i++) {
+        const struct sql_statement *statement = script.steps.items[i];
+        options->has_sleeps |= statement->command == SQL_SLEEP || strcasestr(statement->text, "sleep(") != NULL;
+    }
+    options->has_costs = script.steps.count > 0 && sql_cost_read(&script, &bundle->text, &mistake) != NULL;
     weigh(options, &mistake);
     sql_bundle_tell(bundle, &mistake, error);
     sql_script_free(&script);
@@ -135,7 +140,7 @@ struct sql_load {
     struct sql_server server;
     struct sql_mistake mistake;
     struct sql_statements types[SQL_SESSIONS_MAX];
-    const struct sql_cost *costs;
+    struct sql_cost *costs;
     uint64_t weight_sum;
     const int64_t *timeout_ns;  /* the algorithm's lock timeout, if the SQL sets its own; otherwise NULL */
     size_t client_id;           /* the number of pgbench's variable; SIZE_MAX if it is unused, or the set-up sets it */
@@ -222,6 +227,7 @@ static void open_load(void *state, const void *options, struct store *store, str
     sql_bundle_read(load->options->bundle, sql_play_dialect(world->spec->algorithm, world->cc.options),
                     &load->options->variables, script, &load->mistake);
     load->costs = sql_cost_read(script, &load->options->bundle->text, &load->mistake);
+    sql_cost_raise(load->costs, script, load->options->cost_surcharge);
     load->server = (struct sql_server){.script = script,
                                        .schema = &load->schema,
                                        .mistake = &load->mistake,
@@ -276,6 +282,8 @@ static struct sql_terminal *find_terminal(struct sql_load *load, const void *arg
         struct sql_terminal *terminal = mem_new(1, sizeof *terminal);
         sql_terminal_init(terminal, &load->server, (int)load->terminals.count, &load->world->spec->cost.round_trip);
         terminal->bill.costs = load->costs;
+        terminal->sleep_surcharge = load->options->sleep_surcharge;
+        terminal->finds = load->options->finds;
         vector_push(&load->terminals, terminal);
         node = key_order_insert(load->by_actor, (intptr_t)arguments);
         *(struct sql_terminal **)key_node_record(node) = terminal;
@@ -387,7 +395,7 @@ static void audit(const void *state, const struct store *store, struct workload_
 
 const struct workload_ops workload_sql = {
     .name = "sql",
-    .summary = "the transaction types of SQL files",
+    .summary = "transactions written in SQL, in files or in a section [sql]: docs/reference/sql.md",
     .options = &option_table,
     .state_size = sizeof(struct sql_load *),
     .arguments_size = sizeof(struct sql_load_arguments),
@@ -403,15 +411,16 @@ const struct workload_ops workload_sql = {
     .config = {sections, section_option, compile, discard},
 };
 
-bool sql_load_try(const struct run_spec *spec, struct text *error) {
+static bool run_trial(const struct run_spec *spec, size_t rounds, uint8_t *finds, struct text *error) {
     struct sql_load_options options = *(const struct sql_load_options *)spec->workload_options;
     struct run_spec trial = *spec;
     struct run_result result;
     options.is_trial = true;
+    options.finds = finds;
     trial.workload_options = &options;
     trial.system.terminals = 1;
     trial.system.arrival_rate.count = 0;
-    trial.transactions_max = options.types.count;
+    trial.transactions_max = rounds * options.types.count;
     trial.warmup_ns = trial.series_ns = trial.batches = 0;
     trial.certify = false;
     run_simulate(&trial, &result);
@@ -419,4 +428,21 @@ bool sql_load_try(const struct run_spec *spec, struct text *error) {
     text_add(error, "%s", good ? "" : text_string(&result.message));
     run_result_free(&result);
     return good;
+}
+
+bool sql_load_try(const struct run_spec *spec, struct text *error) { return run_trial(spec, 1, NULL, error); }
+
+void sql_load_visit_misses(const struct run_spec *spec, void (*visit)(void *context, size_t line), void *context) {
+    enum { ROUNDS = 100 };
+    const struct sql_bundle *bundle = ((const struct sql_load_options *)spec->workload_options)->bundle;
+    uint8_t *finds = mem_new(bundle->lines + 2, sizeof *finds);
+    struct text ignored = {0};
+    run_trial(spec, ROUNDS, finds, &ignored);
+    for (size_t line = 1; line <= bundle->lines + 1; line++) {
+        if (finds[line] == SQL_FIND_NO_ROW) {
+            visit(context, line + bundle->files.items[0].lines_above);
+        }
+    }
+    text_free(&ignored);
+    mem_free(finds);
 }

@@ -18,7 +18,11 @@ struct sql_load_options {
     /* sql_load_attach sets these. */
     const struct sql_bundle *bundle;
     VECTOR(struct sql_load_type) types;
-    bool is_trial; /* the types take turns */
+    bool has_costs, has_sleeps;
+    /* The shares that the planner adds to each `-- cost:`, and to each sleep inside a transaction. */
+    double cost_surcharge, sleep_surcharge;
+    bool is_trial;  /* the types take turns */
+    uint8_t *finds; /* NULL, or an enum sql_find for each line of the bundle */
     enum sql_collecting collects;
 };
 
@@ -29,5 +33,7 @@ bool sql_load_attach(struct sql_load_options *options, const struct sql_bundle *
                      struct text *error);
 /* Runs the set-up, and each type once. Returns false after a mistake. */
 bool sql_load_try(const struct run_spec *spec, struct text *error);
+/* Runs each type of a section [sql] many times. Visits the config's line of each statement that never found a row. */
+void sql_load_visit_misses(const struct run_spec *spec, void (*visit)(void *context, size_t line), void *context);
 
 #endif

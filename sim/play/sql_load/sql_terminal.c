@@ -110,6 +110,10 @@ static void end_statement(struct sql_terminal *terminal) {
     if (!session->result.skipped) {
         sql_bill_charge(&terminal->bill);
     }
+    if (terminal->finds != NULL && !session->result.skipped) {
+        uint8_t *find = &terminal->finds[latest(terminal)->place.line];
+        *find = *find == SQL_FIND_ROW || session->result.count > 0 ? SQL_FIND_ROW : SQL_FIND_NO_ROW;
+    }
     if (terminal->bookmark_is_due && !session->transaction.in_block) {
         set_bookmark(terminal, terminal->position);
     }
@@ -230,6 +234,9 @@ static void give_up(struct sql_terminal *terminal, struct step *step) {
 
 static void fall_asleep(struct sql_terminal *terminal, struct step *step) {
     terminal->sleep = (struct distribution){.kind = DISTRIBUTION_CONSTANT, .mean_ns = terminal->session.sleep_ns};
+    if (terminal->sleep_surcharge != 0 && !terminal->is_idle) {
+        terminal->sleep = distribution_scaled(&terminal->sleep, 1 + terminal->sleep_surcharge);
+    }
     *step = (struct step){.kind = STEP_THINK, .think = &terminal->sleep};
 }
 

@@ -30,6 +30,9 @@ enum sql_terminal_state {
     SQL_TERMINAL_ENDED    /* the attempt has ended as the session wanted */
 };
 
+/* The best result of a statement in all its executions. */
+enum sql_find { SQL_FIND_NOT_RUN, SQL_FIND_NO_ROW, SQL_FIND_ROW };
+
 struct sql_terminal {
     struct sql_session session;
     const struct distribution *round_trip;
@@ -46,6 +49,8 @@ struct sql_terminal {
     bool has_begin;   /* a BEGIN has not paid its round trip */
     int trips_owed;   /* by statements that sent no step */
     struct distribution sleep;
+    double sleep_surcharge; /* the share that is added to a sleep inside a transaction */
+    uint8_t *finds;         /* NULL, or an enum sql_find for each line */
     struct sql_bill bill;
     int64_t timeout_ns;        /* for txn.lock_timeout_ns */
     enum declaration declares; /* of the attempt */
