@@ -165,3 +165,21 @@ CASES
     [ "$status" -eq 2 ]
     [[ $output == *"app.sql:6:1: the index c_tag_key of c: ccsim cannot number its keys"* ]]
 }
+
+@test "a report says that it needs the SQL files, and what it lacks without them" {
+    app '-- transaction add' 'UPDATE c SET n = n + 1 WHERE id = 1;'
+    run_sql app.sql --set system.terminals=2
+    [ "$("$ccsim" report out --table text | grep -c audit)" -eq 0 ]
+    "$ccsim" report out
+    grep 'but need the SQL files' out/report.html
+    run "$ccsim" report app.sql
+    [[ $status -eq 2 && $output == *'app.sql is a file'* ]]
+    mv app.sql moved.sql
+    "$ccsim" report out 2>&1 | grep 'lacks warnings and limits.*cannot read app.sql'
+    grep 'Warning: the report lacks' out/report.html
+}
+
+@test "list and help know the workload sql" {
+    "$ccsim" list workloads | grep '^sql '
+    "$ccsim" help sql | grep '^sql, a workload'
+}

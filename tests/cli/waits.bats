@@ -150,3 +150,11 @@ app.sql:7 the constraint small
 END
     grep -q '%  app.sql:7 (the constraint small)  UPDATE b SET n = 9$' said
 }
+
+@test "the report leaves out rows that hardly cause waits" {
+    app '-- transaction slow' "$(add 'id = 11') -- cost: 20ms" '-- transaction quick' "$(add 'id = 12')"
+    under postgres -q -o out --set system.terminals=30 --set cost.log_force=0 --set experiment.warmup=0 --set experiment.duration=3s
+    "$ccsim" report out
+    grep -q 'the row id = 12' out/waits.csv
+    [ "$(grep -o 'the row id = 1[0-9] of a</td>' out/report.html)" = 'the row id = 11 of a</td>' ]
+}

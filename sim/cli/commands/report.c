@@ -1,5 +1,6 @@
 /* report.c - ccsim report DIR: writes the report of a results folder, or prints its table. */
 #include <stdio.h>
+#include <sys/stat.h>
 
 #include "sim/cli/html.h"
 #include "sim/cli/shipped.h"
@@ -62,6 +63,11 @@ int cli_report(int argc, char **argv) {
     struct report_command arguments = {.command = argv[0]};
     cli_parse(&cli_report_parser, argc, argv, &arguments);
     table_flags_check(arguments.command, &arguments.table);
+    struct stat file;
+    if (stat(arguments.folder, &file) == 0 && S_ISREG(file.st_mode)) {
+        cli_bad_usage(arguments.command, "%s is a file. Give the folder that `ccsim run' wrote, such as results/NAME",
+                      arguments.folder);
+    }
     bool is_table = arguments.table.format != EXPORT_NONE;
     if (is_table && arguments.output != NULL) {
         cli_bad_usage(arguments.command, "%s prints to standard output. Use > FILE instead of -o",

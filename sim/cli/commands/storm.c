@@ -103,7 +103,7 @@ static const struct argp_option storm_options[] = {
     {"world", KEY_WORLD, "N", 0, "run only the N-th world of the seed, and print its settings", 0},
     {"algorithm", 'a', "NAME,...", 0, "the algorithms to test (default: all)", 0},
     {"workload", KEY_WORKLOAD, "NAME|CONFIG", 0,
-     "use only this workload: one of `ccsim list workloads' with random options, or the workload of a config with its options. Algorithms that cannot run it are skipped",
+     "use only this workload: one of `ccsim list workloads' except sql, with random options, or the workload of a config with its options. Algorithms that cannot run it are skipped",
      0},
     {"sql", KEY_SQL, NULL, 0,
      "only play random SQL files, and audit each index against its table. With --world, print the file", 0},

@@ -160,13 +160,19 @@ static const char *named_after(const char *header, const char *word) {
     return name + strspn(name, " \t");
 }
 
+const struct workload_ops *catalog_workload_at(size_t index) {
+    return index < workload_registry_count    ? workload_registry[index]
+           : index == workload_registry_count ? &workload_sql
+                                              : NULL;
+}
+
 const struct workload_ops *catalog_workload(const char *name) {
     return strcmp(name, workload_sql.name) == 0 ? &workload_sql : workload_find(name);
 }
 
 const struct workload_ops *catalog_program(const char *header, const struct workload_section **section) {
-    for (size_t i = 0; i <= workload_registry_count; i++) {
-        const struct workload_ops *workload = i < workload_registry_count ? workload_registry[i] : &workload_sql;
+    for (size_t i = 0; catalog_workload_at(i) != NULL; i++) {
+        const struct workload_ops *workload = catalog_workload_at(i);
         *section = workload->config.sections;
         for (; *section != NULL && (*section)->name != NULL; ++*section) {
             bool is_it = (*section)->named ? named_after(header, (*section)->name) != NULL

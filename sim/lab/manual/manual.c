@@ -217,8 +217,8 @@ static void add_own_sections(const struct workload_ops *ops, const char *name, s
 }
 
 static void find_workloads(const char *word, struct text *out) {
-    for (size_t i = 0; i < workload_registry_count; i++) {
-        const struct workload_ops *ops = workload_registry[i];
+    for (size_t i = 0; catalog_workload_at(i) != NULL; i++) {
+        const struct workload_ops *ops = catalog_workload_at(i);
         if (!manual_same_name(word, ops->name)) {
             continue;
         }

@@ -96,7 +96,7 @@ static bool manifest_open(struct report_folder *folder) {
     }
     if (good) {
         struct experiment_request request = {.files = &folder->path, .file_count = 1, .text = manifest->config};
-        folder->experiment = experiment_load(&request, &error);
+        folder->experiment = experiment_load(&request, &folder->config_error);
     } else {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
@@ -132,6 +132,7 @@ void report_folder_close(struct report_folder *folder) {
     text_free(&folder->table);
     text_free(&folder->method);
     text_free(&folder->changes);
+    text_free(&folder->config_error);
     csv_free(&folder->summary);
     csv_free(&folder->compare);
     csv_free(&folder->waits);

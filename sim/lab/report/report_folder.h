@@ -11,6 +11,7 @@ struct report_folder {
     const char *path;
     struct manifest_figures manifest;
     struct experiment *experiment;      /* NULL if this build cannot load the stored config */
+    struct text config_error;           /* why `experiment` is NULL */
     struct csv summary, compare, waits; /* the last two may have 0 rows */
     VECTOR(char *) command;             /* the words of the stored command */
     struct text table;                  /* summary.csv with the extra columns of summary_table.h */

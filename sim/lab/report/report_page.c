@@ -12,6 +12,7 @@
 #include "sim/lab/report/markup.h"
 #include "sim/lab/report/report_folder.h"
 #include "sim/lab/report/report_waits.h"
+#include "sim/lab/sweep/sweep_sql.h"
 #include "sim/lab/system/outfile.h"
 
 enum { FIRST_CONFIG = 2 }; /* the configs follow the words `ccsim run` */
@@ -221,9 +222,11 @@ static void add_script(const struct report_folder *folder, struct text *out) {
             text_add_shell_word(&script, folder->command.items[i]);
         }
     }
-    add_between(
-        "<p class=\"caption\">These commands contain all settings and need no other file:</p>\n<pre id=\"config\">",
-        script.bytes, " " REPEAT_FLAGS "</pre>\n", out);
+    const char *needs = folder->experiment == NULL                  ? ""
+                        : sweep_sql_needs_files(folder->experiment) ? ", but need the SQL files"
+                                                                    : " and need no other file";
+    text_add(out, "<p class=\"caption\">These commands contain all settings%s:</p>\n", needs);
+    add_between("<pre id=\"config\">", script.bytes, " " REPEAT_FLAGS "</pre>\n", out);
     text_free(&script);
     text_free(&end);
 }
@@ -238,6 +241,16 @@ static void add_repetition(const struct report_folder *folder, struct text *out)
     text_add(out, ". The same program gives the same runs on any machine.</p>\n");
     add_command(folder, out);
     add_script(folder, out);
+}
+
+/* The usual cause is an SQL file that has moved. */
+static void add_unread_config(const struct report_folder *folder, struct text *out) {
+    static const char lack[] = "the report lacks warnings and limits, because the stored config cannot be read";
+    if (folder->experiment == NULL) {
+        const char *error = text_string(&folder->config_error);
+        fprintf(stderr, "ccsim: note: %s: %.*s\n", lack, (int)strcspn(error, "\n"), error);
+        text_add(out, "<p class=\"warning\">Warning: %s.</p>\n", lack);
+    }
 }
 
 static void add_limits(const struct report_folder *folder, struct text *out) {
@@ -264,6 +277,7 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
     }
     if (end == LAB_DONE) {
         add_table(&folder, out);
+        add_unread_config(&folder, out);
         add_limits(&folder, out);
         report_waits_add_html(&folder.summary.parts, &folder.waits.parts, out);
         add_repetition(&folder, out);

@@ -11,7 +11,7 @@
 #include "sim/play/sql_show/sql_show.h"
 
 enum { LINES_MOST = 3 };
-static const double SHOWN_FROM = 0.05, HOT_FROM = 0.25;
+static const double SHOWN_FROM = 0.05, REPORTED_FROM = 0.001, HOT_FROM = 0.25;
 
 static const char *const titles[BLAME_KINDS] = {"Statements that wait",
                                                 "Rows and gaps that they wait for",
@@ -198,7 +198,9 @@ static void add_html_point(const struct cells *summary, size_t point, const stru
             add_title(&blames, kind, out);
             text_add(out, "</th></tr></thead><tbody>\n");
             for (; blame != NULL; blame = blames_next_of(&blames, blame, kind)) {
-                add_html_row(&blames, blame, out);
+                if (!blame_is_wait(kind) || blames_share(&blames, blame) >= REPORTED_FROM) {
+                    add_html_row(&blames, blame, out);
+                }
             }
             text_add(out, "</tbody></table></div>\n");
         }
@@ -211,8 +213,8 @@ void report_waits_add_html(const struct cells *summary, const struct cells *wait
     if (waits->rows <= 1) {
         return;
     }
-    text_add(out, "<h2>Where the time goes</h2>\n<p>The counts are sums over the replications. waits.csv has the lists "
-                  "of every run.</p>\n");
+    text_add(out, "<h2>Where the time goes</h2>\n<p>The counts are sums over the replications. Waits below 0.1%% are "
+                  "left out. waits.csv has the lists of every run.</p>\n");
     size_t *algorithms = cells_number_values(summary, &(size_t){0}, 1);
     for (size_t row = 1, seen = 0; row < summary->rows; row++) {
         if (algorithms[row] == seen) {

@@ -225,7 +225,8 @@ static void metrics_choose(struct sheet *sheet) {
     burst_choose(sheet);
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
         size_t cell = cell_named(sheet, shown[i].column);
-        if (cell == sheet->width || (shown[i].kind == KIND_COUNT && !any_counted(sheet, cell))) {
+        if (cell == sheet->width || (shown[i].kind == KIND_COUNT && !any_counted(sheet, cell)) ||
+            (shown[i].kind == KIND_TEXT && !any_filled(sheet, cell))) {
             continue;
         }
         column_add(sheet, cell, shown[i].heading, "", shown[i].kind);
