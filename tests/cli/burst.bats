@@ -59,6 +59,7 @@ columns() { mlr --icsv --onidx cut -o -f "$1" "out/${2:-summary}.csv" | paste -s
         [ "$status" -eq 2 ]
         grep 'system.burst' said
     done
+    simulate system.burst=yes experiment.warmup=1s system.arrival_rate=10/s # an open system has no burst
 }
 
 @test "plain backoff waits exactly its limits, also as the delay of one type" {

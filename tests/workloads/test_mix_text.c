@@ -224,7 +224,7 @@ static void mistakes_on_the_command_line(void **state) {
     read_trial("rows = 10\n[transaction t]\nsteps = r(account 1)\n", sets, 4, &reported);
     assert_string_equal(text_string(&reported),
                         "--set transaction.t.steps=r(account b): byte 11: unknown variable `b`\n"
-                        "--set transaction.t.weight=-1: byte 1: weight: `-1` is out of bounds (0 .. 1e+09)\n"
+                        "--set transaction.t.weight=-1: weight: `-1` is out of bounds (0 .. 1e+09)\n"
                         "--set transaction.u.weight=1: unknown key `transaction.u.weight`; did you mean "
                         "transaction.t.weight?\n"
                         "--set table.account.row=1: unknown key `table.account.row`; did you mean "

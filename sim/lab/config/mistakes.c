@@ -58,7 +58,7 @@ void mistakes_print(struct mistakes *mistakes, const char *const *names, struct 
         if (place->line != 0) {
             text_add(out, ":%zu", place->line);
         }
-        if (place->column != 0) {
+        if (place->column > (place->line != 0 ? 0 : 1)) { /* the start of a flag's value needs no number */
             text_add(out, place->line != 0 ? ":%zu" : ": byte %zu", place->column);
         }
         text_add(out, ": %s\n", mistake->sentence);

@@ -69,14 +69,15 @@ static void check_batches(struct experiment *sweep) {
     }
 }
 
+/* An open system ignores system.burst. */
 static bool has_burst(const struct experiment *sweep) {
     const struct option *burst = option_find(&system_options, "burst");
+    const struct option *terminals = option_find(&system_options, "terminals");
     bool found = false;
     for (size_t i = 0; i < sweep->candidates.count; i++) {
-        found = found || sweep->candidates.items[i].spec.system.burst;
-    }
-    for (size_t i = 0; i < sweep->axes.count; i++) {
-        found = found || sweep->axes.items[i].target.option == burst;
+        const struct candidate *candidate = &sweep->candidates.items[i];
+        bool is_closed = candidate->spec.system.terminals > 0 || sweep_varies(sweep, candidate, terminals);
+        found = found || (is_closed && (candidate->spec.system.burst || sweep_varies(sweep, candidate, burst)));
     }
     return found;
 }
