@@ -12,9 +12,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <link.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -74,12 +76,25 @@ void journal_name(struct shard shard, struct text *out) {
     }
 }
 
+/* Covers the length of the program's file, and its bytes up to the last loaded segment. The debug information follows
+ * that segment. It is five times as large, and reading it would double the time of a short run. */
+static uint64_t digest_of_program(const struct journal *program) {
+    const ElfW(Phdr) *segments = (const ElfW(Phdr) *)getauxval(AT_PHDR);
+    size_t loaded = 0;
+    for (size_t i = 0; i < getauxval(AT_PHNUM); i++) {
+        size_t end = segments[i].p_offset + segments[i].p_filesz;
+        loaded = end > loaded ? end : loaded;
+    }
+    loaded = loaded < program->length ? loaded : program->length;
+    return digest_add(digest_of(program->content, loaded), program->length);
+}
+
 uint64_t journal_build(void) {
     static uint64_t build; /* the program does not change while it runs */
     struct journal program;
     struct text error = {0};
     if (build == 0) {
-        build = map_file(&program, "/proc/self/exe", &error) ? digest_of(program.content, program.length) | 1 : 1;
+        build = map_file(&program, "/proc/self/exe", &error) ? digest_of_program(&program) | 1 : 1;
         journal_close(&program);
     }
     text_free(&error);
