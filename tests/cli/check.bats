@@ -25,11 +25,6 @@ unwrapped() { tr -s ' \n' ' ' <out; }
 # field NAME: of the first JSON object in `out`, as compact JSON.
 field() { sed -n "s/\"conflicts\":.*//; 1s/.*\"$1\": \(\[[^]]*\]\|[^,}]*\).*/\1/p" out; }
 
-# phenomena: the list in every object of standard input, sorted.
-phenomena() {
-    sed 's/.*"phenomena": \[\([^]]*\)\].*/[\1]/' | jq -c sort
-}
-
 @test "the verdict for a person" {
     "$ccsim" check 'r1(x) r2(y) w1(y) w2(x) c1 c2' >out
     grep -Fx 'r1(x) r2(y) w1(y) w2(x) c1 c2' out
@@ -84,13 +79,12 @@ phenomena() {
 }
 
 @test "every known case through a file at once" {
-    sed 's/.*"schedule": "\([^"]*\)".*/\1/' "$cases" >all.txt
+    jq -r .schedule "$cases" >all.txt
     "$ccsim" check --json all.txt >out
     [ "$(wc -l <out)" -eq "$(wc -l <"$cases")" ]
-    for key in conflict_serializable recoverable cascadeless strict rigorous; do
-        diff <(sed "s/.*\"$key\": \([a-z]*\).*/\1/" "$cases") <(sed "s/.*\"$key\": \([a-z]*\)[,}].*\"reasons\".*/\1/" out)
-    done
-    diff <(phenomena <"$cases") <(phenomena <out)
+    verdicts='[.conflict_serializable, .recoverable, .cascadeless, .strict, .rigorous, (.phenomena | sort)]'
+    jq -c "$verdicts" "$cases" >expected
+    jq -c "$verdicts" out | diff expected -
 }
 
 @test "a file: comments, header lines, several schedules, one going on in the next line" {

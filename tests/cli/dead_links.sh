@@ -1,35 +1,41 @@
 #!/bin/bash
 # dead_links.sh FOLDER: prints each relative link of the folder's Markdown files whose file or heading is missing.
+# shellcheck disable=SC2016 # the fields belong to awk, and the backticks to Markdown
 set -euo pipefail
 export LC_ALL=C
 cd "$1"
 
-outside_code_blocks() { awk '/^ *```/ { fenced = !fenced } { print fenced ? "" : $0 }' "$1"; }
+outside_code_blocks='FNR == 1 { fenced = 0 } /^ *```/ { fenced = !fenced } fenced { next } '
 
-# Prints `LINE TARGET` for each link and picture.
+# Prints the page, the line and the target of each link and picture.
 links() {
-    # shellcheck disable=SC2016 # the backticks are Markdown's
-    outside_code_blocks "$1" | sed 's/`[^`]*`//g' | { grep -noE '\]\([^) ]+|^\[[^]]+\]: +[^ ]+|(src|href)="[^"]+' || true; } |
-        sed -E 's/:(\]\(|\[[^]]+\]: +|(src|href)=")/ /'
+    find . \( -name node_modules -o -name .git -o -path './build*' \) -prune -o -name '*.md' -print0 | sort -z |
+        xargs -0r awk -v OFS='\t' "$outside_code_blocks"'{
+            gsub(/`[^`]*`/, "")
+            while (match($0, /\]\([^) ]+|^\[[^]]+\]: +[^ ]+|(src|href)="[^"]+/)) {
+                link = substr($0, RSTART, RLENGTH)
+                $0 = " " substr($0, RSTART + RLENGTH)
+                sub(/^(\]\(|\[[^]]+\]: +|(src|href)=")/, "", link)
+                print FILENAME, FNR, link
+            } }'
 }
 
-# Prints the anchors of the headings, as GitHub forms them.
-anchors() {
-    outside_code_blocks "$1" | awk 'sub(/^#+ +/, "") {
+# has_heading PAGE ANCHOR: forms the anchors as GitHub does.
+has_heading() {
+    awk -v wanted="$2" "$outside_code_blocks"'sub(/^#+ +/, "") {
         gsub(/\]\([^)]*\)/, ""); $0 = tolower($0); gsub(/[^a-z0-9_ -]/, ""); gsub(/ /, "-")
         repeats = seen[$0]++
-        print $0 (repeats ? "-" repeats : "") }'
+        found += $0 (repeats ? "-" repeats : "") == wanted }
+        END { exit !found }' "$1"
 }
 
-find . \( -name node_modules -o -name .git -o -path './build*' \) -prune -o -name '*.md' -print | sort | while read -r page; do
-    links "$page" | while read -r line link; do
-        [[ ! "$link" =~ ^[a-z]+: ]] || continue
-        target=${page%/*}/${link%%#*}
-        [[ "$link" != '#'* ]] || target=$page
-        if [ ! -e "$target" ]; then
-            echo "${page#./}:$line: $link: no such file"
-        elif [[ "$link" == *'#'* && "$target" == *.md ]] && ! grep -qxF -- "${link#*#}" <<<"$(anchors "$target")"; then
-            echo "${page#./}:$line: $link: no such heading"
-        fi
-    done
+links | while IFS=$'\t' read -r page line link; do
+    [[ ! "$link" =~ ^[a-z]+: ]] || continue
+    target=${page%/*}/${link%%#*}
+    [[ "$link" != '#'* ]] || target=$page
+    if [ ! -e "$target" ]; then
+        echo "${page#./}:$line: $link: no such file"
+    elif [[ "$link" == *'#'* && "$target" == *.md ]] && ! has_heading "$target" "${link#*#}"; then
+        echo "${page#./}:$line: $link: no such heading"
+    fi
 done

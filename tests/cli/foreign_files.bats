@@ -193,11 +193,13 @@ own_picture() { gnuplot -d -e "set terminal $1; set output '$2'; plot x"; }
 @test "a history that is cut at any byte is refused" {
     one --no-plot --history h.txt --set experiment.duration=1ms
     "$ccsim" check h.txt
-    for bytes in $(seq 0 $(($(wc -c <h.txt) - 1))); do
-        status=0
-        head -c "$bytes" h.txt | "$ccsim" check - >/dev/null 2>said || status=$?
-        [ "$status" -eq 2 ]
-    done
+    # The loop has its own shell, because bats traces every command.
+    LC_ALL=C bash -c 'IFS= read -rd "" history <h.txt
+        for ((bytes = 0; bytes < ${#history}; bytes++)); do
+            printf %s "${history:0:bytes}" >cut.txt
+            "$0" check - <cut.txt >/dev/null 2>said
+            [ $? -eq 2 ] || { echo "$bytes bytes are not refused" && exit 1; }
+        done' "$ccsim"
     grep -q 'the history is cut off' said
     grep -vx 'sealed\|eof' h.txt | "$ccsim" check -
 }

@@ -12,11 +12,12 @@ setup() {
     mkdir -p {sim/lab,workloads,tests,page}/a/b/c
     touch {sim/lab,workloads,page}/a/b/c/deep.c tests/a/b/c/test_deep.c
     cp "$BATS_TEST_DIRNAME/../../page/page.mk" page
-    list() { make -s --eval "list: ; @printf '%s\\n' $1" list | sed 's|^build[a-z-]*/||; s/\.o$/.c/' | sort; }
-    diff <(find sim workloads -name '*.c' | sort) <(list '$(MAIN) $(COMMON)' | grep -vx origin.c)
-    diff <(find sim workloads tests page -name '*.[ch]' | sort) <(list '$(CLANG_FORMAT_FILES)')
-    [ "$(list '$(GROUPS) $(TESTS)' | grep -cx tests/a/b/c/test_deep.c)" -eq 2 ]
-    [ "$(list '$(WASM_OBJECTS)' | grep -cE '^(workloads|page)/a/b/c/deep.c')" -eq 2 ]
+    make -s --eval 'list: ; @: $(foreach name,MAIN COMMON CLANG_FORMAT_FILES GROUPS TESTS WASM_OBJECTS,$(file >$(name),$($(name))))' list
+    list() { cat "$@" | tr -s ' ' '\n' | sed 's|^build[a-z-]*/||; s/\.o$/.c/' | sort; }
+    diff <(find sim workloads -name '*.c' | sort) <(list MAIN COMMON | grep -vx origin.c)
+    diff <(find sim workloads tests page -name '*.[ch]' | sort) <(list CLANG_FORMAT_FILES)
+    [ "$(list GROUPS TESTS | grep -cx tests/a/b/c/test_deep.c)" -eq 2 ]
+    [ "$(list WASM_OBJECTS | grep -cE '^(workloads|page)/a/b/c/deep.c')" -eq 2 ]
 }
 
 @test "the hash of the source covers every file of the program" {
@@ -35,7 +36,8 @@ setup() {
         grep -qF "| \`${folder%/}\` |" docs/contributing/architecture.md || { echo "the map lacks $folder" && false; }
     done
     for folder in sim/*/*/ workloads/*/; do
-        grep -qF "\`$(basename "$folder")" "$(dirname "$folder")/README.md" || { echo "no README names $folder" && false; }
+        folder=${folder%/}
+        grep -qF "\`${folder##*/}" "${folder%/*}/README.md" || { echo "no README names $folder" && false; }
     done
 }
 
@@ -43,8 +45,7 @@ setup() {
     find sim workloads tests page/{wasm,shims} -name '*.[ch]' -printf '/%p\n' >"$BATS_TEST_TMPDIR/files"
     # The tutorial creates the files of its own algorithm, and sys/ belongs to the C library.
     missing=$(find sim workloads docs page/README.md -name '*.md' -exec grep -ohE '`[a-z0-9_/]+\.[ch]`' {} + | tr -d '`' |
-        sort -u | grep -vE 'cautious|^sys/' | while read -r name; do
-        grep -q "/$name\$" "$BATS_TEST_TMPDIR/files" || echo "$name"
-    done)
+        sort -u | grep -vE 'cautious|^sys/' |
+        awk 'NR == FNR { files = files $0 "\n"; next } !index(files, "/" $0 "\n")' "$BATS_TEST_TMPDIR/files" -)
     [ -z "$missing" ] || { echo "$missing" && false; }
 }

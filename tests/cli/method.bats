@@ -199,6 +199,6 @@ cells() { mlr --icsv --onidx cut -o -f "$2" "$1"; } # FILE COLUMNS
     sed -i 's/^warmup.*/warmup = auto/; s/^duration.*/duration = 2s/' open.ini
     "$ccsim" plan open.ini --slo 'response_p99_ms < 100' --quiet >answer
     grep -F 'of 2 s after an automatic warm-up' answer
-    "$ccsim" trace open.ini --for 50ms -o traced
+    "$ccsim" trace open.ini --for 50ms -f svg -o traced
     [ -s traced/timeline.svg ]
 }

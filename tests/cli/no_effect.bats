@@ -7,20 +7,12 @@ setup() {
     printf '[experiment]\nalgorithm = 2pl\nreplications = 1\nwarmup = 0\nduration = 300ms\n[system]\nterminals = 8\n[workload]\nname = hot_row\n' >one.ini
 }
 
-# with COMMAND_WORDS -- SETTING...
-with() {
-    local words=()
-    while [ "$1" != -- ]; do words+=("$1") && shift; done
-    shift
-    for setting; do words+=(--set "$setting"); done
-    "$ccsim" "${words[@]}"
-}
+notes() { "$ccsim" run one.ini --dry-run "${@/#/--set=}" 2>&1 | grep 'has no effect' || true; }
 
-notes() { with run one.ini --dry-run -- "$@" 2>&1 | grep 'has no effect' || true; }
-
-results() {
-    with run one.ini -q -j1 --no-plot --fresh -o out -- "$@" >/dev/null 2>&1
-    cat out/runs.csv && rm -r out
+# simulate FOLDER SETTING...: replaces FOLDER/runs.csv. A run that breaks an invariant exits with 1, and counts too.
+simulate() {
+    local settings=("${@:2}")
+    "$ccsim" run one.ini -q -j1 --no-plot --fresh -o "$1" "${settings[@]/#/--set=}" >said 2>&1 || [ $? -eq 1 ]
 }
 
 @test "each condition gives a note, and the option then changes no result" {
@@ -28,9 +20,10 @@ results() {
     open=system.arrival_rate=200/s
     while read -ra line; do
         echo "${line[*]}"
-        without=$(results "${line[@]:1}")
-        [[ "$(notes "${line[@]}")" == *"--set ${line[0]}: note: "* ]]
-        [ "$(results "${line[@]}")" = "$without" ]
+        simulate without "${line[@]:1}"
+        simulate with "${line[@]}"
+        grep -q -- "--set ${line[0]}: note: .*has no effect" said
+        cmp {with,without}/runs.csv
     done <<END
 si.vacuum=every(10ms) experiment.algorithm=si
 to.recoverable=no experiment.algorithm=to
@@ -112,8 +105,9 @@ END
             mapfile -t noted < <(notes "${base[@]}" "${costs[@]}" | sed "s/^--set \(.*\): note.*/\1/")
             [ ${#noted[@]} -gt 0 ] || continue
             echo "${base[*]} ${noted[*]}"
-            without=$(results "${base[@]}")
-            [ "$(results "${base[@]}" "${noted[@]}")" = "$without" ]
+            simulate without "${base[@]}"
+            simulate with "${base[@]}" "${noted[@]}"
+            cmp {with,without}/runs.csv
             count=$((count + 1))
         done
     done
@@ -130,9 +124,9 @@ END
     [ -z "$(notes cost.cpu_hop=1ms experiment.algorithm=sqlserver sqlserver.read_committed_snapshot=yes)" ]
     [ -z "$(notes cost.cpu_purge=1ms experiment.algorithm=sqlserver sqlserver.level=snapshot)" ]
     [ -n "$(notes 'system.io_miss=10% 20%')" ]
-    with run one.ini --dry-run --only cost.io_access=0 -- system.io_miss=10% 'cost.io_access=0 1ms' >/dev/null 2>said
+    "$ccsim" run one.ini --dry-run --only cost.io_access=0 --set system.io_miss=10% --set 'cost.io_access=0 1ms' >/dev/null 2>said
     [ ! -s said ]
-    with plan one.ini --vary cost.io_access --slo 'response_p99_ms < 500' -- system.io_miss=10% >said 2>&1
+    "$ccsim" plan one.ini --vary cost.io_access --slo 'response_p99_ms < 500' --set system.io_miss=10% >said 2>&1
     [ "$(grep -c 'has no effect' said)" -eq 0 ]
 }
 

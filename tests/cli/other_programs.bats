@@ -15,7 +15,7 @@ documented() { awk -v kind="$1" -f "$root/scripts/doc_blocks.awk" "$root/docs/re
 @test "pandas" {
     for python in python3 /usr/bin/python3 ''; do
         [ -n "$python" ] || skip "needs python3-pandas"
-        "$python" -c 'import pandas' && break
+        "$python" -c 'import importlib.util; assert importlib.util.find_spec("pandas")' && break
     done
     "$python" -c "$(documented python)
 assert len(results) == 4 and results.throughput_tps.sum() == $total

@@ -4,14 +4,19 @@
 bats_require_minimum_version 1.5.0
 load common
 
-setup() {
-    cd "$BATS_TEST_TMPDIR" || return 1
+setup_file() {
+    cd "$BATS_FILE_TMPDIR" || return 1
     printf '%s\n' '; A question?' '[experiment]' 'algorithm = occ 2pl' 'compare = 2pl' 'replications = 2' 'warmup = 0' \
         'duration = 200ms' 'series = 50ms' 'histograms = yes' '[workload]' 'name = hot_row' '[sweep]' \
         'restart.keeps_slot = yes no' 'system.terminals = 1 2 4 8' '[figure f]' 'x = system.terminals' 'y = throughput_tps' \
         '[figure m]' 'x = throughput_tps' 'y = response_mean_ms' '[figure s]' 'source = series' 'y = throughput_tps' \
         '[figure h]' 'source = histograms' 'x = response' >s.ini
     "$ccsim" run s.ini -j1 -q -o clean
+}
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    cp -r "$BATS_FILE_TMPDIR"/{s.ini,clean} .
 }
 
 shown() { # FOLDER: everything that the folder shows

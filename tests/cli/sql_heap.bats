@@ -9,10 +9,8 @@ load common
 # Plays the standard input under an algorithm, and prints the error codes and the sorted final rows of the table t.
 outcome() {
     cat >"$BATS_TEST_TMPDIR/case.sql"
-    timeout 20 "$ccsim" play "$BATS_TEST_TMPDIR/case.sql" -a "$1" --json | python3 -c '
-import json, sys
-play = json.load(sys.stdin)
-print([step["code"] for step in play["steps"] if step["code"]], sorted(play["final"]["t"]), play["serializable"])'
+    timeout 20 "$ccsim" play "$BATS_TEST_TMPDIR/case.sql" -a "$1" --json |
+        jq -r '"\([.steps[].code | values]) \(.final.t | sort) \(.serializable)"'
 }
 
 @test "PostgreSQL's measured corners are exact" {
@@ -24,9 +22,9 @@ print([step["code"] for step in play["steps"] if step["code"]], sorted(play["fin
     local sql="CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE); INSERT INTO t VALUES (1, 1), (2, 2);
 UPDATE t SET id = id + 1, u = 3 - u; -- T1
 UPDATE t SET u = u; -- T1"
-    [ "$(outcome postgres <<<"$sql")" = "['23505'] [[1, 1], [2, 2]] True" ]
+    [ "$(outcome postgres <<<"$sql")" = '["23505"] [[1,1],[2,2]] true' ]
     for algorithm in 2pl occ si oracle sqlserver; do
-        [ "$(outcome "$algorithm" <<<"$sql")" = "[] [[2, 2], [3, 1]] True" ]
+        [ "$(outcome "$algorithm" <<<"$sql")" = "[] [[2,2],[3,1]] true" ]
     done
 }
 
@@ -35,7 +33,7 @@ UPDATE t SET u = u; -- T1"
 UPDATE t SET v = (SELECT sum(v) FROM t AS u WHERE u.id <= t.id);
 UPDATE t SET v = (SELECT sum(v) FROM t AS u WHERE u.id <= t.id); -- T1"
     for algorithm in postgres 2pl occ si oracle sqlserver; do
-        [ "$(outcome "$algorithm" <<<"$sql")" = "[] [[1, 1], [2, 3], [3, 6]] True" ]
+        [ "$(outcome "$algorithm" <<<"$sql")" = "[] [[1,1],[2,3],[3,6]] true" ]
     done
 }
 
@@ -47,7 +45,7 @@ BEGIN; UPDATE t SET v = 2; -- T2
 UPDATE t SET v = v + 10; COMMIT; -- T1
 ROLLBACK; -- T2
 SQL
-    [[ $output == "[] [[1, 12]]"* ]]
+    [[ $output == "[] [[1,12]]"* ]]
 }
 
 @test "a refused change that a savepoint takes back is no anomaly" {
@@ -57,7 +55,7 @@ BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(v) FROM t; -- T1
 BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(v) FROM t; UPDATE t SET v = 1 WHERE id = 1; COMMIT; -- T2
 SAVEPOINT s; UPDATE t SET v = 2 WHERE id = 2; ROLLBACK; -- T1
 SQL
-    [ "$output" = "['40001'] [[1, 1], [2, 0]] True" ]
+    [ "$output" = '["40001"] [[1,1],[2,0]] true' ]
 }
 
 @test "SQLite's measured corners are exact" {
@@ -71,9 +69,9 @@ SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN TRANSACTION; -- T1
 UPDATE t SET n = n + 1; -- T1
 DELETE FROM t WHERE n = 5; -- T2
 COMMIT; -- T1"
-    [[ $(outcome oracle <<<"${sql/ BEGIN TRANSACTION;/}") == "[] [[2, 6]] "* ]]
-    [[ $(outcome sqlserver <<<"$sql") == "[] [[2, 6]] "* ]]
-    [[ $(outcome postgres <<<"$sql") == "[] [[1, 5], [2, 6]] "* ]]
+    [[ $(outcome oracle <<<"${sql/ BEGIN TRANSACTION;/}") == "[] [[2,6]] "* ]]
+    [[ $(outcome sqlserver <<<"$sql") == "[] [[2,6]] "* ]]
+    [[ $(outcome postgres <<<"$sql") == "[] [[1,5],[2,6]] "* ]]
 }
 
 @test "at SNAPSHOT, SQL Server does not delete a parent whose child it cannot see" {
@@ -84,7 +82,7 @@ BEGIN TRANSACTION; SELECT * FROM t; -- T1
 INSERT INTO child VALUES (1, 1); -- T2
 DELETE FROM t WHERE id = 1; -- T1
 END
-    [[ $output == "['3960'] [[1]] "* ]]
+    [[ $output == '["3960"] [[1]] '* ]]
 }
 
 @test "an algorithm that needs a footprint refuses SQL, and a branch is no isolation level" {
@@ -100,8 +98,8 @@ BEGIN; DELETE FROM t; -- T1
 SET lock_timeout = '1s'; -- T2"
     local end="DELETE FROM t; -- T2
 SELECT pg_sleep(2); ROLLBACK; -- T1"
-    [ "$(outcome postgres <<<"$start"$'\n'"$end")" != "[] [] True" ]
-    [ "$(outcome postgres <<<"$start"$'\nRESET lock_timeout; -- T2\n'"$end")" = "[] [] True" ]
+    [ "$(outcome postgres <<<"$start"$'\n'"$end")" != "[] [] true" ]
+    [ "$(outcome postgres <<<"$start"$'\nRESET lock_timeout; -- T2\n'"$end")" = "[] [] true" ]
 }
 
 @test "a negative LIMIT is refused, except in SQLite" {
