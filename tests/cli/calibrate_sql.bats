@@ -95,7 +95,7 @@ thousand='1000\tpublic\tt\tt\n\nCREATE TABLE t (id integer, n integer DEFAULT 0,
 }
 
 @test "NOWAIT is measured only with one client" {
-    script 'BEGIN;' 'SELECT n FROM t WHERE id = 501 FOR UPDATE NOWAIT;' '\sleep 10 ms' 'END;'
+    script 'BEGIN;' 'SELECT n FROM t WHERE id = 501 FOR UPDATE NOWAIT;' '\sleep 1 ms' 'END;'
     server "$thousand"
     "$ccsim" calibrate a.sql -o out.ini -- ./fake 2>said
     head -n 1 said | grep 'a.sql:2: pgbench cannot run NOWAIT'

@@ -33,7 +33,7 @@ run | trace)
     unless experiment.precision --set experiment.precision=0
     unless experiment.replications --set experiment.replications=2
     ;;
-storm) set -- "\$@" --seed 1 --worlds 3 --seconds 600 ;;
+storm) set -- "\$@" --seed 2 --worlds 3 --seconds 600 ;; # seed 1 starts with a large TPC-C database
 esac
 exec "\${CCSIM_PROGRAM:-$build/ccsim}" "\$@" "\${small[@]}"
 SH

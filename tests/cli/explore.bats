@@ -47,8 +47,8 @@ counters() {
     run -0 ccsim explore doctors.sql -a ssi,si,2pl --switch statements --set 2pl.victim=oldest
     [[ ${lines[0]} == 'ssi   safe in all 20 orders'* && ${lines[1]} == 'si    18 of 20 orders break'* ]]
     [[ ${lines[2]} == '2pl   '*deadlock* && ${lines[3]} == si:* ]]
-    [ "$(ccsim explore doctors.sql -a ssi,si --json | jq -c '[.algorithm, .safe]' | xargs)" = '[ssi,true] [si,false]' ]
-    run -2 ccsim explore doctors.sql -a si,calvin -q
+    [ "$(ccsim explore doctors.sql -a ssi,si --switch statements --json | jq -c '[.algorithm, .safe]' | xargs)" = '[ssi,true] [si,false]' ]
+    run -2 ccsim explore doctors.sql -a si,calvin --switch statements -q
     says 'si   18 of 20' 'doctors.sql:1:1: calvin cannot run SQL' '(under calvin)'
     run -0 ccsim explore 'r1(x) c1 w2(x) c2' -a all -q
     [[ $(ccsim explore doctors.sql -a all --level snapshot -q) == 'sqlserver   18 of 20'* ]]
@@ -84,7 +84,7 @@ SPEC
     run -1 ccsim explore doctors.sql --require safe --json
     run -0 ccsim explore doctors.sql --require safe --level serializable
     run -0 ccsim explore doctors.sql --require safe -a ssi,occ --switch statements
-    run -1 ccsim explore doctors.sql --require safe -a ssi,si
+    run -1 ccsim explore doctors.sql --require safe -a ssi,si --switch statements
 }
 
 @test "--example chooses the findings that are explained" {
@@ -215,7 +215,7 @@ SPEC
 @test "Ctrl-C gives the answer so far" {
     counters 6 6 >large.sql
     for workers in 1 2; do
-        run -130 timeout --preserve-status -s INT 2 ccsim explore large.sql --level rc -j $workers
+        run -130 timeout --preserve-status -s INT 0.5 ccsim explore large.sql --level rc -j $workers
         says 'nothing found in' 'not complete'
     done
 }
@@ -233,8 +233,8 @@ SPEC
 
 @test "a terminal shows the progress, unless --quiet is given" {
     counters 6 6 >large.sql
-    script -qec 'ccsim explore large.sql --level rc --time-limit 1s' /dev/null | grep -q ' plays, '
-    [[ $(script -qec 'ccsim explore large.sql --level rc --time-limit 1s -q' /dev/null) != *' plays, '* ]]
+    script -qec 'ccsim explore large.sql --level rc --time-limit 500ms' /dev/null | grep -q ' plays, '
+    [[ $(script -qec 'ccsim explore large.sql --level rc --time-limit 500ms -j1 -q' /dev/null) != *' plays, '* ]]
 }
 
 @test "bad flags are refused" {

@@ -21,15 +21,19 @@ safe_cures() {
 }
 
 @test "a queue claims with SKIP LOCKED in its subquery" {
-    run safe_cures "$examples/job_queue.sql" -a postgres
+    jobs=10000
+    [ -z "${CCSIM_LONG:-}" ] || jobs=100000
+    sed "s/100000/$jobs/" "$examples/job_queue.sql" >queue.sql
+    run safe_cures queue.sql -a postgres
     [ "${lines[0]}" = 'claim rows of jobs with FOR UPDATE SKIP LOCKED' ]
     [[ $(jq -r '.cures[0].source' cures.json) == *'LIMIT 1 FOR UPDATE SKIP LOCKED)'* ]]
 }
 
-@test "transfers lock both accounts first" {
+@test "transfers lock both accounts first, which is much faster than the next cure" {
     run safe_cures "$examples/transfers.sql" -a postgres
     [ "${lines[0]}" = 'lock the rows first, in a fixed order' ]
     [ "$(jq -r '.cures[0].change[].text' cures.json)" = 'SELECT id FROM accounts WHERE id IN (:payer, :payee) ORDER BY id FOR UPDATE;' ]
+    jq -e '.cures[0].speed.throughput > 3 * .cures[1].speed.throughput and .speed.clients == 8' cures.json
 }
 
 @test "batches sort their rows, and a count locks its rows before" {
@@ -73,8 +77,6 @@ safe_cures() {
     safe_cures "$examples/doctors.sql" -a postgres
     [ "$(jq -c '[.speed, (.cures[] | select(.safe) | .speed) | .retry_share > 0]' cures.json)" = '[false,false,true,false]' ]
     jq -e '.speed.throughput > .cures[0].speed.throughput and (.costs | test("^Assumed costs: 8 CPUs"))' cures.json
-    safe_cures "$examples/transfers.sql" -a postgres
-    jq -e '.cures[0].speed.throughput > 3 * .cures[1].speed.throughput and .speed.clients == 8' cures.json
     run "$ccsim" explore "$root/configs/sql/last_seat.sql" -a postgres --fix
     [[ $output == *"$(grep -B2 -A1 'transactions/s' "$root/docs/tutorials/can-it-go-wrong.md")"* ]]
     [[ $output == *'Without a cure: 550 transactions/s; no retries.'*'Assumed costs: '* ]]

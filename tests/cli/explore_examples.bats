@@ -4,6 +4,10 @@ load common
 cases=$root/tests/sql/cases
 export PYTHONDONTWRITEBYTECODE=1
 
+# Some large searches use all their time. They find their first examples early.
+limit=250ms sample=6
+[ -z "${CCSIM_LONG:-}" ] || limit=1s sample=200
+
 # finds KINDS ARGUMENT...: all examples show their finding, and each of the kinds occurs.
 finds() {
     run "$cases/examples.py" "$ccsim" "${@:2}"
@@ -13,12 +17,12 @@ finds() {
 }
 
 @test "the examples of the shipped files show their findings" {
-    finds 'broken deadlock error unserializable' "$configs"/sql/*.sql
-    finds 'deadlock retry' "$configs"/sql/*.sql --level serializable
+    finds 'broken deadlock error unserializable' "$configs"/sql/*.sql --time-limit $limit
+    finds 'deadlock retry' "$configs"/sql/*.sql --level serializable --time-limit $limit
 }
 
 @test "the examples of measured cases show their findings" {
-    finds 'deadlock error' "$cases"/{reported,postgres,mysql}.jsonl.xz --sample "$([ -n "${CCSIM_LONG:-}" ] && echo 200 || echo 6)"
+    finds 'deadlock error' "$cases"/{reported,postgres,mysql}.jsonl.xz --sample $sample --time-limit $limit
 }
 
 @test "the examples of specs and of transaction types show their findings" {

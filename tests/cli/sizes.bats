@@ -22,13 +22,13 @@ schedule() {
         END { for (i = 1; i <= NR; i++) print later[i] }' | tr '\n' ' '
 }
 
-# plays_linearly ALGORITHM FIRST SECOND: four times the steps take less than five times the work.
+# plays_linearly ALGORITHM FIRST SECOND: four times the steps take less than 4.5 times the work.
 plays_linearly() {
-    schedule 1000 "$2" "$3" >short.txt
-    schedule 4000 "$2" "$3" >long.txt
+    schedule 500 "$2" "$3" >short.txt
+    schedule 2000 "$2" "$3" >long.txt
     short=$(instructions play -a "$1" short.txt) long=$(instructions play -a "$1" long.txt)
     echo "$*: $short, $long"
-    [ "$long" -lt $((5 * short)) ]
+    [ $((2 * long)) -lt $((9 * short)) ]
 }
 
 @test "long transactions are played with linear work" {
@@ -59,8 +59,10 @@ upgrading() {
 }
 
 @test "an attempt in a long queue of upgraders takes at most three times the work of one in a short queue" {
-    for algorithm in plor sqlserver-rr; do
-        few=$(upgrading $algorithm 100 30) many=$(upgrading $algorithm 3000 10)
+    # SQL Server needs seconds to resolve a deadlock.
+    for case in plor:3 sqlserver-rr:10; do
+        algorithm=${case%:*} seconds=${case#*:}
+        few=$(upgrading "$algorithm" 100 $((3 * seconds))) many=$(upgrading "$algorithm" 3000 "$seconds")
         echo "$algorithm: $few, $many"
         [ "$many" -lt $((3 * few)) ]
     done

@@ -46,6 +46,7 @@ def main() -> int:
     parser.add_argument("files", nargs="+")
     parser.add_argument("--sample", type=int, default=20, help="so many cases of each file of cases")
     parser.add_argument("--level", help="for explore")
+    parser.add_argument("--time-limit", default="1s", help="for explore")
     options = parser.parse_args()
     seen: collections.Counter[str] = collections.Counter()
     with tempfile.TemporaryDirectory() as folder:
@@ -57,8 +58,9 @@ def main() -> int:
                 path.write_text(text(case))
                 inputs.append((str(path), case["engine"]))
         for number, (name, engine) in enumerate(inputs):
-            answer = ask(options.program, ["explore", name, "-a", engine, "-j", "1", "--time-limit", "1s", "--save",
-                                           f"{folder}/{number}", *(["--level", options.level] if options.level else [])])
+            answer = ask(options.program, ["explore", name, "-a", engine, "-j", "1", "--time-limit", options.time_limit,
+                                           "--save", f"{folder}/{number}",
+                                           *(["--level", options.level] if options.level else [])])
             if "error" in answer:
                 seen["refused"] += 1
                 continue
