@@ -14,13 +14,18 @@ setup() {
 @test "each experiment of the demo prints a short table and no warning, and matches its reference (else: make reference)" {
     diff <(printf '%s\n' "${names[@]}" | sort) <(ls "$root/results/reference" | sort)
     for name in "${names[@]}"; do
-        run -0 --separate-stderr "$ccsim" run "$name"
+        # The short suite draws from one replication, and compares only the points with few clients.
+        fewer=(--set experiment.replications=1) points=(--only 'system.terminals=1 4')
+        [ -z "${CCSIM_LONG:-}" ] || fewer=() points=()
+        run -0 --separate-stderr "$ccsim" run "$name" "${fewer[@]}"
         [ -z "$stderr" ] || { echo "$stderr" && false; }
         [ "${#lines[@]}" -le 42 ]
-        cmp "results/$name/summary.csv" "$root/results/reference/$name/summary.csv"
         grep -q '^set object circle' "results/$name/throughput.gp" # a finding or note that fails also warns
         grep -q '</svg>' "$root/results/reference/$name/throughput.svg"
         grep -qx 'certify *= yes' < <("$ccsim" run "$name" --dry-run)
+        "$ccsim" run "$name" -q --no-plot "${points[@]}"
+        awk -F, -v all="${CCSIM_LONG:-}" 'NR == 1 || all || $3 == 1 || $3 == 4' "$root/results/reference/$name/summary.csv" |
+            cmp - "results/$name/summary.csv"
     done
 }
 

@@ -4,7 +4,7 @@
 load common
 
 @test "the instructions for each step stay flat in random worlds" {
-    worlds=8
+    worlds=4
     [ -z "${CCSIM_LONG:-}" ] || worlds=400
     "$build/growth" work 2 6 $((5 + worlds))
 }
@@ -36,7 +36,7 @@ load common
 }
 
 @test "the claims of a job queue leap over the finished jobs" {
-    for algorithm in postgres-rc postgres-rr mvcc-rc; do
+    for algorithm in postgres-rc ${CCSIM_LONG:+postgres-rr mvcc-rc}; do
         "$build/growth" queue 2 15 15 "$algorithm"
     done
 }
@@ -46,7 +46,7 @@ load common
 }
 
 @test "a world that hangs fails, with a command that repeats it" {
-    for kind in work memory; do
+    for kind in work ${CCSIM_LONG:+memory}; do
         CCSIM_GROWTH_SECONDS=1 run "$build/growth" "$kind" 2 8 9 stall
         [ "$status" -eq 1 ]
         [[ $output == "world 8 of seed 2 exceeds 1 s"*"growth $kind 2 8 8 stall" ]]

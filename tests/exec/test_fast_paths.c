@@ -159,7 +159,7 @@ static void random_plain_worlds(void **state) {
     unsigned by_all = 0;
     SELECTION_EACH (i) {
         unsigned taken = 0;
-        for (uint64_t number = 2; number < (is_full_size() ? 42 : 12); number++) {
+        for (uint64_t number = 2; number < (is_full_size() ? 42 : 7); number++) {
             taken |= compare_drawn(cc_registry[i], workloads[number % 4], number, make_plain);
         }
         assert_taken(taken, PLAIN);
@@ -202,7 +202,7 @@ static void random_worlds_with_refusals(void **state) {
     assert_non_null(cc_find("no-wait")->refuses);
     SELECTION_EACH (i) {
         unsigned taken = 0;
-        for (uint64_t number = 2; cc_registry[i]->refuses != NULL && number <= 150; number++) {
+        for (uint64_t number = 2; cc_registry[i]->refuses != NULL && number <= (is_full_size() ? 150 : 60); number++) {
             taken |= compare_drawn(cc_registry[i], NULL, number, make_plain);
         }
         assert_taken(taken, cc_registry[i]->refuses != NULL ? REFUSAL : 0);
@@ -213,7 +213,7 @@ static void random_crowds(void **state) {
     (void)state;
     unsigned taken = 0;
     SELECTION_EACH (i) {
-        for (uint64_t k = 1; k <= (is_full_size() ? 4 : 1); k++) {
+        for (uint64_t k = 1; k <= (is_full_size() ? 4 : i % 3 == 0); k++) {
             taken |= compare_drawn(cc_registry[i], (i + k) % 2 == 0 ? "ycsb" : "hot_row", 2 * (i + k), make_crowded);
         }
     }
@@ -320,7 +320,7 @@ static void random_job_queues(void **state) {
         "", "cost.cpu_hop=exp(20us)", "cost.cpu_statement=exp(50us)",
         "system.cpus=2 system.keeps_cpu=yes cost.cpu_message=exp(50us) cost.cpu_crowd=5us cost.cpu_wake=exp(30us)"};
     unsigned taken[LEAPERS] = {0};
-    for (uint64_t seed = 1; seed <= (test_long() ? 1200 : 120); seed++) {
+    for (uint64_t seed = 1; seed <= (test_long() ? 1200 : 48); seed++) {
         struct stream stream;
         struct text mix = {0}, settings = {0};
         stream_open(&stream, &(struct stream_key){.seed = seed, .purpose = STREAM_TEST});

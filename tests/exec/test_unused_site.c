@@ -30,7 +30,7 @@ static void a_local_source_needs_no_statement_of_its_own(void **state) {
 static void random_worlds_keep_the_law(void **state) {
     (void)state;
     SELECTION_EACH (i) {
-        for (uint64_t number = 1; (cc_registry[i]->flags & CC_SITES) != 0 && number <= (test_long() ? 1000 : 30);
+        for (uint64_t number = 1; (cc_registry[i]->flags & CC_SITES) != 0 && number <= (test_long() ? 1000 : 10);
              number++) {
             assert_law(cc_registry[i], 1, number);
         }

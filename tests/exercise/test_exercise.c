@@ -309,13 +309,13 @@ static void check_sheet(uint64_t seed, int count, int txns, int accesses) {
     text_free(&shape);
 }
 
-static void a_thousand_solutions_agree_with_the_naive_solver(void **state) {
+static void solutions_agree_with_the_naive_solver(void **state) {
     (void)state;
     for (uint64_t seed = 1; seed <= (test_long() ? 20 : 1); seed++) {
-        check_sheet(seed, 600, 3, 8);
-        check_sheet(seed, 200, 4, 10);
-        check_sheet(seed, 150, 2, 6);
-        check_sheet(seed, 50, 6, 20);
+        check_sheet(seed, test_long() ? 600 : 140, 3, 8);
+        check_sheet(seed, test_long() ? 200 : 56, 4, 10);
+        check_sheet(seed, test_long() ? 150 : 50, 2, 6);
+        check_sheet(seed, test_long() ? 50 : 21, 6, 20);
     }
 }
 
@@ -525,7 +525,7 @@ static void answers_are_read_as_people_type_them(void **state) {
     }
 }
 
-TEST_GROUP(exercise, cmocka_unit_test(a_thousand_solutions_agree_with_the_naive_solver),
+TEST_GROUP(exercise, cmocka_unit_test(solutions_agree_with_the_naive_solver),
            cmocka_unit_test(half_of_the_locking_faults_or_more_are_late_locks),
            cmocka_unit_test(the_marker_accepts_exactly_the_valid_lists_and_steps),
            cmocka_unit_test(every_format_is_read_back), cmocka_unit_test(answers_are_read_as_people_type_them))

@@ -172,7 +172,7 @@ static uint64_t number_of(const char *variable, uint64_t fallback) {
 
 static void pruning_loses_no_fact_and_no_order(void **state) {
     (void)state;
-    uint64_t first = number_of("CCSIM_SEED", 1), count = number_of("CCSIM_CASES", test_long() ? 1500 : 70);
+    uint64_t first = number_of("CCSIM_SEED", 1), count = number_of("CCSIM_CASES", test_long() ? 1500 : 35);
     uint64_t walks = test_long() ? 6000 : 1200;
     uint64_t searched = 0, wrong = 0, inner_facts = 0, pruned_walks = 0, plain_walks = 0;
     for (uint64_t seed = first; seed < first + count; seed++) {

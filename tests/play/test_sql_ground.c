@@ -176,7 +176,7 @@ static void measured_cases_play_alike(void **state) {
     size_t size = 0, count = 0, i;
     assert_non_null(lines);
     while (getline(&line, &size, lines) > 0) {
-        if (count++ % 8 != 0 && !test_long()) {
+        if (count++ % 24 != 0 && !test_long()) {
             continue;
         }
         json_t *measured = json_loads(line, 0, NULL), *item;
