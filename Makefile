@@ -6,7 +6,7 @@ ifeq ($(origin CC),default)
 CC := gcc
 endif
 BUILD ?= build
-OPT ?= -O2 -g
+OPT ?= -O2 -g1
 # Calls across files are short and many: link-time optimisation is worth 10%. clang would need another linker.
 LTO ?= $(if $(findstring clang,$(CC)),no,$(if $(findstring -O2,$(OPT)),yes,no))
 PREFIX ?= /usr/local
@@ -52,6 +52,8 @@ BENCH_PROGRAMS := $(BENCHES:%.c=$(BUILD)/%)
 GROWTH := $(wildcard tests/growth/*.c)
 FUZZERS := $(wildcard tests/fuzz/fuzz_*.c)
 COMMON := $(call objects,$(filter-out $(MAIN),$(SOURCES))) $(BUILD)/origin.o
+# Link-time optimisation takes a minute, so it runs once and the programs share its result.
+SHARED := $(if $(filter yes,$(LTO)),$(BUILD)/common.o,$(COMMON))
 TEST_OBJECTS := $(call objects,$(TESTS)) $(BUILD)/tests/groups.o $(BUILD)/tests/example.o
 CLANG_FORMAT_FILES = $(call below,sim workloads tests page,*.[ch])
 
@@ -60,7 +62,7 @@ all: $(BUILD)/ccsim ## build the program (the default)
 
 .PHONY: dev
 dev: ## build program and tests for development in build-dev: without link-time optimisation, linked in a second
-	@+$(MAKE) --no-print-directory BUILD=build-dev LTO=no programs
+	@+$(MAKE) --no-print-directory BUILD=build-dev LTO=no OPT='-O2 -g' programs
 
 .PHONY: demo reference
 demo: ## install what is missing, build, run the hot row, the bank and the job queue, and draw their figures
@@ -122,7 +124,7 @@ fuzz: ## test the parsers with libFuzzer (FUZZ_SECONDS=60 each)
 	@+$(MAKE) --no-print-directory BUILD=build-fuzz CC=clang SANITIZE=fuzzer-no-link,address,undefined OPT='-O1 -g' fuzzers
 	@set -e; for name in $(basename $(notdir $(FUZZERS))); do mkdir -p build-fuzz/corpus/$$name; \
 	    build-fuzz/$$name -max_total_time=$(FUZZ_SECONDS) -timeout=20 -artifact_prefix=build-fuzz/$$name- \
-	        build-fuzz/corpus/$$name $(wildcard tests/fuzz/corpus); done
+	        build-fuzz/corpus/$$name tests/fuzz/corpus configs/schedules configs/sql; done
 storm: all ## random worlds through every algorithm until time is up (STORM_SECONDS=60)
 	$(BUILD)/ccsim storm --seconds $(STORM_SECONDS)
 bench: all $(BENCH_PROGRAMS) ## measure the speed of the simulator against its limits
@@ -191,12 +193,14 @@ help: ## this list
 	    while IFS="$$(printf '\t')" read -r name text; do \
 	    printf '  %-16s %s\n' "$$name" "$$text"; done
 
-$(BUILD)/ccsim: $(call objects,$(MAIN)) $(COMMON) $(BUILD)/objects
+$(BUILD)/common.o: $(COMMON) $(BUILD)/objects
+	$(call say,optimise)$(CC) $(FLAVOUR) $(CFLAGS) -r -flinker-output=nolto-rel -o $@ $(COMMON)
+$(BUILD)/ccsim: $(call objects,$(MAIN)) $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
-$(BUILD)/ccsim_tests: $(TEST_OBJECTS) $(COMMON) $(BUILD)/objects
+$(BUILD)/ccsim_tests: $(TEST_OBJECTS) $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) -lcmocka $(LIBRARIES)
 # Without debug information, valgrind starts faster and accepts the output of every compiler.
-$(BUILD)/growth: $(call objects,$(GROWTH)) $(COMMON) $(BUILD)/objects
+$(BUILD)/growth: $(call objects,$(GROWTH)) $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -Wl,--strip-debug -o $@ $(filter %.o,$^) $(LIBRARIES)
 $(BENCH_PROGRAMS): %: %.o $(COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
@@ -208,7 +212,8 @@ $(BUILD)/%.o: %.c $(BUILD)/flags | $(BUILD)/libraries
 	$(call say,compile)$(COMPILE) $(DEFINE) -MMD -MP -c -o $@ $<
 $(BUILD)/origin.o $(BUILD)/tests/groups.o $(BUILD)/tests/example.o: %.o: %.c $(BUILD)/flags | $(BUILD)/libraries
 	$(call say,compile)$(COMPILE) -MMD -MP -c -o $@ $<
-$(TEST_OBJECTS): private DEFINE := -DCCSIM_BUILD_DIR='"$(BUILD)"'
+# Optimising the tests would take longer than running them.
+$(TEST_OBJECTS): private DEFINE := -DCCSIM_BUILD_DIR='"$(BUILD)"' $(if $(filter yes,$(LTO)),-O0 -fno-lto)
 $(TEST_OBJECTS): | $(BUILD)/libraries-test
 
 # Rewrites the file only if its content changes. Changed flags or a deleted source then cause a rebuild.
