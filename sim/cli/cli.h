@@ -40,6 +40,7 @@ struct cli_command {
     const struct argp *parser;
     const char *summary;
     const char *example; /* the arguments of a typical call */
+    const char *group;   /* the heading above this command in lists; NULL: the previous command's heading */
 };
 extern const struct cli_command cli_commands[];
 extern const size_t cli_command_count;

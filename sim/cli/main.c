@@ -24,8 +24,11 @@ static const char after_commands[] =
 
 static char *commands_text(void) {
     struct text out = {0};
-    text_add(&out, "%s\vCommands:\n", cli_about);
+    text_add(&out, "%s\v", cli_about);
     for (size_t i = 0; i < cli_command_count; i++) {
+        if (cli_commands[i].group != NULL) {
+            text_add(&out, "%s%s:\n", i > 0 ? "\n" : "", cli_commands[i].group);
+        }
         text_add(&out, "  %-9s %s\n", cli_commands[i].name, cli_commands[i].summary);
     }
     text_add(&out, "\n%sExit codes: %s", after_commands, cli_exit_codes);

@@ -16,8 +16,8 @@
 #include "sim/lab/run/lab.h"
 
 const char cli_about[] =
-    "A deterministic simulator of database concurrency control. It compares how algorithms perform "
-    "when transactions compete for the same data.";
+    "A deterministic simulator of database concurrency control. It compares algorithms under load. For your own SQL, "
+    "it says what can go wrong and how much load the database carries.";
 const char cli_exit_codes[] =
     "0 done; 1 an algorithm broke its promise or a check failed; 2 bad usage or config; "
     "3 not complete (disk full, no gnuplot, a worker crashed), and the message says how to finish; "
@@ -31,32 +31,35 @@ const struct argp_option cli_common_options[] = {
 };
 
 const struct cli_command cli_commands[] = {
-    {"run", cli_run, &cli_run_parser, "run an experiment: table, CSV files, figures", "hot_row --set system.cpus=16"},
-    {"merge", cli_merge, &cli_merge_parser, "join the shards of one experiment", "part1 part2 -o results/hot_row"},
+    {"run", cli_run, &cli_run_parser, "run an experiment: table, CSV files, figures", "hot_row --set system.cpus=16",
+     "Compare algorithms under load"},
     {"plot", cli_plot, &cli_plot_parser, "draw the figures of a results folder again",
-     "results/hot_row --format png --size slide"},
+     "results/hot_row --format png --size slide", NULL},
     {"report", cli_report, &cli_report_parser, "write an HTML report of a results folder, or print its table",
-     "results/hot_row --table latex"},
-    {"calibrate", cli_calibrate, &cli_calibrate_parser, "make a config from pgbench measurements of your database",
-     "tpcb-like -o mine.ini -- pgbench copy_of_db"},
-    {"plan", cli_plan, &cli_plan_parser, "capacity planning: find the highest load that meets an objective",
-     "hot_row --slo 'response_p99_ms < 50'"},
+     "results/hot_row --table latex", NULL},
     {"trace", cli_trace, &cli_trace_parser, "draw the timeline and the wait-for graph of one short run",
-     "hot_row --only algorithm=2pl --only system.terminals=4"},
-    {"play", cli_play, &cli_play_parser, "play SQL sessions or a written schedule, step by step",
-     "last_seat --algorithm 2pl,si"},
-    {"explore", cli_explore, &cli_explore_parser, "search all orders of some transactions for what can go wrong",
-     "doctors.sql --algorithm postgres"},
-    {"check", cli_check, &cli_check_parser, "judge a written schedule: serializability, recovery, anomalies",
-     "'r1(x) r2(x) w1(x) w2(x) c1 c2'"},
-    {"exercises", cli_exercises, &cli_exercises_parser, "write homework with solutions, and mark the answers",
-     "--topic serializability --count 6 --seed 7"},
+     "hot_row --only algorithm=2pl --only system.terminals=4", NULL},
+    {"merge", cli_merge, &cli_merge_parser, "join the shards of one experiment", "part1 part2 -o results/hot_row",
+     NULL},
     {"storm", cli_storm, &cli_storm_parser, "test the algorithms in small random simulations",
-     "--algorithm ssi --seconds 5"},
-    {"copy", cli_copy, &cli_copy_parser, "copy an experiment or a schedule into the current folder", "hot_row"},
-    {"list", cli_list, &cli_list_parser, "list the experiments, algorithms, metrics, options and more", "experiments"},
-    {"help", cli_help, &cli_help_parser, "explain a command, option, algorithm, workload, metric or term",
-     "write skew"},
+     "--algorithm ssi --seconds 5", NULL},
+    {"play", cli_play, &cli_play_parser, "play SQL sessions or a written schedule, step by step",
+     "last_seat --algorithm 2pl,si", "Ask what can go wrong in your SQL"},
+    {"explore", cli_explore, &cli_explore_parser, "search all orders of some transactions for what can go wrong",
+     "doctors.sql --algorithm postgres", NULL},
+    {"calibrate", cli_calibrate, &cli_calibrate_parser, "make a config from pgbench measurements of your database",
+     "tpcb-like -o mine.ini -- pgbench copy_of_db", "Ask how much load your SQL carries (also `run FILE.sql')"},
+    {"plan", cli_plan, &cli_plan_parser, "capacity planning: find the highest load that meets an objective",
+     "hot_row --slo 'response_p99_ms < 50'", NULL},
+    {"check", cli_check, &cli_check_parser, "judge a written schedule: serializability, recovery, anomalies",
+     "'r1(x) r2(x) w1(x) w2(x) c1 c2'", "Teach a class"},
+    {"exercises", cli_exercises, &cli_exercises_parser, "write homework with solutions, and mark the answers",
+     "--topic serializability --count 6 --seed 7", NULL},
+    {"list", cli_list, &cli_list_parser, "list the experiments, algorithms, metrics, options and more", "experiments",
+     "Find examples and explanations"},
+    {"copy", cli_copy, &cli_copy_parser, "copy an experiment or an example into the current folder", "hot_row", NULL},
+    {"help", cli_help, &cli_help_parser, "explain a command, option, algorithm, workload, metric or term", "write skew",
+     NULL},
 };
 const size_t cli_command_count = sizeof cli_commands / sizeof cli_commands[0];
 

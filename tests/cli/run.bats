@@ -419,3 +419,10 @@ usage() { # MESSAGE ARGUMENTS...
         "$ccsim" run "$config" --dry-run >/dev/null
     done
 }
+
+@test "the help groups every command under a use" {
+    "$ccsim" --help | awk '/^[A-Z].*:$/ { use = $1 } use && /^  [a-z]+ / { print use, $1 }' >groups
+    diff <(cut -d' ' -f2 groups) <("$ccsim" help --json | jq -r '.commands[].name')
+    grep -qx 'Compare run' groups
+    grep -qx 'Ask explore' groups
+}

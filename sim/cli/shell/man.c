@@ -95,6 +95,10 @@ void man_print_program(void) {
     print_paragraphs(cli_about);
     puts(".SH COMMANDS");
     for (size_t i = 0; i < cli_command_count; i++) {
+        if (cli_commands[i].group != NULL) {
+            fputs(".SS ", stdout);
+            print_paragraphs(cli_commands[i].group);
+        }
         printf(".TP\n.BR ccsim\\-%s (1)\n", cli_commands[i].name);
         print_paragraphs(cli_commands[i].summary);
     }
