@@ -51,9 +51,10 @@ BENCHES := $(wildcard tests/bench/*.c)
 BENCH_PROGRAMS := $(BENCHES:%.c=$(BUILD)/%)
 GROWTH := $(wildcard tests/growth/*.c)
 FUZZERS := $(wildcard tests/fuzz/fuzz_*.c)
-COMMON := $(call objects,$(filter-out $(MAIN),$(SOURCES))) $(BUILD)/origin.o
+MODULES := $(call objects,$(filter-out $(MAIN),$(SOURCES)))
+COMMON := $(MODULES) $(BUILD)/origin.o
 # Link-time optimisation takes a minute, so it runs once and the programs share its result.
-SHARED := $(if $(filter yes,$(LTO)),$(BUILD)/common.o,$(COMMON))
+SHARED := $(if $(filter yes,$(LTO)),$(BUILD)/modules.o,$(MODULES)) $(BUILD)/origin.o
 TEST_OBJECTS := $(call objects,$(TESTS)) $(BUILD)/tests/groups.o $(BUILD)/tests/example.o
 CLANG_FORMAT_FILES = $(call below,sim workloads tests page,*.[ch])
 
@@ -193,8 +194,8 @@ help: ## this list
 	    while IFS="$$(printf '\t')" read -r name text; do \
 	    printf '  %-16s %s\n' "$$name" "$$text"; done
 
-$(BUILD)/common.o: $(COMMON) $(BUILD)/objects
-	$(call say,optimise)$(CC) $(FLAVOUR) $(CFLAGS) -r -flinker-output=nolto-rel -o $@ $(COMMON)
+$(BUILD)/modules.o: $(MODULES) $(BUILD)/modules
+	$(call say,optimise)$(CC) $(FLAVOUR) $(CFLAGS) -r -flinker-output=nolto-rel -o $@ $(MODULES)
 $(BUILD)/ccsim: $(call objects,$(MAIN)) $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
 $(BUILD)/ccsim_tests: $(TEST_OBJECTS) $(SHARED) $(BUILD)/objects
@@ -223,6 +224,8 @@ remember = @mkdir -p $(@D); printf '%s\n' $(1) > $@.new; cmp -s $@.new $@ && rm 
 force:
 $(BUILD)/flags: force
 	$(call remember,'$(COMPILE) $(LDFLAGS)')
+$(BUILD)/modules: force
+	$(call remember,$(MODULES))
 $(BUILD)/objects: force
 	$(call remember,$(COMMON) $(TEST_OBJECTS))
 $(BUILD)/origin.c: force

@@ -1,59 +1,45 @@
-/* fuzz_sql.c - libFuzzer feeds texts to the reader of SQL files, and their queries to the compiler. Each stage
- * succeeds, or refuses with a message. */
-#include <stddef.h>
-#include <stdint.h>
-
+/* fuzz_sql.c - libFuzzer: a text is refused with a message, or it plays to the end as an SQL file. A play loses no
+ * wake-up, its indexes agree with their tables, and it can be shown in every form. */
 #include "sim/base/assertion.h"
-#include "sim/sql/clustered/sql_clustered.h"
-#include "sim/sql/compile/sql_compile.h"
-#include "sim/sql/define/sql_define.h"
-#include "sim/sql/heap/sql_heap.h"
-#include "sim/store/level.h"
+#include "sim/cc/cc.h"
+#include "sim/play/sql_show/sql_show.h"
+
+enum { SCREEN_WIDTH = 100 };
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static bool answers_none(struct sql_expr *call) {
-    (void)call;
-    return false;
-}
-
-static void compile_all(struct sql_schema *schema, const struct sql_statements *statements) {
-    bool is_innodb = sql_is_innodb(schema->values->dialect);
-    struct sql_context context = {.schema = schema,
-                                  .executor = is_innodb ? &sql_clustered_executor : &sql_heap_executor,
-                                  .level = LEVEL_RR,
-                                  .in_transaction = true,
-                                  .checks_references = true,
-                                  .answers = answers_none};
-    for (size_t i = 0; i < statements->count; i++) {
-        const struct sql_statement *statement = statements->items[i];
-        if (statement->command == SQL_DEFINE) {
-            sql_define_reveal(schema, statement, 0);
-        } else if (statement->query != NULL) {
-            struct sql_arena arena = {0};
-            struct sql_mistake mistake = {0};
-            bool is_compiled = sql_compile(&arena, &context, statement->query, &mistake) != NULL;
-            CHECK(is_compiled != mistake.found);
-            text_free(&mistake.message);
-            sql_arena_free(&arena);
-        }
+static void show(const struct sql_play *play) {
+    struct sql_show_view view = {.play = play, .as_story = play->events.count % 2 == 0, .width = SCREEN_WIDTH};
+    struct sql_mistake mistake = {0};
+    struct text out = {0};
+    sql_show_start(&view, &out);
+    for (size_t i = 0; i < play->events.count; i++) {
+        sql_show_event(&view, i, &out);
     }
+    sql_show_end(&view, &out);
+    sql_show_dot(play, &out);
+    json_decref(sql_show_json(play));
+    CHECK(play->script->is_spec || sql_show_export(play, &out, &mistake) != mistake.found);
+    text_free(&mistake.message);
+    text_free(&out);
 }
 
-static void read_under(const char *bytes, size_t size, enum sql_dialect dialect) {
+static void play_under(const char *bytes, size_t size, const struct cc_ops *algorithm) {
     struct sql_script script;
     struct sql_mistake mistake = {0};
-    bool is_read = sql_script_read(&script, bytes, size, dialect, &mistake);
-    CHECK(is_read != mistake.found);
-    CHECK(is_read || (mistake.message.length > 0 && mistake.place.line <= size + 1));
-    if (is_read) {
-        struct sql_schema schema;
-        if (sql_define(&schema, &script, &mistake)) {
-            compile_all(&schema, &script.setup);
-            compile_all(&schema, &script.steps);
+    bool is_good = sql_script_read(&script, bytes, size, sql_play_dialect(algorithm, NULL), &mistake);
+    if (is_good && script.steps.count > 0) {
+        struct sql_play play;
+        struct sql_play_request request = {.script = &script, .algorithm = algorithm, .records_locks = true};
+        is_good = sql_play_run(&play, &request, &mistake);
+        if (is_good) {
+            CHECK(play.audit.length == 0 && play.lost_wake.length == 0);
+            show(&play);
         }
-        sql_define_free(&schema);
+        sql_play_free(&play);
     }
+    CHECK(is_good != mistake.found);
+    CHECK(is_good || (mistake.message.length > 0 && mistake.place.line <= size + 1));
     sql_script_free(&script);
     text_free(&mistake.message);
 }
@@ -61,7 +47,7 @@ static void read_under(const char *bytes, size_t size, enum sql_dialect dialect)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     const char *bytes = (const char *)data;
     sql_script_is_sql("fuzz", bytes, size);
-    read_under(bytes, size, sql_script_dialect(bytes, size));
-    read_under(bytes, size, (enum sql_dialect)(size % (SQL_ORACLE + 1)));
+    play_under(bytes, size, cc_find(sql_is_innodb(sql_script_dialect(bytes, size)) ? "mysql" : "postgres"));
+    play_under(bytes, size, cc_registry[size % cc_registry_count]);
     return 0;
 }
