@@ -34,6 +34,15 @@ finds_schedules_and_experiments() {
     installed ccsim list experiments | grep -w hot_row
 }
 
+plays_and_explores_sql_examples() {
+    local command
+    for command in play explore; do
+        run -0 installed ccsim "$command" gap_deadlock.sql
+        [[ $output == *[Dd]eadlock* ]]
+        [ "$output" = "$(cd "$folder" && "$build/ccsim" "$command" gap_deadlock.sql)" ]
+    done
+}
+
 has_man_pages_and_completion() {
     local page
     for page in ccsim ccsim-{run,plan,play,check,list,copy}; do
