@@ -1,20 +1,17 @@
 #!/bin/bash
-# Checks that the program's version is new and names exactly one commit. `make release` runs it in the top folder.
+# Checks that the program's version is recorded, and names exactly one commit. `make release` runs it in the top folder.
 #   check_version.sh PROGRAM
 set -euo pipefail
 version=$("$1" --version | cut -d' ' -f2)
-released=$(<tests/release/version.txt)
+recorded=$(basename -a tests/release/[0-9]*.*.* | sort --version-sort | tail -n 1)
 status=0
 refuse() {
     echo "release: $*" >&2
     status=1
 }
 
-if [[ ! $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]]; then
-    refuse "the version $version is not MAJOR.MINOR.PATCH. Correct release_version in sim/lab/system/release.c."
-elif printf '%s\n' "$version" "$released" | sort --version-sort --check=quiet; then
-    refuse "the version $version is not higher than the last release, $released. Raise release_version in sim/lab/system/release.c."
-fi
+[ "$version" = "$recorded" ] ||
+    refuse "the version $version is not the highest one in tests/release, $recorded. Run tests/release/record.sh $1"
 
 if [ ! -e .git ]; then
     refuse "this folder is not a git checkout. Run make release in a clone."

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Prints what users' scripts and configs rely on: one fact on each line, sorted. interface.txt is this output for the
-# last release.
+# Prints what users' scripts and configs rely on: one fact on each line, sorted. VERSION/interface.txt has the lines
+# that this version added.
 #   interface.sh PROGRAM
 # shellcheck disable=SC2016 # schedules and jq programs contain `$`
 set -u
@@ -10,6 +10,8 @@ ccsim=$(realpath -e "$1") && scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT
 cp "$(dirname "$0")"/inputs/* "$scratch" && cd "$scratch" || exit 2
 sed -e 's/^replications.*/replications = 1\nbatches = 20/' -e '/^series/d;/^histograms/d;/^compare/d' full.ini >batches.ini
+head -n 2 sessions.sql >schema.sql
+echo '1. yes' >answers.txt
 lost_update='r1(x) r2(x) w1(x) w2(x) c1 c2'
 
 label() { sed "s/^/$1\t/"; }
@@ -39,6 +41,17 @@ exit_codes() {
     code 'play: a schedule' "$ccsim" play 'r1(x) w2(x,5) c2 w1(x,$x+1) c1' --algorithm 2pl,si
     code 'trace: done' "$ccsim" trace one.ini -o trace --no-plot
     code 'storm: done' "$ccsim" storm --worlds 3 --seed 1
+    code 'run: an experiment by its name' "$ccsim" run hot_row_minimal -o named -q --no-plot
+    code 'report: done' "$ccsim" report full --table md
+    code 'copy: done' "$ccsim" copy bank
+    code 'play: a schedule by its name' "$ccsim" play last_seat --algorithm postgres-rr --sql
+    code 'play: SQL' "$ccsim" play sessions.sql --algorithm mysql --locks
+    code 'play: SQL without sessions' "$ccsim" play schema.sql
+    code 'explore: a finding' "$ccsim" explore sessions.sql
+    code 'explore: an example by its name' "$ccsim" explore doctors.sql --algorithm postgres-ser
+    code 'run: SQL' "$ccsim" run stored.ini -o sql -q --no-plot
+    code 'exercises: done' "$ccsim" exercises -o sheets
+    code 'exercises: marking' "$ccsim" exercises --mark sheets/exercises.html answers.txt
     code 'unknown command' "$ccsim" nonsense
     code 'run: interrupted' timeout --preserve-status -s INT 1 "$ccsim" run one.ini -o long -q --no-plot \
         --set experiment.duration=100000s --set experiment.certify=no
@@ -47,8 +60,8 @@ exit_codes() {
 
 files_and_columns() {
     local table
-    find full batches trace merged shards -type f -printf 'file\t%f\n'
-    for table in full/*.csv batches/batches.csv trace/trace.csv; do
+    find full batches trace merged shards sql sheets -type f -printf 'file\t%f\n'
+    for table in full/*.csv batches/batches.csv trace/trace.csv sql/waits.csv; do
         head -n 1 "$table" | tr , '\n' | label "column\t${table##*/}"
     done
 }
@@ -96,9 +109,9 @@ names_and_options() {
         awk -F'`' '/^#/ { sub(/^#+ /, ""); section = $0 } /^\| `[^`]+` \| / { print "documented key\t" section "\t" $2 }'
 }
 
-# The keys inside `final` and `witnesses` are data, not field names.
+# The keys inside `final`, `finals`, `codes` and `witnesses` are data, not field names.
 fields() {
-    jq -r 'paths as $path | select($path[-1] | type == "string") | select($path[:-1] | any(IN("final", "witnesses")) | not) |
+    jq -r 'paths as $path | select($path[-1] | type == "string") | select($path[:-1] | any(IN("final", "finals", "codes", "witnesses")) | not) |
         ($path | map(if type == "number" then "[]" else "." + . end) | add) + "\t" +
         ({object: "object", array: "array", string: "text", boolean: "bool"}[getpath($path) | type] // "number or null")' |
         label "json\t$1"
@@ -109,6 +122,11 @@ json_fields() {
     "$ccsim" check --json one.history | fields check_history
     "$ccsim" play --json "$lost_update" --algorithm 2pl,si,occ,none | fields play
     "$ccsim" plan one.ini --json -q --vary system.terminals --to 8 --slo 'response_p99_ms < 60' 2>/dev/null | fields plan
+    "$ccsim" run full.ini -o full -q --no-plot --json 2>/dev/null | fields run
+    "$ccsim" storm --worlds 3 --seed 1 --json | fields storm
+    "$ccsim" play sessions.sql --locks --json | fields play_sql
+    "$ccsim" explore sessions.sql --fix --json | fields explore
+    "$ccsim" exercises --mark sheets/exercises.html answers.txt --json | fields exercises
     fields manifest <full/manifest.json
 }
 

@@ -1,12 +1,22 @@
 #!/usr/bin/env bats
-# The interface of the last release still works, and so do the results that version 0.1.0 stored.
+# Each folder that is named by a version holds what that release promised (record.sh). Never regenerate these files.
 
 bats_require_minimum_version 1.5.0
 
 setup() {
     ccsim=${CCSIM_BUILD_DIR:-$BATS_TEST_DIRNAME/../../build}/ccsim
-    cp -r "$BATS_TEST_DIRNAME/stored/." "$BATS_TEST_TMPDIR"
     cd "$BATS_TEST_TMPDIR"
+    cp -r "$BATS_TEST_DIRNAME"/[0-9]*.*.* .
+}
+
+# Runs the command in the folder of each release.
+in_each_release() {
+    local version
+    for version in "$BATS_TEST_TMPDIR"/[0-9]*.*.*; do
+        echo "version ${version##*/}"
+        cd "$version"
+        "$@"
+    done
 }
 
 # Compares only the columns that the stored file has.
@@ -16,30 +26,50 @@ equals_stored_runs() {
 
 @test "no command, flag, key, default, column, JSON field, exit code or notation has changed" {
     "$BATS_TEST_DIRNAME/interface.sh" "$ccsim" >present
-    run -0 env LC_ALL=C comm -23 "$BATS_TEST_DIRNAME/interface.txt" present
-    printf 'These facts of the last release no longer hold:\n%s\n' "$output"
+    LC_ALL=C sort ./*/interface.txt >promised
+    run -0 env LC_ALL=C comm -23 promised present
+    printf 'These facts of earlier releases no longer hold:\n%s\n' "$output"
     [ -z "$output" ]
 }
 
 @test "a stored config gives the stored runs" {
-    "$ccsim" run stored.ini -o again --quiet --no-plot
-    equals_stored_runs again
+    repeats() {
+        "$ccsim" run stored.ini -o again --quiet --no-plot
+        equals_stored_runs again
+    }
+    in_each_release repeats
 }
 
 @test "an interrupted experiment continues from its stored runs" {
-    run -0 "$ccsim" run stored.ini -o interrupted --quiet --no-plot
-    [[ $output =~ ccsim:\ [1-9][0-9]*\ of\ 48\ runs ]]
-    equals_stored_runs interrupted
+    continues() {
+        run -0 "$ccsim" run stored.ini -o interrupted --quiet --no-plot
+        [[ $output =~ ccsim:\ [1-9][0-9]*\ of\ [0-9]+\ runs ]]
+        equals_stored_runs interrupted
+    }
+    in_each_release continues
 }
 
 @test "a stored shard merges with new shards" {
-    "$ccsim" run stored.ini --shard 2/3 -o shard --quiet
-    "$ccsim" run stored.ini --shard 3/3 -o shard --quiet
-    "$ccsim" merge shard -o merged --quiet --no-plot
-    equals_stored_runs merged
+    merges() {
+        "$ccsim" run stored.ini --shard 2/3 -o shard --quiet
+        "$ccsim" run stored.ini --shard 3/3 -o shard --quiet
+        "$ccsim" merge shard -o merged --quiet --no-plot
+        equals_stored_runs merged
+    }
+    in_each_release merges
 }
 
 @test "a stored folder can be plotted" {
-    "$ccsim" plot done
-    grep -q '</svg>' done/throughput.svg
+    plots() {
+        rm -f done/throughput.svg
+        "$ccsim" plot done
+        grep -q '</svg>' done/throughput.svg
+    }
+    in_each_release plots
+}
+
+@test "a stored history can be checked" {
+    for history in ./*/stored.history; do
+        "$ccsim" check --require ser "$history"
+    done
 }

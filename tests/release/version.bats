@@ -1,14 +1,14 @@
 #!/usr/bin/env bats
-# The version check of `make release`, in a small repository whose last release is 0.9.0.
+# The version check of `make release`, in a small repository that has recorded 0.9.0 and 0.10.0.
 
 bats_require_minimum_version 1.5.0
 
 commit() { git -c user.name=test -c user.email=test@example.org commit --quiet --no-gpg-sign --allow-empty --message Change; }
 
 setup() {
-    mkdir -p "$BATS_TEST_TMPDIR/tree/tests/release"
+    mkdir -p "$BATS_TEST_TMPDIR"/tree/tests/release/0.{9,10}.0
     cd "$BATS_TEST_TMPDIR/tree"
-    echo 0.9.0 >tests/release/version.txt
+    touch tests/release/0.{9,10}.0/interface.txt
     git init --quiet
     git add .
     commit
@@ -20,9 +20,9 @@ check_version() {
     "$BATS_TEST_DIRNAME/../../scripts/packaging/check_version.sh" ../ccsim
 }
 
-@test "the version must be three numbers and higher than the last release" {
+@test "the version must be the highest one that is recorded" {
     check_version 0.10.0
-    for version in 0.9.0 0.8.1 1.0; do
+    for version in 0.9.0 0.11.0 1.0; do
         run -1 check_version $version
         [[ $output == *"the version $version is not"* ]]
     done
@@ -30,14 +30,14 @@ check_version() {
 
 @test "an uncommitted file is named" {
     touch forgotten.c
-    run -1 check_version 1.0.0
+    run -1 check_version 0.10.0
     [[ $output == *forgotten.c* ]]
 }
 
 @test "an existing tag must name the present commit" {
-    git tag v1.0.0
-    check_version 1.0.0
+    git tag v0.10.0
+    check_version 0.10.0
     commit
-    run -1 check_version 1.0.0
+    run -1 check_version 0.10.0
     [[ $output == *"names another commit"* ]]
 }

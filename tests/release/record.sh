@@ -1,0 +1,28 @@
+#!/bin/bash
+# Records what a release promises, in the folder VERSION beside this script: the facts that it adds to the interface,
+# and results that later versions must open.
+#   record.sh PROGRAM
+set -euo pipefail
+export LC_ALL=C
+ccsim=$(realpath -e "$1")
+version=$("$ccsim" --version | cut -d' ' -f2)
+cd "$(dirname "$0")"
+if [ -e "$version" ]; then
+    echo "record.sh: $version is recorded already. Raise release_version in sim/lab/system/release.c." >&2
+    exit 2
+fi
+facts=$(./interface.sh "$ccsim" | comm -23 - <(sort ./*/interface.txt))
+mkdir "$version" "$version/interrupted"
+cp inputs/{stored.ini,types.sql} "$version"
+cd "$version"
+printf '%s\n' "$facts" >interface.txt
+
+# The stored commands name the program without its path.
+run() { PATH=${ccsim%/*}:$PATH ccsim run stored.ini --quiet -j1 "$@"; }
+run -o ./done
+run -o shard --shard 1/3
+run -o history --no-plot --history stored.history --only algorithm=2pl --only system.terminals=8 \
+    --set experiment.replications=1 --set experiment.duration=100ms
+rm -r history
+# An interruption leaves the first part of the journal, and may tear its last line.
+head -c $(($(wc -c <done/.runs.part) / 2)) done/.runs.part >interrupted/.runs.part
