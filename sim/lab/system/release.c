@@ -1,3 +1,3 @@
 #include "sim/lab/system/release.h"
 
-const char release_version[] = "0.2.0";
+const char release_version[] = "0.3.0";
