@@ -31,6 +31,9 @@ struct part {
     bool physical;          /* it reads the whole table, in the order in which the rows are stored */
     bool updates;           /* it searches the rows of an UPDATE or a DELETE */
     bool checks; /* it enforces a constraint, so it learns only whether a matching row exists. Also of a step by key */
+    /* Of a read of index entries. It only finds rows, which a later part with `located` tests again. */
+    bool finds;
+    bool finds_alone; /* also, it belongs to the statement's main search, whose order does not matter */
     /* Of a step by key. */
     bool located; /* an earlier part found this row. The certifier counts only the later read */
     bool latest;  /* it uses the newest committed version, not the snapshot */

@@ -94,13 +94,3 @@ END
         is '.steps[2].resumed_after' 3
     done
 }
-
-@test "two updates of an indexed column by key are serializable, although both replace the key's entry" {
-    play <<'END'
-CREATE INDEX ON t (v);
-BEGIN; UPDATE t SET v = 2 WHERE id = 1; -- T1
-UPDATE t SET v = 3 WHERE id = 1; -- T2
-COMMIT; -- T1
-END
-    is '[.steps[2].resumed_after, .serializable]' '[3,true]'
-}

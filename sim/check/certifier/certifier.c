@@ -232,6 +232,18 @@ void certifier_unread(struct certifier *certifier, struct node *txn) {
     }
 }
 
+/* Notes the row of a withdrawn read, if the statement before that read belongs to a search. */
+static void note_reread(struct node *txn, const struct read *access) {
+    size_t count = txn->scans.count;
+    while (count > 0 && txn->scans.items[count - 1].statement >= access->statement) {
+        count--;
+    }
+    const struct graph_scan *scan = count > 0 ? &txn->scans.items[count - 1] : NULL;
+    if (scan != NULL && scan->search != 0 && scan->statement + 1 == access->statement) {
+        *vector_add(&txn->rereads) = (struct reread){.key = access->key, .search = scan->search};
+    }
+}
+
 /* The read keeps its place, because a scan may contain it. As READ_OWN, it adds no edge. */
 void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t from, uint32_t to, uint16_t table,
                         int64_t key) {
@@ -239,6 +251,7 @@ void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t 
     for (size_t i = txn->accesses.count; i > 0 && txn->accesses.items[i - 1].statement >= from; i--) {
         struct read *access = &txn->accesses.items[i - 1];
         if (access->statement < to && access->table == table && access->key == key) {
+            note_reread(txn, access);
             access->kind = READ_OWN;
             access->writer = txn->id;
             access->dirty = access->dead = false;
@@ -315,6 +328,8 @@ void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t stat
                                .end_seq = scan->snapshot ? txn->statement_seq : certifier->seq,
                                .from = scan_from(txn, scan->table),
                                .to = txn->accesses.count,
+                               .rereads = &txn->rereads,
+                               .search = scan->search,
                                .statement = statement,
                                .table = scan->table};
     bool searched_first = entry.uses_index && !scan->stepwise; /* the search ended before the first read */

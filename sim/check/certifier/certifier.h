@@ -78,6 +78,9 @@ struct certifier_scan {
     struct condition also;
     uint16_t table;
     bool has_late_reads; /* some unmatched rows were reported after rows with higher keys */
+    /* If not 0, the scan reads index entries, whose values are keys of rows, and the next statement reads the row that
+     * it has found. The scans of one search have the same number (certifier_withdraw). */
+    uint32_t search;
 };
 
 struct certifier_install {
@@ -152,8 +155,9 @@ void certifier_read_row(struct certifier *certifier, struct node *txn, uint32_t 
 /* Discards the last read, which only located the row. The statement then skips the row or reports a newer version of
  * it. */
 void certifier_unread(struct certifier *certifier, struct node *txn);
-/* Discards the latest read of the row by the statements from .. to - 1, for the same reason. A history file cannot
- * hold this event, nor the next one. */
+/* Discards the latest read of the row by the statements from .. to - 1, for the same reason. If a search has found the
+ * row for that read, the row's entries no longer match any scan of that search. A history file cannot hold this event,
+ * nor the next one. */
 void certifier_withdraw(struct certifier *certifier, struct node *txn, uint32_t from, uint32_t to, uint16_t table,
                         int64_t key);
 /* Reports that the statement has visited a row, and that what it saw does not count. */

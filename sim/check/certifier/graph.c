@@ -17,6 +17,7 @@ static void free_vectors(struct node *node) {
     vector_free(&node->accesses.updates);
     vector_free(&node->installs);
     vector_free(&node->scans);
+    vector_free(&node->rereads);
     vector_free(&node->waiting);
     vector_free(&node->overwrites);
 }
@@ -69,7 +70,7 @@ struct node *graph_node(struct graph *graph) {
     node->statement_seq = 0;
     node->accesses.updates.count = 0;
     node->accesses.is_noted = false;
-    node->accesses.count = node->installs.count = node->scans.count = node->waiting.count = 0;
+    node->accesses.count = node->installs.count = node->scans.count = node->waiting.count = node->rereads.count = 0;
     return node;
 }
 

@@ -54,6 +54,17 @@ struct reader {
     int64_t key;
 };
 
+/* A row that a search of an index has found, and whose read was withdrawn. The later read of the row orders the
+ * transaction, so changes of the row's entries do not. */
+struct reread {
+    int64_t key;
+    uint32_t search;
+};
+struct rereads {
+    struct reread *items;
+    size_t count, capacity;
+};
+
 struct graph_scan {
     int64_t first, last;
     struct condition condition, also;
@@ -62,10 +73,12 @@ struct graph_scan {
     bool uses_index;    /* the scan may omit rows that exist but do not match */
     bool has_unvisited; /* the scan did not visit every key of its range */
     uint64_t start_seq, end_seq;
-    uint64_t published_seq; /* at the start, the commits up to this one were visible at all sites */
-    uint32_t site;          /* the scan covers only the rows of this site */
-    bool distributed;       /* it is unknown when the scan passed an unvisited row */
-    size_t from, to;        /* the scan's range in node->accesses, in ascending key order */
+    uint64_t published_seq;        /* at the start, the commits up to this one were visible at all sites */
+    uint32_t site;                 /* the scan covers only the rows of this site */
+    bool distributed;              /* it is unknown when the scan passed an unvisited row */
+    size_t from, to;               /* the scan's range in node->accesses, in ascending key order */
+    const struct rereads *rereads; /* of its node, if `search` is set */
+    uint32_t search;               /* see struct certifier_scan */
     uint32_t statement;
     uint16_t table;
 };
@@ -121,8 +134,9 @@ struct node {
     uint64_t gained_at;
     uint64_t judged_after;       /* for a refused attempt: the highest attempt id at the time it ended */
     uint64_t earliest_begin_seq; /* among the nodes that this node reaches (needless.c) */
-    size_t last_incoming;        /* an index in graph->visits (needless.c) */
-    uint64_t marks[NODE_MARKS];  /* for each search state: the latest search that reached this node */
+    struct rereads rereads;
+    size_t last_incoming;       /* an index in graph->visits (needless.c) */
+    uint64_t marks[NODE_MARKS]; /* for each search state: the latest search that reached this node */
 
     /* Only in distributed runs (certifier_sites.h). A branch is a node that never joins the graph. */
     struct node *whole;       /* of a branch: its attempt; otherwise NULL */

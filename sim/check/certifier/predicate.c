@@ -7,8 +7,18 @@
 
 enum { BOUNDS_EVERY = 4 }; /* a walk down a chain tests the bounds of values once in this many versions */
 
+static bool leads_to_reread(const struct graph_scan *scan, int64_t value) {
+    for (size_t i = 0; scan->search != 0 && i < scan->rereads->count; i++) {
+        if (scan->rereads->items[i].key == value && scan->rereads->items[i].search == scan->search) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool member(const struct graph_scan *scan, int64_t key, int64_t value, bool absent) {
-    return !absent && condition_holds(&scan->condition, key, value) && condition_holds(&scan->also, key, value);
+    return !absent && condition_holds(&scan->condition, key, value) && condition_holds(&scan->also, key, value) &&
+           !leads_to_reread(scan, value);
 }
 
 bool predicate_changes(const struct graph_scan *scan, const struct install *install) {

@@ -283,7 +283,17 @@ static bool is_beyond_snapshot(const struct world *world, const struct txn *txn,
            (seen->stamp == 0 || seen->stamp > txn->snapshot.stamp);
 }
 
-/* Returns true if it has reported the read. A check learns only whether a row exists, so it reads a predicate. */
+/* The number of the search that the step belongs to (certifier_scan.search). */
+static uint32_t search_of(const struct actor *actor) {
+    const struct part *part = step_part(&actor->step);
+    if (part == NULL || !part->finds) {
+        return 0;
+    }
+    return part->finds_alone ? actor->parts.first : actor->txn.statement;
+}
+
+/* Returns true if it has reported the read. A check learns only whether a row exists, and a search learns only which
+ * row an entry leads to. So both read a predicate. */
 static __attribute__((noinline)) bool read_in_part(struct world *world, struct actor *actor, const struct row *row,
                                                    const struct version *seen) {
     const struct step *step = &actor->step;
@@ -300,7 +310,7 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
         certifier_pass(world->certifier, actor->reported, actor->txn.statement, (uint16_t)row->table->index, row->key);
         return true;
     }
-    if (!is_check || seen->absent) {
+    if (!part->finds && (!is_check || seen->absent)) {
         return false;
     }
     report_version(world, actor, row, seen, SIGHT_NO_MATCH);
@@ -310,8 +320,11 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
 
 void certify_peek_now(struct world *world, struct actor *actor) {
     const struct step *step = &actor->step;
-    struct certifier_scan scan = {
-        .first = step->first, .last = step->first, .condition = step->condition, .table = (uint16_t)step->table->index};
+    struct certifier_scan scan = {.first = step->first,
+                                  .last = step->first,
+                                  .condition = step->condition,
+                                  .table = (uint16_t)step->table->index,
+                                  .search = search_of(actor)};
     certifier_scan(world->certifier, actor->reported, actor->txn.statement, &scan);
     actor->has_peeked = false;
 }
@@ -378,7 +391,8 @@ void certify_scan_now(struct world *world, struct actor *actor) {
                                   .condition = step->condition,
                                   .backwards = step_is_backwards(step),
                                   .has_late_reads = actor->leaps.count > 0,
-                                  .table = (uint16_t)step->table->index};
+                                  .table = (uint16_t)step->table->index,
+                                  .search = search_of(actor)};
     if (part_scanned(actor, &scan.first, &scan.last) && !actor->scan_incomplete) {
         scan.snapshot = world->engine.scans_snapshot;
         scan.unordered = scan.snapshot || certify_has_index(world, actor);

@@ -9,8 +9,9 @@ struct source_read {
     /* What a row is tested for. Without a snapshot, a row may change after its entry was read, so these are all the
      * loop's conditions. */
     const struct sql_exprs *tests;
-    bool changes; /* the source is the target of an UPDATE or a DELETE */
-    int32_t most; /* a scan of the table may stop after this many matching rows; 0: it may not */
+    bool changes;            /* the source is the target of an UPDATE or a DELETE */
+    bool finds, finds_alone; /* as in struct part */
+    int32_t most;            /* a scan of the table may stop after this many matching rows; 0: it may not */
 };
 
 /* ---- Tables ---- */
@@ -91,6 +92,8 @@ static int each_stored(const struct source_read *search, int done) {
     if (index == rows) {
         return each_key(search, &interval, access, next_interval);
     }
+    access->part.finds = search->finds;
+    access->part.finds_alone = search->finds_alone;
     access->answer = sql_registers(unit, 1);
     return each_row_of_entry(search, access->answer, each_key(search, &interval, access, next_interval));
 }
@@ -156,6 +159,12 @@ static int32_t sure_limit(const struct sql_plan *plan) {
                : 0;
 }
 
+/* Whether the recheck of a newer version repeats all that the search did with the row. It does not search for other
+ * partners, and it does not sort again. */
+static bool recheck_suffices(const struct sql_plan *plan, size_t depth) {
+    return depth + 1 == plan->loops.count && (plan->order.count == 0 || (!plan->sorts && plan->query->limit == NULL));
+}
+
 static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done) {
     const struct sql_loop *loop = plan->loops.items[depth];
     struct source_read search = {.unit = unit,
@@ -164,6 +173,9 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
                                  .tests = sql_heap_facts_of(unit)->locks_late ? &loop->filters : &loop->conditions,
                                  .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
                                  .most = sure_limit(plan)};
+    search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source)) &&
+                   recheck_suffices(plan, depth);
+    search.finds_alone = search.finds && plan->query == unit->top && depth == 0 && plan->order.count == 0;
     bool is_bitmap = sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop);
     int next = is_bitmap                        ? each_of_bitmap(&search, done)
                : loop->source->relation != NULL ? each_stored(&search, done)

@@ -134,7 +134,6 @@ static void remove_entries(struct sql_unit *unit, const struct sql_heap_write *w
         int key = sql_row_key_in(unit, index, write->before);
         struct sql_access *access = sql_heap_access(unit, STEP_DELETE, index, key, write->before, SQL_TO_CHANGE);
         access->part.latest = true;
-        access->part.located = true; /* the search may have found the row through an older version of this entry */
         sql_step(unit, access, removed);
         sql_place(unit, removed);
     }
