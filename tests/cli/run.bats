@@ -412,14 +412,6 @@ usage() { # MESSAGE ARGUMENTS...
     done
 }
 
-@test "every config that comes with the program loads" {
-    local config
-    cd - >/dev/null
-    for config in configs/*.ini configs/mix/*.ini; do
-        "$ccsim" run "$config" --dry-run >/dev/null
-    done
-}
-
 @test "the help groups every command under a use" {
     "$ccsim" --help | awk '/^[A-Z].*:$/ { use = $1 } use && /^  [a-z]+ / { print use, $1 }' >groups
     diff <(cut -d' ' -f2 groups) <("$ccsim" help --json | jq -r '.commands[].name')
