@@ -33,7 +33,7 @@ write_holder_and_waiters() {
         of_type holder '$commits == 1 && $response_mean_ms == 5000'
         of_type patient '$commits == 1 && $response_mean_ms == 4000'
     done
-    "$ccsim" trace mix.ini -o timeline
+    "$ccsim" trace mix.ini -f svg -o timeline
 }
 
 @test "a start time at or after the end of the run gets a note" {

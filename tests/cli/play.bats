@@ -158,7 +158,7 @@ TABLE
     "$ccsim" play 'r1(x) r2(y) w1(y) w2(x) c1 c2' --algorithm all --locks >one
     "$ccsim" play 'r1(x) r2(y) w1(y) w2(x) c1 c2' --algorithm all --locks >two
     cmp one two
-    for i in $(seq 1 2000); do printf 'w%d(x,+=1) r%d(y) c%d ' "$i" "$i" "$i"; done >long.txt
+    seq 2000 | sed 's/.*/w&(x,+=1) r&(y) c&/' | tr '\n' ' ' >long.txt
     timeout 20 "$ccsim" play long.txt --json >out
     grep -q '"final": {"x": 2000, "y": 0}' out
 }

@@ -52,7 +52,7 @@ refused() {
 }
 
 @test "an open system, with a place for each that is under way" {
-    trace -o out --set system.arrival_rate=200/s --from 0 --for 50ms >/dev/null
+    trace -o out -f svg --set system.arrival_rate=200/s --from 0 --for 50ms >/dev/null
     grep -q 'set label .place.' out/timeline.gp
     grep -q ',T3,1,commit' out/trace.csv
 }

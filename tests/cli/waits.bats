@@ -122,7 +122,7 @@ first() {
     "$ccsim" report out --table text | grep -qF "100%  the row $shown of u"
     "$ccsim" report out
     grep -q 'the row name = .*&lt;b&gt;,.* of u</td>' out/report.html
-    "$ccsim" trace app.sql --set system.terminals=3 --from 0 --for 20ms -o traced
+    "$ccsim" trace app.sql --set system.terminals=3 --from 0 --for 20ms --no-plot -o traced
     [ "$(mlr --icsv --onidx filter "\$what == \"wait\"" 'then' cut -f on traced/trace.csv | sort -u)" = "the row $shown of u" ]
 }
 
