@@ -58,9 +58,14 @@ static long growth_kib(const struct cc_ops *algorithm, const struct load *load) 
     return peak_kib(algorithm, load, 10 * load->seconds) - brief;
 }
 
-static void expect_flat(const struct load loads[2]) {
-    const struct load *load = &loads[test_long() || selection_is_partial()];
+/* The short suite gives each algorithm one of the two workloads: `half` is 0 or 1. */
+static void expect_flat(const struct load loads[2], size_t half) {
+    bool is_full_size = test_long() || selection_is_partial();
+    const struct load *load = &loads[is_full_size];
     SELECTION_EACH (i) {
+        if (!is_full_size && i % 2 != half) {
+            continue;
+        }
         long growth = growth_kib(cc_registry[i], load);
         print_message("%s: %ld KiB\n", cc_registry[i]->name, growth);
         if (growth > NOISE_KIB) {
@@ -71,12 +76,12 @@ static void expect_flat(const struct load loads[2]) {
 
 static void hot_row_is_flat(void **state) {
     (void)state;
-    expect_flat(hot_row);
+    expect_flat(hot_row, 0);
 }
 
 static void bank_is_flat(void **state) {
     (void)state;
-    expect_flat(bank);
+    expect_flat(bank, 1);
 }
 
 static void *volatile leaked;

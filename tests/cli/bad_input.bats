@@ -369,6 +369,7 @@ c.ini:17: system.think_time: `x` in a range is not a number of at most 17 digits
 @test "ten million points" {
     append 'system.terminals = 1..1000 +1' 'system.cpus = 1..5000 +1'
     refuses 'c.ini:8: the sweep has 10000000 points; with 5 replications each that is more than 1000000 runs'
+    [ -n "${CCSIM_LONG:-}" ] || return 0 # one range of this size takes a second
     without 11
     line 10 'workload.rows = 1..5000000 +1'
     refuses 'c.ini:8: the sweep has 10000000 points; with 5 replications each that is more than 1000000 runs'

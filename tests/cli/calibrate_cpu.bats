@@ -25,11 +25,13 @@ refuses() {
     [ ! -e out.ini ]
 }
 
-@test "at least 70 of 84 measured points are predicted within 15%" {
-    "$root/tests/curves/cpu/predict.sh" "$ccsim" all >points.csv 2>errors
+@test "at least five of six measured points are predicted within 15%" {
+    scripts='counter|transfer' points=35
+    [ -z "${CCSIM_LONG:-}" ] || scripts=. points=84
+    "$root/tests/curves/cpu/predict.sh" "$ccsim" all "$scripts" >points.csv 2>errors
     cat points.csv
-    [ "$(wc -l <points.csv)" -eq 85 ]
-    [ "$(awk -F, 'NR > 1 && ($4 / $3 - 1) ^ 2 <= .15 ^ 2' points.csv | wc -l)" -ge 70 ]
+    [ "$(wc -l <points.csv)" -eq $((points + 1)) ]
+    [ "$(awk -F, 'NR > 1 && ($4 / $3 - 1) ^ 2 <= .15 ^ 2' points.csv | wc -l)" -ge $(((5 * points + 5) / 6)) ]
 }
 
 @test "a slow commit becomes a log force" {

@@ -99,8 +99,10 @@ END
     costs=(cost.{cpu_lock,cpu_detect,cpu_validate,cpu_hop,cpu_purge,deadlock}'=exp(100us)' 'system.rows_per_page=2')
     count=0
     mapfile -t algorithms < <(sed -n '/^# Algorithms/,$s/^## \[\(.*\)\]$/\1/p' "$root/docs/reference/options.md")
+    workloads=('ycsb workload.rows=40 workload.requests=4 workload.scan_fraction=10% workload.scan_length=5')
+    [ -z "${CCSIM_LONG:-}" ] || workloads+=('phantom workload.keys=4')
     for algorithm in "${algorithms[@]}"; do
-        for workload in 'ycsb workload.rows=40 workload.requests=4 workload.scan_fraction=10% workload.scan_length=5' 'phantom workload.keys=4'; do
+        for workload in "${workloads[@]}"; do
             read -ra base <<<"experiment.algorithm=$algorithm workload.name=$workload restart.delay=1ms"
             mapfile -t noted < <(notes "${base[@]}" "${costs[@]}" | sed "s/^--set \(.*\): note.*/\1/")
             [ ${#noted[@]} -gt 0 ] || continue
@@ -111,7 +113,7 @@ END
             count=$((count + 1))
         done
     done
-    [ $count -gt 60 ]
+    [ $count -gt $((30 * ${#workloads[@]})) ]
 }
 
 @test "an option that has an effect at some point gets no note" {

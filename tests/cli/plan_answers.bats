@@ -33,9 +33,10 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
     cd "$root"
     count=0
     while IFS='|' read -r command quote; do
+        count=$((count + 1))
+        [[ -n ${CCSIM_LONG:-} || $command != *' counter '* || $count -eq 1 ]] || continue # these searches are the slowest
         eval "plan ${command#ccsim plan } --set experiment.certify=no" </dev/null | jq -r .sentence |
             grep -F "${quote% ...}" || { echo "$command" && false; }
-        count=$((count + 1))
     done < <(awk -v RS= '/^```sh/ { gsub(/```(sh)?|\\|\n/, ""); command = $0 }
         /^> / { gsub(/\n> /, " "); print command "|" substr($0, 3) }' docs/how-to/plan-capacity.md)
     [ "$count" -ge 6 ]

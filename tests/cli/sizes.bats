@@ -37,7 +37,7 @@ plays_linearly() {
 
 @test "many transactions are played with linear work" {
     plays_linearly occ 'rN(x) wN(x)' 'cN'
-    plays_linearly si 'rN(x) wN(x) cN' ''
+    [ -z "${CCSIM_LONG:-}" ] || plays_linearly si 'rN(x) wN(x) cN' ''
 }
 
 @test "a long queue is played with linear work, and the text says that it does not count all blockers" {
@@ -60,7 +60,7 @@ upgrading() {
 
 @test "an attempt in a long queue of upgraders takes at most three times the work of one in a short queue" {
     # SQL Server needs seconds to resolve a deadlock.
-    for case in plor:3 sqlserver-rr:10; do
+    for case in plor:3 ${CCSIM_LONG:+sqlserver-rr:10}; do
         algorithm=${case%:*} seconds=${case#*:}
         few=$(upgrading "$algorithm" 100 $((3 * seconds))) many=$(upgrading "$algorithm" 3000 "$seconds")
         echo "$algorithm: $few, $many"

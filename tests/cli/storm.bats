@@ -31,7 +31,9 @@ refused() {
 }
 
 @test "a seed is a storm, whatever the number of workers" {
-    counts() { "$ccsim" storm --worlds $((worlds / 3)) "$@" | grep -E "^[a-z0-9-]+ +[A-Za-z]+ +$((worlds / 3)) "; }
+    few=2
+    [ -z "${CCSIM_LONG:-}" ] || few=20
+    counts() { "$ccsim" storm --worlds $few "$@" | grep -E "^[a-z0-9-]+ +[A-Za-z]+ +$few "; }
     counts --seed 6 -j 1 >one
     counts --seed 6 -j 3 >three
     counts --seed 4 >other
@@ -137,10 +139,11 @@ refused() {
 }
 
 @test "--sql plays random files: indexes agree with their tables, and promises hold" {
-    "$ccsim" storm --sql --seed $seed --worlds $((worlds * 2)) >out 2>err
+    [ -z "${CCSIM_LONG:-}" ] || worlds=120
+    "$ccsim" storm --sql --seed $seed --worlds $worlds >out 2>err
     grep -q '^calvin is skipped: it must know all rows of a transaction in advance$' err
     for name in 2pl occ postgres mysql sqlite sqlserver oracle; do
-        grep -Eq "^$name +[A-Z]+ +$((worlds * 2)) +[1-9][0-9]* +[0-9]+ +[0-9]+ +0$" out
+        grep -Eq "^$name +[A-Z]+ +$worlds +[1-9][0-9]* +[0-9]+ +[0-9]+ +0$" out
     done
     grep -q '^none was caught, as expected' out
 }

@@ -159,7 +159,7 @@ static void random_plain_worlds(void **state) {
     unsigned by_all = 0;
     SELECTION_EACH (i) {
         unsigned taken = 0;
-        for (uint64_t number = 2; number < (is_full_size() ? 42 : 7); number++) {
+        for (uint64_t number = is_full_size() ? 2 : 7; number < (is_full_size() ? 42 : 12); number++) {
             taken |= compare_drawn(cc_registry[i], workloads[number % 4], number, make_plain);
         }
         assert_taken(taken, PLAIN);

@@ -29,9 +29,9 @@ static void a_local_source_needs_no_statement_of_its_own(void **state) {
 
 static void random_worlds_keep_the_law(void **state) {
     (void)state;
+    uint64_t first = test_long() ? 1 : 2, last = test_long() ? 1000 : 12; /* world 1 loads a large TPC-C database */
     SELECTION_EACH (i) {
-        for (uint64_t number = 1; (cc_registry[i]->flags & CC_SITES) != 0 && number <= (test_long() ? 1000 : 10);
-             number++) {
+        for (uint64_t number = first; (cc_registry[i]->flags & CC_SITES) != 0 && number <= last; number++) {
             assert_law(cc_registry[i], 1, number);
         }
     }

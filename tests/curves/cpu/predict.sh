@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# predict.sh CCSIM NEW_FOLDER: prints variant, clients, measured and predicted throughput as CSV.
+# predict.sh CCSIM NEW_FOLDER [PATTERN]: prints variant, clients, measured and predicted throughput as CSV.
+# The pattern selects configs, for example 'counter|transfer'.
 #
 # PostgreSQL 18.6 ran on one CPU, with its data and log in memory. pgbench ran on another CPU. measured.csv and busy.csv
 # hold medians of seven repeats, corrected for the drift of the machine. NAME.cN.txt is one report with N clients.
@@ -7,6 +8,7 @@
 set -euo pipefail
 ccsim=$(realpath "$1")
 here=$(dirname "$(realpath "$0")")
+selected=${3:-.}
 mkdir "$2"
 cd "$2"
 
@@ -20,6 +22,7 @@ report() {
 # calibrate CONFIG SCRIPT@WEIGHT...
 calibrate() {
     local flags=(--cpus 1 -o "$1.ini") script
+    [[ $1 =~ $selected ]] || return 0
     report --ping ping 1
     report --ping ping 8
     for script in "${@:2}"; do
@@ -35,6 +38,7 @@ calibrate() {
 predict() {
     local sets=(experiment.replications=1 experiment.duration=1s experiment.warmup=100ms
         'system.terminals=1 2 4 8 16 32 64' "${@:4}")
+    [[ $2 =~ $selected ]] || return 0
     sed -E "$3" "$2.ini" >"$1.ini"
     "$ccsim" run "$1.ini" -q -j1 --no-plot -o "$1" "${sets[@]/#/--set=}" >&2
     awk -F, -v variant="$1" '
