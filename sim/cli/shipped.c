@@ -84,6 +84,7 @@ static void add_file(struct shipped_list *list, unsigned kinds, const char *path
             struct shipped_file file = {.kind = kind, .name = name_of(path), .path = mem_string(path)};
             file.file_name = file_name_of(file.path);
             file.relative = file.path + root_length + 1;
+            file.is_lesson = starts_with(file.relative, "lessons/");
             file.command = kind != SHIPPED_EXPERIMENT             ? "play"
                            : starts_with(file.relative, "plan/")  ? "plan"
                            : starts_with(file.relative, "trace/") ? "trace"
@@ -93,8 +94,7 @@ static void add_file(struct shipped_list *list, unsigned kinds, const char *path
     }
 }
 
-/* Adds the files of a folder and of `depth` levels of folders below it. Does not read the files.
- * The lessons belong to the web page, and are not listed. */
+/* Adds the files of a folder and of `depth` levels of folders below it. Does not read the files. */
 static void add_folder(struct shipped_list *list, unsigned kinds, const char *folder, size_t root_length, int depth) {
     DIR *entries = opendir(folder);
     if (entries == NULL) {
@@ -107,7 +107,7 @@ static void add_folder(struct shipped_list *list, unsigned kinds, const char *fo
         bool is_visible = entry->d_name[0] != '.' && stat(path.bytes, &status) == 0;
         if (is_visible && S_ISREG(status.st_mode)) {
             add_file(list, kinds, path.bytes, root_length);
-        } else if (is_visible && depth > 0 && strcmp(entry->d_name, "lessons") != 0) {
+        } else if (is_visible && depth > 0) {
             add_folder(list, kinds, path.bytes, root_length, depth - 1);
         }
         text_free(&path);

@@ -4,6 +4,7 @@
 #ifndef CCSIM_CLI_SHIPPED_H
 #define CCSIM_CLI_SHIPPED_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 enum shipped_kind { SHIPPED_EXPERIMENT = 1, SHIPPED_SCHEDULE = 2, SHIPPED_SQL = 4, SHIPPED_ANY = 7 };
@@ -15,6 +16,7 @@ struct shipped_file {
     const char *file_name; /* the end of `path`: pool.ini */
     const char *relative;  /* the end of `path` below configs/: plan/pool.ini */
     const char *command;   /* the command that the file is written for: run, plan, trace or play */
+    bool is_lesson;        /* the web page shows the file as a lesson */
 };
 
 struct shipped_list {

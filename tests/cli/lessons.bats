@@ -99,3 +99,10 @@ runs() {
     runs 12_forgotten_transaction.ini 'They slow down in PostgreSQL, but not' \
         't["postgres-rr", 4000] < t["postgres-rr", 100] / 2 && t["innodb-rr", 4000] > 0.95 * t["innodb-rr", 100]'
 }
+
+@test "a lesson is listed and found by its name" {
+    [ "$("$ccsim" list lessons | grep -c '?$')" -eq "$(find "$lessons" -type f | wc -l)" ]
+    "$ccsim" play 04_deadlock.sql | grep -i deadlock
+    "$ccsim" run 09_hot_row --dry-run
+    "$ccsim" play 04_deadlock 2>&1 | grep -F 'Use: ccsim play 04_deadlock.sql'
+}

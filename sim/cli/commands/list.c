@@ -97,9 +97,12 @@ static void list_reasons(json_t *list) {
     }
 }
 
-static void list_shipped(enum shipped_kind kind, json_t *list) {
+static void list_shipped(enum shipped_kind kind, bool of_lessons, json_t *list) {
     struct shipped_list files = shipped_list(kind);
     for (size_t i = 0; i < files.count; i++) {
+        if (files.items[i].is_lesson != of_lessons) {
+            continue;
+        }
         json_t *object = new_entry(files.items[i].name, files.items[i].question);
         json_object_set_new(object, "command", json_string(files.items[i].command));
         json_object_set_new(object, "path", json_string(files.items[i].path));
@@ -108,9 +111,10 @@ static void list_shipped(enum shipped_kind kind, json_t *list) {
     shipped_list_free(&files);
 }
 
-static void list_experiments(json_t *list) { list_shipped(SHIPPED_EXPERIMENT, list); }
-static void list_schedules(json_t *list) { list_shipped(SHIPPED_SCHEDULE, list); }
-static void list_sql(json_t *list) { list_shipped(SHIPPED_SQL, list); }
+static void list_experiments(json_t *list) { list_shipped(SHIPPED_EXPERIMENT, false, list); }
+static void list_schedules(json_t *list) { list_shipped(SHIPPED_SCHEDULE, false, list); }
+static void list_sql(json_t *list) { list_shipped(SHIPPED_SQL, false, list); }
+static void list_lessons(json_t *list) { list_shipped(SHIPPED_ANY, true, list); }
 
 static const struct kind {
     const char *name;
@@ -120,6 +124,7 @@ static const struct kind {
     {"metrics", list_metrics},       {"options", list_options},
     {"reasons", list_reasons},       {"experiments", list_experiments},
     {"schedules", list_schedules},   {"sql", list_sql},
+    {"lessons", list_lessons},
 };
 enum { KINDS = sizeof kinds / sizeof kinds[0] };
 
@@ -277,11 +282,11 @@ static const struct argp_option list_command_options[] = {
 const struct argp cli_list_parser = {
     .options = list_command_options,
     .parser = take,
-    .args_doc = "[algorithms|workloads|metrics|options|reasons|experiments|schedules|sql]",
+    .args_doc = "[algorithms|workloads|metrics|options|reasons|experiments|schedules|sql|lessons]",
     .doc =
         "Lists the algorithms, workloads, metrics, options and reasons for aborts, each with a summary. "
-        "`ccsim help NAME' prints the details. Also lists the experiments, schedules and SQL examples that come with ccsim, "
-        "each with its question. `ccsim copy NAME' copies one.",
+        "`ccsim help NAME' prints the details. Also lists the experiments, schedules, SQL examples and lessons that come "
+        "with ccsim, each with its question. `ccsim copy NAME' copies one.",
 };
 
 int cli_list(int argc, char **argv) {

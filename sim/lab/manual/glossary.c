@@ -313,5 +313,19 @@ const struct glossary_term glossary_terms[] = {
      "A transaction waits although no transaction blocks it and no timer is running. This is a bug in the "
      "algorithm.",
      "storm, trace"},
+
+    /* Teaching */
+    {"lesson, teaching, lecture",
+     "A lesson is a file with a question, a goal and an explanation, which the web page shows. `ccsim list lessons' "
+     "names them. In a terminal, use `ccsim play 04_deadlock.sql' or `ccsim run 09_hot_row'. Add --html FILE to get "
+     "a page that opens with the lesson.",
+     "play, run, copy, homework, slide"},
+    {"homework, exam, marking",
+     "`ccsim exercises' writes a sheet of exercises and a sheet of solutions. With --mark, it marks the students' "
+     "answers.",
+     "exercises, check, lesson"},
+    {"slide, presentation",
+     "`ccsim plot NAME --size slide --format png,pdf' draws the figures of a finished run for a slide.",
+     "plot, figure"},
 };
 const size_t glossary_term_count = sizeof glossary_terms / sizeof glossary_terms[0];
