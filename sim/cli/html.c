@@ -91,6 +91,9 @@ static int write_page(const char *path, json_t *content, const char *text) {
     CHECK(json_dump_callback(content, add_escaped, &copy, JSON_COMPACT) == 0);
     text_add(&copy, "%s", slot + strlen(SLOT_EMPTY));
     int end = (int)ownership_save(path, OWNERSHIP_PAGE, &copy);
+    if (end == LAB_DONE) {
+        fprintf(stderr, "ccsim: wrote %s\n", path);
+    }
     text_free(&copy);
     mem_free(page);
     return end;

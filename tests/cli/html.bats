@@ -36,7 +36,8 @@ same_play() {
     "$ccsim" play in.txt -a occ,2pl --set 2pl.victim=oldest --html out.html
     content .text | cmp - in.txt
     [ "$(content '[.kind, .algorithms, .options]')" = '["schedule",["occ","2pl"],["2pl.victim=oldest"]]' ]
-    "$ccsim" play 'r1(x)' --html out.html
+    "$ccsim" play 'r1(x)' --html out.html 2>said
+    [ "$(cat said)" = 'ccsim: wrote out.html' ]
     [ "$(content .algorithms)" = null ]
 }
 
