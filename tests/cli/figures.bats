@@ -206,3 +206,12 @@ only_fonts() { # FILE...
     "$ccsim" run two.ini -o out | grep 'table.a.rows  *table.b.rows  *terminals'
     grep -q 'table.a.rows 5, table.b.rows 7' out/f.gp
 }
+
+@test "a share keeps its name in the table, and a heading of the table leads to its metric" {
+    printf '%s\n' '[experiment]' 'algorithm = 2pl' 'warmup = 0' 'duration = 100ms' '[system]' 'terminals = 2' \
+        '[workload]' 'name = hot_row' 'hot_rows = 0' '[sweep]' 'workload.write_fraction = 0 1' \
+        '[figure f]' 'x = workload.write_fraction' 'y = abort_rate' >share.ini
+    COLUMNS=200 "$ccsim" run share.ini -o out | grep 'write_fraction  *commits/s'
+    grep -q 'share of ordinary rows written' out/f.gp
+    "$ccsim" run share.ini --set figure.f.y=aborted 2>&1 | grep -F 'did you mean abort_rate?'
+}

@@ -23,6 +23,19 @@ static const char *option_unit(const struct option *option) {
     }
 }
 
+const char *label_heading(const char *column) {
+    static const char *const headings[][2] = {{"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"},
+                                              {"abort_rate", "aborted"},           {"wait_mean_ms", "wait ms"},
+                                              {"response_p50_ms", "response p50"}, {"response_p99_ms", "p99 ms"},
+                                              {"fairness_jain", "fairness"}};
+    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+        if (strcmp(column, headings[i][0]) == 0) {
+            return headings[i][1];
+        }
+    }
+    return column;
+}
+
 const char *label_short(const char *column) {
     const char *dot = strrchr(column, '.');
     return dot != NULL ? dot + 1 : column;

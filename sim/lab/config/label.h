@@ -21,6 +21,9 @@ void label_add_value(const char *column, const char *workload, const char *cell,
 /* Returns the words for a name, or NULL. `owner` is "metric", a kind of section, or the name of a workload. */
 const char *label_words(const char *owner, const char *name);
 
+/* Returns a metric's heading in the table of a run: `abort_rate` becomes `aborted`. */
+const char *label_heading(const char *column);
+
 /* Returns the key without its section: `system.cpus` becomes `cpus`. */
 const char *label_short(const char *column);
 /* The short name, or the whole name if another key in the header has the same short name. */

@@ -200,7 +200,7 @@ static const struct {
     {"hot_row", "hot_rows", "hot rows"},
     {"hot_row", "hot_position", "position of the hot row"},
     {"hot_row", "hot_access", "access to the hot row"},
-    {"hot_row", "write_fraction", "share of cold rows written"},
+    {"hot_row", "write_fraction", "share of ordinary rows written"},
 
     {"bank", "rows", "accounts"},
     {"bank", "overdraft", "overdraft"},

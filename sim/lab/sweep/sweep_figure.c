@@ -69,8 +69,12 @@ static void refuse_column(struct experiment *sweep, const struct setting *settin
                           const struct column_kind *kind) {
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
+    const char *meant = name;
     add_columns(sweep, kind, &names);
-    text_suggestion(suggestion, sizeof suggestion, name, names.items, names.count);
+    for (size_t i = 0; i < names.count; i++) {
+        meant = strcmp(label_heading(names.items[i]), name) == 0 ? names.items[i] : meant;
+    }
+    text_suggestion(suggestion, sizeof suggestion, meant, names.items, names.count);
     mistakes_add(&sweep->mistakes, setting->place, "%s: `%s` is %s%s", key, name, kind->what, suggestion);
     catalog_names_free(&names);
 }

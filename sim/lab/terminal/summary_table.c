@@ -34,18 +34,18 @@ struct sheet {
 
 /* The metrics that the table shows after the axes. */
 static const struct shown {
-    const char *column, *heading;
+    const char *column;
     enum kind kind;
 } shown[] = {
-    {"throughput_tps", "commits/s", KIND_NUMBER},
-    {"throughput_tps_ci95", "+-", KIND_SPREAD},
-    {"abort_rate", "aborted", KIND_PERCENT},
-    {"wait_mean_ms", "wait ms", KIND_NUMBER},
-    {"response_p50_ms", "response p50", KIND_NUMBER},
-    {"response_p99_ms", "p99 ms", KIND_NUMBER},
-    {"fairness_jain", "fairness", KIND_NUMBER},
-    {"anomalies", "anomalies", KIND_COUNT},
-    {"audit", "audit", KIND_TEXT},
+    {"throughput_tps", KIND_NUMBER},
+    {"throughput_tps_ci95", KIND_SPREAD},
+    {"abort_rate", KIND_PERCENT},
+    {"wait_mean_ms", KIND_NUMBER},
+    {"response_p50_ms", KIND_NUMBER},
+    {"response_p99_ms", KIND_NUMBER},
+    {"fairness_jain", KIND_NUMBER},
+    {"anomalies", KIND_COUNT},
+    {"audit", KIND_TEXT},
 };
 
 static const char *cell_of(const struct sheet *sheet, size_t row, size_t cell) {
@@ -179,7 +179,7 @@ static void keys_choose(struct sheet *sheet) {
             column_add_in_words(sheet, i, KIND_TEXT, KIND_EXACT_PERCENT);
         } else {
             column_add(sheet, i, label_distinct(name, sheet->csv.parts.cells, end),
-                       label_unit(name, workload_of(sheet)), KIND_TEXT);
+                       label_is_share(name, workload_of(sheet)) ? "" : label_unit(name, workload_of(sheet)), KIND_TEXT);
         }
     }
     sheet->grid.keys = sheet->grid.columns.count;
@@ -229,7 +229,7 @@ static void metrics_choose(struct sheet *sheet) {
             (shown[i].kind == KIND_TEXT && !any_filled(sheet, cell))) {
             continue;
         }
-        column_add(sheet, cell, shown[i].heading, "", shown[i].kind);
+        column_add(sheet, cell, label_heading(shown[i].column), "", shown[i].kind);
         if (strcmp(shown[i].column, "abort_rate") == 0) {
             gave_up_choose(sheet);
         }
