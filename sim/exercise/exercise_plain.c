@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/text/encoding.h"
 #include "sim/base/text/spelling.h"
 #include "sim/exercise/exercise_sheet.h"
 
@@ -55,6 +56,9 @@ static char *simplified(const char *text) {
             at += 2;
         } else if (strncmp(at, "\xef\xbc", 2) == 0 && (unsigned char)at[2] > 0x80 && (unsigned char)at[2] < 0xc0) {
             text_add(&plain, "%c", (unsigned char)at[2] - 0x80 + ' '); /* a full-width digit, sign or capital */
+            at += 2;
+        } else if (encoding_break_length(at, strnlen(at, 3)) > 0) {
+            text_add(&plain, "\n");
             at += 2;
         } else if (*at == '\r') {
             text_add_bytes(&plain, "\n", at[1] != '\n');

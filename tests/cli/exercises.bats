@@ -94,6 +94,8 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     [ "${lines[3]}" = 'ben.txt: 2 of 2 right' ]
     # shellcheck disable=SC2154
     [[ $stderr == *'ann.txt:4: the sheet has no exercise 9'*'short.txt:1: found no answers'*'rich.txt:1: '*none.txt* ]]
+    printf '1. yes T2 T1\xe2\x80\xa84. no, step\t2\xe2\x80\xa9' >pasted.txt
+    [ "$("$ccsim" exercises --mark sheet.md pasted.txt)" = 'pasted.txt: 2 of 2 right' ]
     printf '1. yes T2 T1\nfour: no w2(x)\n' >cem.txt
     run -0 "$ccsim" exercises --mark sheet.md cem.txt
     [[ $output == 'cem.txt:2: this line has no number'*'1 of 2 right, 1 missing'* ]]

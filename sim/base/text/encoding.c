@@ -78,6 +78,11 @@ size_t encoding_invisible_length(const char *bytes, size_t length) {
     return length_in(bytes, length, marks, sizeof marks / sizeof marks[0]);
 }
 
+size_t encoding_break_length(const char *bytes, size_t length) {
+    static const uint32_t breaks[][2] = {{0x2028, 0x2029}};
+    return length_in(bytes, length, breaks, 1);
+}
+
 size_t encoding_prefix_length(const char *bytes, size_t length, size_t limit) {
     if (length <= limit) {
         return length;

@@ -24,6 +24,9 @@ size_t encoding_blank_length(const char *bytes, size_t length);
  * zero-width spaces, soft hyphens and marks of direction in copied text. A byte order mark counts too. */
 size_t encoding_invisible_length(const char *bytes, size_t length);
 
+/* Returns the length of a word processor's line or paragraph separator at the start of `bytes`, or 0. */
+size_t encoding_break_length(const char *bytes, size_t length);
+
 /* Returns the length of the longest prefix that has at most `limit` bytes and splits no character. */
 size_t encoding_prefix_length(const char *bytes, size_t length, size_t limit);
 

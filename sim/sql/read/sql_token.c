@@ -157,7 +157,7 @@ static const char *comment_close(const char *at, const char *end, bool nests) {
 
 /* A word processor's line separator ends the line too, so that a comment hides no statement. */
 static const char *line_end(const char *at, const char *end) {
-    while (at < end && *at != '\n' && *at != '\r' && !prefix(at, end, "\u2028") && !prefix(at, end, "\u2029")) {
+    while (at < end && *at != '\n' && *at != '\r' && encoding_break_length(at, (size_t)(end - at)) == 0) {
         at++;
     }
     return at;
