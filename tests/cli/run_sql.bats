@@ -183,3 +183,17 @@ CASES
     "$ccsim" list workloads | grep '^sql '
     "$ccsim" help sql | grep '^sql, a workload'
 }
+
+@test "a swept text is no formula in a CSV file, and keeps its points in a figure" {
+    app '-- transaction t' "UPDATE c SET n = n + 1 WHERE tag = ':tag';"
+    costs '[sweep]' 'variables.tag = a\tb, =1+1, @a, -2+3, -2' 'system.cpus = 1, 2' \
+        '[figure f]' 'x = system.cpus' 'y = throughput_tps' 'group = variables.tag'
+    run_sql app.sql costs.ini
+    [ "$(cut -d, -f3 out/summary.csv | uniq | paste -sd ' ')" = "variables.tag a\\tb '=1+1' '@a' '-2+3' -2" ]
+    "$ccsim" plot out 2>warnings
+    [ ! -s warnings ]
+    (cd out && gnuplot -e "set table 'points'" f.gp)
+    grep '^# Curve 0 of .*, 2 points' out/points
+    run_sql app.sql costs.ini --only "variables.tag='@a'"
+    [ "$(cell summary variables.tag)" = "'@a'" ]
+}

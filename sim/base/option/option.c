@@ -339,6 +339,16 @@ static bool add_milliseconds(const char *text, struct text *out) {
     return true;
 }
 
+/* Whether a spreadsheet would evaluate the text. A number or a duration may have a sign. */
+static bool is_formula(const char *text) {
+    double number;
+    int64_t duration_ns;
+    if (*text == '+' || *text == '-') {
+        return !text_parse_number(text + 1, &number) && !text_parse_duration(text + 1, &duration_ns);
+    }
+    return *text == '=' || *text == '@';
+}
+
 static void column_trimmed(const struct option *option, const char *text, struct text *out) {
     char buffer[32];
     double share;
@@ -374,7 +384,8 @@ static void column_trimmed(const struct option *option, const char *text, struct
         return;
     default: break;
     }
-    text_add(out, "%s", text);
+    const char *quote = option->type == OPTION_WORDS && is_formula(text) ? "'" : "";
+    text_add(out, "%s%s%s", quote, text, quote);
 }
 
 void option_column(const struct option *option, const char *text, struct text *out) {

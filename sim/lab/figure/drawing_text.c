@@ -7,12 +7,12 @@
 #include "sim/lab/picture/picture.h"
 
 /* gnuplot substitutes nothing inside single quotes. It misreads a doubled quote at the start of a string, so each
- * quote becomes a string of its own. */
+ * quote becomes a string of its own. It is written in octal: after an odd number of quotes, gnuplot expands @name. */
 void drawing_add_quoted(struct text *out, const char *words) {
     text_add(out, "'");
     for (const char *p = words; *p != '\0'; p++) {
         if (*p == '\'') {
-            text_add(out, "' . \"'\" . '");
+            text_add(out, "' . \"\\047\" . '");
         } else {
             text_add_bytes(out, *p == '\n' ? " " : p, 1);
         }
