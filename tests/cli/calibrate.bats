@@ -181,6 +181,16 @@ SH
     [ "$("$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log --test hot.8.txt | grep -c '^;.*Check the')" -eq 0 ]
 }
 
+@test "pgbench gets a script without its byte order mark" {
+    cp hot.sql plain.sql
+    sed -i '1s/^/\xef\xbb\xbf/' hot.sql
+    # shellcheck disable=SC2016
+    fake_pgbench 'for word; do [[ $word != --file=*hot.sql@1 ]] || { word=${word#*=}; cp "${word%@1}" sent.sql; }; done'
+    "$ccsim" calibrate hot.sql -o out.ini -- ./fake
+    cmp sent.sql plain.sql
+    rmdir tmp
+}
+
 @test "the command announces its runs, makes them in order and removes their files" {
     fake_pgbench
     "$ccsim" calibrate hot.sql -o out.ini -- ./fake -d shop -Uclerk 2>said

@@ -53,11 +53,13 @@ keeps() { # FILE COMMAND...
     [ "$(cat out/*.tmp | grep -c mine)" -eq 4 ]
 }
 
-@test "the tables of series and types are checked before the run" {
+@test "the tables of series, types and waits are checked before the run" {
     mkdir out
     keeps out/series.csv one --set experiment.series=10ms
     sed 's/hot_row/smallbank/' one.ini >types.ini
     keeps out/types.csv "$ccsim" run types.ini -q -o out
+    printf '%s\n' 'CREATE TABLE t (id int);' '-- transaction a' 'SELECT 1;' '-- transaction b' 'SELECT 2;' >app.sql
+    keeps out/waits.csv "$ccsim" run app.sql -q -o out
     [ -z "$(ls -A out)" ]
     echo mine | tee out/series.csv >out/types.csv
     one
