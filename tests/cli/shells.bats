@@ -38,6 +38,7 @@ teardown() { [ ! -e socket ] || tmux -S socket kill-server; }
 candidates() { timeout 10 ccsim help --complete "ccsim $1" | tail -n +2 | cut -f 1; }
 offers() { diff <(candidates "$1" | paste -sd ' ') - <<<"$2"; }
 names() { ccsim list "$1" --json | jq -r '[.[].name] | join(" ")'; }
+lessons() { ccsim list lessons --json | jq -r "[.[] | select(.command == \"$1\").name] | join(\" \")"; }
 
 @test "each command has a valid man page and completion, with the flags of --help" {
     ccsim help --man >ccsim.1
@@ -57,8 +58,8 @@ names() { ccsim list "$1" --json | jq -r '[.[].name] | join(" ")'; }
 @test "the candidates are the program's own lists" {
     offers 'play -a ' "all $(names algorithms)"
     offers 'plan --slo ' "$(names metrics)"
-    offers 'run --jobs 2 ' "$(names experiments)"
-    offers 'play ' "$({ names schedules && names sql; } | xargs -n 1 | sort | xargs)"
+    offers 'run --jobs 2 ' "$(lessons run) $(names experiments)"
+    offers 'play ' "$({ lessons play && names schedules && names sql; } | xargs -n 1 | sort | xargs)"
     offers 'run --set workload.name=ban' workload.name=bank
     offers 'run --set cost.latch=' 'cost.latch=yes cost.latch=no'
     offers 'run --set restart.delay=dis' ''
