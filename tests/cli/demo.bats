@@ -14,8 +14,8 @@ setup() {
 @test "each experiment of the demo prints a short table and no warning, and matches its reference (else: make reference)" {
     diff <(printf '%s\n' "${names[@]}" | sort) <(ls "$root/results/reference" | sort)
     for name in "${names[@]}"; do
-        # The short suite draws from one replication, and compares only the points with few clients.
-        fewer=(--set experiment.replications=1) points=(--only 'system.terminals=1 4')
+        # The short suite draws from one short replication, and compares only the points with few clients.
+        fewer=(--set experiment.replications=1 --set experiment.duration=5s) points=(--only 'system.terminals=1 4')
         [ -z "${CCSIM_LONG:-}" ] || fewer=() points=()
         run -0 --separate-stderr "$ccsim" run "$name" "${fewer[@]}"
         [ -z "$stderr" ] || { echo "$stderr" && false; }

@@ -32,6 +32,7 @@ run | trace)
     unless experiment.warmup --set experiment.warmup=0
     unless experiment.precision --set experiment.precision=0
     unless experiment.replications --set experiment.replications=2
+    [[ \$1 = run || -n "${CCSIM_LONG:-}" ]] || unless ' -f ' --format svg # PNG takes long
     ;;
 storm) set -- "\$@" --seed 2 --worlds 3 --seconds 600 ;; # seed 1 starts with a large TPC-C database
 esac

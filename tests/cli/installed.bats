@@ -45,11 +45,12 @@ refuses() {
     "$ccsim" list experiments >listed
     [ "$(wc -l <listed)" -eq "$(find "$root/configs" -name '*.ini' ! -path '*/lessons/*' | wc -l)" ]
     grep -qE '^timeline +Where .*\? \[for ccsim trace\]$' listed
+    count=0
     for file in "$root"/configs/*.ini "$root"/configs/{mix,plan,trace}/*.ini; do
         name=${file##*/} name=${name%.ini}
         grep -qE "^$name +([A-Z]|configs/).*\?" listed # a config saved from the manual starts with its path
         "$ccsim" run "$name" --dry-run >named
-        "$built" run "$file" --dry-run | cmp - named
+        [[ -z ${CCSIM_LONG:-} && $((count++ % 4)) -ne 0 ]] || "$built" run "$file" --dry-run | cmp - named
     done
 }
 

@@ -26,6 +26,7 @@ load common
         "$ccsim" list "$kind"
     done | sed -E 's/( [(].*[)])?  .*//' | sort -u >names
     [ "$(wc -l <names)" -gt 100 ]
+    [ -n "${CCSIM_LONG:-}" ] || sed -i '/\./{0~4!d}' names # a quarter of the options
     # The loop has its own shell, because bats traces every command.
     sh -c 'while read -r name; do
         entry=$("$0" help "$name") && [ -n "$entry" ] || { echo "no entry of $name" && exit 1; }
