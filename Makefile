@@ -6,7 +6,9 @@ ifeq ($(origin CC),default)
 CC := gcc
 endif
 BUILD ?= build
-OPT ?= -O2 -g1
+# Line tables give a backtrace, and compile faster than all debug information.
+DEBUG_INFO ?= -g1
+OPT ?= -O2 $(DEBUG_INFO)
 # Calls across files are short and many: link-time optimisation is worth 10%. clang would need another linker.
 LTO ?= $(if $(findstring clang,$(CC)),no,$(if $(findstring -O2,$(OPT)),yes,no))
 PREFIX ?= /usr/local
@@ -63,7 +65,7 @@ all: $(BUILD)/ccsim ## build the program (the default)
 
 .PHONY: dev
 dev: ## build program and tests for development in build-dev: without link-time optimisation, linked in a second
-	@+$(MAKE) --no-print-directory BUILD=build-dev LTO=no OPT='-O2 -g' programs
+	@+$(MAKE) --no-print-directory BUILD=build-dev LTO=no DEBUG_INFO=-g programs
 
 .PHONY: demo reference
 demo: ## install what is missing, build, run the hot row, the bank and the job queue, and draw their figures

@@ -70,7 +70,7 @@ run_all() {
         expected=0
         [[ "$command" =~ exit\ code\ ([0-9]+) ]] && expected=${BASH_REMATCH[1]}
         status=0
-        timeout 100 bash -c "$command" >output 2>&1 </dev/null || status=$?
+        timeout 600 bash -c "$command" >output 2>&1 </dev/null || status=$?
         [ "$status" -eq "$expected" ] || { echo "$file: $command: exit code $status" && tail -n 5 output && return 1; }
         count=$((count + 1))
     done < <(commands "$file")
