@@ -33,11 +33,14 @@ struct part {
     bool checks; /* it enforces a constraint, so it learns only whether a matching row exists. Also of a step by key */
     /* Of a read of index entries. It only finds rows, which a later part with `located` tests again. */
     bool finds;
-    bool finds_alone; /* also, it belongs to the statement's main search, whose order does not matter */
+    bool finds_alone; /* also, it belongs to the outermost loop of the statement, which runs only once */
     /* Of a step by key. */
     bool located; /* an earlier part found this row. The certifier counts only the later read */
     bool latest;  /* it uses the newest committed version, not the snapshot */
     bool probes;  /* a check of uniqueness: it waits for the row's writer, and takes no lock */
+    /* With `located`, or NULL: whether the row differs from the one with the test's constant as its value, in a column
+     * by which the statement has joined or ordered it. The earlier read then counts too. */
+    const struct row_test *displaces;
     /* Of an insert into a unique index: no other live entry may have a key first_twin .. last_twin. */
     bool has_twins;
     int64_t first_twin, last_twin;

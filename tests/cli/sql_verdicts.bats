@@ -12,7 +12,7 @@ verdicts() {
     while IFS='|' read -r first second; do
         echo "$first | $second"
         printf '%s\n' "$schema" "BEGIN; $first; -- T1" "$second; -- T2" 'COMMIT; -- T1' >t.sql
-        "$ccsim" play t.sql -a postgres --json >out.json
+        "$ccsim" play t.sql -a postgres --level "${level:-read committed}" --json >out.json
         [ "$(jq -c '[.steps[-2].waited, .serializable]' out.json)" = "[true,$1]" ]
     done
 }
@@ -29,6 +29,9 @@ UPDATE t SET v = 0 WHERE id = 2|UPDATE t SET w = w + 1 WHERE v < 4
 DELETE FROM t WHERE id = 1|DELETE FROM t WHERE id = 1
 UPDATE t SET v = 2 WHERE id = 1|SELECT * FROM t WHERE id IN (1, 2) ORDER BY id FOR UPDATE
 UPDATE t SET v = 2 WHERE id = 1|UPDATE t SET w = 3 WHERE id IN (SELECT k FROM s LIMIT 2)
+UPDATE t SET u = 11 WHERE id = 1|UPDATE t SET w = 3 FROM s WHERE id = 1 AND k = v
+UPDATE t SET v = 9 WHERE id = 1|SELECT * FROM t WHERE v < 3 ORDER BY u LIMIT 1 FOR UPDATE
+DELETE FROM t WHERE id = 1|SELECT * FROM t ORDER BY v LIMIT 1 FOR UPDATE
 END
 }
 
@@ -43,7 +46,16 @@ UPDATE t SET v = 9 WHERE id = 1|SELECT * FROM t WHERE v > 0 ORDER BY v LIMIT 1 F
 UPDATE t SET v = 9 WHERE id = 1|SELECT * FROM t WHERE v > 0 ORDER BY v FOR UPDATE
 UPDATE t SET v = 2 WHERE id = 1|UPDATE t SET w = 3 FROM s WHERE id = 1 AND k = v
 UPDATE t SET v = 2 WHERE id = 1|UPDATE t SET w = 3 FROM (SELECT k FROM s LIMIT 2) x WHERE v = k
+UPDATE t SET v = 2 WHERE id = 1|UPDATE t SET w = 3 FROM s WHERE k = v
+UPDATE t SET v = 2 WHERE id = 1|DELETE FROM t WHERE EXISTS (SELECT 1 FROM s WHERE k = v)
+UPDATE t SET w = 9 WHERE id = 1|SELECT * FROM t ORDER BY w, id LIMIT 1 FOR UPDATE
 END
+}
+
+@test "an insert of a key that was deleted after the snapshot is serializable, unless the old row was read" {
+    level='repeatable read'
+    verdicts true <<<'DELETE FROM t WHERE id = 1|INSERT INTO t VALUES (1, 11, 1, 0)'
+    verdicts false <<<'DELETE FROM t WHERE id = 1|INSERT INTO t SELECT 1, 11, v, w FROM t WHERE id = 1'
 }
 
 @test "under load, single statements by key have no anomalies" {

@@ -232,10 +232,10 @@ void certifier_unread(struct certifier *certifier, struct node *txn) {
     }
 }
 
-/* Notes the row of a withdrawn read, if the statement before that read belongs to a search. */
+/* Notes the row of a withdrawn read, if that read was by key and the statement before it belongs to a search. */
 static void note_reread(struct node *txn, const struct read *access) {
     size_t count = txn->scans.count;
-    while (count > 0 && txn->scans.items[count - 1].statement >= access->statement) {
+    while (count > 0 && txn->scans.items[count - 1].statement > access->statement) {
         count--;
     }
     const struct graph_scan *scan = count > 0 ? &txn->scans.items[count - 1] : NULL;

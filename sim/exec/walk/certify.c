@@ -277,6 +277,19 @@ static void withdraw_finding(struct world *world, struct actor *actor, const str
     }
 }
 
+/* Whether `seen` differs from the version that the search found, in a way that a recheck does not notice. */
+static bool is_displaced(const struct actor *actor, const struct row *row, const struct version *seen) {
+    const struct row_test *test = step_part(&actor->step)->displaces;
+    if (test == NULL || seen->absent) {
+        return false;
+    }
+    const struct version *found = seen;
+    while (found != NULL && (found->stamp == 0 || found->stamp > actor->txn.snapshot.stamp)) {
+        found = found->older;
+    }
+    return found != NULL && !found->absent && test->holds(test, found->value, row->key, seen->value);
+}
+
 /* A real engine checks constraints on the newest data. Its promise covers only what the transaction's queries see. */
 static bool is_beyond_snapshot(const struct world *world, const struct txn *txn, const struct version *seen) {
     return world->ops->engine != NULL && txn->level >= LEVEL_SI && txn->snapshot.stamp != 0 &&
@@ -289,7 +302,7 @@ static uint32_t search_of(const struct actor *actor) {
     if (part == NULL || !part->finds) {
         return 0;
     }
-    return part->finds_alone ? actor->parts.first : actor->txn.statement;
+    return part->finds_alone ? 2 * actor->parts.first : 2 * actor->txn.statement + 1;
 }
 
 /* Returns true if it has reported the read. A check learns only whether a row exists, and a search learns only which
@@ -302,7 +315,7 @@ static __attribute__((noinline)) bool read_in_part(struct world *world, struct a
     if (seen->writer == actor->txn.id) {
         return false;
     }
-    if (seen->stamp == 0 || seen->stamp > actor->parts.stamp) {
+    if ((seen->stamp == 0 || seen->stamp > actor->parts.stamp) && !is_displaced(actor, row, seen)) {
         withdraw_finding(world, actor, row);
     }
     bool is_check = step->kind == STEP_INSERT || (step->kind == STEP_SELECT && (part->probes || part->checks));

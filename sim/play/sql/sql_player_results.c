@@ -177,13 +177,14 @@ static void take_verdict(struct sql_player *player) {
     const struct run_result *result = &player->driver.result;
     play->judged = certifier_counts(player->driver.world.certifier)->commits > 0;
     certify_close(&player->driver.world);
-    play->serializable = result->anomalies == 0;
     play->promise_broken = (result->promise_broken || (result->levels_broken > 0 && !result->promise_waived)) &&
                            (play->algorithm->flags & CC_NO_CERTIFICATE) == 0;
     for (unsigned flaw = 0; flaw < FLAW_COUNT; flaw++) {
         play->flaws |= result->anomalies_by_name[flaw] > 0 ? 1u << flaw : 0;
     }
-    take_witness(player, text_string(&result->witness));
+    /* An engine may depart from its snapshot without a cycle, as PostgreSQL's insert of a deleted key does. */
+    play->serializable = result->anomalies == 0 || (play->flaws == 0 && result->promise_waived);
+    take_witness(player, play->serializable ? "" : text_string(&result->witness));
 }
 
 void sql_player_conclude(struct sql_player *player) {

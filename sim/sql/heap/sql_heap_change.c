@@ -26,6 +26,7 @@ static void follow_row(struct sql_unit *unit, const struct sql_plan *plan, int i
     }
     struct sql_access *lock = sql_heap_latest_lock(unit, target->relation, target->row, SQL_FOR_NO_KEY_UPDATE);
     lock->part.located = true;
+    lock->part.displaces = sql_heap_displacement(unit, plan, target);
     sql_step(unit, lock, skip);
     sql_if(unit, sql_heap_answer_has(unit, lock->answer, PART_IS_NEW), skip);
     sql_heap_recheck(unit, plan, skip);
@@ -94,6 +95,7 @@ static int each_begun(struct sql_unit *unit, struct sql_plan *plan, struct sql_h
 int sql_heap_change(struct sql_unit *unit, struct sql_query *query, int done) {
     struct sql_heap_write write = {.relation = query->target->relation, .before = query->target->row, .update = query};
     struct sql_plan *plan = sql_plan_of(unit, query);
+    write.displaces = sql_heap_displacement(unit, plan, query->target);
     int buffer = sql_heap_facts_of(unit)->checks_unique_at_end && assigns_unique(query) ? sql_buffer_fresh(unit) : 0;
     int ended = buffer != 0 ? sql_label(unit) : done, next = each_begun(unit, plan, &write, ended);
     if (buffer != 0) {

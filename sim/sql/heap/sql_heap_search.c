@@ -1,5 +1,6 @@
 /* sql_heap_search.c - reads the rows of one source, locks joined rows, and rechecks them. */
 #include "sim/sql/heap/sql_heap_shared.h"
+#include "sim/sql/key/sql_key.h"
 
 /* One loop of a plan. */
 struct source_read {
@@ -159,12 +160,6 @@ static int32_t sure_limit(const struct sql_plan *plan) {
                : 0;
 }
 
-/* Whether the recheck of a newer version repeats all that the search did with the row. It does not search for other
- * partners, and it does not sort again. */
-static bool recheck_suffices(const struct sql_plan *plan, size_t depth) {
-    return depth + 1 == plan->loops.count && (plan->order.count == 0 || (!plan->sorts && plan->query->limit == NULL));
-}
-
 static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done) {
     const struct sql_loop *loop = plan->loops.items[depth];
     struct source_read search = {.unit = unit,
@@ -173,9 +168,8 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
                                  .tests = sql_heap_facts_of(unit)->locks_late ? &loop->filters : &loop->conditions,
                                  .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
                                  .most = sure_limit(plan)};
-    search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source)) &&
-                   recheck_suffices(plan, depth);
-    search.finds_alone = search.finds && plan->query == unit->top && depth == 0 && plan->order.count == 0;
+    search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source));
+    search.finds_alone = search.finds && plan->query == unit->top && depth == 0;
     bool is_bitmap = sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop);
     int next = is_bitmap                        ? each_of_bitmap(&search, done)
                : loop->source->relation != NULL ? each_stored(&search, done)
@@ -223,6 +217,65 @@ void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int sk
     }
 }
 
+/* A test of two versions of a row, in the columns that the recheck does not use again. */
+struct displacement {
+    struct row_test test;
+    struct sql_values *values;
+    const struct sql_source *source;
+    struct sql_numbers columns;
+    int64_t *rows; /* scratch for two rows */
+};
+
+static bool is_displaced(const struct row_test *test, int64_t other, int64_t key, int64_t value) {
+    const struct displacement *own = (const struct displacement *)test;
+    const struct sql_relation *relation = own->source->relation;
+    int64_t *a = own->rows, *b = a + relation->columns.count;
+    sql_row_unpack(own->values, relation, key, other, a);
+    sql_row_unpack(own->values, relation, key, value, b);
+    for (size_t i = 0; i < own->columns.count; i++) {
+        if (a[own->columns.items[i]] != b[own->columns.items[i]]) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds the source's columns in an expression. A subquery may use any column that the statement reads. */
+static void add_used(struct sql_unit *unit, struct displacement *test, const struct sql_expr *expr) {
+    const struct sql_source *source = test->source;
+    bool is_correlated = expr->query != NULL && (expr->uses & source->bit) != 0;
+    for (int column = 0; column < (int)source->relation->columns.count; column++) {
+        if (is_correlated ? source->is_read[column] : expr->source == source && expr->column == column) {
+            sql_push(unit->arena, &test->columns, column);
+        }
+    }
+    for (size_t i = 0; i < expr->args.count; i++) {
+        add_used(unit, test, expr->args.items[i]);
+    }
+}
+
+const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct sql_plan *plan,
+                                             const struct sql_source *source) {
+    struct displacement test = {.test = {is_displaced}, .values = unit->values, .source = source};
+    for (size_t i = 0; i < plan->order.count; i++) {
+        add_used(unit, &test, plan->order.items[i].expr);
+    }
+    for (size_t i = plan->loops.count; i > 0 && plan->loops.items[i - 1]->source != source; i--) {
+        const struct sql_loop *loop = plan->loops.items[i - 1];
+        for (size_t c = 0; c < loop->conditions.count; c++) {
+            add_used(unit, &test, loop->conditions.items[c]);
+        }
+        for (size_t c = 0; c < loop->after.count; c++) {
+            add_used(unit, &test, loop->after.items[c]);
+        }
+    }
+    if (test.columns.count == 0 || !sql_heap_facts_of(unit)->locks_late) {
+        return NULL;
+    }
+    test.rows = sql_arena_new(unit->arena, 2 * source->relation->columns.count, sizeof(int64_t));
+    return sql_arena_copy(unit->arena, &test, sizeof test);
+}
+
 /* Sets the register `moved` if the locked version is not the one that was found. */
 static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, const struct sql_source *source, int moved,
                         int skip) {
@@ -234,6 +287,7 @@ static void lock_source(struct sql_unit *unit, const struct sql_plan *plan, cons
     sql_heap_set_strength(access, source->strength);
     access->form.patience = (enum step_patience)source->patience;
     access->part.located = true;
+    access->part.displaces = sql_heap_displacement(unit, plan, source);
     for (size_t i = 0; i < plan->loops.count; i++) {
         access->loop = plan->loops.items[i]->source == source ? plan->loops.items[i] : access->loop;
     }

@@ -56,15 +56,19 @@ int sql_heap_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, in
 void sql_heap_lock(struct sql_unit *unit, struct sql_plan *plan, int skip);
 /* Tests a joined row again after one of its parts has got a newer version. It searches no table. */
 void sql_heap_recheck(struct sql_unit *unit, const struct sql_plan *plan, int skip);
+/* The test part.displaces for the rows of a source, or NULL. */
+const struct row_test *sql_heap_displacement(struct sql_unit *unit, const struct sql_plan *plan,
+                                             const struct sql_source *source);
 
 /* ---- sql_heap_write.c ---- */
 
 /* The change of one row. Its numbers are registers. */
 struct sql_heap_write {
     struct sql_relation *relation;
-    int before, after;              /* the rows. An insert has no `before`, and a delete has no `after` */
-    int answer;                     /* the engine's answer about `before`, or 0 */
-    const struct sql_query *update; /* the UPDATE that has computed `after` from `before`, or NULL */
+    int before, after;                /* the rows. An insert has no `before`, and a delete has no `after` */
+    int answer;                       /* the engine's answer about `before`, or 0 */
+    const struct sql_query *update;   /* the UPDATE that has computed `after` from `before`, or NULL */
+    const struct row_test *displaces; /* as in struct part */
 };
 
 /* The condition that the update changes one of the columns. It tests only those that the statement can change. */

@@ -168,6 +168,7 @@ static struct sql_access *row_write(struct sql_unit *unit, const struct sql_heap
     int row = kind == STEP_UPDATE ? write->after : write->before;
     struct sql_access *access = sql_heap_row_access(unit, kind, write->relation, row, SQL_TO_CHANGE);
     access->unchanged = access->part.located = true;
+    access->part.displaces = write->displaces;
     access->answer = write->answer;
     return access;
 }
