@@ -67,3 +67,10 @@ END
     awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next }
         { print ($at["commits"] > 100), $at["anomalies"] }' out/runs.csv | diff - <(printf '1 0\n1 0\n')
 }
+
+@test "a rival's entry in a non-unique index is a conflict, and no duplicate key" {
+    printf '%s\n' "$schema" 'T1: BEGIN;' 'T1: UPDATE t SET v = 2 WHERE u = 10;' '-- pace: T2 pauses after 4 steps' \
+        'T2: UPDATE t SET v = v + 1 WHERE u = 10;' 'T1: COMMIT;' '-- pace: T2 goes on' >t.sql
+    "$ccsim" play t.sql -a occ --json >out.json
+    [ "$(jq -c '[.steps[2].code, .serializable]' out.json)" = '["40001",true]' ]
+}

@@ -114,11 +114,13 @@ static struct sql_access *insertion(struct sql_unit *unit, struct sql_index *ind
     return access;
 }
 
+/* An entry of a non-unique index already exists only if a rival has changed the same row without a lock. That is a
+ * conflict for the algorithm to find, and no violated constraint. */
 static void insert_or_fail(struct sql_unit *unit, struct sql_access *access) {
     const struct sql_index *index = access->index;
     struct sql_failure failure = {.kind = SQL_FAILS_DUPLICATE, .relation = index->relation, .index = index};
     int duplicate = sql_label(unit), inserted = sql_label(unit);
-    sql_step(unit, access, duplicate);
+    sql_step(unit, access, index->unique || sql_holds_rows(index) ? duplicate : inserted);
     sql_jump(unit, inserted);
     sql_place(unit, duplicate);
     sql_fail(unit, failure, access->row);
