@@ -411,26 +411,42 @@ static void mark_sources(struct graph *graph) {
     mark_reachable(graph);
 }
 
+/* Marks the closed nodes that the open nodes reach. It stops when all nodes are marked, because the edges of a scan cost
+ * a walk through all later commits. Beside a long transaction, the first few open nodes reach all closed nodes that
+ * the previous sweep has left. */
+static void mark_closed(struct graph *graph, struct node *first_open) {
+    const struct node *unmarked = graph->committed.first;
+    for (struct node *node = first_open; node != NULL && unmarked != NULL; node = node->next) {
+        if (node->leads_back || graph->has_late_edges) {
+            graph_edges(graph, node, mark, graph);
+            mark_reachable(graph);
+        }
+        while (unmarked != NULL && unmarked->marks[0] == graph->search) {
+            unmarked = unmarked->next;
+        }
+    }
+    if (unmarked != NULL && graph->keeps_sources) {
+        mark_sources(graph);
+    }
+}
+
 /* Marks the open nodes and the nodes that they reach. Returns the number of open nodes. An open node reaches a closed
  * node only through a backward edge. */
 static size_t mark_from_open(struct graph *graph, uint64_t closed_seq) {
-    bool has_closed = graph->committed.first != NULL && graph->committed.first->seq <= closed_seq;
     graph->search++;
     graph->visits.count = 0;
     size_t open = 0;
+    struct node *first_open = NULL;
+    bool leads_back = false;
     for (struct node *node = graph->committed.last; node != NULL && node->seq > closed_seq; node = node->previous) {
-        if (has_closed && (node->leads_back || graph->has_late_edges)) {
-            mark(graph, &(struct edge){.to = node});
-        }
         node->marks[0] = graph->search;
+        leads_back |= node->leads_back;
+        first_open = node;
         open++;
     }
-    if (graph->visits.count > 0 || graph->has_late_edges) {
+    if ((leads_back && open < graph->kept) || graph->has_late_edges) {
         graph_index(graph);
-        mark_reachable(graph);
-        if (graph->keeps_sources) {
-            mark_sources(graph);
-        }
+        mark_closed(graph, first_open);
     }
     return open;
 }
