@@ -35,6 +35,14 @@ load common
     "$build/growth" work 2 87 87
 }
 
+@test "the certifier's sweeps stay cheap beside an open reader" {
+    "$build/growth" work 2 201 201 none
+}
+
+@test "the certifier walks no old versions for a condition outside the row's values" {
+    CCSIM_GROWTH_STRICT=1 "$build/growth" work 2 99 99 ssn
+}
+
 @test "the claims of a job queue leap over the finished jobs" {
     for algorithm in postgres-rc ${CCSIM_LONG:+postgres-rr mvcc-rc}; do
         "$build/growth" queue 2 15 15 "$algorithm"

@@ -19,12 +19,18 @@ _Noreturn static void give_up(const char *what) {
     exit(2);
 }
 
-_Noreturn static void become_callgrind(const char *path, char **argv) {
-    struct text output = {0};
+_Noreturn static void become_callgrind(const char *path, char **argv, const char *left_out) {
+    struct text output = {0}, toggle = {0};
     text_add(&output, "--callgrind-out-file=%s", path);
     const char *words[16] = {
         "valgrind", "-q", "--tool=callgrind", "--compress-strings=no", "--separate-recs=1", text_string(&output)};
-    for (size_t i = 6; *argv != NULL && i + 1 < sizeof words / sizeof words[0]; i++) {
+    size_t count = 6;
+    if (left_out != NULL) {
+        text_add(&toggle, "--toggle-collect=%s*", left_out); /* the compiler may add a suffix to the name */
+        words[count++] = text_string(&toggle);
+        words[count++] = "--collect-atstart=yes";
+    }
+    for (size_t i = count; *argv != NULL && i + 1 < sizeof words / sizeof words[0]; i++) {
         words[i] = *argv++;
     }
     setenv(PATH_VARIABLE, path, 1);
@@ -32,7 +38,7 @@ _Noreturn static void become_callgrind(const char *path, char **argv) {
     give_up(words[0]);
 }
 
-void profile_start(char **argv) {
+void profile_start(char **argv, const char *left_out) {
     if (RUNNING_ON_VALGRIND) {
         return;
     }
@@ -45,7 +51,7 @@ void profile_start(char **argv) {
     }
     pid_t child = fork();
     if (child == 0) {
-        become_callgrind(name, argv);
+        become_callgrind(name, argv, left_out);
     }
     int status;
     if (child < 0 || waitpid(child, &status, 0) != child) {

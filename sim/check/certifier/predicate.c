@@ -203,7 +203,9 @@ bool predicate_edges(struct graph *graph, struct node *node, void (*visit)(void 
     return any;
 }
 
-struct install *predicate_last_change(struct graph *graph, const struct graph_scan *scan, const struct read *access) {
+/* The length of this walk is a documented limit. It is not inlined, so that tests/growth can find it by its name. */
+__attribute__((noinline)) struct install *predicate_last_change(struct graph *graph, const struct graph_scan *scan,
+                                                                const struct read *access) {
     struct install *version;
     chains_after(&graph->chains, access, &version);
     for (size_t steps = 1; version != NULL && !predicate_changes(scan, version); steps++) {
