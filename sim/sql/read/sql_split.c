@@ -187,6 +187,14 @@ static const char *colon_before_query(struct sql_lexer lexer) {
     return NULL;
 }
 
+static bool changes_rows(const struct sql_query *query) {
+    bool changes = sql_query_changes(query);
+    for (size_t i = 0; i < query->with.count; i++) {
+        changes |= sql_query_changes(query->with.items[i].query);
+    }
+    return changes;
+}
+
 static void read_invariant(struct sql_reader *reader, const struct sql_token *comment) {
     const char *name = comment_text(comment) + strlen("invariant");
     struct sql_lexer query = reader->lexer;
@@ -207,7 +215,9 @@ static void read_invariant(struct sql_reader *reader, const struct sql_token *co
     }
     struct sql_invariant invariant = {.name = text_trim(sql_arena_string(reader->arena, name, (size_t)(colon - name))),
                                       .statement = sql_reader_parse(reader, query, end)};
-    if (invariant.statement != NULL) {
+    if (invariant.statement != NULL && invariant.statement->query != NULL && changes_rows(invariant.statement->query)) {
+        sql_refuse(reader->mistake, invariant.statement->place, "an invariant cannot insert, update or delete rows");
+    } else if (invariant.statement != NULL) {
         invariant.name = *invariant.name != '\0' ? invariant.name : invariant.statement->text;
         sql_push(reader->arena, &reader->script->invariants, invariant);
     }

@@ -127,6 +127,8 @@ static void unclear_input_is_refused_with_its_place(void **state) {
         {"DELIMITER //\n", "1:1: DELIMITER"},
         {"-- transaction a, weight 0.5\nbegin;", "1:1: a weight is"},
         {"-- invariant a SELECT 1", "write an invariant as"},
+        {"-- invariant a: WITH w AS (DELETE FROM t RETURNING a) SELECT 1", "1:17: an invariant cannot insert"},
+        {"-- invariant a: WITH w AS (SELECT 1) UPDATE t SET a = 1", "1:17: an invariant cannot insert"},
         {"-- session a\n\\if true\n-- session b\n\\endif", "2:1: \\if true has no \\endif"},
         {"-- session a\n\\if true\n\\else\n\\elif true\n\\endif", "4:1: \\elif true follows the \\else"},
         {"-- session a\nselect 1 + 1 \\gset", "needs a name for each column"},
