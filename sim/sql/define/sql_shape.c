@@ -50,6 +50,18 @@ static void resolve_columns(struct sql_draft *draft, struct sql_reference *refer
     }
 }
 
+/* Only SQLite accepts a foreign key between a text and another type. An index of texts cannot find any other value. */
+static void check_types(struct sql_draft *draft, const struct sql_reference *reference, struct sql_place place) {
+    for (size_t i = 0; draft->dialect != SQL_SQLITE && !draft->mistake->found && i < reference->columns.count; i++) {
+        const struct sql_column *child = &reference->child->columns.items[reference->columns.items[i]];
+        const struct sql_column *parent = &reference->parent->columns.items[reference->parent_columns.items[i]];
+        if ((child->type.kind == SQL_TEXT) != (parent->type.kind == SQL_TEXT)) {
+            sql_refuse(draft->mistake, place, "the columns %s.%s and %s.%s of the foreign key %s need the same type",
+                       reference->child->name, child->name, reference->parent->name, parent->name, reference->name);
+        }
+    }
+}
+
 static void resolve(struct sql_draft *draft, struct sql_draft_reference *own) {
     struct sql_reference *reference = &own->reference;
     const struct sql_constraint *constraint = &own->alteration->constraint;
@@ -62,6 +74,7 @@ static void resolve(struct sql_draft *draft, struct sql_draft_reference *own) {
         return;
     }
     resolve_columns(draft, reference, own->alteration);
+    check_types(draft, reference, own->alteration->place);
     sql_push(draft->arena, &reference->parent->children, reference);
     /* A dump may fill the child before it creates the parent. */
     const struct sql_draft_relation *parent = sql_draft_of(reference->parent);

@@ -116,6 +116,7 @@ static void ddl_that_is_wrong_or_not_modelled_is_refused(void **state) {
         {"create index on t (z);", "has no column z"},
         {"create table u (a int references v);", "refers to the table v"},
         {"create table u (a int references t (a));", "no unique key that matches"},
+        {"create table u (a int primary key, b text references u);", "u.b and u.a of the foreign key u_b_fkey"},
         {"insert into t values (1); drop table t;", "which has rows"},
         {"create unique index on t (a); -- T1", "adding a unique index is not modelled in a session"},
         {"alter table t alter a type text; -- T1", "changing the type"},
