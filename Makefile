@@ -123,10 +123,11 @@ cover: ## which lines the tests reach: build-cover/coverage.html
 
 .PHONY: fuzz fuzzers storm bench figures gallery
 fuzzers: $(patsubst tests/fuzz/%.c,$(BUILD)/%,$(FUZZERS))
+# With this many branches, libFuzzer's entropic schedule would take nearly all the time.
 fuzz: ## test the parsers with libFuzzer (FUZZ_SECONDS=60 each)
 	@+$(MAKE) --no-print-directory BUILD=build-fuzz CC=clang SANITIZE=fuzzer-no-link,address,undefined OPT='-O1 -g' fuzzers
 	@set -e; for name in $(basename $(notdir $(FUZZERS))); do mkdir -p build-fuzz/corpus/$$name; \
-	    build-fuzz/$$name -max_total_time=$(FUZZ_SECONDS) -timeout=20 -artifact_prefix=build-fuzz/$$name- \
+	    build-fuzz/$$name -max_total_time=$(FUZZ_SECONDS) -timeout=20 -entropic=0 -artifact_prefix=build-fuzz/$$name- \
 	        build-fuzz/corpus/$$name tests/fuzz/corpus configs/schedules configs/sql; done
 storm: all ## random worlds through every algorithm until time is up (STORM_SECONDS=60)
 	$(BUILD)/ccsim storm --seconds $(STORM_SECONDS)
