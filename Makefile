@@ -78,10 +78,11 @@ reference: all ## compute the summaries and figures in results/reference again
 	    install -D -m 644 -t results/reference/$$name $(BUILD)/reference/$$name/summary.csv $(BUILD)/reference/$$name/*.svg; done
 
 .PHONY: test check-long
+# Some tests sleep, so one more worker keeps the processors busy.
 test check-long: ## install what is missing, build, run the test suite (check-long: also the long tests)
 	@scripts/setup.sh test
 	@+$(MAKE) --no-print-directory programs
-	@CCSIM_LONG=$(if $(filter check-long,$@),1) scripts/test.sh $(BUILD) $(JOBS)
+	@CCSIM_LONG=$(if $(filter check-long,$@),1) scripts/test.sh $(BUILD) $$(($(JOBS) + 1))
 
 .PHONY: page check-page lint-page bench-page
 page: ## install what is missing, build the simulator as one web page: page/ccsim.html
