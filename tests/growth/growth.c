@@ -38,7 +38,6 @@ enum { ROUNDS = 3, LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MOST = 16 };
 enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, QUEUE_STEPS = 400 }; /* of the first run */
 enum { ROW_BYTES = 1024, TXN_BYTES = 16384, NOISE_BYTES = 65536 };
 enum { WORLD_SECONDS = 300 };
-enum { OPEN_MPL = 50 }; /* without a limit, deadlock searches in overloaded worlds take most of the test's time */
 /* Shares of all instructions. A function below the first is ignored; this limit doubles in each round. Above the
  * second, the slow last round is skipped. */
 #define SHARE_LEAST   0.004
@@ -246,9 +245,6 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
         storm_world_draw(&world, subject);
     }
     trial.spec = &world.spec;
-    if (world.spec.system.mpl == OPTION_UNLIMITED && world.spec.system.terminals == 0) {
-        world.spec.system.mpl = OPEN_MPL;
-    }
     text_add_shell_word(&replay, argv[0]);
     text_add(&replay, " %s %" PRIu64 " %" PRIu64 " %" PRIu64 " %s", argv[1], subject->seed, subject->number,
              subject->number, subject->algorithm->name);

@@ -15,6 +15,9 @@ enum { ATTEMPTS_MAX = 200, ATTEMPTS_FEW = 20, TRIES_MAX = 1000, TEXTS = 8 };
 
 /* ---- The system ---- */
 
+/* Without a limit, an overloaded open world has hundreds of waiters, and its deadlock searches take minutes. */
+enum { OPEN_MPL = 50 };
+
 static struct distribution draw_price(struct stream *stream, double share_of_zeros, int64_t most_us) {
     bool zero = storm_chance(stream, share_of_zeros);
     int64_t mean_ns = storm_between(stream, 1, most_us) * 1000;
@@ -41,7 +44,7 @@ static void draw_system(struct run_spec *spec, struct stream *stream) {
     system->think_time = draw_price(stream, 0.6, 2000);
     system->start_within_ns = storm_chance(stream, 0.5) ? storm_between(stream, 0, 5000000) : 0;
     int64_t mpl = storm_between(stream, 1, 12), cpus = storm_between(stream, 1, 4), disks = storm_between(stream, 1, 4);
-    system->mpl = storm_chance(stream, 0.3) ? mpl : OPTION_UNLIMITED;
+    system->mpl = storm_chance(stream, 0.3) ? mpl : open ? OPEN_MPL : OPTION_UNLIMITED;
     system->cpus = storm_chance(stream, 0.6) ? cpus : OPTION_UNLIMITED;
     system->disks = storm_chance(stream, 0.6) ? disks : OPTION_UNLIMITED;
     system->disk_queues = storm_chance(stream, 0.5) ? DISK_QUEUES_OWN : DISK_QUEUES_SHARED;
