@@ -151,7 +151,7 @@ run_all() {
 copy_sources() {
     cp -r "$root/sim" "$root/workloads" .
     mkdir -p tests/cc/{locking,optimistic,snapshots,timestamps}
-    cp -r "$root"/tests/{skeletons,support} tests
+    cp -r "$root"/tests/{growth,skeletons,support} tests
     sed 's/cautious/page_example/g' docs/tutorials/new-algorithm.md >page.md
 }
 
