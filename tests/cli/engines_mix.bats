@@ -131,3 +131,11 @@ END
         judged_like_the_run
     done
 }
+
+@test "a rollback to the first savepoint gives MariaDB a new snapshot, which is no anomaly" {
+    printf '%s\n' '[experiment]' 'algorithm = innodb-rr' 'replications = 1' 'warmup = 0' 'duration = 200ms' '[system]' 'terminals = 4' \
+        '[innodb-rr]' 'snapshot_isolation = yes' '[workload]' 'name = mix' '[table t]' 'rows = 2' \
+        '[transaction reader]' 'steps = p(s) r(t 1) think(5ms) f(s) r(t 2)' '[transaction writer]' 'steps = w(t 2, +=1)' >again.ini
+    "$ccsim" run again.ini -o out --quiet --no-plot
+    [ "$(mlr --icsv --onidx put -q 'print $commits > 20 && $anomalies == 0' out/runs.csv)" = true ]
+}

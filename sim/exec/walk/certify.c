@@ -225,12 +225,17 @@ void certify_begin_now(struct world *world, struct actor *actor) {
     }
 }
 
-void certify_statement_now(struct world *world, struct actor *actor) {
-    actor->scan_incomplete = actor->has_peeked = false;
-    certifier_statement(world->certifier, actor->reported, actor->txn.statement);
+/* Tells the certifier if a transaction that asked for a snapshot has none. */
+static void report_late_snapshot(struct world *world, struct actor *actor) {
     if (world->engine.late_snapshot && actor->txn.level == LEVEL_SI && actor->txn.snapshot.stamp == 0) {
         certifier_delay_snapshot(world->certifier, actor->reported);
     }
+}
+
+void certify_statement_now(struct world *world, struct actor *actor) {
+    actor->scan_incomplete = actor->has_peeked = false;
+    certifier_statement(world->certifier, actor->reported, actor->txn.statement);
+    report_late_snapshot(world, actor);
 }
 
 /* Whether a commit had already superseded `seen` when the attempt began. */
@@ -423,6 +428,7 @@ void certify_fail_now(struct world *world, struct actor *actor) {
 
 void certify_rollback_now(struct world *world, struct actor *actor, uint32_t mark) {
     certifier_rollback(world->certifier, actor->reported, mark);
+    report_late_snapshot(world, actor); /* InnoDB may have dropped the snapshot */
 }
 
 void certify_back_now(struct world *world, struct actor *actor, uint32_t mark) {

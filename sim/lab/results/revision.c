@@ -140,6 +140,13 @@ static bool pays_for_deadlocks_of_innodb(const struct run_spec *spec) {
     return is_innodb(spec) && !distribution_is_zero(&spec->cost.deadlock);
 }
 
+/* The other workloads set no savepoint. */
+static bool certifies_innodb_snapshots(const struct run_spec *spec) {
+    static const char *const workloads[] = {"mix", "wild", NULL};
+    return spec->certify && algorithm_has(spec, "snapshot_isolation", "yes") &&
+           is_among(spec->workload->name, workloads);
+}
+
 static bool connects_later(const struct type_rules *rules) { return rules->connections > 1; }
 
 static bool takes_further_connections(const struct run_spec *spec) {
@@ -188,6 +195,8 @@ static const struct correction corrections[] = {
     {"connections", 1, takes_further_connections},
     /* A deadlock of InnoDB takes longer with each waiting transaction. */
     {"innodb_deadlock", 1, pays_for_deadlocks_of_innodb},
+    /* A rollback to a savepoint before the first statement ends InnoDB's snapshot, also for the certifier. */
+    {"dropped_snapshot", 1, certifies_innodb_snapshots},
     {0},
 };
 
