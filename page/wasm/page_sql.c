@@ -211,7 +211,7 @@ static void read_game(struct page_game *game, const struct page_choice *choice, 
 }
 
 char *page_sql(const char *text, char *algorithm, char *options, const char *order, bool is_written) {
-    struct page_game *game = mem_new(1, sizeof *game);
+    struct page_game state = {0}, *game = &state;
     struct page_request request = {0};
     json_t *answer = json_object();
     page_request_read(&request, algorithm, options);
@@ -232,6 +232,5 @@ char *page_sql(const char *text, char *algorithm, char *options, const char *ord
     sql_script_free(&game->script);
     text_free(&game->mistake.message);
     page_request_free(&request);
-    mem_free(game);
     return page_answer(answer);
 }

@@ -168,13 +168,11 @@ static bool is_good(struct explore_file *file) {
 
 static bool play_walk(struct explore_subject *subject, struct explore_walk *walk) {
     struct explore_file *file = (struct explore_file *)subject;
-    struct explore_tour *tour = mem_new(1, sizeof *tour);
+    struct explore_tour state = {.file = file, .walk = walk}, *tour = &state;
     struct sql_watcher watcher = explore_watch_watcher(&tour->watch);
     struct sql_play_request request = file->request;
     bool has_facts = false;
     file->serial.draws.count = 0;
-    tour->file = file;
-    tour->walk = walk;
     watcher.draws = draw_value;
     request.watcher = &watcher;
     request.purges = walk->rules.purges;
@@ -196,7 +194,6 @@ static bool play_walk(struct explore_subject *subject, struct explore_walk *walk
     }
     sql_play_free(&tour->play);
     explore_watch_free(&tour->watch);
-    mem_free(tour);
     return is_good(file);
 }
 

@@ -34,7 +34,8 @@ static struct letter read_letter(enum sql_dialect dialect, int collation, const 
     }
     *at += 2;
     bool is_modern = dialect == SQL_MYSQL && (collation & SQL_OTHER_PADDING) == 0;
-    char entry = (is_modern ? modern : general)[code - FIRST_LETTER];
+    const char *letters = is_modern ? modern : general;
+    char entry = letters[code - FIRST_LETTER];
     if (sql_char_is_digit(entry)) {
         return (struct letter){pairs[entry - '0'][0], pairs[entry - '0'][1], false};
     }
