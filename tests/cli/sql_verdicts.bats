@@ -74,3 +74,13 @@ END
     "$ccsim" play t.sql -a occ --json >out.json
     [ "$(jq -c '[.steps[2].code, .serializable]' out.json)" = '["40001",true]' ]
 }
+
+@test "an UPDATE changes a row once, although a rival has moved its index entry ahead" {
+    for change in 'u = u + 1|13,1' 'v = v + 1|12,2'; do
+        printf '%s\n' "$schema" 'T1: BEGIN TRANSACTION;' 'T1: UPDATE t SET u = u + 1 WHERE u BETWEEN 10 AND 15;' \
+            'T2: UPDATE t SET u = u + 1 WHERE u BETWEEN 10 AND 15;' "T3: UPDATE t SET ${change%|*} WHERE u BETWEEN 10 AND 15;" \
+            'T1: COMMIT;' >t.sql
+        "$ccsim" play t.sql -a sqlserver-ru --json >out.json
+        [ "$(jq -c '.final.t[0][1:3]' out.json)" = "[${change#*|}]" ]
+    done
+}

@@ -60,10 +60,16 @@ static bool computes_first(const struct sql_unit *unit, const struct sql_query *
     return false;
 }
 
+/* A join may find a row twice. So may the search of a secondary index, if a rival moves the row's entry ahead. */
+static bool may_find_twice(const struct sql_plan *plan) {
+    const struct sql_index *index = plan->loops.items[0]->index;
+    return plan->loops.count > 1 || (index != NULL && !sql_holds_rows(index));
+}
+
 /* A loop over the rows to change. An UPDATE has each new row in write->after. */
 static int each_computed(struct sql_unit *unit, struct sql_plan *plan, struct sql_heap_write *write, int done) {
-    /* A join may find a row twice. Unless the engine skips it, the statement remembers the keys. */
-    int known = plan->loops.count > 1 && sql_heap_sees_own_writes(unit) ? sql_buffer_fresh(unit) : 0;
+    /* Unless the engine skips a row that the statement has changed, the statement remembers the keys. */
+    int known = may_find_twice(plan) && sql_heap_sees_own_writes(unit) ? sql_buffer_fresh(unit) : 0;
     int buffer = computes_first(unit, plan->query) ? sql_buffer_fresh(unit) : 0;
     int ended = buffer != 0 ? sql_label(unit) : done, next = sql_find(unit, plan, ended);
     if (known != 0) {
