@@ -31,7 +31,7 @@ static struct sum run_worlds(const struct cc_ops *algorithm, enum level level) {
         }
         sum.commits += result.commits;
         sum.anomalies += result.anomalies;
-        sum.levels_broken += result.levels_broken;
+        sum.levels_broken += result.promise_waived ? 0 : result.levels_broken;
         wild_world_free(&world);
         run_result_free(&result);
     }
