@@ -76,6 +76,19 @@ static void goes_back_to_the_lock(void **state) {
     assert_int_equal(backs_in_worlds("2pl", "rollback=whole read_only=locks"), 0);
 }
 
+/* In this world, a victim would go back to an UPDATE of a row whose INSERT the savepoint has undone. */
+static void aborts_after_a_rollback_to_a_savepoint(void **state) {
+    (void)state;
+    struct wild_world world;
+    struct run_result result;
+    wild_world_draw(&world, cc_find("2pl"), 182, "rollback=partial read_only=locks phantoms=next_key");
+    wild_world_run(&world, &result);
+    assert_true(result.partial_rollbacks > 0);
+    assert_int_equal(world.oracle.mismatches, 0);
+    wild_world_free(&world);
+    run_result_free(&result);
+}
+
 /* What was read and then undone by a savepoint still counts: x stays locked S as of u1, however strong the lock became before
  * that. So the victim cannot go back to w1(x,1) alone, and is aborted. */
 static void goes_back_no_further_than_what_counts(void **state) {
@@ -110,4 +123,5 @@ static void saves_work(void **state) {
 }
 
 TEST_GROUP(partial_rollback, cmocka_unit_test(goes_back_to_the_lock),
+           cmocka_unit_test(aborts_after_a_rollback_to_a_savepoint),
            cmocka_unit_test(goes_back_no_further_than_what_counts), cmocka_unit_test(saves_work))

@@ -334,6 +334,8 @@ static uint32_t mark_of(const struct cc *cc, const struct deadlock_options *opti
     return mark > 1 ? mark : 0;
 }
 
+void deadlock_forbid_partial(struct txn *txn) { txn->backs = BACKS_MAX; }
+
 static void roll_back_victim(struct cc *cc, struct txn *victim) {
     uint32_t mark = victim->back_to;
     if (mark > 0) {

@@ -91,6 +91,10 @@ extern const char *const deadlock_detect_choices[], *const deadlock_victim_choic
  * timer. Returns CC_WAIT, or CC_ABORT if `txn` is the victim. */
 enum cc_status deadlock_on_wait(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
 
+/* Call after a rollback to a savepoint. The attempt then aborts if it is a victim: it cannot resume at a statement
+ * whose predecessors have been undone. */
+void deadlock_forbid_partial(struct txn *txn);
+
 /* To be called by cc_ops.timer. */
 void deadlock_on_timer(struct cc *cc, const struct deadlock_options *options, struct txn *txn);
 

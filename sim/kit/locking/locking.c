@@ -2,6 +2,7 @@
 
 #include "sim/base/assertion.h"
 #include "sim/base/inline.h"
+#include "sim/kit/lock/deadlock.h"
 #include "sim/kit/txn/cause.h"
 
 const char *const locking_phantoms_choices[] = {"next_key", "none", "predicate", NULL};
@@ -329,6 +330,9 @@ void locking_statement_end(struct cc *cc, struct txn *txn, bool failed) {
 void locking_rollback(struct cc *cc, struct txn *txn, uint32_t mark) {
     bool keeps_reads = txn->level == LEVEL_SER || (txn->level == LEVEL_RR && txn->in_statement);
     lock_rollback(cc, txn, mark, keeps_reads);
+    if (!txn->in_statement) {
+        deadlock_forbid_partial(txn);
+    }
     if (!keeps_reads) {
         predicate_lock_release(cc, &locking_of(cc)->predicates, txn, mark);
     }

@@ -140,11 +140,17 @@ static bool pays_for_deadlocks_of_innodb(const struct run_spec *spec) {
     return is_innodb(spec) && !distribution_is_zero(&spec->cost.deadlock);
 }
 
-/* The other workloads set no savepoint. */
-static bool certifies_innodb_snapshots(const struct run_spec *spec) {
+static bool may_set_savepoints(const struct run_spec *spec) {
     static const char *const workloads[] = {"mix", "wild", NULL};
-    return spec->certify && algorithm_has(spec, "snapshot_isolation", "yes") &&
-           is_among(spec->workload->name, workloads);
+    return is_among(spec->workload->name, workloads);
+}
+
+static bool resumes_after_savepoints(const struct run_spec *spec) {
+    return algorithm_has(spec, "rollback", "partial") && may_set_savepoints(spec);
+}
+
+static bool certifies_innodb_snapshots(const struct run_spec *spec) {
+    return spec->certify && algorithm_has(spec, "snapshot_isolation", "yes") && may_set_savepoints(spec);
 }
 
 static bool connects_later(const struct type_rules *rules) { return rules->connections > 1; }
@@ -197,6 +203,8 @@ static const struct correction corrections[] = {
     {"innodb_deadlock", 1, pays_for_deadlocks_of_innodb},
     /* A rollback to a savepoint before the first statement ends InnoDB's snapshot, also for the certifier. */
     {"dropped_snapshot", 1, certifies_innodb_snapshots},
+    /* After a rollback to a savepoint, a deadlock's victim aborts instead of resuming. */
+    {"partial_savepoint", 1, resumes_after_savepoints},
     {0},
 };
 
