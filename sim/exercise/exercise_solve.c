@@ -119,10 +119,25 @@ static bool has_property(const struct exercise *exercise, int count, struct text
     return holds;
 }
 
+/* The judge explains the first read whose transaction commits too early, but the answer is the first such commit. So
+ * the reason comes from the steps up to that commit, in which the writer has not ended. */
+static void explain_early_commit(const struct exercise *exercise, struct exercise_solution *solution) {
+    struct text reason = {0};
+    has_property(exercise, solution->step + 1, &reason);
+    const char *end = strstr(text_string(&reason), " and committed");
+    CHECK(end != NULL);
+    text_clear(&solution->reason);
+    text_add(&solution->reason, "%.*s and committed before T%c did", (int)(end - reason.bytes), reason.bytes, end[-1]);
+    text_free(&reason);
+}
+
 static void solve_recovery(const struct exercise *exercise, struct exercise_solution *solution) {
     answer(exercise, has_property(exercise, exercise->count, &solution->reason), solution);
     while (!solution->yes && has_property(exercise, solution->step + 1, NULL)) {
         solution->step++;
+    }
+    if (!solution->yes && exercise->kind == ASK_RECOVERABLE) {
+        explain_early_commit(exercise, solution);
     }
 }
 
