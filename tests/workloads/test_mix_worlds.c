@@ -31,7 +31,7 @@ static const char *const others[] = {
     "w(j v=n, @1+1)",
     "think(exp(500us))",
     "w(j id>=k-3, +=1)",
-    "each c (r(j c) w(j c, $c+sum+count))",
+    "each c (r(j c) w(j c, $j.c+sum+count))",
     "d(j n) w(j z, +=sum+1) else (u(t b):nowait else (r(t a)))",
 };
 enum { MOVES = sizeof moves / sizeof moves[0], OTHERS = sizeof others / sizeof others[0] };
