@@ -207,7 +207,7 @@ $(BUILD)/ccsim_tests: $(TEST_OBJECTS) $(SHARED) $(BUILD)/objects
 # Without debug information, valgrind starts faster and accepts the output of every compiler.
 $(BUILD)/growth: $(call objects,$(GROWTH)) $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -Wl,--strip-debug -o $@ $(filter %.o,$^) $(LIBRARIES)
-$(BENCH_PROGRAMS): %: %.o $(COMMON) $(BUILD)/objects
+$(BENCH_PROGRAMS): %: %.o $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
 $(BUILD)/fuzz_%: $(BUILD)/tests/fuzz/fuzz_%.o $(COMMON)
 	$(call say,link)$(LINK) -fsanitize=fuzzer -o $@ $(filter %.o,$^) $(LIBRARIES)
