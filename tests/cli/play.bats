@@ -215,3 +215,8 @@ TABLE
     "$ccsim" play 'b1 b2 b3 w1(z,1) w2(z,@y+1) w3(y,5) c3 c1 c2' --algorithm to >table
     grep -q '^serializable:    yes, as T1 T2 T3$' table
 }
+
+@test "a DELETE by InnoDB's index depends on the writer that took a row out of its predicate while it waited" {
+    printf '%s\n' 'index v' 'init x=0 y=1 z=2' 'pred P: v>=2' 'w1(x,1) r2(x) w2(y,2) w1(z,0) d2(P) c1 c2' >waits.txt
+    [ "$("$ccsim" play waits.txt -a innodb-rc --json | jq .verdict.serializable)" = false ]
+}

@@ -292,14 +292,16 @@ void player_undo_reads(struct player *player, const struct txn *txn, uint32_t st
 }
 
 /* The index of the event at which the scan passed an unvisited row. That is when the scan read its next row, or ended.
- * A scan of a snapshot passes all unvisited rows at its start, and a search of an index before its first read. The
- * search starts at event `i`, at which the scan passed an earlier row. */
+ * A scan of a snapshot passes all unvisited rows at its start, and a search of an index before its first read. A
+ * DELETE by an index goes row by row, so it passes them at its end. The search starts at event `i`, at which the scan
+ * passed an earlier row. */
 static size_t passed_at(struct player *player, const struct txn *txn, uint32_t row, size_t i) {
     const struct trace_event *trace = player->trace.items;
     const struct schedule_row *rows = player->schedule->rows;
     bool has_index = certify_has_index(&player->driver.world, actor_seen(txn));
+    bool stops_at_read = !has_index || actor_seen(txn)->step.kind != STEP_DELETE;
     while (!player->driver.world.engine.scans_snapshot && i < player->trace.count &&
-           !(trace[i].scan && is_access_of(player, &trace[i], txn) &&
+           !(stops_at_read && trace[i].scan && is_access_of(player, &trace[i], txn) &&
              (has_index || rows[trace[i].row].id > rows[row].id))) {
         i++;
     }
