@@ -14,6 +14,6 @@ function createElement(tag: string) {
 
 void test("no box of a statement spans two lines", () => {
   Object.assign(globalThis, { document: { createElement } });
-  const lines = linesOf([{ text: "UPDATE t SET n = 1\n  WHERE id = 2 AND n = 0", isMinor: false }], false);
+  const lines: unknown = linesOf([{ text: "UPDATE t SET n = 1\n  WHERE id = 2 AND n = 0", isMinor: false }], false);
   assert.equal(String(lines), "UPDATE t [SET n = 1]\nWHERE id = 2 [AND n = 0]");
 });
