@@ -20,7 +20,7 @@ BEGIN {
         "erfc lgamma tgamma expf logf powf sqrtf", "^(sim/lab/|page/shims/student\\.c|tests/)",
         "libm's last bit differs between machines, so it is for sim/lab alone")
     ban("rand srand random srandom rand_r drand48 lrand48", "^$", "chance comes from sim/base/random/random.h")
-    ban("time gettimeofday clock_gettime clock ftime", "^(sim/lab/|sim/cli/|tests/)", "no wall clock where time is simulated")
+    ban("time gettimeofday clock_gettime clock ftime", "^(sim/lab/|sim/live/|sim/cli/|tests/)", "no wall clock where time is simulated")
     ban("setlocale uselocale", "^$", "results do not depend on the locale")
     ban("strtok", "^$", "keeps hidden state; strtok_r or strcspn")
     ban("sprintf vsprintf strcpy strcat gets", "^$", "does not know where the buffer ends; snprintf or sim/base/text/text.h")

@@ -1,0 +1,16 @@
+/* live_client.h - the client's side of a script. A session of the model without tables runs \set, \if and \sleep, so
+ * they mean the same, and draw the same numbers, as in a simulation. */
+#ifndef CCSIM_LIVE_SCRIPT_LIVE_CLIENT_H
+#define CCSIM_LIVE_SCRIPT_LIVE_CLIENT_H
+
+#include "sim/live/driver/live_link.h"
+#include "sim/sql/session/sql_session.h"
+
+enum live_turn { LIVE_DONE, LIVE_SKIPPED, LIVE_SLEEPS, LIVE_SENDS, LIVE_RETRIES };
+
+/* Runs a command of the client, or puts the text for the server into `sql`. */
+enum live_turn live_client_start(struct sql_session *session, const struct sql_statement *statement, struct text *sql);
+/* Sets the variables from the answer. A wrong number of rows for \gset turns the answer into an error. */
+void live_client_store(struct sql_session *session, const struct sql_statement *statement, struct live_answer *answer);
+
+#endif
