@@ -6,37 +6,20 @@ void sql_terminal_init(struct sql_terminal *terminal, struct sql_server *server,
                        const struct distribution *round_trip) {
     *terminal = (struct sql_terminal){.round_trip = round_trip};
     sql_session_init(&terminal->session, server, number);
-    terminal->bookmark.variables = mem_new(server->script->variables.count + 1, sizeof(int64_t));
+    sql_bookmark_init(&terminal->bookmark, &terminal->session);
 }
 
 void sql_terminal_free(struct sql_terminal *terminal) {
     sql_session_free(&terminal->session);
-    mem_free(terminal->bookmark.variables);
-    vector_free(&terminal->bookmark.branches);
-    vector_free(&terminal->bookmark.drawn);
+    sql_bookmark_free(&terminal->bookmark);
     vector_free(&terminal->bill.due);
 }
 
 /* ---- The bookmark ---- */
 
 static void set_bookmark(struct sql_terminal *terminal, size_t position) {
-    const struct sql_session *session = &terminal->session;
-    struct sql_bookmark *bookmark = &terminal->bookmark;
     terminal->bookmark_is_due = false;
-    bookmark->position = position;
-    bookmark->stream = session->stream;
-    bookmark->settings = session->settings;
-    bookmark->next_traits = session->next_traits;
-    bookmark->has_next_traits = session->has_next_traits;
-    bookmark->last_insert_id = session->last_insert_id;
-    memcpy(bookmark->variables, session->variables, session->server->script->variables.count * sizeof(int64_t));
-    bookmark->branches.count = bookmark->drawn.count = 0;
-    for (size_t i = 0; i < session->branches.count; i++) {
-        vector_push(&bookmark->branches, session->branches.items[i]);
-    }
-    for (size_t i = 0; i < session->drawn.count; i++) {
-        vector_push(&bookmark->drawn, session->drawn.items[i]);
-    }
+    sql_bookmark_set(&terminal->bookmark, &terminal->session, position);
 }
 
 static void reconnect(struct sql_session *session) {
@@ -47,25 +30,11 @@ static void reconnect(struct sql_session *session) {
 }
 
 static void return_to_bookmark(struct sql_terminal *terminal) {
-    struct sql_session *session = &terminal->session;
-    const struct sql_bookmark *bookmark = &terminal->bookmark;
-    reconnect(session);
-    terminal->position = bookmark->position;
+    reconnect(&terminal->session);
+    terminal->position = sql_bookmark_restore(&terminal->bookmark, &terminal->session);
     terminal->bill.due.count = 0;
     terminal->trips_owed = 0;
     terminal->has_begin = terminal->bookmark_is_due = false;
-    session->stream = bookmark->stream;
-    session->settings = bookmark->settings;
-    session->next_traits = bookmark->next_traits;
-    session->has_next_traits = bookmark->has_next_traits;
-    session->last_insert_id = bookmark->last_insert_id;
-    memcpy(session->variables, bookmark->variables, session->server->script->variables.count * sizeof(int64_t));
-    for (size_t i = 0; i < bookmark->branches.count; i++) {
-        vector_push(&session->branches, bookmark->branches.items[i]);
-    }
-    for (size_t i = 0; i < bookmark->drawn.count; i++) {
-        vector_push(&session->drawn, bookmark->drawn.items[i]);
-    }
 }
 
 /* ---- Statements ---- */

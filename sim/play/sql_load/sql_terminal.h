@@ -4,25 +4,12 @@
  * asks for the level before the first step, so sql_terminal_begin runs the statements up to that step. A sleep outside
  * a transaction gets an *idle* attempt, which accesses nothing.
  *
- * The *bookmark* is the client's state behind its latest transaction. It includes the random stream, so a restart
- * repeats the same transaction. */
+ * The *bookmark* is the client's state behind its latest transaction. */
 #ifndef CCSIM_PLAY_SQL_LOAD_SQL_TERMINAL_H
 #define CCSIM_PLAY_SQL_LOAD_SQL_TERMINAL_H
 
+#include "sim/play/sql_load/sql_bookmark.h"
 #include "sim/play/sql_load/sql_cost.h"
-#include "sim/sql/session/sql_session.h"
-
-struct sql_bookmark {
-    size_t position;
-    int64_t *variables;
-    struct stream stream;
-    struct sql_settings settings;
-    struct sql_traits next_traits;
-    bool has_next_traits;
-    int64_t last_insert_id;
-    VECTOR(uint8_t) branches;
-    VECTOR(struct sql_drawn) drawn;
-};
 
 enum sql_terminal_state {
     SQL_TERMINAL_READY,   /* at its bookmark */
