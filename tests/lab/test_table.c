@@ -204,7 +204,7 @@ static void report_shows_a_line_per_point(void **state) {
     rows_summary_header(axes, 2, &summary);
     add_run(&row, 1, 1000, 250, RUN_AUDIT_BROKEN);
     rows_summary_row((const char *const[]){row.bytes}, 1, NULL, &summary);
-    summary_add(summary.bytes, &report);
+    summary_add(summary.bytes, false, &report);
     assert_contains(report.bytes, "algorithm");
     assert_contains(report.bytes, "terminals");
     assert_contains(report.bytes, "fast, 2pl");

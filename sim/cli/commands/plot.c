@@ -9,6 +9,7 @@
 #include "sim/base/text/text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/style_flags.h"
+#include "sim/lab/results/measured.h"
 #include "sim/lab/system/jsonout.h"
 
 enum { KEY_JSON = 256, KEY_ONLY };
@@ -63,23 +64,31 @@ const struct argp cli_plot_parser = {
     .parser = parse,
     .args_doc = "DIR",
     .doc = "Draws the figures in a folder of `ccsim run' or `ccsim trace' again, from its results. The gnuplot "
-           "script of each figure is saved beside it and can be edited."};
+           "script of each figure is saved beside it and can be edited. The figures in DIR/measured are drawn too."};
 
 int cli_plot(int argc, char **argv) {
     struct plot_arguments arguments = {.command = argv[0]};
     cli_parse(&cli_plot_parser, argc, argv, &arguments);
     struct jsonout_files files;
     jsonout_files_open(&files, arguments.json);
-    enum lab_exit drawn = plot_draw(&(struct plot_request){.folder = arguments.folder,
-                                                           .style = arguments.style,
-                                                           .with_trace = true,
-                                                           .sets = arguments.sets.items,
-                                                           .set_count = arguments.sets.count,
-                                                           .onlys = arguments.onlys.items,
-                                                           .only_count = arguments.onlys.count,
-                                                           .list = files.stream});
+    struct measured_folders folders = measured_folders(arguments.folder);
+    enum lab_exit end = LAB_DONE;
+    for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {
+        end = plot_draw(&(struct plot_request){.folder = folders.items[i],
+                                               .style = arguments.style,
+                                               .with_trace = true,
+                                               .sets = arguments.sets.items,
+                                               .set_count = arguments.sets.count,
+                                               .onlys = arguments.onlys.items,
+                                               .only_count = arguments.onlys.count,
+                                               .list = files.stream});
+    }
     jsonout_files_close(&files);
     vector_free(&arguments.sets);
     vector_free(&arguments.onlys);
-    return drawn != LAB_DONE ? (int)drawn : (int)plot_completeness(arguments.folder);
+    for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {
+        end = plot_completeness(folders.items[i]);
+    }
+    text_free(&folders.inner);
+    return (int)end;
 }

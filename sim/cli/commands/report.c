@@ -7,6 +7,7 @@
 #include "sim/cli/table_flags.h"
 #include "sim/lab/figure/plot.h"
 #include "sim/lab/report/report_page.h"
+#include "sim/lab/results/measured.h"
 #include "sim/lab/system/ownership.h"
 
 static const struct argp_option options[] = {
@@ -41,13 +42,14 @@ const struct argp cli_report_parser = {
     .parser = parse,
     .args_doc = "DIR",
     .doc = "Writes one HTML file about the results in DIR: the question, the expected outcome, the figures, the table "
-           "and the command that repeats the experiment. The file has no scripts and needs no other file."};
+           "and the command that repeats the experiment. The file has no scripts and needs no other file. "
+           "DIR/measured gets a report of its own."};
 
-static int page_write(const struct report_command *arguments) {
+static int page_write(const struct report_command *arguments, const char *folder) {
     struct text page = {0}, path = {0};
-    text_add(&path, "%s/" REPORT_PAGE_NAME, arguments->folder);
+    text_add(&path, "%s/" REPORT_PAGE_NAME, folder);
     const char *target = arguments->output != NULL ? arguments->output : text_string(&path);
-    int end = (int)report_page_add(arguments->folder, &page);
+    int end = (int)report_page_add(folder, &page);
     if (end == LAB_DONE) {
         end = (int)ownership_save(target, OWNERSHIP_PAGE, &page);
     }
@@ -73,6 +75,17 @@ int cli_report(int argc, char **argv) {
         cli_bad_usage(arguments.command, "%s prints to standard output. Use > FILE instead of -o",
                       arguments.table.format == EXPORT_JSON ? "--json" : "--table");
     }
-    int end = is_table ? (int)report_export(arguments.folder, &arguments.table) : page_write(&arguments);
-    return end == LAB_DONE ? (int)plot_completeness(arguments.folder) : end;
+    struct measured_folders folders = measured_folders(arguments.folder);
+    if (folders.count > 1 && (is_table || arguments.output != NULL)) {
+        fprintf(stderr, "ccsim: note: these results are simulated. The measured results are in %s\n",
+                folders.items[--folders.count]);
+    }
+    int end = LAB_DONE;
+    for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {
+        end = is_table ? (int)report_export(folders.items[i], &arguments.table)
+                       : page_write(&arguments, folders.items[i]);
+        end = end == LAB_DONE ? (int)plot_completeness(folders.items[i]) : end;
+    }
+    text_free(&folders.inner);
+    return end;
 }

@@ -107,7 +107,7 @@ static const struct option figure_rows[] = {
     {"only", OPTION_TEXT, offsetof(struct figure_settings, only), "2pl occ", 0, 0, NULL, OPTION_OPTIONAL,
      "values of the axes to draw, by default all; KEY=VALUE names the axis"},
     {"names", OPTION_TEXT, offsetof(struct figure_settings, names), "2pl: Locks | occ: No locks", 0, 0, NULL,
-     OPTION_OPTIONAL, "plain names for values of axes and for metrics"},
+     OPTION_OPTIONAL, "plain names for values of axes and for metrics; KEY=VALUE names the axis"},
     {"finding", OPTION_TEXT, offsetof(struct figure_settings, finding),
      "It commits {commits(occ)} times {if commits(occ) > 0}", 0, 0, NULL, OPTION_OPTIONAL,
      "replaces the title if each {if CONDITION} in it holds"},

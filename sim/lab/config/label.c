@@ -41,6 +41,14 @@ const char *label_short(const char *column) {
     return dot != NULL ? dot + 1 : column;
 }
 
+const char *label_after_axis(const char *column, const char *words) {
+    size_t length = strcspn(words, " =");
+    const char *name = memchr(words, '.', length) != NULL ? column : label_short(column);
+    const char *equals = words + length + strspn(words + length, " ");
+    bool is_meant = *equals == '=' && strlen(name) == length && strncmp(name, words, length) == 0;
+    return is_meant ? equals + 1 + strspn(equals + 1, " ") : words;
+}
+
 const char *label_distinct(const char *column, char *const *header, size_t count) {
     size_t alike = 0;
     for (size_t i = 0; i < count; i++) {

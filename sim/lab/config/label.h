@@ -26,6 +26,8 @@ const char *label_heading(const char *column);
 
 /* Returns the key without its section: `system.cpus` becomes `cpus`. */
 const char *label_short(const char *column);
+/* Returns the VALUE if `words` is AXIS=VALUE with the column's whole or short name. Otherwise returns `words`. */
+const char *label_after_axis(const char *column, const char *words);
 /* The short name, or the whole name if another key in the header has the same short name. */
 const char *label_distinct(const char *column, char *const *header, size_t count);
 

@@ -36,6 +36,14 @@ bool cells_same_point(const struct cells *a, size_t a_row, const struct cells *b
     return keys <= a->width && cells_compare_points(a, a_row, b, b_row, keys) == 0;
 }
 
+size_t cells_find_point(const struct cells *file, const struct cells *summary, size_t row) {
+    size_t found = 0, keys = cells_keys(summary);
+    while (found < file->rows && !cells_same_point(file, found, summary, row, keys)) {
+        found++;
+    }
+    return found;
+}
+
 struct cells_value {
     struct text key; /* the cells, each with its terminator */
     UT_hash_handle hh;

@@ -13,6 +13,7 @@ struct cells {
     const bool *misleading;        /* true for each row that starvation makes misleading; may be NULL */
     char *const *limits;           /* for each row, what limits its curve, or NULL; may be NULL */
     const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
+    const struct overlay *overlay; /* NULL unless the cells are measured (sim/lab/figure/overlay.h) */
     struct canvas canvas;
 };
 
@@ -42,6 +43,8 @@ static inline size_t cells_keys(const struct cells *summary) { return cells_colu
 /* Compare the first `keys` cells of two rows. */
 int cells_compare_points(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys);
 bool cells_same_point(const struct cells *a, size_t a_row, const struct cells *b, size_t b_row, size_t keys);
+/* Returns the row of `file` that has the point of a row of the summary, or file->rows. Row 0 finds the header. */
+size_t cells_find_point(const struct cells *file, const struct cells *summary, size_t row);
 /* Numbers the distinct combinations of the cells in `columns` from 0, in the order in which they first appear. Returns
  * an array that is indexed by row, in which the header has no number. Free the result with mem_free. */
 size_t *cells_number_values(const struct cells *data, const size_t *columns, size_t count);

@@ -34,7 +34,9 @@ static void form_choose(struct chart *chart) {
     if (figure_is_stacked(figure->kind)) {
         chart->form = CHART_STACKS;
     } else if (has_words || figure->kind == FIGURE_BARS) {
-        chart->form = figure->log_y ? CHART_DOTS : CHART_BARS;
+        chart->form = figure->log_y || chart->overlay != NULL ? CHART_DOTS : CHART_BARS;
+    } else if (chart->overlay != NULL && chart->x_rows.count == 1 && chart->x_column < cells_keys(chart->data)) {
+        chart->form = CHART_DOTS; /* a line through one predicted value would be invisible */
     }
     chart->is_numbered = has_unlimited || chart->form != CHART_LINES;
 }
@@ -114,6 +116,11 @@ static double layer_top(const struct chart *chart, size_t row, size_t metric) {
     return whole > 0 ? layers_sum(chart, row, metric + 1) / whole : 0;
 }
 
+double chart_x_at(const struct chart *chart, const struct chart_curve *curve, const struct cells *file, size_t row) {
+    return chart->is_numbered ? (double)chart->x_places[row] + 1 + chart_offset(chart, curve)
+                              : rows_value(cells_named(file, row, drawing_x_column(chart->figure)));
+}
+
 static void points_read(const struct chart *chart, struct chart_curve *curve) {
     const struct cells *data = chart->data;
     bool is_histogram = chart->figure->source == FIGURE_HISTOGRAMS, is_stack = chart->form == CHART_STACKS;
@@ -126,13 +133,10 @@ static void points_read(const struct chart *chart, struct chart_curve *curve) {
             (measured < data->width && strcmp(cells_at(data, r, measured), chart->figure->x) != 0)) {
             continue;
         }
-        struct chart_point point = {.x = chart->is_numbered
-                                             ? (double)chart->x_places[r] + 1 + chart_offset(chart, curve)
-                                             : value_at(chart, r, chart->x_column),
+        struct chart_point point = {.x = chart_x_at(chart, curve, data, r),
                                     .y = is_stack ? layer_top(chart, r, curve->metric) : value_at(chart, r, y),
-                                    .half = value_at(chart, r, half),
                                     .row = r};
-        point.half = isfinite(point.half) && !is_stack ? point.half : 0;
+        point.below = point.above = isfinite(value_at(chart, r, half)) && !is_stack ? value_at(chart, r, half) : 0;
         if (isfinite(point.x) && isfinite(point.y)) {
             vector_push(&curve->points, point);
         }
@@ -176,7 +180,7 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
             chart->has_zeros = curve->has_zeros = true;
             continue;
         }
-        chart->has_wide_intervals |= chart->figure->log_y && point.half >= CHART_WIDE_INTERVAL * point.y;
+        chart->has_wide_intervals |= chart->figure->log_y && point.below >= CHART_WIDE_INTERVAL * point.y;
         curve->points.items[kept++] = point;
     }
     curve->points.count = kept;
@@ -194,7 +198,7 @@ static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     }
     if (chart->form == CHART_STACKS || chart->metrics.count > 1) {
         text_add(&curve->name, "%s", curve->name.length > 0 ? ": " : "");
-        if (!drawing_add_given_name(chart->figure, chart->metrics.items[curve->metric], &curve->name)) {
+        if (!drawing_add_given_name(chart->figure, "", chart->metrics.items[curve->metric], &curve->name)) {
             label_add_words(chart->metrics.items[curve->metric], NULL, &curve->name);
         }
     }
@@ -239,6 +243,9 @@ void chart_read(struct chart *chart) {
         points_read(chart, &curve);
         if (chart->figure->source != FIGURE_SUMMARY && curve.points.count > 0) {
             points_pool(&curve, chart->figure->source == FIGURE_HISTOGRAMS);
+        }
+        if (chart->overlay != NULL) {
+            chart_read_measured(chart, &curve);
         }
         points_check(chart, &curve);
         curve_name(chart, &curve);
@@ -319,6 +326,7 @@ void chart_free(struct chart *chart) {
     for (size_t i = 0; i < chart->curves.count; i++) {
         text_free(&chart->curves.items[i].name);
         vector_free(&chart->curves.items[i].points);
+        vector_free(&chart->curves.items[i].predicted);
     }
     vector_free(&chart->curves);
     vector_free(&chart->metrics);

@@ -8,6 +8,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/lab/figure/drawing.h"
+#include "sim/lab/figure/overlay.h"
 
 enum { CHART_CURVES_MOST = 40, CHART_CURVES_FEW = 8 /* more curves get brief names and thin lines */ };
 
@@ -17,23 +18,25 @@ enum { CHART_CURVES_MOST = 40, CHART_CURVES_FEW = 8 /* more curves get brief nam
 enum chart_form {
     CHART_LINES,
     CHART_BARS,
-    CHART_DOTS, /* replace bars on a logarithmic axis, where a bar has no base */
+    CHART_DOTS, /* replace bars for measurements, and on a logarithmic axis, where a bar has no base */
     CHART_STACKS
 };
 
 struct chart_point {
     double x, y;
-    double half; /* half-width of the confidence interval, or 0 */
+    double below, above; /* the lengths of the two halves of the error bar, or 0 */
     size_t row;
 };
 
 /* The values of one metric in one group of rows. */
 struct chart_curve {
-    size_t group, metric;              /* indices in the chart's vectors */
-    VECTOR(struct chart_point) points; /* only the points that the axes can show */
-    struct text name;                  /* one line for this curve and for each curve that it represents */
-    const char *limit;                 /* words under the name (cells.limits), or NULL */
-    size_t leader;                     /* the curve that represents this one; normally its own index */
+    size_t group, metric;                 /* indices in the chart's vectors */
+    VECTOR(struct chart_point) points;    /* only the points that the axes can show */
+    VECTOR(struct chart_point) predicted; /* the simulated values, if `points` are measured */
+    double shift;      /* moves measured points along x: a summand, or a factor on a logarithmic axis. 0: none */
+    struct text name;  /* one line for this curve and for each curve that it represents */
+    const char *limit; /* words under the name (cells.limits), or NULL */
+    size_t leader;     /* the curve that represents this one; normally its own index */
     struct drawing_look look;
     bool has_zeros; /* a logarithmic axis omits some points */
 };
@@ -57,6 +60,7 @@ struct chart_box {
 struct chart {
     const struct figure *figure;
     const struct cells *data;
+    const struct overlay *overlay; /* NULL unless the chart shows measured points */
     VECTOR(const char *) metrics;
     enum chart_form form;
     size_t x_column;
@@ -67,7 +71,7 @@ struct chart {
     bool is_numbered;                /* the values of x stand at 1, 2, 3, ... */
     VECTOR(struct chart_curve) curves;
     size_t groups_omitted;
-    bool has_points, has_intervals, has_wide_intervals, has_zeros, has_merged;
+    bool has_points, has_intervals, has_wide_intervals, has_zeros, has_merged, has_prediction;
     struct chart_axis x, y;
     struct chart_box graph;
     struct chart_box legend; /* empty unless the legend stands inside the graph */
@@ -75,7 +79,7 @@ struct chart {
 
 /* ---- chart.c ---- */
 
-/* Reads the curves. The caller has set figure, data and metrics. */
+/* Reads the curves. The caller has set figure, data, overlay and metrics. */
 void chart_read(struct chart *chart);
 /* Gives curves that coincide one leader. Needs the ranges. */
 void chart_merge(struct chart *chart);
@@ -83,6 +87,8 @@ void chart_free(struct chart *chart);
 /* Returns the distance of a curve's bars from the numbered positions of x. */
 double chart_offset(const struct chart *chart, const struct chart_curve *curve);
 double chart_bar_width(const struct chart *chart);
+/* Returns the x of a curve in a row of `file`, which has the rows of the chart's data. */
+double chart_x_at(const struct chart *chart, const struct chart_curve *curve, const struct cells *file, size_t row);
 
 /* ---- chart_axes.c ---- */
 
@@ -99,6 +105,16 @@ void chart_add_x_axis(struct chart *chart, const char *label, struct text *out);
 /* Adds a `set label` command without its line end. */
 void chart_add_label(const struct chart *chart, const char *words, double x, double y, double font, struct text *out);
 void chart_add_position(const struct chart *chart, double x, double y, struct text *out);
+
+/* ---- chart_measured.c ---- */
+
+/* Sets the bars of the curve's points, and reads its prediction. */
+void chart_read_measured(struct chart *chart, struct chart_curve *curve);
+/* Moves the points of the curves apart. Needs the ranges. */
+void chart_shift_measured(struct chart *chart);
+/* Adds the key for "measured" and "simulated" beside the label `unit`, which starts at `top`. If there is no room, the
+ * key stands below the label. Returns the height that it then needs. */
+double chart_add_key(const struct chart *chart, const char *unit, double top, struct text *out);
 
 /* ---- chart_names.c and chart_legend.c ---- */
 

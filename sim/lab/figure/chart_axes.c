@@ -51,11 +51,12 @@ static int log_base_of_x(const struct chart *chart) {
 static struct chart_box extremes(const struct chart *chart) {
     struct chart_box box = {HUGE_VAL, -HUGE_VAL, HUGE_VAL, -HUGE_VAL};
     for (size_t c = 0; c < chart->curves.count; c++) {
-        for (size_t i = 0; i < chart->curves.items[c].points.count; i++) {
-            struct chart_point p = chart->curves.items[c].points.items[i];
-            double low = p.half < CHART_WIDE_INTERVAL * fabs(p.y) ? p.y - p.half : p.y;
+        const struct chart_curve *curve = &chart->curves.items[c];
+        for (size_t i = 0, count = curve->points.count; i < count + curve->predicted.count; i++) {
+            struct chart_point p = i < count ? curve->points.items[i] : curve->predicted.items[i - count];
+            double low = p.below < CHART_WIDE_INTERVAL * fabs(p.y) ? p.y - p.below : p.y;
             box = (struct chart_box){fmin(box.left, p.x), fmax(box.right, p.x), fmin(box.bottom, low),
-                                     fmax(box.top, p.y + p.half)};
+                                     fmax(box.top, p.y + p.above)};
         }
     }
     for (size_t i = 0; !chart->is_numbered && i < chart->x_rows.count; i++) {
@@ -72,7 +73,7 @@ static struct chart_box extremes(const struct chart *chart) {
 static struct chart_axis x_range(const struct chart *chart, double low, double high) {
     if (chart->is_numbered) {
         size_t end = (chart->x_rows.count + 1) * (chart->form == CHART_STACKS ? chart->groups.count : 1);
-        double margin = chart->form == CHART_LINES ? 0.1 : 0.65;
+        double margin = chart->form != CHART_LINES ? 0.65 : chart->overlay != NULL ? 0.03 * (double)end : 0.1;
         return (struct chart_axis){.from = 1 - margin, .to = (double)end - 1 + margin};
     }
     if (chart->figure->log_x && low > 0) {
@@ -86,11 +87,11 @@ static struct chart_axis x_range(const struct chart *chart, double low, double h
 
 /* Whether an error bar would reach beyond the symbol of its point. */
 static bool has_visible_intervals(const struct chart *chart) {
-    double least = chart->form == CHART_BARS ? 0 : 0.02;
+    double least = chart->form == CHART_BARS || chart->overlay != NULL ? 0 : 0.02;
     for (size_t c = 0; c < chart->curves.count; c++) {
         for (size_t i = 0; i < chart->curves.items[c].points.count; i++) {
             struct chart_point p = chart->curves.items[c].points.items[i];
-            if (chart_fraction(&chart->y, p.y + p.half) - chart_fraction(&chart->y, p.y) > least) {
+            if (chart_fraction(&chart->y, p.y + p.above) - chart_fraction(&chart->y, p.y) > least) {
                 return true;
             }
         }
@@ -177,7 +178,8 @@ static bool numbered_tics(struct chart *chart, bool is_brief) {
         for (size_t i = 0; i < chart->x_rows.count; i++) {
             const char *cell = cells_at(chart->data, chart->x_rows.items[i], chart->x_column);
             struct chart_tic tic = {.value = (double)(g * (chart->x_rows.count + 1) + i + 1)};
-            if (!is_brief && (chart->x_column == 0 || drawing_add_given_name(chart->figure, cell, &tic.label))) {
+            if (!is_brief &&
+                (chart->x_column == 0 || drawing_add_given_name(chart->figure, chart->figure->x, cell, &tic.label))) {
                 text_clear(&tic.label);
                 drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], false,
                                   &tic.label);

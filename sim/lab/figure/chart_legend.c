@@ -87,14 +87,19 @@ bool chart_is_free(const struct chart *chart, struct chart_box box) {
         const struct chart_curve *curve = &chart->curves.items[c];
         for (size_t i = 0; is_free && i < curve->points.count; i++) {
             const struct chart_point *p = &curve->points.items[i], *before = i > 0 ? p - 1 : p;
-            double x = chart_x(chart, p->x), high = chart_y(chart, p->y + p->half);
+            double x = chart_x(chart, p->x), high = chart_y(chart, p->y + p->above);
             if (has_bars(chart)) {
                 double half = chart_x(chart, p->x + chart_bar_width(chart) / 2) - x;
                 is_free = box.right < x - half || box.left > x + half || box.bottom > high;
             } else {
-                is_free = !touches(&box, x, chart_y(chart, fmax(p->y - p->half, chart->y.from)), x, high) &&
+                is_free = !touches(&box, x, chart_y(chart, fmax(p->y - p->below, chart->y.from)), x, high) &&
                           !touches(&box, x, chart_y(chart, p->y), chart_x(chart, before->x), chart_y(chart, before->y));
             }
+        }
+        for (size_t i = 1; is_free && i < curve->predicted.count; i++) {
+            const struct chart_point *p = &curve->predicted.items[i];
+            is_free = !touches(&box, chart_x(chart, p->x), chart_y(chart, p->y), chart_x(chart, p[-1].x),
+                               chart_y(chart, p[-1].y));
         }
     }
     return is_free;

@@ -12,9 +12,15 @@ enum { POINT_TYPES = sizeof point_types / sizeof point_types[0], DASHES = sizeof
 
 static const char *colour_of(const struct chart_curve *curve) { return look_colours[curve->look.hue].light; }
 
+/* Measured points get the darker shade of the colour, so that they stand out from their simulated line. */
+static const char *point_colour(const struct chart *chart, const struct chart_curve *curve) {
+    return chart->overlay != NULL ? look_colours[curve->look.hue].text : colour_of(curve);
+}
+
 /* Distributions have neither symbols nor names at their ends, so each has its own dashes. */
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    bool is_thin = chart->curves.count > CHART_CURVES_FEW || chart->figure->source == FIGURE_SERIES;
+    bool is_thin = chart->curves.count > CHART_CURVES_FEW || chart->figure->source == FIGURE_SERIES ||
+                   (chart->overlay != NULL && !chart->has_prediction);
     size_t dash = chart->figure->source == FIGURE_HISTOGRAMS ? curve->group : curve->look.repeat;
     text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %s", colour_of(curve),
              (is_thin ? 0.13 : 0.215) * chart->data->canvas.font, dashes[dash % DASHES]);
@@ -33,8 +39,10 @@ static void add_point_style(const struct chart *chart, const struct chart_curve 
              (type == 5   ? 0.8
               : type == 7 ? 0.86
                           : 1) *
-                 (chart->curves.count > CHART_CURVES_FEW ? 0.75 : 1),
-             colour_of(curve));
+                 (chart->curves.count > CHART_CURVES_FEW ? 0.75
+                  : chart->overlay != NULL               ? 1.2
+                                                         : 1),
+             point_colour(chart, curve));
 }
 
 void chart_add_symbol(const struct chart *chart, const struct chart_curve *curve, double x, double y,
@@ -87,10 +95,27 @@ static void add_x_functions(const struct chart *chart, struct text *out) {
     }
 }
 
+static void add_overlay_files(const struct chart *chart, struct text *out) {
+    if (chart->has_prediction) {
+        text_add(out, "prediction = ");
+        drawing_add_quoted(out, text_string(&chart->overlay->prediction.file));
+        text_add(out, "\n");
+    }
+    text_add(out, "ranges = ");
+    drawing_add_quoted(out, text_string(&chart->overlay->ranges.file));
+    text_add(out, " # ccsim plot makes it from runs.csv\nhigh(name) = number(name . '_highest')\nlow(name) = ");
+    if (chart->y.log_base > 0) {
+        text_add(out, "number(name . '_lowest') <= %g * number(name) ? number(name) : ", 1 - CHART_WIDE_INTERVAL);
+    }
+    text_add(out, "number(name . '_lowest')\n");
+}
+
 static void add_y_functions(const struct chart *chart, struct text *out) {
     text_add(out, "number(name) = strlen(strcol(name)) > 0 ? column(name) : NaN\n");
     text_add(out, "amount(name) = strlen(strcol(name)) > 0 ? column(name) : 0\n");
-    if (chart->has_intervals) {
+    if (chart->overlay != NULL) {
+        add_overlay_files(chart, out);
+    } else if (chart->has_intervals) {
         text_add(out, "half(name) = amount(name . '_ci95')\nhigh(name) = number(name) + half(name)\nlow(name) = ");
         if (chart->y.log_base > 0) {
             text_add(out, "half(name) >= %g * number(name) ? number(name) : ", CHART_WIDE_INTERVAL);
@@ -110,13 +135,19 @@ static void add_y_functions(const struct chart *chart, struct text *out) {
     }
 }
 
-/* Starts an element of the plot command with its x and y. `rows` lists the only rows to draw, or is NULL. */
-static void add_using(const struct chart *chart, const struct chart_curve *curve, const char *rows, struct text *out) {
-    text_add(out, "%sdata using (", out->length > 0 ? ", \\\n    " : "");
+/* Starts an element of the plot command with its x and y. `file` is a variable of the script. `rows` lists the only rows
+ * to draw, or is NULL. */
+static void add_using(const struct chart *chart, const struct chart_curve *curve, const char *file, const char *rows,
+                      struct text *out) {
+    text_add(out, "%s%s using (", out->length > 0 ? ", \\\n    " : "", file);
     if (rows != NULL) {
         text_add(out, "strstrt(' %s', sprintf(' %%d ', int(column(0)))) == 0 ? NaN : ", rows);
     }
-    text_add(out, "x_%zu(%g)):", curve->group + 1, chart_offset(chart, curve));
+    text_add(out, "x_%zu(%g)", curve->group + 1, chart_offset(chart, curve));
+    if (curve->shift != 0 && strcmp(file, "prediction") != 0) {
+        text_add(out, " %c %g", chart->x.log_base > 0 ? '*' : '+', curve->shift);
+    }
+    text_add(out, "):");
     if (chart->form == CHART_STACKS) {
         text_add(out, "(height(%zu))", curve->metric + 1);
     } else {
@@ -140,9 +171,12 @@ static void add_coloured_bars(const struct chart *chart, struct text *out) {
 /* Series are averaged over the replications. Histograms become cumulative shares. */
 static void add_curve(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     static const char *const smooth[] = {"", " smooth unique", " smooth cnormal"};
-    add_using(chart, curve, NULL, out);
+    add_using(chart, curve, chart->has_prediction ? "prediction" : "data", NULL, out);
     if (chart->form == CHART_LINES) {
         text_add(out, "%s with lines", smooth[chart->figure->source]);
+        chart_add_line_style(chart, curve, out);
+    } else if (chart->form == CHART_DOTS) { /* a level line through the predicted value */
+        text_add(out, ":(%g) with xerrorbars pointtype -1", 0.3 * chart_bar_width(chart));
         chart_add_line_style(chart, curve, out);
     } else if (chart->form == CHART_BARS && chart->x_column == 0 && chart->curves.count == 1) {
         add_coloured_bars(chart, out);
@@ -155,7 +189,7 @@ static void add_curve(const struct chart *chart, const struct chart_curve *curve
 }
 
 static void add_symbols(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    add_using(chart, curve, NULL, out);
+    add_using(chart, curve, "data", NULL, out);
     text_add(out, " with points");
     add_point_style(chart, curve, out);
     text_add(out, " notitle");
@@ -163,9 +197,10 @@ static void add_symbols(const struct chart *chart, const struct chart_curve *cur
 
 static void add_error_bars(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     const char *metric = chart->metrics.items[curve->metric];
-    add_using(chart, curve, NULL, out);
-    text_add(out, ":(low('%s')):(high('%s')) with yerrorbars pointtype -1 linewidth 1 linecolor rgb '%s' notitle",
-             metric, metric, chart->form == CHART_BARS ? "#000000" : colour_of(curve));
+    add_using(chart, curve, chart->overlay != NULL ? "ranges" : "data", NULL, out);
+    text_add(out, ":(low('%s')):(high('%s')) with yerrorbars pointtype -1 linewidth %d linecolor rgb '%s' notitle",
+             metric, metric, chart->overlay != NULL ? 2 : 1,
+             chart->form == CHART_BARS ? "#000000" : point_colour(chart, curve));
 }
 
 /* Crosses out the misleading points of a curve. */
@@ -177,7 +212,7 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
         }
     }
     if (rows.length > 0) {
-        add_using(chart, curve, text_string(&rows), out);
+        add_using(chart, curve, "data", text_string(&rows), out);
         text_add(out, " with points pointtype 2 pointsize 1.2 linewidth 1.5 linecolor rgb '#000000' notitle");
     }
     text_free(&rows);
@@ -188,8 +223,8 @@ void chart_add_plot(const struct chart *chart, struct text *out) {
     size_t count = chart->curves.count;
     bool is_stack = chart->form == CHART_STACKS, is_summary = chart->figure->source == FIGURE_SUMMARY;
     struct text plot = {0};
-    for (size_t i = 0; chart->form != CHART_DOTS && i < count; i++) {
-        if (is_stack || curves[i].leader == i) {
+    for (size_t i = 0; (chart->form != CHART_DOTS || chart->has_prediction) && i < count; i++) {
+        if (is_stack || (curves[i].leader == i && (!chart->has_prediction || curves[i].predicted.count > 0))) {
             add_curve(chart, &curves[is_stack ? count - 1 - i : i], &plot); /* lower layers cover higher ones */
         }
     }

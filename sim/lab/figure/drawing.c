@@ -52,7 +52,9 @@ static bool panels_add(struct panels *panels, const struct figure *figure, const
         return false;
     }
     if (i == panels->count) {
-        panels->charts[panels->count++] = (struct chart){.figure = figure, .data = data};
+        bool has_overlay = data->overlay != NULL && data->overlay->ranges.csv.parts.rows > 0;
+        panels->charts[panels->count++] =
+            (struct chart){.figure = figure, .data = data, .overlay = has_overlay ? data->overlay : NULL};
     }
     vector_push(&panels->charts[i].metrics, metric);
     return true;
@@ -73,7 +75,12 @@ static void add_explanations(const struct panels *panels, struct text *out) {
         text_add(out, "Further %s not shown: %zu. ", panels->charts[0].form == CHART_LINES ? "curves" : "groups",
                  omitted);
     }
-    text_add(out, "%s%s%s%s", intervals ? "Error bars: 95% confidence intervals of the mean. " : "",
+    const struct overlay *overlay = panels->charts[0].overlay;
+    if (intervals && overlay != NULL) {
+        text_add(out, "Bars: lowest to highest of %s%zu runs. ",
+                 overlay->runs_least < overlay->runs_most ? "up to " : "", overlay->runs_most);
+    }
+    text_add(out, "%s%s%s%s", intervals && overlay == NULL ? "Error bars: 95% confidence intervals of the mean. " : "",
              wide ? "A bar that would end near or below 0 has no lower half. " : "",
              zeros ? "The logarithmic axis omits zeros. " : "",
              merged ? "Curves named together differ by less than 1% of the axis. " : "");
@@ -133,6 +140,7 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
     const struct canvas *canvas = &panels->charts[0].data->canvas;
     double top = room.top * canvas->height, bottom = room.bottom * canvas->height;
     double height = (top - bottom - 1.2 * canvas->font) / (double)panels->count;
+    bool has_key = false;
     for (size_t i = 0; i < panels->count; i++) {
         struct chart *chart = &panels->charts[i];
         bool is_last = i + 1 == panels->count;
@@ -140,7 +148,12 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
         chart->graph.bottom = is_last ? bottom : chart->graph.top - height;
         struct text label = {0};
         add_y_label(chart, i == 0, &label);
-        chart->graph.top -= drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
+        double unit = drawing_add_unit(canvas, text_string(&label), chart->graph.top, &commands[i]);
+        if (chart->has_prediction && !has_key) {
+            unit += chart_add_key(chart, text_string(&label), chart->graph.top, &commands[i]);
+            has_key = true;
+        }
+        chart->graph.top -= unit;
         text_free(&label);
         chart_add_x_axis(chart, is_last ? chart->figure->x_label : NULL, &commands[i]);
         chart->graph.bottom = fmin(chart->graph.bottom, chart->graph.top - canvas->font);
@@ -178,7 +191,7 @@ static void add_panels(struct panels *panels, struct drawing_room room, struct t
     chart_make_room_for_note(&panels->charts[0]);
     add_y_axes(panels, axes);
     add_x_axes(panels, room, axes);
-    text_add(out, "unset key\nset errorbars 0.6\n");
+    text_add(out, "unset key\nset errorbars %g\n", panels->charts[0].overlay != NULL ? 0 : 0.6);
     text_add(out, "set pointintervalbox 0.001\n"); /* gnuplot erases a disc of this size behind each error bar */
     text_add(out, "set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'\n%s",
              panels->count > 1 ? "set multiplot\n" : "");
@@ -197,7 +210,11 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
         chart_read(chart);
         chart_choose_ranges(chart);
-        chart_merge(chart);
+        if (chart->overlay != NULL) {
+            chart_shift_measured(chart);
+        } else {
+            chart_merge(chart);
+        }
         has_points |= chart->has_points;
     }
     struct text explanation = {0};

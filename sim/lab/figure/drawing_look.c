@@ -8,12 +8,13 @@
 
 const char *drawing_shown(const char *value) { return strcmp(value, "inf") == 0 ? "unlimited" : value; }
 
-bool drawing_add_given_name(const struct figure *figure, const char *value, struct text *out) {
+bool drawing_add_given_name(const struct figure *figure, const char *column, const char *value, struct text *out) {
     char *names = mem_string(figure != NULL && figure->names != NULL ? figure->names : "");
     bool found = false;
     for (char *rest = names; rest != NULL && !found;) {
         char *name = strsep(&rest, "|");
-        found = strcmp(text_trim(strsep(&name, ":")), drawing_shown(value)) == 0 && name != NULL;
+        const char *key = label_after_axis(column, text_trim(strsep(&name, ":")));
+        found = strcmp(key, drawing_shown(value)) == 0 && name != NULL;
         text_add(out, "%s", found ? text_trim(name) : "");
     }
     mem_free(names);
@@ -36,7 +37,7 @@ void drawing_add_label(const struct figure *figure, const struct cells *data, co
         const char *name = cells_at(data, 0, column), *value = cells_at(data, row, column);
         bool is_algorithm = strcmp(name, "algorithm") == 0;
         text_add(label, "%s", k > 0 ? ", " : "");
-        if (drawing_add_given_name(figure, value, label)) {
+        if (drawing_add_given_name(figure, name, value, label)) {
             continue;
         }
         if (is_algorithm && !is_brief) {

@@ -117,7 +117,7 @@ static void add_name(const struct map *map, size_t row, struct text *out) {
     size_t start = out->length;
     if (map->group == 0) {
         drawing_add_label(map->figure, map->data, &map->group, 1, row, map->x_rows.count > COLUMNS_FEW, out);
-    } else if (!drawing_add_given_name(map->figure, cells_at(map->data, row, map->group), out)) {
+    } else if (!drawing_add_given_name(map->figure, map->figure->group, cells_at(map->data, row, map->group), out)) {
         text_add(out, "%s", drawing_shown(cells_at(map->data, row, map->group)));
     }
     for (char *at = out->bytes + start; (at = strpbrk(at, "\"\n")) != NULL;) {
@@ -154,7 +154,7 @@ static const char *tic_text(const struct map *map, size_t row, size_t column, st
     const char *name = cells_at(map->data, 0, column), *workload = cells_at(map->data, row, 1);
     const char *cell = cells_at(map->data, row, column);
     text_clear(buffer);
-    if (drawing_add_given_name(map->figure, cell, buffer)) {
+    if (drawing_add_given_name(map->figure, name, cell, buffer)) {
         return text_string(buffer);
     }
     if (label_is_share(name, workload)) {

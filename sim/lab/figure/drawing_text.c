@@ -4,6 +4,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/lab/figure/drawing.h"
+#include "sim/lab/figure/overlay.h"
 #include "sim/lab/picture/picture.h"
 
 /* gnuplot substitutes nothing inside single quotes. It misreads a doubled quote at the start of a string, so each
@@ -181,15 +182,20 @@ static void add_one_line(const struct canvas *canvas, const char *whole, struct 
     mem_free(caption);
 }
 
-/* Returns the caption's height. Warnings come first on a slide, which has room for little else. */
+/* Returns the caption's height. The server and the warnings come first on a slide, which has room for little else. */
 static double add_caption(const struct figure *figure, const struct cells *data, const char *explanation,
                           struct text *out) {
     const struct canvas *canvas = &data->canvas;
     const char *own = figure->caption != NULL ? figure->caption : "",
                *warnings = data->caption != NULL ? data->caption : "";
-    struct text whole = {0}, shown = {0};
+    struct text whole = {0}, shown = {0}, origin = {0};
+    if (data->overlay != NULL) {
+        text_add(&origin, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
+        explanation = origin.bytes;
+    }
     if (canvas->is_slide) {
-        text_add(&whole, "%s%s%s", warnings, own, own[0] == '\0' ? explanation : "");
+        text_add(&whole, "%s%s%s%s", text_string(&origin), warnings, own,
+                 own[0] == '\0' && origin.length == 0 ? explanation : "");
         add_one_line(canvas, text_string(&whole), &shown);
     } else {
         text_add(&whole, "%s%s%s\n%s", own, own[0] != '\0' ? "\n" : "", explanation, warnings);
@@ -203,6 +209,7 @@ static double add_caption(const struct figure *figure, const struct cells *data,
     }
     text_free(&whole);
     text_free(&shown);
+    text_free(&origin);
     return height;
 }
 

@@ -19,6 +19,7 @@
 #include "sim/lab/csv/rows.h"
 #include "sim/lab/figure/caption.h"
 #include "sim/lab/figure/drawing.h"
+#include "sim/lab/figure/overlay.h"
 #include "sim/lab/figure/timeline.h"
 #include "sim/lab/picture/picture.h"
 #include "sim/lab/results/ceiling.h"
@@ -33,9 +34,10 @@ struct plot {
     VECTOR(char *) sets;           /* the --set arguments of `ccsim run`, then those of `ccsim plot` */
     VECTOR(char *) onlys;          /* the --only arguments of `ccsim run` */
     struct csv data[FIGURE_SOURCES];
-    struct starvation *judged;  /* by row of summary.csv */
-    struct selection selection; /* the rows of the figure that is being drawn */
-    bool is_unreadable;         /* a CSV file could not be read, or --only does not fit it */
+    struct csv runs, prediction; /* each may have 0 rows */
+    struct starvation *judged;   /* by row of summary.csv */
+    struct selection selection;  /* the rows of the figure that is being drawn */
+    bool is_unreadable;          /* a CSV file could not be read, or --only does not fit it */
 };
 
 /* ---- What --set changed ---- */
@@ -110,9 +112,9 @@ static void add_changes(const struct plot *plot, const struct figure *figure, st
 
 /* ---- Selected rows and checked sentences ---- */
 
-/* If the experiment is as its author wrote it, a part that is left out is a mistake in the config. */
+/* If the experiment is simulated as its author wrote it, a part that is left out is a mistake in the config. */
 static void warn_left_out(const struct plot *plot, const struct figure *figure, const char *key, struct text *reason) {
-    bool is_changed = plot->onlys.count > 0 || plot->request->only_count > 0;
+    bool is_changed = plot->onlys.count > 0 || plot->request->only_count > 0 || manifest_is_measured(&plot->manifest);
     for (size_t i = 0; i < plot->sets.count; i++) {
         is_changed |= strncasecmp(plot->sets.items[i], "figure.", strlen("figure.")) != 0;
     }
@@ -292,7 +294,8 @@ static char **limits_find(const struct plot *plot, const struct figure *figure, 
     char **limits = mem_new(data->rows + 1, sizeof *limits);
     struct reload_source from = {plot->request->folder, &plot->manifest, plot->experiment};
     struct csv waits = {0};
-    if (figure->limits && data->rows > 0 && reload_optional(&waits, &from, "waits") == LAB_DONE) {
+    if (figure->limits && data->overlay == NULL && data->rows > 0 &&
+        reload_optional(&waits, &from, "waits") == LAB_DONE) {
         struct cells drawn = rows_selected(plot, &plot->data[FIGURE_SUMMARY].parts);
         struct ceilings ceilings =
             ceilings_find(&(struct ceiling_source){plot->experiment, &drawn, &waits.parts}, figure->x);
@@ -316,7 +319,12 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     struct text changes = {0}, caption = {0}, error = {0};
     bool *misleading = caption_misleading_rows(figure, &data, summary, plot->judged);
     add_changes(plot, figure, &changes);
-    note_missing_times(plot, figure, &caption);
+    if (data.overlay != NULL) {
+        const struct text *reason = &plot->manifest.measured.no_prediction;
+        text_add(&changes, "%s%s", changes.length > 0 && reason->length > 0 ? "\n" : "", text_string(reason));
+    } else {
+        note_missing_times(plot, figure, &caption);
+    }
     add_starved(plot, figure, &caption);
     struct figure filled = *figure;
     filled.finding = sentence_fill(plot, figure, "finding", figure->finding);
@@ -347,22 +355,12 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     return good;
 }
 
-static bool has_file(const char *folder, const char *name) {
-    struct text path = {0};
-    text_add(&path, "%s/%s", folder, name);
-    bool exists = access(text_string(&path), F_OK) == 0;
-    text_free(&path);
-    return exists;
-}
-
 /* Checks each point for starvation. Without runs.csv, only the means in summary.csv are checked. */
 static enum lab_exit points_judge(struct plot *plot, const struct reload_source *from) {
-    struct csv runs = {0};
-    enum lab_exit end = reload_optional(&runs, from, "runs");
+    enum lab_exit end = reload_optional(&plot->runs, from, "runs");
     if (end == LAB_DONE) {
-        plot->judged = caption_judge(&plot->data[FIGURE_SUMMARY].parts, &runs.parts, plot->experiment);
+        plot->judged = caption_judge(&plot->data[FIGURE_SUMMARY].parts, &plot->runs.parts, plot->experiment);
     }
-    csv_free(&runs);
     return end;
 }
 
@@ -376,6 +374,10 @@ static enum lab_exit sources_load(struct plot *plot, enum figure_source source) 
     }
     if (end != LAB_DONE) {
         return end;
+    }
+    if (manifest_is_measured(&plot->manifest)) {
+        return source == FIGURE_SUMMARY ? reload_optional(&plot->prediction, &from, "prediction")
+                                        : reload_optional(&plot->data[source], &from, figure_sources[source]);
     }
     bool is_empty = source == FIGURE_HISTOGRAMS;
     for (size_t row = 1; is_empty && row < summary->parts.rows; row++) {
@@ -415,11 +417,17 @@ static enum lab_exit figure_draw(struct plot *plot, const struct figure *figure)
     char **selected = data.cells, **sorted = data.rows > 0 ? rows_along(figure, &data) : NULL;
     data.cells = sorted != NULL ? sorted : data.cells;
     struct text script = {0};
+    struct overlay overlay = {.measured = &plot->manifest.measured};
+    data.overlay = manifest_is_measured(&plot->manifest) ? &overlay : NULL;
     end = LAB_USAGE;
-    if (picture_may_draw(request->folder, figure->name, picture_figure_formats(&request->style)) &&
-        script_make(plot, figure, data, &script)) {
+    if (data.overlay != NULL &&
+        !overlay_make(&overlay, request->folder, figure, &data, &plot->prediction.parts, &plot->runs.parts)) {
+        end = LAB_INCOMPLETE;
+    } else if (picture_may_draw(request->folder, figure->name, picture_figure_formats(&request->style)) &&
+               script_make(plot, figure, data, &script)) {
         end = files_write(request, figure, &data, &script) ? LAB_DONE : LAB_INCOMPLETE;
     }
+    overlay_free(&overlay);
     text_free(&script);
     mem_free(sorted);
     mem_free(selected);
@@ -484,7 +492,8 @@ static bool config_load(struct plot *plot, struct text *errors) {
                                          .file_count = 1,
                                          .text = plot->manifest.config != NULL ? plot->manifest.config : "\n",
                                          .sets = plot->request->sets,
-                                         .set_count = plot->request->set_count};
+                                         .set_count = plot->request->set_count,
+                                         .is_live = manifest_is_measured(&plot->manifest)};
     plot->experiment = experiment_load(&request, errors);
     return plot->experiment != NULL || request.set_count == 0;
 }
@@ -499,6 +508,8 @@ static void plot_free(struct plot *plot) {
     for (size_t i = 0; i < plot->onlys.count; i++) {
         mem_free(plot->onlys.items[i]);
     }
+    csv_free(&plot->runs);
+    csv_free(&plot->prediction);
     vector_free(&plot->selection.terms);
     vector_free(&plot->onlys);
     vector_free(&plot->sets);
@@ -516,6 +527,11 @@ static enum lab_exit experiment_draw(const struct plot_request *request) {
     } else if (!config_load(&plot, &error)) {
         fputs(text_string(&error), stderr);
         end = LAB_USAGE;
+    } else if (plot.manifest.count == 0 && !outfile_exists(request->folder, "trace.csv")) {
+        fprintf(stderr,
+                "ccsim: note: %s has no figures. Add a section [figure NAME] to the config, and run it again.\n",
+                request->folder);
+        end = LAB_DONE;
     } else {
         sets_collect(&plot);
         end = figures_draw(&plot);
@@ -527,8 +543,8 @@ static enum lab_exit experiment_draw(const struct plot_request *request) {
 
 /* `run` and `trace` have the same default folder, so a folder may hold the results of both. */
 static enum lab_exit folder_draw(const struct plot_request *request) {
-    bool has_trace = request->with_trace && has_file(request->folder, "trace.csv");
-    if (!has_trace || has_file(request->folder, "manifest.json")) {
+    bool has_trace = request->with_trace && outfile_exists(request->folder, "trace.csv");
+    if (!has_trace || outfile_exists(request->folder, "manifest.json")) {
         enum lab_exit end = experiment_draw(request);
         if (!has_trace || end != LAB_DONE) {
             return end;
@@ -558,7 +574,7 @@ static enum lab_exit folder_draw(const struct plot_request *request) {
 enum lab_exit plot_draw(const struct plot_request *request) {
     struct text path = {0};
     text_add(&path, "%s/%s", request->folder,
-             has_file(request->folder, "manifest.json") ? "manifest.json" : "trace.csv");
+             outfile_exists(request->folder, "manifest.json") ? "manifest.json" : "trace.csv");
     int lock = open(text_string(&path), O_RDONLY | O_CLOEXEC);
     if (lock >= 0) {
         flock(lock, LOCK_EX);
@@ -576,7 +592,10 @@ enum lab_exit plot_completeness(const char *folder) {
     struct text error = {0};
     bool missing =
         manifest_read_figures(folder, &figures, &error) && figures.runs_finished + figures.runs_refused < figures.runs;
-    if (missing) {
+    if (missing && manifest_is_measured(&figures)) {
+        fprintf(stderr, "ccsim: %s holds %zu of %zu runs, because the measurement was not completed\n", folder,
+                figures.runs_finished, figures.runs);
+    } else if (missing) {
         fprintf(stderr, "ccsim: %s holds %zu of %zu runs; to compute them all: %s\n", folder, figures.runs_finished,
                 figures.runs, figures.restore);
     }

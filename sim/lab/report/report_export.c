@@ -15,8 +15,11 @@ static bool choose_with_spread(const struct report_folder *folder, const char *m
                                struct summary_columns *columns) {
     struct text spread = {0};
     text_add(&spread, "%s" SUMMARY_SPREAD, metric);
+    size_t before = columns->count;
     bool found = report_folder_choose(folder, metric, columns);
-    report_folder_choose(folder, text_string(&spread), columns);
+    if (columns->count > before) {
+        report_folder_choose(folder, text_string(&spread), columns);
+    }
     text_free(&spread);
     return found;
 }
@@ -54,7 +57,11 @@ static bool choose(const struct report_folder *folder, const struct export_reque
         choose_fitting(folder, columns);
     }
     for (size_t i = 0; i < request->metric_count; i++) {
-        if (!choose_with_spread(folder, request->metrics[i], columns)) {
+        size_t before = columns->count;
+        bool found = choose_with_spread(folder, request->metrics[i], columns);
+        if (manifest_is_measured(&folder->manifest) && columns->count == before) {
+            fprintf(stderr, "ccsim: note: the table omits %s, which was not measured\n", request->metrics[i]);
+        } else if (!found) {
             fprintf(stderr, "ccsim: %s/summary.csv has no column %s. To compute it: %s --fresh\n", folder->path,
                     request->metrics[i], folder->manifest.restore);
             return false;
@@ -71,6 +78,8 @@ static void add_caption(const struct report_folder *folder, const struct summary
     }
     text_add(out, "%s%s", text_string(&folder->method),
              table->has_spread ? " ± is half the 95% confidence interval." : "");
+    const struct text *reason = &folder->manifest.measured.no_prediction;
+    text_add(out, "%s%s", reason->length > 0 ? " " : "", text_string(reason));
 }
 
 /* pdflatex knows the Latin letters, whose UTF-8 starts with at most 0xc5, and the punctuation from U+2000 on. */
@@ -91,7 +100,7 @@ static void print_table(const struct report_folder *folder, const struct summary
     struct text caption = {0}, out = {0};
     add_caption(folder, &table, &caption);
     if (format == EXPORT_TEXT) {
-        summary_add(text_string(&folder->table), &out);
+        summary_add(text_string(&folder->table), manifest_is_measured(&folder->manifest), &out);
         struct ceiling_source source = report_folder_source(folder);
         ceilings_add_wrapped(&source, &out);
         report_waits_add_lines(&folder->summary.parts, &folder->waits.parts, summary_width(), &out);

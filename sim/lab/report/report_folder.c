@@ -34,6 +34,18 @@ static void add_comparison(const struct cells *summary, size_t row, const struct
     text_free(&cell);
 }
 
+/* Adds the columns SUMMARY_SIMULATED, one for each metric. */
+static void add_prediction(const struct cells *summary, size_t row, const struct cells *prediction, struct text *out) {
+    size_t count, found = cells_find_point(prediction, summary, row);
+    const struct metric *metrics = metrics_all(&count);
+    for (size_t i = 0; i < count; i++) {
+        text_add(out, ",%s", row == 0 ? SUMMARY_SIMULATED : "");
+        rows_quoted(out, row == 0                   ? metrics[i].name
+                         : found < prediction->rows ? cells_named(prediction, found, metrics[i].name)
+                                                    : "");
+    }
+}
+
 static void table_make(struct report_folder *folder, const struct cells *runs) {
     const struct cells *summary = &folder->summary.parts;
     const struct cells *compare = &folder->compare.parts;
@@ -47,6 +59,9 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
         rows_cell(&folder->table, row == 0 ? SUMMARY_STARVATION : text_string(&sentence));
         if (compare->rows > 0) {
             add_comparison(summary, row, compare, &next, &folder->table);
+        }
+        if (folder->prediction.parts.rows > 0) {
+            add_prediction(summary, row, &folder->prediction.parts, &folder->table);
         }
         text_add(&folder->table, "\n");
         text_free(&sentence);
@@ -63,6 +78,9 @@ static void method_make(struct report_folder *folder) {
         most = replications > most ? replications : most;
     }
     struct text *out = &folder->method;
+    if (manifest_is_measured(&folder->manifest)) {
+        text_add(out, "Measured on %s. ", text_string(&folder->manifest.measured.place));
+    }
     text_add(out, "Each point has ");
     summary_add_method(folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL, least, most, out);
     text_add(out, ".");
@@ -95,7 +113,10 @@ static bool manifest_open(struct report_folder *folder) {
         good = false;
     }
     if (good) {
-        struct experiment_request request = {.files = &folder->path, .file_count = 1, .text = manifest->config};
+        struct experiment_request request = {.files = &folder->path,
+                                             .file_count = 1,
+                                             .text = manifest->config,
+                                             .is_live = manifest_is_measured(manifest)};
         folder->experiment = experiment_load(&request, &folder->config_error);
     } else {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
@@ -115,6 +136,9 @@ enum lab_exit report_folder_open(struct report_folder *folder, const char *path)
     end = end == LAB_DONE ? reload_optional(&runs, &source, "runs") : end;
     end = end == LAB_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
     end = end == LAB_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
+    if (end == LAB_DONE && manifest_is_measured(&folder->manifest)) {
+        end = reload_optional(&folder->prediction, &source, "prediction");
+    }
     if (end == LAB_DONE) {
         command_read(folder);
         table_make(folder, &runs.parts);
@@ -136,6 +160,7 @@ void report_folder_close(struct report_folder *folder) {
     csv_free(&folder->summary);
     csv_free(&folder->compare);
     csv_free(&folder->waits);
+    csv_free(&folder->prediction);
     experiment_free(folder->experiment);
     manifest_figures_free(&folder->manifest);
 }
@@ -151,7 +176,14 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
             return true;
         }
     }
-    vector_push(columns, cells_at(summary, 0, column));
+    /* A half-width is always kept, because the prediction follows it. */
+    bool is_shown = !manifest_is_measured(&folder->manifest) || strstr(name, SUMMARY_SPREAD) != NULL;
+    for (size_t row = 1; row < summary->rows; row++) {
+        is_shown |= cells_at(summary, row, column)[0] != '\0';
+    }
+    if (is_shown) {
+        vector_push(columns, cells_at(summary, 0, column));
+    }
     return true;
 }
 

@@ -10,20 +10,21 @@
 struct report_folder {
     const char *path;
     struct manifest_figures manifest;
-    struct experiment *experiment;      /* NULL if this build cannot load the stored config */
-    struct text config_error;           /* why `experiment` is NULL */
-    struct csv summary, compare, waits; /* the last two may have 0 rows */
-    VECTOR(char *) command;             /* the words of the stored command */
-    struct text table;                  /* summary.csv with the extra columns of summary_table.h */
-    struct text method;                 /* a sentence about replications, times and seed, and one about missing runs */
-    struct text changes;                /* the run's --set arguments */
+    struct experiment *experiment;                  /* NULL if this build cannot load the stored config */
+    struct text config_error;                       /* why `experiment` is NULL */
+    struct csv summary, compare, waits, prediction; /* the last three may have 0 rows */
+    VECTOR(char *) command;                         /* the words of the stored command */
+    struct text table;                              /* summary.csv with the extra columns of summary_table.h */
+    struct text method;  /* a sentence about replications, times and seed, and one about missing runs */
+    struct text changes; /* the run's --set arguments */
 };
 
 /* Returns the exit code, after a message on stderr. Close the folder in all cases. */
 enum lab_exit report_folder_open(struct report_folder *folder, const char *path);
 void report_folder_close(struct report_folder *folder);
 
-/* Appends the metric or half-width, unless `columns` has it already. Returns false if summary.csv lacks it. */
+/* Appends the metric or half-width, unless `columns` has it already. Returns false if summary.csv lacks it. A
+ * metric that was not measured is left out. */
 bool report_folder_choose(const struct report_folder *folder, const char *name, struct summary_columns *columns);
 /* Appends the metric of each figure that shows a single metric. */
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns);

@@ -71,6 +71,9 @@ static void print_facts(const struct report_folder *folder) {
                               jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
                               (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));
     json_object_set_new(facts, "limits", limits_of(folder));
+    if (manifest_is_measured(manifest)) {
+        json_object_set(facts, "measured", manifest->measured.object);
+    }
     json_dumpf(facts, stdout, JSON_EMBED);
     json_decref(facts);
     text_free(&warnings);
@@ -83,6 +86,9 @@ void report_json_print(const struct report_folder *folder) {
     print_facts(folder);
     print_rows("points", &points.parts, folder->summary.parts.width + 1); /* with SUMMARY_STARVATION */
     print_rows("comparisons", &folder->compare.parts, folder->compare.parts.width);
+    if (manifest_is_measured(&folder->manifest)) {
+        print_rows("simulated_points", &folder->prediction.parts, folder->prediction.parts.width);
+    }
     puts("}");
     csv_free(&points);
 }

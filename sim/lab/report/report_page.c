@@ -23,7 +23,7 @@ static const char style[] =
     "  margin: 2rem auto; padding: 0 1rem; overflow-wrap: break-word }\n"
     "h1 { font-size: 1.7em } h2 { font-size: 1.2em; margin: 1.4em 0 .4em } h2, .caption { break-after: avoid }\n"
     "pre { font-size: .8em; white-space: pre-wrap; background: #f4f4f4; padding: .6em }\n"
-    "#config { columns: 2 30em }\n"
+    "#config, #settings { columns: 2 30em }\n"
     "figure { margin: 1em 0; break-inside: avoid } img { display: block; width: 100%; margin: auto }\n"
     ".table { overflow-x: auto; margin-bottom: .6em }\n"
     "table { border-collapse: collapse; width: 100%; font-size: .8em; font-variant-numeric: tabular-nums }\n"
@@ -83,6 +83,19 @@ static void add_description(const struct report_folder *folder, struct text *out
     mem_free(description);
 }
 
+static void add_server(const struct measured *measured, bool has_prediction, struct text *out) {
+    add_between("<p><b>Measured on ", text_string(&measured->place), ".</b>", out);
+    text_add(out, "%s</p>\n",
+             has_prediction ? " Only the lines and columns that are named &ldquo;simulated&rdquo; come from the model."
+                            : "");
+    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&measured->no_prediction), "</p>\n", out);
+    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&measured->notes), "</p>\n", out);
+    if (measured->settings.length > 0) {
+        add_between("<p class=\"caption\">The server's settings:</p>\n<pre id=\"settings\">",
+                    text_string(&measured->settings), "</pre>\n", out);
+    }
+}
+
 /* ---- Results ---- */
 
 /* An SVG inside <img> runs no script, and its ids cannot clash with those of another figure. */
@@ -114,7 +127,12 @@ static enum lab_exit add_figure(const char *folder, const struct figure *figure,
 static void add_precision(const struct report_folder *folder, bool has_intervals, struct text *out) {
     bool has_batches = folder->experiment != NULL && experiment_facts(folder->experiment)->batches > 0;
     text_add(out, "<h2>What the error bars mean</h2>\n");
-    if (has_intervals) {
+    if (has_intervals && manifest_is_measured(&folder->manifest)) {
+        text_add(
+            out,
+            "<p>A bar in a figure reaches from the lowest to the highest run. ± in the table is half the width of the 95%% confidence "
+            "interval of the mean. Both cover the noise between these runs, but not other machines or longer runs.</p>\n");
+    } else if (has_intervals) {
         text_add(out,
                  "<p>An error bar is the 95%% confidence interval of a mean, and ± in the table is half its width. The "
                  "interval comes from Student's t distribution over independent replications%s. It covers the "
@@ -206,7 +224,7 @@ static void add_command(const struct report_folder *folder, struct text *out) {
     text_free(&command);
 }
 
-/* The stored config reflects --set, --seed and --only, except for --only replication. */
+/* The stored config reflects --set, --seed and --only, except for --only replication. It lacks --on. */
 static void add_script(const struct report_folder *folder, struct text *out) {
     struct text script = {0}, end = {0};
     text_add(&end, "END");
@@ -216,9 +234,11 @@ static void add_script(const struct report_folder *folder, struct text *out) {
     text_add(&script, "cat >repeated.ini <<'%s'\n%s%s\nccsim run repeated.ini", end.bytes, folder->manifest.config,
              end.bytes);
     for (size_t i = 1; i < folder->command.count; i++) {
-        if (strcmp(folder->command.items[i - 1], "--only") == 0 &&
-            strncmp(folder->command.items[i], "replication=", strlen("replication=")) == 0) {
-            text_add(&script, " --only ");
+        const char *flag = folder->command.items[i - 1];
+        if (strcmp(flag, "--on") == 0 ||
+            (strcmp(flag, "--only") == 0 &&
+             strncmp(folder->command.items[i], "replication=", strlen("replication=")) == 0)) {
+            text_add(&script, " %s ", flag);
             text_add_shell_word(&script, folder->command.items[i]);
         }
     }
@@ -238,7 +258,9 @@ static void add_repetition(const struct report_folder *folder, struct text *out)
     if (manifest->source != NULL) {
         add_between(" (SHA-256 of the source: <code>", manifest->source, "</code>)", out);
     }
-    text_add(out, ". The same program gives the same runs on any machine.</p>\n");
+    text_add(out, ". %s</p>\n",
+             manifest_is_measured(manifest) ? "Each measurement gives other numbers, even on the same machine."
+                                            : "The same program gives the same runs on any machine.");
     add_command(folder, out);
     add_script(folder, out);
 }
@@ -269,6 +291,9 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
     enum lab_exit end = report_folder_open(&folder, path);
     if (end == LAB_DONE) {
         add_head(folder.manifest.title, out);
+        if (manifest_is_measured(&folder.manifest)) {
+            add_server(&folder.manifest.measured, folder.prediction.parts.rows > 0, out);
+        }
         add_description(&folder, out);
     }
     for (size_t i = 0; end == LAB_DONE && i < folder.manifest.count; i++) {

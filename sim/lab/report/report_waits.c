@@ -27,14 +27,30 @@ static double value_named(const struct cells *file, size_t row, const char *name
     return fmax(rows_value(cells_named(file, row, name)), 0);
 }
 
+static bool has_value(const struct cells *file, size_t row, const char *name) {
+    return cells_named(file, row, name)[0] != '\0';
+}
+
+/* A measurement has no time by cause. */
+static bool has_causes(const struct cells *summary, size_t row) { return has_value(summary, row, "time_lock_wait_ms"); }
+
+static double waited_ms(const struct cells *summary, size_t row) {
+    return value_named(summary, row, has_causes(summary, row) ? "time_lock_wait_ms" : "wait_mean_ms");
+}
+
+/* For a measurement, this is an estimate that only ranks points and lists: all attempts count as equally long. */
 static double aborted_ms(const struct cells *summary, size_t row) {
+    if (!has_causes(summary, row)) {
+        return value_named(summary, row, "abort_rate") *
+               fmax(value_named(summary, row, "response_mean_ms") - waited_ms(summary, row), 0);
+    }
     return value_named(summary, row, "time_aborted_ms") + value_named(summary, row, "time_restart_ms");
 }
 
 static double lost_ms(const struct cells *summary, size_t row) {
     bool is_stuck = value_named(summary, row, "commits") == 0 &&
                     value_named(summary, row, "blocked_mean") + value_named(summary, row, "aborts") > 0;
-    return is_stuck ? (double)INFINITY : value_named(summary, row, "time_lock_wait_ms") + aborted_ms(summary, row);
+    return is_stuck ? (double)INFINITY : waited_ms(summary, row) + aborted_ms(summary, row);
 }
 
 /* The row of the summary. `algorithm` may be NULL. */
@@ -60,10 +76,17 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
         return;
     }
     text_add(out, ": for each commit, ");
-    add_ms(value_named(summary, point, "time_lock_wait_ms"), out);
-    text_add(out, " in waits and ");
-    add_ms(aborted_ms(summary, point), out);
-    text_add(out, " in aborts.");
+    if (has_causes(summary, point) || has_value(summary, point, "wait_mean_ms")) {
+        add_ms(waited_ms(summary, point), out);
+        text_add(out, " in waits and ");
+    }
+    if (has_causes(summary, point)) {
+        add_ms(aborted_ms(summary, point), out);
+        text_add(out, " in aborts.");
+    } else {
+        double aborts = value_named(summary, point, "aborts") / fmax(value_named(summary, point, "commits"), 1e-9);
+        text_add(out, aborts >= 10 || aborts == 0 ? "%.0f aborts." : "%.2g aborts.", aborts);
+    }
 }
 
 /* ---- The lists ---- */
@@ -73,7 +96,7 @@ static const enum blame_kind *order_of(const struct cells *summary, size_t point
     static const enum blame_kind orders[2][BLAME_KINDS] = {
         {BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_DEADLOCK, BLAME_FAILURE, BLAME_ROLLBACK},
         {BLAME_FAILURE, BLAME_DEADLOCK, BLAME_STATEMENT, BLAME_ROW, BLAME_TABLE, BLAME_ROLLBACK}};
-    return orders[aborted_ms(summary, point) > value_named(summary, point, "time_lock_wait_ms")];
+    return orders[aborted_ms(summary, point) > waited_ms(summary, point)];
 }
 
 static const char *word_of(const struct blame_entry *blame, enum blame_word word) {
@@ -172,8 +195,11 @@ void report_waits_add_lines(const struct cells *summary, const struct cells *wai
 /* ---- The report ---- */
 
 static void add_html_row(const struct blames *blames, const struct blame_entry *blame, struct text *out) {
-    text_add(out, "<tr><td>%.1f%%</td><td>%.0f times</td><td class=\"sql\">", 100 * blames_share(blames, blame),
-             blame->count);
+    text_add(out, "<tr><td>%.1f%%</td><td>", 100 * blames_share(blames, blame));
+    if (blame->count > 0) { /* samples of a server's waits give no count */
+        text_add(out, "%.0f times", blame->count);
+    }
+    text_add(out, "</td><td class=\"sql\">");
     markup_add_lines(MARKUP_HTML, "", word_of(blame, BLAME_PLACE), " ", out);
     markup_add_lines(MARKUP_HTML, "<code>", word_of(blame, BLAME_TEXT), "</code>", out);
     markup_add_lines(MARKUP_HTML, "<br>with ", word_of(blame, BLAME_OTHER_PLACE), " ", out);

@@ -312,7 +312,10 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
     out->runs_finished = (size_t)json_integer_value(json_object_get(root, "runs_finished"));
     out->runs_refused = (size_t)json_integer_value(json_object_get(root, "runs_refused"));
     out->command = words_of(root, "command");
-    out->restore = restore_command(out->command, folder);
+    measured_read(root, &out->measured);
+    out->restore = manifest_is_measured(out)
+                       ? mem_string("copy it from a backup, because ccsim cannot compute a measurement again")
+                       : restore_command(out->command, folder);
     const json_t *axes = json_object_get(root, "axes");
     for (size_t i = 0; i < json_array_size(axes); i++) {
         char *column = words_of(json_array_get(axes, i), "column");
@@ -366,5 +369,6 @@ void manifest_figures_free(struct manifest_figures *figures) {
     mem_free(figures->description);
     mem_free(figures->version);
     mem_free(figures->source);
+    measured_free(&figures->measured);
     *figures = (struct manifest_figures){0};
 }

@@ -10,6 +10,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text/text.h"
 #include "sim/lab/csv/outcome.h"
+#include "sim/lab/results/measured.h"
 #include "sim/lab/sweep/experiment.h"
 
 struct results;
@@ -38,10 +39,15 @@ struct manifest_figures {
     size_t count;
     size_t runs, runs_finished, runs_refused;
     char *command, *config, *title; /* NULL if missing */
-    char *restore;                  /* `command` with the present name of the folder */
+    char *restore;                  /* `command` with the present name of the folder; advice if measured */
     VECTOR(char *) axes;
     char *description, *version, *source; /* NULL if missing; `source` is the SHA-256 of the program's source */
+    struct measured measured;
 };
+
+static inline bool manifest_is_measured(const struct manifest_figures *manifest) {
+    return manifest->measured.object != NULL;
+}
 
 /* Returns false with a message if the manifest is missing or invalid. */
 bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error);

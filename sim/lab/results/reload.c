@@ -18,7 +18,8 @@ static const struct reload_kind {
     bool has_many_rows; /* for one run or point */
 } kinds[] = {{"summary", rows_summary_header, false},      {"runs", rows_runs_header, false},
              {"compare", rows_compare_header, false},      {"series", rows_series_header, true},
-             {"histograms", rows_histograms_header, true}, {"waits", rows_waits_header, true}};
+             {"histograms", rows_histograms_header, true}, {"waits", rows_waits_header, true},
+             {"prediction", rows_summary_header, false}};
 
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
     static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",    "audit",

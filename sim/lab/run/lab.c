@@ -218,7 +218,7 @@ static void print_files(const struct lab *lab) {
 static void print_summary(struct lab *lab) {
     struct text table = {0};
     print_method(lab);
-    summary_add(lab->results.report.bytes, &table);
+    summary_add(lab->results.report.bytes, false, &table);
     fputs(text_string(&table), stdout);
     text_free(&table);
     if (lab->facts->points > RESULTS_REPORT_POINTS) {
@@ -329,6 +329,9 @@ enum lab_exit lab_draw(const struct lab *lab, enum lab_exit end) {
         .folder = lab->folder,
         .style = lab->request->style,
         .list = lab->request->quiet || lab->request->table.format != EXPORT_NONE ? NULL : stdout});
+    if (lab->facts->has_default_figures && lab->request->style.formats == 0) {
+        return end; /* the user asked for no figure, so the run does not need gnuplot */
+    }
     return drawn == LAB_INCOMPLETE || (drawn != LAB_DONE && end == LAB_DONE) ? drawn : end;
 }
 

@@ -129,6 +129,7 @@ static void state_facts(struct experiment *sweep) {
         .axes = sweep->axes.count - 1,
         .figures = sweep->figures.items,
         .figure_count = sweep->figures.count,
+        .has_default_figures = sweep->has_default_figures,
     };
 }
 

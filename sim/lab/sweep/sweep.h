@@ -130,6 +130,7 @@ struct experiment {
         struct figure *items;
         size_t count, capacity;
     } figures;
+    bool has_default_figures;
     char *title, *stem, *description;
     struct experiment_facts facts;
 };
@@ -275,5 +276,12 @@ bool sweep_compares(const struct experiment *sweep);
 /* --- sweep_figure.c --- */
 
 void sweep_make_figures(struct experiment *sweep);
+
+/* --- sweep_default_figure.c --- */
+
+/* Adds the sections, if the experiment needs them. The workload must be known. */
+void sweep_add_default_figures(struct experiment *sweep);
+/* Gives these sections the x axis that --set has not given them. The axes must be made. */
+void sweep_complete_default_figures(struct experiment *sweep);
 
 #endif

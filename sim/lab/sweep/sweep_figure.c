@@ -256,6 +256,17 @@ static char *sentence_of(struct experiment *sweep, const char *section, const ch
     return sentence;
 }
 
+/* Returns the VALUE of AXIS=VALUE, or else the whole key. */
+static const char *value_named(const struct experiment *sweep, const char *key) {
+    for (size_t i = 0; i < sweep->axes.count; i++) {
+        const char *value = label_after_axis(sweep->axes.items[i].key, key);
+        if (value != key) {
+            return value;
+        }
+    }
+    return key;
+}
+
 /* Checks one key of `names`. Numbers, algorithms and metrics may be absent from this figure. */
 static void check_named(struct experiment *sweep, struct place place, const char *key) {
     static const char *const infinite[] = {"unlimited", NULL};
@@ -315,7 +326,7 @@ static void add_words(struct experiment *sweep, const char *section, const struc
         }
         struct text key = {0};
         text_add(&key, "%.*s ", (int)(colon - start), start);
-        check_named(sweep, sweep_find(sweep, section, "names")->place, text_trim(key.bytes));
+        check_named(sweep, sweep_find(sweep, section, "names")->place, value_named(sweep, text_trim(key.bytes)));
         text_free(&key);
     }
     if (figure->note != NULL && figure->kind == FIGURE_MAP) {
@@ -403,6 +414,7 @@ static void make_figure(struct experiment *sweep, const struct sweep_section *se
 }
 
 void sweep_make_figures(struct experiment *sweep) {
+    sweep_complete_default_figures(sweep);
     for (size_t i = 0; i < sweep->sections.count; i++) {
         const struct sweep_section *section = &sweep->sections.items[i];
         const char *name;

@@ -354,6 +354,9 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
         add_section(sweep, "variables", sweep_whole());
         add_section(sweep, "weights", sweep_whole());
     }
+    if (request->text == NULL) { /* a stored config has them already */
+        sweep_add_default_figures(sweep);
+    }
     sweep_take_sets(sweep, request, false);
     sweep_sql_read(sweep, request);
     sweep_take_seed(sweep, request);

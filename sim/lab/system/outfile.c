@@ -310,6 +310,14 @@ bool outfile_load_bytes(const char *path, struct text *content) {
     return failure == 0;
 }
 
+bool outfile_exists(const char *folder, const char *name) {
+    struct text path = {0};
+    text_add(&path, "%s/%s", folder, name);
+    bool exists = access(text_string(&path), F_OK) == 0;
+    text_free(&path);
+    return exists;
+}
+
 char *outfile_load(const char *path) {
     struct text content = {0};
     return outfile_load_bytes(path, &content) ? content.bytes : NULL;

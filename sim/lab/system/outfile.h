@@ -62,6 +62,8 @@ bool outfile_make_folder(const char *folder, bool *created);
  * FOLDER/set-aside/N first and stores that path in `place`. On failure, returns false and sets errno. */
 bool outfile_set_aside(const char *path, struct text *place);
 
+bool outfile_exists(const char *folder, const char *name);
+
 /* Returns the file's content as a string. Free it with mem_free. On failure, returns NULL and sets errno. */
 char *outfile_load(const char *path);
 /* Like outfile_load, for a file that may hold zero bytes. `content` is an empty text. */

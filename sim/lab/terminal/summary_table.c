@@ -24,7 +24,9 @@ enum { DECIMALS_MOST = 9, PIPE_WIDTH = 80 };
 
 struct sheet {
     struct csv csv;
-    bool in_words;          /* the table is for a document: headings are words, and all shares are percentages */
+    bool in_words; /* the table is for a document: headings are words, and all shares are percentages */
+    bool
+        is_brief; /* measurements for the terminal: a constant algorithm and the fairness make room for the prediction */
     VECTOR(size_t) sources; /* for each column of the grid, its column in `csv` */
     size_t width, rows;
     size_t starvation; /* index of the column SUMMARY_STARVATION, or `width` if it is absent */
@@ -133,6 +135,28 @@ static void column_add(struct sheet *sheet, size_t cell, const char *heading, co
     vector_push(&sheet->sources, cell);
 }
 
+/* Adds the prediction of the metric in `cell`, in the format of its measured values. */
+static void simulated_add(struct sheet *sheet, size_t cell) {
+    struct text name = {0};
+    const char *metric = cell_of(sheet, 0, cell);
+    text_add(&name, SUMMARY_SIMULATED "%s", metric);
+    size_t simulated = cell_named(sheet, text_string(&name));
+    text_free(&name);
+    if (any_filled(sheet, simulated)) {
+        struct grid_column column = {
+            .heading = mem_string("simulated"), .cells = mem_new(sheet->rows, sizeof(char *)), .attached = true};
+        enum kind kind = label_is_share(metric, workload_of(sheet)) ? KIND_PERCENT : KIND_NUMBER;
+        int decimals = decimals_of(sheet, cell);
+        for (size_t r = 1; r < sheet->rows; r++) {
+            struct text text = {0};
+            cell_show(cell_of(sheet, r, simulated), kind, decimals, &text);
+            column.cells[r - 1] = text.bytes;
+        }
+        vector_push(&sheet->grid.columns, column);
+        vector_push(&sheet->sources, simulated);
+    }
+}
+
 static size_t moves(const struct sheet *sheet, size_t cell) {
     size_t count = 0;
     for (size_t r = 2; r < sheet->rows; r++) {
@@ -169,7 +193,9 @@ static void column_add_in_words(struct sheet *sheet, size_t cell, enum kind kind
 static void keys_choose(struct sheet *sheet) {
     size_t end = cell_named(sheet, "replications");
     CHECK(end >= 2 && end < sheet->width);
-    column_add(sheet, 0, "algorithm", "", KIND_TEXT);
+    if (!sheet->is_brief || end == CELLS_FIRST_AXIS || moves(sheet, 0) > 0) {
+        column_add(sheet, 0, "algorithm", "", KIND_TEXT);
+    }
     if (moves(sheet, 1) > 0) {
         column_add(sheet, 1, "workload", "", KIND_TEXT);
     }
@@ -226,19 +252,23 @@ static void metrics_choose(struct sheet *sheet) {
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
         size_t cell = cell_named(sheet, shown[i].column);
         if (cell == sheet->width || (shown[i].kind == KIND_COUNT && !any_counted(sheet, cell)) ||
-            (shown[i].kind == KIND_TEXT && !any_filled(sheet, cell))) {
+            (shown[i].kind == KIND_TEXT && !any_filled(sheet, cell)) ||
+            (sheet->is_brief && strcmp(shown[i].column, "fairness_jain") == 0)) {
             continue;
         }
         column_add(sheet, cell, label_heading(shown[i].column), "", shown[i].kind);
         if (strcmp(shown[i].column, "abort_rate") == 0) {
             gave_up_choose(sheet);
+        } else if (shown[i].kind == KIND_SPREAD) {
+            simulated_add(sheet, cell - 1);
         }
     }
 }
 
 static void extras_choose(struct sheet *sheet) {
     for (size_t cell = cell_named(sheet, "digest") + 1; cell < sheet->width; cell++) {
-        if (cell != sheet->starvation) {
+        if (cell != sheet->starvation &&
+            strncmp(cell_of(sheet, 0, cell), SUMMARY_SIMULATED, strlen(SUMMARY_SIMULATED)) != 0) {
             column_add(sheet, cell, cell_of(sheet, 0, cell), "", KIND_TEXT);
         }
     }
@@ -293,8 +323,8 @@ size_t summary_width(void) {
     return width == TERMINAL_UNLIMITED ? PIPE_WIDTH : width;
 }
 
-void summary_add(const char *summary, struct text *out) {
-    struct sheet sheet = {0};
+void summary_add(const char *summary, bool is_measured, struct text *out) {
+    struct sheet sheet = {.is_brief = is_measured};
     size_t width = summary_width();
     sheet_read(&sheet, summary);
     keys_choose(&sheet);
@@ -365,6 +395,7 @@ struct summary_table summary_table_new(const char *summary, const struct summary
         if (strstr(columns->items[i], SUMMARY_SPREAD) != NULL) {
             column_add(&sheet, cell, "±", "", KIND_SPREAD);
             table.has_spread = table.has_spread || any_filled(&sheet, cell);
+            simulated_add(&sheet, cell - 1);
         } else {
             column_add_in_words(&sheet, cell, KIND_NUMBER, KIND_PERCENT);
         }

@@ -10,10 +10,13 @@
 #define SUMMARY_STARVATION "starvation"
 /* In summary.csv, a metric's name with this ending names the half-width of its confidence interval. */
 #define SUMMARY_SPREAD "_ci95"
+/* A measured summary may have columns after `digest` with this prefix and a metric's name. They hold the prediction, and
+ * follow the metric's half-width in a table. */
+#define SUMMARY_SIMULATED "simulated_"
 
 /* Adds the table, fitted to the width of standard output. `summary` is the content of summary.csv with its header.
  * Extra columns after `digest` are shown too. */
-void summary_add(const char *summary, struct text *out);
+void summary_add(const char *summary, bool is_measured, struct text *out);
 /* The width of the summary: that of the terminal or COLUMNS, and otherwise 80. */
 size_t summary_width(void);
 
