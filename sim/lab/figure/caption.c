@@ -2,6 +2,7 @@
 #include "sim/lab/figure/caption.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -16,6 +17,28 @@ void caption_add_change(const char *set, struct text *changes) {
     if (strncasecmp(set, "figure.", strlen("figure.")) != 0 &&
         strncasecmp(set, "experiment.title", strlen("experiment.title")) != 0) {
         text_add(changes, "%s%s", changes->length == 0 ? "Changed: " : "; ", set);
+    }
+}
+
+static bool is_time_by_cause(const char *metrics) {
+    return metrics != NULL && (strncmp(metrics, "time_", strlen("time_")) == 0 || strstr(metrics, " time_") != NULL ||
+                               strstr(metrics, "in_system_ms") != NULL);
+}
+
+void caption_add_missing_times(const struct figure *figure, const struct cells *summary, struct text *caption) {
+    if (figure->source != FIGURE_SUMMARY ||
+        !(is_time_by_cause(figure->x) || is_time_by_cause(figure->y) || is_time_by_cause(figure->value))) {
+        return;
+    }
+    size_t time = cells_column(summary, "in_system_ms"), commits = cells_column(summary, "commits"), missing = 0;
+    for (size_t row = 1; row < summary->rows && commits < summary->width; row++) {
+        missing += rows_value(cells_at(summary, row, commits)) > 0 &&
+                   (time == summary->width || cells_at(summary, row, time)[0] == '\0');
+    }
+    if (missing > 0) {
+        text_add(caption, "The stored runs of %zu of %zu points lack the time by cause. Use run --fresh.\n", missing,
+                 summary->rows - 1);
+        fprintf(stderr, "ccsim: warning: [figure %s]: %s", figure->name, text_string(caption));
     }
 }
 

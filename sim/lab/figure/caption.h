@@ -8,6 +8,10 @@
 /* Adds one KEY=VALUE of --set to the line under a title, unless the key only concerns titles or figures. */
 void caption_add_change(const char *set, struct text *changes);
 
+/* Runs that version 0.1.0 stored have commits, but no time by cause. If the figure needs it, adds a line to the empty
+ * caption and prints a warning. */
+void caption_add_missing_times(const struct figure *figure, const struct cells *summary, struct text *caption);
+
 /* Checks every row of summary.csv for starvation. Free the returned array with mem_free. `experiment` supplies the
  * number of terminals if no column does, and may be NULL. `runs` holds runs.csv and may be empty. */
 struct starvation *caption_judge(const struct cells *summary, const struct cells *runs,

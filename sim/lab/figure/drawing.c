@@ -86,6 +86,15 @@ static void add_explanations(const struct panels *panels, struct text *out) {
              merged ? "Curves named together differ by less than 1% of the axis. " : "");
 }
 
+static void add_unmeasured(const struct panels *panels, struct text *out) {
+    for (const struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
+        if (chart->data->overlay != NULL && !chart->has_points) {
+            text_add(out, "The measurement has no values of %s. ",
+                     panels->count > 1 ? chart->metrics.items[0] : "this metric");
+        }
+    }
+}
+
 /* Returns words that describe all metrics of the chart. */
 static const char *common_words(const struct chart *chart) {
     static const char *const families[][2] = {{"aborts_", "aborted attempts"},
@@ -218,6 +227,7 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
         has_points |= chart->has_points;
     }
     struct text explanation = {0};
+    add_unmeasured(panels, &explanation);
     add_explanations(panels, &explanation);
     struct drawing_room room = drawing_head(figure, data, text_string(&explanation), script);
     if (has_points) {

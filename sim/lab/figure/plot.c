@@ -240,30 +240,6 @@ static void add_command(const struct plot_request *request, struct text *out) {
     }
 }
 
-static bool is_time_by_cause(const char *metrics) {
-    return metrics != NULL && (strncmp(metrics, "time_", strlen("time_")) == 0 || strstr(metrics, " time_") != NULL ||
-                               strstr(metrics, "in_system_ms") != NULL);
-}
-
-/* Runs that version 0.1.0 stored have commits, but no time by cause. Warns if the figure needs it. */
-static void note_missing_times(const struct plot *plot, const struct figure *figure, struct text *caption) {
-    if (figure->source != FIGURE_SUMMARY ||
-        !(is_time_by_cause(figure->x) || is_time_by_cause(figure->y) || is_time_by_cause(figure->value))) {
-        return;
-    }
-    const struct cells *summary = &plot->data[FIGURE_SUMMARY].parts;
-    size_t time = cells_column(summary, "in_system_ms"), commits = cells_column(summary, "commits"), missing = 0;
-    for (size_t row = 1; row < summary->rows && commits < summary->width; row++) {
-        missing += rows_value(cells_at(summary, row, commits)) > 0 &&
-                   (time == summary->width || cells_at(summary, row, time)[0] == '\0');
-    }
-    if (missing > 0) {
-        text_add(caption, "The stored runs of %zu of %zu points lack the time by cause. Use run --fresh.\n", missing,
-                 summary->rows - 1);
-        fprintf(stderr, "ccsim: warning: [figure %s]: %s", figure->name, text_string(caption));
-    }
-}
-
 /* gnuplot joins the points in the order of the rows. A curve follows x, or the innermost axis if x is a metric. Returns
  * the cells sorted by that axis, or NULL if they are in order or the axis has words. */
 static char **rows_along(const struct figure *figure, const struct cells *data) {
@@ -323,7 +299,7 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
         const struct text *reason = &plot->manifest.measured.no_prediction;
         text_add(&changes, "%s%s", changes.length > 0 && reason->length > 0 ? "\n" : "", text_string(reason));
     } else {
-        note_missing_times(plot, figure, &caption);
+        caption_add_missing_times(figure, summary, &caption);
     }
     add_starved(plot, figure, &caption);
     struct figure filled = *figure;
