@@ -38,7 +38,7 @@ MACHINE := $(shell $(CC) $(CFLAGS) -dM -E -include limits.h -x c /dev/null 2>/de
 FLAVOUR := $(OPT) $(if $(filter yes,$(LTO)),-flto=auto) $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-omit-frame-pointer) \
            $(if $(filter yes,$(COVERAGE)),--coverage) $(if $(filter __i386__,$(MACHINE)),-msse2 -mfpmath=sse)
 COMPILE := $(CC) $(CPPFLAGS) $(LANGUAGE) $(WARNINGS) $(FLAVOUR) $(CFLAGS)
-LIBRARIES := -lgsl -lgslcblas -linih -ljansson -lm $(if $(filter __GLIBC__,$(MACHINE)),,-largp) $(LDLIBS)
+LIBRARIES := -lgsl -lgslcblas -linih -ljansson -lm -ldl -pthread $(if $(filter __GLIBC__,$(MACHINE)),,-largp) $(LDLIBS)
 LINK := $(CC) $(FLAVOUR) $(CFLAGS) $(LDFLAGS)
 say = $(if $(V),,@echo '  $(1)' $(patsubst $(BUILD)/%,%,$@);)
 
@@ -228,6 +228,10 @@ remember = @mkdir -p $(@D); printf '%s\n' $(1) > $@.new; cmp -s $@.new $@ && rm 
 force:
 $(BUILD)/flags: force
 	$(call remember,'$(COMPILE) $(LDFLAGS)')
+# A driver is compiled again when its header has been installed or removed.
+$(call objects,$(wildcard sim/live/driver/*.c)): $(BUILD)/drivers
+$(BUILD)/drivers: force
+	$(call remember,"$$($(CC) $(CPPFLAGS) $(CFLAGS) -dM -E sim/live/driver/live_headers.h | grep LIVE_HEADER_ | sort)")
 $(BUILD)/modules: force
 	$(call remember,$(MODULES))
 $(BUILD)/objects: force

@@ -101,8 +101,8 @@ static bool is_option(const struct argp_option *option, const char *name, size_t
 /* These flags yield a shared abbreviation to the other flag, so that a script with `run --f` keeps its meaning. */
 static bool yields(const char *name) {
     static const char *const names[] = {
-        "export",   "format", "html",       "isolationtester", "json", "level", "loaded", "man", "no-caption",
-        "no-title", "schema", "show-input", "sites",           "size", "sql",   "step",   "tps"};
+        "existing-tables", "export",   "format", "html",       "isolationtester", "json", "level", "loaded", "man",
+        "no-caption",      "no-title", "schema", "show-input", "sites",           "size", "sql",   "step",   "tps"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (strcmp(names[i], name) == 0) {
             return true;

@@ -1,41 +1,21 @@
 #include "sim/live/driver/live_link.h"
 
-#include <dlfcn.h>
-#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
-bool live_library(const char *file, const char *package, const char *names, void *functions, struct text *error) {
-    void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
-    if (library == NULL) {
-        text_add(error, "%s is missing. Install it: sudo apt-get install %s", file, package);
-        return false;
-    }
-    for (char *slot = functions; *names != '\0'; slot += sizeof(void *)) {
-        char name[64];
-        size_t length = strcspn(names, " ");
-        snprintf(name, sizeof name, "%.*s", (int)length, names);
-        void *function = dlsym(library, name);
-        if (function == NULL) {
-            text_add(error, "%s is too old: it lacks %s", file, name);
-            return false;
-        }
-        memcpy(slot, &function, sizeof function);
-        names += length + (names[length] == ' ');
-    }
-    return true;
-}
+enum { CONNECT_SECONDS = 20 };
 
-struct live_link *live_connect(const struct live_target *target, bool in_scratch, struct text *error) {
+struct live_link *live_link_open(const struct live_driver *driver, const struct live_address *address,
+                                 struct live_patience patience, struct text *error) {
     struct live_link *link = mem_new(1, sizeof *link);
-    link->driver = target->driver;
-    if (!link->driver->open(link, target, in_scratch, error)) {
-        live_disconnect(link);
-        return NULL;
-    }
-    if (in_scratch && target->is_schema && !live_ask(link, "SET search_path = @", target->scratch)) {
-        text_add(error, "%s", text_string(&link->answer.message));
+    link->driver = driver;
+    link->patience = (struct live_patience){live_now_ns() + CONNECT_SECONDS * LIVE_SECOND_NS, patience.cleans_up};
+    signal(SIGPIPE, SIG_IGN); /* a worker process has the default, and would die with a connection */
+    driver->open(link, address);
+    link->patience = patience;
+    if (link->answer.code[0] != '\0') {
+        text_add(error, "cannot connect: %s", text_string(&link->answer.message));
         live_disconnect(link);
         return NULL;
     }
@@ -49,26 +29,31 @@ void live_disconnect(struct live_link *link) {
     if (link->handle != NULL) {
         link->driver->close(link);
     }
-    text_free(&link->answer.message);
-    text_free(&link->answer.bytes);
-    vector_free(&link->answer.cells);
+    live_answer_free(&link->answer);
     mem_free(link);
 }
 
 bool live_send(struct live_link *link, const char *sql) {
-    struct live_answer *answer = &link->answer;
-    answer->code[0] = '\0';
-    answer->count = 0;
-    answer->columns = answer->cells.count = 0;
-    answer->rolled_back = false;
-    text_clear(&answer->message);
-    text_clear(&answer->bytes);
+    if (link->answer.is_lost) {
+        return true;
+    }
+    live_answer_clear(&link->answer);
     return link->driver->send(link, sql);
 }
 
+bool live_link_wait(struct live_link *link) {
+    if (live_wait(link->descriptor, link->events, link->patience)) {
+        return true;
+    }
+    bool is_interrupted = !link->patience.cleans_up && live_interrupted();
+    live_lose(&link->answer, "ccsim", is_interrupted ? "interrupted" : "the server does not answer");
+    return false;
+}
+
 bool live_run(struct live_link *link, const char *sql) {
-    for (bool done = live_send(link, sql); !done; done = link->driver->resume(link)) {
-        poll(&(struct pollfd){.fd = link->descriptor, .events = link->events}, 1, -1);
+    bool done = live_send(link, sql);
+    while (!done && live_link_wait(link)) {
+        done = link->driver->resume(link);
     }
     return link->answer.code[0] == '\0';
 }
@@ -76,7 +61,8 @@ bool live_run(struct live_link *link, const char *sql) {
 bool live_ask(struct live_link *link, const char *pattern, const char *word) {
     struct text sql = {0};
     for (const char *at = pattern; *at != '\0'; at++) {
-        text_add_bytes(&sql, *at == '@' ? word : at, *at == '@' ? strlen(word) : 1);
+        bool is_mark = *at == '@' && at[1] != '@' && (at == pattern || at[-1] != '@');
+        text_add_bytes(&sql, is_mark ? word : at, is_mark ? strlen(word) : 1);
     }
     bool good = live_run(link, text_string(&sql));
     text_free(&sql);
@@ -106,8 +92,23 @@ const char *live_cell(const struct live_answer *answer, size_t row, size_t colum
     return at == SIZE_MAX ? NULL : answer->bytes.bytes + at;
 }
 
-int64_t live_now_ns(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+void live_lose(struct live_answer *answer, const char *code, const char *message) {
+    live_fail(answer, code, message);
+    answer->is_lost = true;
+    answer->in_block = false;
+}
+
+void live_answer_clear(struct live_answer *answer) {
+    answer->code[0] = '\0';
+    answer->count = 0;
+    answer->columns = answer->cells.count = 0;
+    answer->rolled_back = false;
+    text_clear(&answer->message);
+    text_clear(&answer->bytes);
+}
+
+void live_answer_free(struct live_answer *answer) {
+    text_free(&answer->message);
+    text_free(&answer->bytes);
+    vector_free(&answer->cells);
 }

@@ -1,161 +1,214 @@
 /* live_mysql.c - the driver for MariaDB Connector/C, which also serves MySQL. */
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "sim/live/driver/live_link.h"
+#include "sim/live/driver/live_url.h"
 
-enum { DEFAULT_GROUP = 5, LOCAL_INFILE = 8, NONBLOCK = 6000, SERVER_STATUS = 30, MULTI_RESULTS = 1 << 17 };
-enum { WAIT_READ = 1, WAIT_WRITE = 2, NUMBER_FLAG = 32768 };
-enum stage { QUERY, STORE, NEXT };
+#ifdef LIVE_HEADER_MYSQL
+#include LIVE_HEADER_MYSQL
 
-struct field { /* the start of MYSQL_FIELD */
-    char *name, *other_names[6];
-    unsigned long lengths[2];
-    unsigned name_lengths[7], flags;
-};
+/* clang-format off */
+#define FUNCTIONS(F)                                                                                                   \
+    F(mysql_init) F(mysql_options) F(mysql_real_connect_start) F(mysql_real_connect_cont) F(mysql_get_socket)          \
+    F(mysql_thread_id) F(mysql_errno) F(mysql_error) F(mysql_real_query_start) F(mysql_real_query_cont)                \
+    F(mysql_store_result_start) F(mysql_store_result_cont) F(mysql_next_result_start) F(mysql_next_result_cont)        \
+    F(mysql_more_results) F(mysql_field_count) F(mysql_affected_rows) F(mysql_fetch_field_direct) F(mysql_fetch_row)   \
+    F(mysql_free_result) F(mariadb_get_infov) F(mysql_close)
+static struct { FUNCTIONS(LIVE_POINTER) } my;
+/* clang-format on */
 
-static struct {
-    void *(*init)(void *);
-    int (*options)(void *, int, const void *);
-    void *(*connect)(void *, const char *, const char *, const char *, const char *, unsigned, const char *,
-                     unsigned long);
-    int (*socket)(void *);
-    unsigned (*code)(void *), (*columns)(void *);
-    const char *(*error)(void *);
-    int (*query_start)(int *, void *, const char *, unsigned long), (*query_go)(int *, void *, int);
-    int (*store_start)(void **, void *), (*store_go)(void **, void *, int);
-    int (*next_start)(int *, void *), (*next_go)(int *, void *, int);
-    char (*has_more)(void *), (*info)(void *, int, void *, ...);
-    unsigned long long (*count)(void *);
-    struct field *(*field)(void *, unsigned);
-    char **(*row)(void *);
-    void (*clear)(void *), (*close)(void *);
-} my;
-static const char names[] =
-    "mysql_init mysql_options mysql_real_connect mysql_get_socket mysql_errno mysql_field_count mysql_error "
-    "mysql_real_query_start mysql_real_query_cont mysql_store_result_start mysql_store_result_cont "
-    "mysql_next_result_start mysql_next_result_cont mysql_more_results mariadb_get_infov mysql_affected_rows "
-    "mysql_fetch_field_direct mysql_fetch_row mysql_free_result mysql_close";
+enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
+enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
 
-/* Ends the text at the first `mark`, and returns the rest or NULL. */
-static char *cut(char *text, char mark) {
-    char *at = text != NULL ? strchr(text, mark) : NULL;
-    if (at != NULL) {
-        *at++ = '\0';
-    }
-    return at;
+static void expect(struct live_link *link, int waits) {
+    link->events =
+        (short)(((waits & MYSQL_WAIT_READ) != 0 ? POLLIN : 0) | ((waits & MYSQL_WAIT_WRITE) != 0 ? POLLOUT : 0));
 }
 
-/* mysql://USER:PASSWORD@HOST:PORT/?socket=PATH. Without a password, the library reads MYSQL_PWD and ~/.my.cnf. */
-static bool open_link(struct live_link *link, const struct live_target *target, bool in_scratch, struct text *error) {
-    if (my.close == NULL && !live_library("libmariadb.so.3", "libmariadb3", names, &my, error)) {
-        return false;
-    }
-    char *copy = mem_string(strstr(text_string(&target->url), "://") + 3);
-    char *socket = cut(cut(copy, '?'), '=');
-    cut(copy, '/');
-    char *host = cut(copy, '@'), *user = host != NULL ? copy : NULL, *password = cut(user, ':');
-    host = host != NULL ? host : copy;
-    char *port = cut(host, ':');
-    link->handle = my.init(NULL);
-    my.options(link->handle, NONBLOCK, NULL);
-    my.options(link->handle, DEFAULT_GROUP, "client");
-    my.options(link->handle, LOCAL_INFILE, &(unsigned){0});
-    bool good =
-        my.connect(link->handle, *host != '\0' ? host : NULL, user, password, in_scratch ? target->scratch : NULL,
-                   port != NULL ? (unsigned)strtoul(port, NULL, 10) : 0, socket, MULTI_RESULTS) != NULL;
-    text_add(error, "%s", good ? "" : my.error(link->handle));
-    link->descriptor = good ? my.socket(link->handle) : -1;
-    mem_free(copy);
-    return good;
+static int ready(const struct live_link *link) {
+    return ((link->events & POLLIN) != 0 ? MYSQL_WAIT_READ : 0) |
+           ((link->events & POLLOUT) != 0 ? MYSQL_WAIT_WRITE : 0);
 }
 
-static void take(struct live_link *link, void *result) {
+/* An error does not tell whether the transaction is still open. */
+static void take_status(struct live_link *link) {
+    unsigned code = my.mysql_errno(link->handle), status = 0;
+    my.mariadb_get_infov(link->handle, MARIADB_CONNECTION_SERVER_STATUS, &status);
+    link->answer.in_block = code == 0 ? (status & SERVER_STATUS_IN_TRANS) != 0
+                                      : link->answer.in_block && code != DEADLOCK && code != RECORD_CHANGED;
+    link->stage = IDLE;
+    if (code != 0) {
+        /* The library's own errors; shutdown; a packet that is too large; killed; idle for too long. */
+        bool is_lost = (code >= 2000 && code < 3000) || code == 1053 || code == 1153 || code == 1927 || code == 4031;
+        char digits[16];
+        snprintf(digits, sizeof digits, "%u", code);
+        (is_lost ? live_lose : live_fail)(&link->answer, digits, my.mysql_error(link->handle));
+    }
+}
+
+static void connect_to(struct live_link *link, const struct live_url *url, unsigned port, const char *path) {
+    MYSQL *connected = NULL;
+    if (path != NULL || port != 0) { /* otherwise `localhost` means the default socket, whatever the port */
+        my.mysql_options(link->handle, MYSQL_OPT_PROTOCOL,
+                         &(unsigned){path != NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP});
+    }
+    link->stage = QUERY;
+    int waits = my.mysql_real_connect_start(&connected, link->handle, path != NULL ? "localhost" : url->host, url->user,
+                                            url->password, url->database, port, path, CLIENT_MULTI_RESULTS);
+    for (; waits != 0; waits = my.mysql_real_connect_cont(&connected, link->handle, ready(link))) {
+        link->descriptor = my.mysql_get_socket(link->handle);
+        expect(link, waits);
+        if (!live_link_wait(link)) {
+            return;
+        }
+    }
+    take_status(link);
+    if (connected != NULL) { /* an option file may have set these two */
+        my.mysql_options(link->handle, MYSQL_OPT_RECONNECT, &(my_bool){0});
+        my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
+        link->descriptor = my.mysql_get_socket(link->handle);
+        snprintf(link->id, sizeof link->id, "%lu", my.mysql_thread_id(link->handle));
+        live_run(link, "SET NAMES utf8mb4, autocommit = 1");
+    }
+}
+
+static void open_link(struct live_link *link, const struct live_address *address) {
+    struct live_url url = live_url_split(address->url);
+    char *database = address->database != NULL ? mem_string(address->database) : NULL;
+    int64_t port = 0;
+    if (url.query != NULL && (strncmp(url.query, "socket=", 7) != 0 || strchr(url.query, '&') != NULL)) {
+        live_lose(&link->answer, "ccsim",
+                  "the only parameter of this URL is socket=PATH. Put TLS settings into ~/.my.cnf");
+    } else if (url.port != NULL && (!text_parse_integer(url.port, &port) || port < 1 || port > UINT16_MAX)) {
+        live_lose(&link->answer, "ccsim", "the port of the URL is not a number from 1 to 65535");
+    } else {
+        link->handle = my.mysql_init(NULL);
+        my.mysql_options(link->handle, MYSQL_OPT_NONBLOCK, NULL);
+        my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
+        my.mysql_options(link->handle, MYSQL_SET_CHARSET_NAME, "utf8mb4");
+        if (!address->is_temporary) {
+            my.mysql_options(link->handle, MYSQL_READ_DEFAULT_GROUP, "client");
+        }
+        url.database = database != NULL ? database : url.database;
+        connect_to(link, &url, (unsigned)port, url.query != NULL ? live_url_decode(url.query + 7) : NULL);
+    }
+    mem_free(database);
+    mem_free(url.bytes);
+}
+
+static void take_rows(struct live_link *link, MYSQL_RES *result) {
     struct live_answer *answer = &link->answer;
-    unsigned columns = my.columns(link->handle);
+    unsigned columns = my.mysql_field_count(link->handle);
     answer->columns = columns;
     answer->cells.count = 0;
     for (unsigned i = 0; i < columns; i++) {
-        live_add_cell(answer, my.field(result, i)->name, false);
+        live_add_cell(answer, my.mysql_fetch_field_direct(result, i)->name, false);
     }
-    for (char **row; (row = my.row(result)) != NULL;) {
+    for (MYSQL_ROW row; (row = my.mysql_fetch_row(result)) != NULL;) {
         for (unsigned i = 0; i < columns; i++) {
-            live_add_cell(answer, row[i], (my.field(result, i)->flags & NUMBER_FLAG) != 0);
+            enum enum_field_types type = my.mysql_fetch_field_direct(result, i)->type;
+            live_add_cell(answer, row[i], IS_NUM(type) && type != MYSQL_TYPE_TIMESTAMP);
         }
     }
-    my.clear(result);
+    answer->count = (int64_t)live_rows(answer);
+    my.mysql_free_result(result);
 }
 
-/* `waits` is the return value of the current stage's function. */
-static bool proceed(struct live_link *link, int waits, void *result) {
+/* `waits` is the return value of the current stage's call. */
+static bool proceed(struct live_link *link, int waits, MYSQL_RES *result) {
     int unused;
-    while (waits == 0 && my.code(link->handle) == 0) {
-        if (link->stage != STORE) {
+    while (waits == 0 && my.mysql_errno(link->handle) == 0) {
+        if (link->stage != STORE && my.mysql_field_count(link->handle) > 0) {
             link->stage = STORE;
-            link->answer.count = (int64_t)my.count(link->handle);
-            waits = my.columns(link->handle) > 0 ? my.store_start(&result, link->handle) : 0;
+            waits = my.mysql_store_result_start(&result, link->handle);
             continue;
         }
         if (result != NULL) {
-            take(link, result);
+            take_rows(link, result);
             result = NULL;
+        } else if (link->answer.columns == 0) {
+            link->answer.count = (int64_t)my.mysql_affected_rows(link->handle);
         }
-        if (!my.has_more(link->handle)) { /* CALL has several results */
+        if (!my.mysql_more_results(link->handle)) { /* CALL has several results */
             break;
         }
         link->stage = NEXT;
-        waits = my.next_start(&unused, link->handle);
+        waits = my.mysql_next_result_start(&unused, link->handle);
     }
-    link->events = (waits & WAIT_WRITE) != 0 ? POLLOUT : POLLIN;
-    unsigned code = waits == 0 ? my.code(link->handle) : 0, status = 0;
-    if (code != 0) {
-        char digits[16];
-        snprintf(digits, sizeof digits, "%u", code);
-        live_fail(&link->answer, digits, my.error(link->handle));
-        link->answer.is_lost = code == 2006 || code == 2013;
+    expect(link, waits);
+    if (waits == 0) {
+        take_status(link);
     }
-    my.info(link->handle, SERVER_STATUS, &status); /* an error leaves it as it was, even a deadlock */
-    link->answer.in_block = (status & 1) != 0;
     return waits == 0;
 }
 
 static bool send_text(struct live_link *link, const char *sql) {
     int unused;
     link->stage = QUERY;
-    return proceed(link, my.query_start(&unused, link->handle, sql, strlen(sql)), NULL);
+    return proceed(link, my.mysql_real_query_start(&unused, link->handle, sql, strlen(sql)), NULL);
 }
 
 static bool resume(struct live_link *link) {
-    int unused, ready = link->events == POLLOUT ? WAIT_WRITE : WAIT_READ;
-    void *result = NULL;
-    int waits = link->stage == QUERY   ? my.query_go(&unused, link->handle, ready)
-                : link->stage == STORE ? my.store_go(&result, link->handle, ready)
-                                       : my.next_go(&unused, link->handle, ready);
+    int unused;
+    MYSQL_RES *result = NULL;
+    int waits = link->stage == QUERY   ? my.mysql_real_query_cont(&unused, link->handle, ready(link))
+                : link->stage == STORE ? my.mysql_store_result_cont(&result, link->handle, ready(link))
+                                       : my.mysql_next_result_cont(&unused, link->handle, ready(link));
     return proceed(link, waits, result);
 }
 
-static void close_link(struct live_link *link) { my.close(link->handle); }
+static void close_link(struct live_link *link) {
+    if (link->stage != IDLE) { /* the library's farewell must not block */
+        shutdown(link->descriptor, SHUT_RDWR);
+    }
+    my.mysql_close(link->handle);
+}
+
+#define CALLS   .open = open_link, .send = send_text, .resume = resume, .close = close_link,
+#define SYMBOLS .names = FUNCTIONS(LIVE_NAME), .pointers = &my
+#else
+#define CALLS
+#define SYMBOLS
+#endif
+
+static const struct live_library library = {"libmariadb.so.3", "libmariadb3", .header_package = "libmariadb-dev",
+                                            SYMBOLS};
+
+/* The server, not InnoDB, keeps the locks on tables and those of GET_LOCK. */
+#define SERVER_WAITS "FROM information_schema.processlist WHERE (state LIKE 'Waiting for %lock' OR state = 'User lock')"
+
+/* InnoDB refreshes its tables in information_schema only if they were not read for 100 ms. */
+#define SHARED                                                                                                     \
+    .library = &library, .own_id = "SELECT connection_id()",                                                       \
+    .version =                                                                                                     \
+        "SELECT concat(if(version() LIKE '%MariaDB%', 'MariaDB ', 'MySQL '), substring_index(version(), '-', 1))", \
+    .waiters = "SELECT trx_mysql_thread_id FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT' "      \
+               "UNION SELECT id " SERVER_WAITS,                                                                    \
+    .sample_ns = LIVE_SECOND_NS / 9, CALLS
 
 /* The thread of a row lock is the one that created the lock, which may have acted for another transaction. Only a
  * transaction's table lock names its own thread. */
-#define OWNERS                                                                                       \
-    "(SELECT engine_transaction_id AS trx, processlist_id AS id FROM performance_schema.data_locks " \
-    "JOIN performance_schema.threads USING (thread_id) WHERE lock_type = 'TABLE' AND lock_status = 'GRANTED')"
-
 const struct live_driver live_mysql = {
-    SQL_MYSQL,
-    open_link,
-    send_text,
-    resume,
-    close_link,
-    "SELECT concat('MySQL ', version())",
-    "SELECT connection_id()",
-    "WITH owner AS " OWNERS " SELECT b.id FROM performance_schema.data_lock_waits "
-    "JOIN owner r ON r.trx = requesting_engine_transaction_id JOIN owner b ON b.trx = blocking_engine_transaction_id "
-    "WHERE r.id = @ UNION SELECT 0 FROM performance_schema.threads WHERE processlist_id = @ "
-    "AND (processlist_state LIKE 'Waiting for %lock' OR processlist_state = 'User lock')",
-    NULL,
-    0,
-    NULL};
+    .dialect = SQL_MYSQL,
+    .blockers = "WITH owner AS (SELECT engine_transaction_id AS trx, processlist_id AS id "
+                "FROM performance_schema.data_locks JOIN performance_schema.threads USING (thread_id) "
+                "WHERE lock_type = 'TABLE' AND lock_status = 'GRANTED') "
+                "SELECT b.id FROM performance_schema.data_lock_waits "
+                "JOIN owner r ON r.trx = requesting_engine_transaction_id "
+                "JOIN owner b ON b.trx = blocking_engine_transaction_id WHERE r.id = @ "
+                "UNION SELECT 0 " SERVER_WAITS " AND id = @",
+    SHARED};
+
+/* The pause makes the answer fresh. All transactions that have not written share the trx_id 0. */
+const struct live_driver live_mariadb = {
+    .dialect = SQL_MARIADB,
+    .blockers = "BEGIN NOT ATOMIC DO sleep(0.105); "
+                "SELECT b.trx_mysql_thread_id FROM information_schema.innodb_lock_waits "
+                "JOIN information_schema.innodb_trx r ON r.trx_requested_lock_id = requested_lock_id "
+                "JOIN information_schema.innodb_trx b ON b.trx_id = blocking_trx_id AND b.trx_lock_structs > 0 "
+                "WHERE r.trx_mysql_thread_id = @ AND b.trx_mysql_thread_id <> @ "
+                "UNION SELECT 0 " SERVER_WAITS " AND id = @; END",
+    SHARED};

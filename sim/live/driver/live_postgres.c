@@ -1,129 +1,168 @@
 /* live_postgres.c - the driver for libpq. */
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/live/driver/live_link.h"
+#include "sim/live/driver/live_url.h"
 
-enum { COPY_OUT = 3, COPY_IN = 4, FATAL_ERROR = 7, IN_TRANSACTION = 2, IN_ERROR = 3 };
+#ifdef LIVE_HEADER_POSTGRES
+#include LIVE_HEADER_POSTGRES
 
-static struct {
-    void *(*connect)(const char *const *, const char *const *, int);
-    int (*status)(const void *), (*socket)(const void *), (*transaction)(const void *);
-    char *(*error)(const void *);
-    void (*finish)(void *);
-    void *(*set_notices)(void *, void (*)(void *, const char *), void *);
-    int (*send)(void *, const char *), (*consume)(void *), (*is_busy)(void *);
-    void *(*result)(void *);
-    int (*result_status)(const void *), (*rows)(const void *), (*columns)(const void *);
-    char *(*field)(const void *, int), *(*name)(const void *, int), *(*value)(const void *, int, int);
-    int (*is_null)(const void *, int, int);
-    unsigned (*type)(const void *, int);
-    char *(*count)(void *), *(*tag)(void *);
-    int (*copy_data)(void *, const char *, int), (*copy_end)(void *, const char *), (*backend)(const void *);
-    void (*clear)(void *);
-} pq;
-static const char names[] = "PQconnectdbParams PQstatus PQsocket PQtransactionStatus PQerrorMessage PQfinish "
-                            "PQsetNoticeProcessor PQsendQuery PQconsumeInput PQisBusy PQgetResult PQresultStatus "
-                            "PQntuples PQnfields PQresultErrorField PQfname PQgetvalue PQgetisnull PQftype PQcmdTuples "
-                            "PQcmdStatus PQputCopyData PQputCopyEnd PQbackendPID PQclear";
+/* clang-format off */
+#define FUNCTIONS(F)                                                                                                  \
+    F(PQconninfoParse) F(PQconninfoFree) F(PQconnectStartParams) F(PQconnectPoll) F(PQstatus) F(PQsocket) F(PQfinish) \
+    F(PQerrorMessage) F(PQbackendPID) F(PQsetnonblocking) F(PQsetNoticeProcessor) F(PQsendQuery) F(PQflush)           \
+    F(PQconsumeInput) F(PQisBusy) F(PQgetResult) F(PQtransactionStatus) F(PQresultStatus) F(PQresultErrorField)       \
+    F(PQntuples) F(PQnfields) F(PQfname) F(PQftype) F(PQgetvalue) F(PQgetisnull) F(PQcmdTuples) F(PQcmdStatus)        \
+    F(PQputCopyData) F(PQputCopyEnd) F(PQgetCopyData) F(PQnotifies) F(PQfreemem) F(PQclear)
+static struct { FUNCTIONS(LIVE_POINTER) } pq;
+/* clang-format on */
+
+enum { READS_RESULTS, READS_COPY };
+enum { INT8 = 20, INT2 = 21, INT4 = 23, FLOAT4 = 700, FLOAT8 = 701, NUMERIC = 1700 }; /* pg_type.oid */
 
 static void ignore(void *context, const char *notice) { (void)context, (void)notice; }
 
-static bool open_link(struct live_link *link, const struct live_target *target, bool in_scratch, struct text *error) {
-    if (pq.clear == NULL && !live_library("libpq.so.5", "libpq5", names, &pq, error)) {
-        return false;
+static bool lose(struct live_link *link) {
+    live_lose(&link->answer, "08006", pq.PQerrorMessage(link->handle));
+    return true;
+}
+
+/* libpq's message quotes the URL or a piece of it. */
+static bool is_valid(const char *url, struct live_answer *answer) {
+    char *message = NULL;
+    PQconninfoOption *options = pq.PQconninfoParse(url, &message);
+    bool good = options != NULL;
+    if (!good) {
+        bool is_secret = message == NULL || live_url_has_password(url);
+        live_lose(answer, "08001", is_secret ? "the URL is not valid, or has an unknown parameter" : message);
+    }
+    pq.PQconninfoFree(options);
+    pq.PQfreemem(message);
+    return good;
+}
+
+static void open_link(struct live_link *link, const struct live_address *address) {
+    if (!is_valid(address->url, &link->answer)) {
+        return;
     }
     /* The first dbname is expanded as a URL, and later keys override it. */
-    const char *keys[] = {"connect_timeout", "dbname", "application_name", "dbname", NULL};
-    const char *values[] = {"10", text_string(&target->url), target->scratch,
-                            in_scratch && !target->is_schema ? target->scratch : NULL, NULL};
-    link->handle = pq.connect(keys, values, 1);
-    if (pq.status(link->handle) != 0) {
-        const char *message = pq.error(link->handle); /* it quotes a URL that it cannot parse */
-        bool is_safe = strncmp(message, "connection to server", 20) == 0 || strncmp(message, "could not", 9) == 0;
-        message = is_safe ? message : "the URL is not valid";
-        text_add(error, "%.*s", (int)strcspn(message, "\n"), message);
-        return false;
+    const char *keys[] = {"dbname", "application_name", "client_encoding", "dbname", NULL};
+    const char *values[] = {address->url, address->name, "UTF8", address->database, NULL};
+    PGconn *connection = link->handle = pq.PQconnectStartParams(keys, values, 1);
+    pq.PQsetNoticeProcessor(connection, ignore, NULL);
+    PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+    for (; state != PGRES_POLLING_OK; state = pq.PQconnectPoll(connection)) {
+        link->descriptor = pq.PQsocket(connection);
+        link->events = state == PGRES_POLLING_READING ? POLLIN : POLLOUT;
+        if (pq.PQstatus(connection) == CONNECTION_BAD || !live_link_wait(link)) {
+            lose(link);
+            return;
+        }
     }
-    pq.set_notices(link->handle, ignore, NULL);
-    link->descriptor = pq.socket(link->handle);
-    link->events = POLLIN;
-    /* A pooler invents the process number. */
-    if (!in_scratch && live_run(link, link->driver->own_id) &&
-        strtol(live_cell(&link->answer, 1, 0), NULL, 10) != pq.backend(link->handle)) {
-        text_add(error, "this is a connection pooler, such as PgBouncer. Give the address of the server itself");
-        return false;
-    }
-    return true;
+    pq.PQsetnonblocking(connection, 1);
+    snprintf(link->id, sizeof link->id, "%d", pq.PQbackendPID(connection));
 }
 
-static bool lose(struct live_link *link) {
-    link->answer.is_lost = true;
-    live_fail(&link->answer, "08006", pq.error(link->handle));
-    return true;
+/* A long statement leaves in several pieces. Returns true if the connection is lost. */
+static bool flush(struct live_link *link) {
+    int rest = pq.PQflush(link->handle);
+    link->events = rest > 0 ? POLLIN | POLLOUT : POLLIN;
+    return rest < 0 && lose(link);
 }
 
-static bool send_text(struct live_link *link, const char *sql) { return !pq.send(link->handle, sql) && lose(link); }
+static bool send_text(struct live_link *link, const char *sql) {
+    return pq.PQsendQuery(link->handle, sql) ? flush(link) : lose(link);
+}
 
-static void take(struct live_answer *answer, void *result) {
-    int columns = pq.columns(result), rows = pq.rows(result);
-    answer->count = strtoll(pq.count(result), NULL, 10);
-    answer->rolled_back = strcmp(pq.tag(result), "ROLLBACK") == 0;
+static void take_rows(struct live_answer *answer, PGresult *result) {
+    int columns = pq.PQnfields(result), rows = pq.PQntuples(result);
+    answer->count = strtoll(pq.PQcmdTuples(result), NULL, 10);
+    answer->rolled_back = strcmp(pq.PQcmdStatus(result), "ROLLBACK") == 0;
     answer->columns = (size_t)columns;
     answer->cells.count = 0;
     for (int column = 0; column < columns; column++) {
-        live_add_cell(answer, pq.name(result, column), false);
+        live_add_cell(answer, pq.PQfname(result, column), false);
     }
-    for (int i = 0; i < rows * columns; i++) {
-        int row = i / columns, column = i % columns;
-        unsigned type = pq.type(result, column);
-        live_add_cell(answer, pq.is_null(result, row, column) ? NULL : pq.value(result, row, column),
-                      type == 20 || type == 21 || type == 23 || type == 700 || type == 701 || type == 1700);
+    for (int row = 0; row < rows; row++) {
+        for (int column = 0; column < columns; column++) {
+            Oid type = pq.PQftype(result, column);
+            live_add_cell(answer, pq.PQgetisnull(result, row, column) ? NULL : pq.PQgetvalue(result, row, column),
+                          type == INT8 || type == INT2 || type == INT4 || type == FLOAT4 || type == FLOAT8 ||
+                              type == NUMERIC);
+        }
     }
+}
+
+static void take(struct live_link *link, PGresult *result) {
+    ExecStatusType status = pq.PQresultStatus(result);
+    if (status == PGRES_COPY_IN) { /* libpq buffers all of the data */
+        const char *data = link->copy_data != NULL ? link->copy_data : "";
+        if (pq.PQputCopyData(link->handle, data, (int)strlen(data)) < 1 || pq.PQputCopyEnd(link->handle, NULL) < 0) {
+            lose(link);
+        }
+    } else if (status == PGRES_COPY_OUT) {
+        link->stage = READS_COPY;
+    } else if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK || status == PGRES_EMPTY_QUERY) {
+        take_rows(&link->answer, result);
+    } else if (pq.PQresultErrorField(result, PG_DIAG_SQLSTATE) != NULL) {
+        live_fail(&link->answer, pq.PQresultErrorField(result, PG_DIAG_SQLSTATE),
+                  pq.PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY));
+    } else {
+        lose(link);
+    }
+    pq.PQclear(result);
+}
+
+/* Discards the data of COPY TO stdout. Returns whether more will come. */
+static bool skip_copy(struct live_link *link) {
+    int length;
+    for (char *data; (length = pq.PQgetCopyData(link->handle, &data, 1)) > 0;) {
+        pq.PQfreemem(data);
+    }
+    link->stage = length == 0 ? READS_COPY : READS_RESULTS;
+    return length == 0;
 }
 
 static bool resume(struct live_link *link) {
-    if (!pq.consume(link->handle)) {
+    if (!pq.PQconsumeInput(link->handle)) {
         return lose(link);
     }
-    while (!pq.is_busy(link->handle)) {
-        void *result = pq.result(link->handle);
+    while (!link->answer.is_lost && !(link->stage == READS_COPY && skip_copy(link)) && !pq.PQisBusy(link->handle)) {
+        PGresult *result = pq.PQgetResult(link->handle);
         if (result == NULL) {
-            int state = pq.transaction(link->handle);
-            link->answer.in_block = state == IN_TRANSACTION || state == IN_ERROR;
-            return pq.status(link->handle) == 0 || lose(link);
+            for (PGnotify *notification; (notification = pq.PQnotifies(link->handle)) != NULL;) {
+                pq.PQfreemem(notification);
+            }
+            link->answer.in_block = pq.PQtransactionStatus(link->handle) != PQTRANS_IDLE;
+            return pq.PQstatus(link->handle) == CONNECTION_OK || lose(link);
         }
-        int status = pq.result_status(result);
-        if (status == COPY_IN) {
-            const char *data = link->copy_data != NULL ? link->copy_data : "";
-            pq.copy_data(link->handle, data, (int)strlen(data));
-            pq.copy_end(link->handle, NULL);
-        } else if (status == COPY_OUT) {
-            pq.clear(result);
-            return lose(link);
-        } else if (status == FATAL_ERROR) {
-            const char *code = pq.field(result, 'C'), *message = pq.field(result, 'M');
-            live_fail(&link->answer, code != NULL ? code : "08006", message != NULL ? message : pq.error(link->handle));
-        } else {
-            take(&link->answer, result);
-        }
-        pq.clear(result);
+        take(link, result);
     }
-    return false;
+    return link->answer.is_lost || flush(link);
 }
 
-static void close_link(struct live_link *link) { pq.finish(link->handle); }
+static void close_link(struct live_link *link) { pq.PQfinish(link->handle); }
+
+#define CALLS   .open = open_link, .send = send_text, .resume = resume, .close = close_link,
+#define SYMBOLS .names = FUNCTIONS(LIVE_NAME), .pointers = &pq
+#else
+#define CALLS
+#define SYMBOLS
+#endif
+
+static const struct live_library library = {"libpq.so.5", "libpq5", .header_package = "libpq-dev", SYMBOLS};
 
 const struct live_driver live_postgres = {
-    SQL_POSTGRES,
-    open_link,
-    send_text,
-    resume,
-    close_link,
-    "SELECT 'PostgreSQL ' || split_part(current_setting('server_version'), ' ', 1)",
-    "SELECT pg_backend_pid()",
-    "SELECT unnest(pg_blocking_pids(@) || pg_safe_snapshot_blocking_pids(@))",
-    NULL,
-    0,
-    NULL};
+    .dialect = SQL_POSTGRES,
+    .library = &library,
+    .version = "SELECT 'PostgreSQL ' || split_part(current_setting('server_version'), ' ', 1)",
+    .own_id = "SELECT pg_backend_pid()",
+    .blockers = "SELECT unnest(pg_blocking_pids(@) || pg_safe_snapshot_blocking_pids(@))",
+    /* Unlike pg_locks, this does not stop the lock manager. A user always sees the waits of its own connections. */
+    .waiters =
+        "SELECT pid FROM pg_stat_get_activity(NULL) WHERE wait_event_type = 'Lock' OR wait_event = 'SafeSnapshot'",
+    .sample_ns = LIVE_SECOND_NS / 50,
+    CALLS};

@@ -416,7 +416,6 @@ void live_measure(const struct live_target *target, const struct run_spec *spec,
     const struct system_settings *system = &spec->system;
     struct bench bench = {.live.target = target, .spec = spec, .options = options, .result = result};
     struct live_script *live = &bench.live;
-    signal(SIGPIPE, SIG_IGN);
     pthread_mutex_init(&bench.lock, NULL);
     bench.has_threads = target->driver->resume == NULL || getenv("CCSIM_LIVE_THREADS") != NULL;
     blank(spec, result);

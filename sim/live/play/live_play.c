@@ -38,12 +38,6 @@ struct player {
     int64_t search_ns;
 };
 
-static bool is_interrupted(void) {
-    sigset_t pending;
-    sigpending(&pending);
-    return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM) || sigismember(&pending, SIGHUP);
-}
-
 /* ---- Results, in the same words for the server and the model ---- */
 
 static int by_text(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
@@ -215,7 +209,7 @@ static bool has_cycle(const struct player *player) {
 /* Waits until nothing moves. The result of the latest step comes first. `patient` must also have its answer. */
 static void settle(struct player *player, struct seat *latest, const struct seat *patient) {
     uint64_t answered = 0;
-    for (int calm = 0, still = 0; calm < 2 && !player->live.mistake.found && !is_interrupted();) {
+    for (int calm = 0, still = 0; calm < 2 && !player->live.mistake.found && !live_interrupted();) {
         bool is_calm = true;
         struct pollfd ears[SQL_SESSIONS_MAX];
         size_t busy = 0;
@@ -240,7 +234,7 @@ static void settle(struct player *player, struct seat *latest, const struct seat
         calm = is_calm && (!has_cycle(player) || still > 100) ? calm + 1 : 0;
         poll(ears, busy, busy > 0 ? 2 : 0);
     }
-    for (size_t k = 0; k < player->count && !is_interrupted(); k++) {
+    for (size_t k = 0; k < player->count && !live_interrupted(); k++) {
         size_t i = (k + (size_t)(latest - player->seats)) % player->count;
         struct seat *seat = &player->seats[i];
         if (answered >> i & 1) {
@@ -272,7 +266,7 @@ static void issue(struct player *player, size_t step) {
 
 /* Issues the earliest step up to `last` whose session is free. Returns false if there is none. */
 static bool issue_next(struct player *player, size_t last) {
-    for (size_t i = 0; i <= last && !player->live.mistake.found && !is_interrupted(); i++) {
+    for (size_t i = 0; i <= last && !player->live.mistake.found && !live_interrupted(); i++) {
         struct seat *seat = &player->seats[player->live.script.steps.items[i]->session];
         if (!player->is_issued[i] && seat->step != SIZE_MAX && seat->has_timeout) {
             settle(player, seat, seat);
@@ -363,7 +357,7 @@ static void play_steps(struct player *player) {
         sql_session_free(&player->seats[i].session);
         text_free(&player->seats[i].sql);
     }
-    if (!live->mistake.found && !is_interrupted()) {
+    if (!live->mistake.found && !live_interrupted()) {
         print_end(player);
     }
     mem_free(player->is_issued);

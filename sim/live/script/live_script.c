@@ -1,105 +1,155 @@
 #include "sim/live/script/live_script.h"
 
-#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "sim/cc/cc.h"
-#include "sim/play/sql/sql_level.h"
-#include "sim/play/sql_load/sql_bundle.h"
+#include "sim/live/script/live_fence.h"
+#include "sim/live/script/live_options.h"
+#include "sim/live/target/live_scratch.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/session/sql_stage.h"
 #include "sim/store/key_order.h"
 
-static struct sql_lexer lexer_of(const struct sql_script *script, const struct sql_statement *statement) {
-    const char *text = statement->text;
-    return (struct sql_lexer){text, text + strlen(text), statement->place, script->values.dialect};
-}
-
-static bool is_any(const struct sql_token *token, const char *const *words) {
-    while (*words != NULL && !sql_token_is(token, *words)) {
-        words++;
-    }
-    return *words != NULL;
-}
-
-/* ---- The fence. It catches accidents, such as the head of a dump. Only the user's rights stop dynamic SQL. ---- */
-
-static void fence(struct live_script *live, const struct sql_statement *statement) {
-    static const char *const verbs[] = {"use", "attach", "grant", "revoke", "reassign", "shutdown", "kill", NULL};
-    static const char *const changes[] = {"create", "alter", "drop", "set", NULL};
-    static const char *const shared[] = {"database", "system", "role",    "user", "tablespace",
-                                         "global",   "owned",  "persist", NULL};
-    const struct live_target *target = live->target;
-    struct sql_lexer lexer = lexer_of(&live->script, statement), ahead = lexer;
-    struct sql_token first = sql_token_next(&ahead), second = sql_token_next(&ahead);
-    bool has_schemas = target->driver == &live_postgres && !target->is_schema;
-    if (strncmp(first.start, "/*!", 3) == 0 ? strcasestr(first.start, " database ") != NULL
-        : is_any(&first, changes) ? is_any(&second, shared) || (!has_schemas && sql_token_is(&second, "schema"))
-                                  : is_any(&first, verbs)) {
-        sql_refuse(&live->mistake, statement->place, "this statement reaches beyond the scratch database. Remove it");
-    }
-    if (target->is_schema && strcasestr(statement->text, "search_path") != NULL) {
-        sql_refuse(&live->mistake, statement->place,
-                   "without the right CREATEDB, ccsim works in a scratch schema. "
-                   "A change of search_path would leave it");
-    }
-    for (struct sql_token token, before = {0}; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END; before = token) {
-        bool qualifies = sql_token_is(&token, ".") && (before.kind == SQL_TOKEN_WORD || before.kind == SQL_TOKEN_NAME);
-        const char *name = qualifies ? sql_token_text(&live->script.arena, &before, lexer.dialect) : "";
-        for (size_t i = 0; qualifies && i < target->others.count; i++) {
-            if (strcasecmp(name, target->others.items[i]) == 0) {
-                sql_refuse(&live->mistake, before.place, "`%s.' leads out of the scratch. Remove it", name);
-            }
-        }
+/* Makes a mistake of an error. A full disk or a lack of memory is no fault of the SQL. */
+static void take_error(struct live_script *live, const struct live_link *link, struct sql_place place) {
+    const char *code = link->answer.code;
+    if (code[0] != '\0' && !live->mistake.found) {
+        live->is_lost = link->answer.is_lost ||
+                        (link->driver == &live_postgres ? strncmp(code, "53", 2) == 0 : strcmp(code, "1021") == 0);
+        sql_refuse(&live->mistake, place, "%s: %s %s",
+                   link->answer.is_lost ? "the connection is lost" : "the server says", code,
+                   text_string(&link->answer.message));
     }
 }
 
-/* ---- Statements ---- */
+static void run_own(struct live_script *live, struct live_link *link, const char *sql) {
+    if (!live->mistake.found && !live_run(link, sql)) {
+        take_error(live, link, (struct sql_place){0});
+    }
+}
 
-static void run_alone(struct live_script *live, struct sql_session *session, const struct sql_statement *statement) {
+static struct live_link *connect_bare(struct live_script *live) {
+    struct live_link *link = live->mistake.found ? NULL : live_connect(live->target, true, &live->mistake.message);
+    live->is_lost |= link == NULL && !live->mistake.found;
+    live->mistake.found |= link == NULL;
+    return link;
+}
+
+static void greet(struct live_script *live, struct live_link *link) {
+    for (size_t i = 0; i < live->greeting.count; i++) {
+        run_own(live, link, live->greeting.items[i]);
+    }
+}
+
+/* ---- The set-up ---- */
+
+static void send_alone(struct live_script *live, struct sql_session *session, const struct sql_statement *statement,
+                       const char *sql) {
+    live->link->copy_data = statement->setting;
+    live_run(live->link, sql);
+    live->link->copy_data = NULL;
+    live_client_store(session, statement, &live->link->answer);
+    take_error(live, live->link, statement->place);
+}
+
+/* With existing tables, only the settings run, and the queries that set variables. */
+static void set_up(struct live_script *live, struct sql_session *session, const struct sql_statement *statement) {
     struct text sql = {0};
-    if (live_client_start(session, statement, &sql) == LIVE_SENDS) {
-        live->link->copy_data = statement->setting;
-        live_run(live->link, text_string(&sql));
-        live_client_store(session, statement, &live->link->answer);
-        if (live->link->answer.code[0] != '\0') {
-            sql_refuse(&live->mistake, statement->place, "the server says: %s %s", live->link->answer.code,
-                       text_string(&live->link->answer.message));
-        }
-        if (strncasecmp(statement->text, "set ", 4) == 0 || strncasecmp(statement->text, "pragma ", 7) == 0) {
-            vector_push(&live->greeting, mem_string(text_string(&sql))); /* as in the model, sessions inherit it */
-        }
+    enum live_kind kind = live_fence_kind(statement, live->script.values.dialect);
+    if ((kind == LIVE_BLANK && statement->command == SQL_NOTHING) ||
+        live_client_start(session, statement, &sql) != LIVE_SENDS) {
+        text_free(&sql);
+        return;
     }
-    text_free(&sql);
-}
-
-/* The algorithm's level and its delay before a search for deadlocks become settings of the connections. */
-static void greet(struct live_script *live, const struct cc_ops *algorithm, const void *options) {
-    struct text sql = {0};
-    sql_level_offer(cc_variant(algorithm, options), options, &live->server);
-    enum level level = live->server.level;
-    if (live->target->driver != &live_sqlite) {
-        text_add(&sql, "SET SESSION %sTRANSACTION ISOLATION LEVEL %s",
-                 live->target->driver == &live_postgres ? "CHARACTERISTICS AS " : "",
-                 level == LEVEL_RU    ? "READ UNCOMMITTED"
-                 : level == LEVEL_RC  ? "READ COMMITTED"
-                 : level == LEVEL_SER ? "SERIALIZABLE"
-                                      : "REPEATABLE READ");
-        vector_push(&live->greeting, mem_string(text_string(&sql)));
+    if (kind == LIVE_SETTING || !live->target->order.existing_tables) {
+        send_alone(live, session, statement, text_string(&sql));
+    } else if (statement->gset != NULL) {
+        run_own(live, live->link, "START TRANSACTION READ ONLY");
+        if (!live->mistake.found) {
+            send_alone(live, session, statement, text_string(&sql));
+        }
+        run_own(live, live->link, "ROLLBACK");
     }
-    const struct option *detect =
-        live->target->driver == &live_postgres ? option_find(algorithm->options, "detect") : NULL;
-    const struct option_call *call = detect != NULL ? (const void *)((const char *)options + detect->offset) : NULL;
-    if (call != NULL && call->integer[0] != 1000000000) {
-        text_clear(&sql);
-        text_add(&sql, "SET deadlock_timeout = %" PRId64, call->integer[0] > 1000000 ? call->integer[0] / 1000000 : 1);
+    if (kind == LIVE_SETTING) {
         vector_push(&live->greeting, mem_string(text_string(&sql)));
     }
     text_free(&sql);
 }
 
-bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options) {
+/* Lets the clients inherit the values of MySQL's variables in this statement. Repeating the set-up's SET would not
+ * do: it may call LAST_INSERT_ID, and SELECT INTO sets variables too. */
+static void inherit_variables(struct live_script *live, const struct sql_statement *statement) {
+    struct sql_lexer lexer = {statement->text, strchr(statement->text, '\0'), statement->place, SQL_MYSQL};
+    const struct live_answer *answer = &live->link->answer;
+    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+        if (token.kind != SQL_TOKEN_VARIABLE || token.start[0] != '@' || token.start[1] == '@') {
+            continue;
+        }
+        const char *name = sql_arena_string(&live->script.arena, token.start, token.length);
+        if (live_ask(live->link, "SELECT @, hex(CAST(@ AS CHAR))", name) && live_cell(answer, 1, 0) != NULL) {
+            struct text sql = {0};
+            bool is_number = answer->cells.items[answer->columns].is_number;
+            text_add(&sql, is_number ? "SET %s = %s" : "SET %s = _utf8mb4 X'%s'", name,
+                     live_cell(answer, 1, !is_number));
+            vector_push(&live->greeting, sql.bytes);
+        }
+    }
+}
+
+static void run_setup(struct live_script *live) {
+    struct sql_script *script = &live->script;
+    struct sql_session session;
+    sql_session_init(&session, &live->server, 0);
+    for (size_t i = 0; i < script->setup.count && !live->mistake.found; i++) {
+        set_up(live, &session, script->setup.items[i]);
+    }
+    memcpy(live->server.variables, session.variables, script->variables.count * sizeof(int64_t));
+    sql_session_free(&session);
+    if (live->link->answer.in_block) {
+        run_own(live, live->link, "COMMIT");
+    }
+    if (sql_is_innodb(script->values.dialect) && !live->mistake.found) {
+        for (size_t i = 0; i < script->steps.count; i++) {
+            inherit_variables(live, script->steps.items[i]);
+        }
+        for (size_t i = 0; i < script->invariants.count; i++) {
+            inherit_variables(live, script->invariants.items[i].statement);
+        }
+        vector_push(&live->greeting, mem_string("SET autocommit = 1, foreign_key_checks = 1"));
+    }
+}
+
+/* The set-up may leave locks and settings in its connection, so the audit gets a new one. */
+static void prepare_audit(struct live_script *live) {
+    live_disconnect(live->link);
+    if ((live->link = connect_bare(live)) == NULL) {
+        return;
+    }
+    if (!live->skips_statistics && !live->target->order.existing_tables &&
+        !live_scratch_analyze(live->target, live->link)) {
+        take_error(live, live->link, (struct sql_place){0});
+    }
+    greet(live, live->link);
+    if (live->target->driver == &live_postgres) {
+        run_own(live, live->link, "SET statement_timeout = 0; SET lock_timeout = 0");
+    }
+}
+
+bool live_script_check(struct live_script *live) {
+    static bool has_noted;
+    size_t skipped = live_fence_check(live->target, &live->script, &live->mistake);
+    if (skipped > 0 && !has_noted && !live->mistake.found) {
+        has_noted = true;
+        fprintf(stderr,
+                "ccsim: skipped %zu statement%s of the set-up about rights and owners (GRANT, REVOKE, "
+                "ALTER DEFAULT PRIVILEGES, OWNER TO)\n",
+                skipped, skipped == 1 ? "" : "s");
+    }
+    return !live->mistake.found;
+}
+
+static void create_model(struct live_script *live) {
     struct sql_script *script = &live->script;
     live->schema = (struct sql_schema){.values = &script->values};
     live->server = (struct sql_server){.script = script,
@@ -111,52 +161,59 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
     for (size_t i = 0; i < script->variables.count; i++) {
         live->server.variables[i] = SQL_UNSET;
     }
-    if (script->values.dialect != live->target->driver->dialect || script->is_spec) {
-        sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s, or the file is a spec",
-                   algorithm->name, text_string(&live->target->version));
+}
+
+bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options) {
+    enum sql_dialect written = live->script.values.dialect, served = live->target->driver->dialect;
+    create_model(live);
+    if (live->script.is_spec) {
+        sql_refuse(&live->mistake, (struct sql_place){0}, "--on does not take a spec of the isolation tester");
     }
-    for (size_t i = 0; i < script->setup.count + script->steps.count; i++) {
-        fence(live, i < script->setup.count ? script->setup.items[i] : script->steps.items[i - script->setup.count]);
+    if (written != served && !(sql_is_innodb(written) && sql_is_innodb(served))) {
+        sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
+                   algorithm->name, text_string(&live->target->version), live_algorithm(live->target));
     }
-    for (size_t i = 0; i < script->invariants.count; i++) {
-        fence(live, script->invariants.items[i].statement);
+    live_fence_check(live->target, &live->script, &live->mistake);
+    if (!live->mistake.found && !live_scratch_reset(live->target, &live->mistake.message)) {
+        live->mistake.found = live->is_lost = true;
     }
-    if (live->mistake.found || (live->link = live_reset(live->target, &live->mistake.message)) == NULL) {
-        return !(live->mistake.found = true);
+    if ((live->link = connect_bare(live)) == NULL) {
+        return false;
     }
-    greet(live, algorithm, options);
-    struct sql_session session;
-    sql_session_init(&session, &live->server, 0);
-    for (size_t i = 0; i < script->setup.count && !live->mistake.found; i++) {
-        run_alone(live, &session, script->setup.items[i]);
-    }
-    memcpy(live->server.variables, session.variables, script->variables.count * sizeof(int64_t));
-    sql_session_free(&session);
-    if (live->target->driver == &live_postgres && !live->target->is_schema) {
-        live_run(live->link, "RESET search_path"); /* pg_dump empties it */
-    }
+    live_options_apply(live, algorithm, options);
+    live->is_lost = live->link->answer.is_lost;
+    run_setup(live);
+    prepare_audit(live);
     return !live->mistake.found;
 }
 
+/* ---- After the set-up ---- */
+
 struct live_link *live_script_connect(struct live_script *live) {
-    struct live_link *link = live->mistake.found ? NULL : live_connect(live->target, true, &live->mistake.message);
-    live->mistake.found |= link == NULL;
-    for (size_t i = 0; i < live->greeting.count && !live->mistake.found; i++) {
-        if (!live_run(link, live->greeting.items[i])) {
-            sql_refuse(&live->mistake, (struct sql_place){0}, "%s: %s", live->greeting.items[i],
-                       text_string(&link->answer.message));
-        }
+    struct live_link *link = connect_bare(live);
+    if (link != NULL) {
+        link->begins_immediate = live->begins_immediate;
+        greet(live, link);
+    }
+    if (live->mistake.found) {
+        live_disconnect(link);
+        return NULL;
     }
     return link;
 }
 
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant) {
     struct sql_session session;
+    struct text sql = {0};
     sql_session_init(&session, &live->server, 0);
-    run_alone(live, &session, invariant->statement);
+    bool holds = live_client_start(&session, invariant->statement, &sql) == LIVE_SENDS;
+    if (holds) {
+        send_alone(live, &session, invariant->statement, text_string(&sql));
+    }
     sql_session_free(&session);
+    text_free(&sql);
     const struct live_answer *answer = &live->link->answer;
-    bool holds = live_rows(answer) > 0;
+    holds &= answer->code[0] == '\0' && live_rows(answer) > 0;
     for (size_t i = answer->columns; i < answer->cells.count; i++) {
         const char *cell = live_cell(answer, 0, i);
         holds &= cell != NULL && strcmp(cell, "f") != 0 && strcmp(cell, "0") != 0;
@@ -170,7 +227,9 @@ void live_script_free(struct live_script *live) {
     }
     vector_free(&live->greeting);
     live_disconnect(live->link);
-    sql_server_free(&live->server);
+    if (live->server.script != NULL) {
+        sql_server_free(&live->server);
+    }
     sql_arena_free(&live->schema.arena);
     sql_script_free(&live->script);
     text_free(&live->mistake.message);

@@ -1,25 +1,34 @@
 /* live_script.h - a script on a real server: its set-up, its connections and its invariants. */
-#ifndef CCSIM_LAB_LIVE_LIVE_SCRIPT_H
-#define CCSIM_LAB_LIVE_LIVE_SCRIPT_H
+#ifndef CCSIM_LIVE_SCRIPT_LIVE_SCRIPT_H
+#define CCSIM_LIVE_SCRIPT_LIVE_SCRIPT_H
 
 #include "sim/live/script/live_client.h"
+#include "sim/live/target/live_target.h"
 
 struct cc_ops;
 
 struct live_script {
+    /* The caller sets these three. It reads the script verbatim. */
     const struct live_target *target;
-    struct sql_script script; /* the caller reads it verbatim */
+    struct sql_script script;
+    bool skips_statistics; /* no ANALYZE follows the set-up */
+
     struct sql_mistake mistake;
+    bool is_lost; /* the mistake is a failure of the server or the connection (exit code 3), not of the SQL (2) */
     struct sql_schema schema;
     struct sql_server server;
     struct live_link *link;  /* for the set-up and the invariants */
     VECTOR(char *) greeting; /* the settings of each new connection */
+    bool begins_immediate;
 };
 
-/* Checks that the SQL stays in the scratch, empties that, and runs the set-up. Returns false after a mistake. */
+/* Checks that the SQL stays in the scratch, and sends nothing. The first call that finds skipped statements prints a
+ * note. Returns false after a mistake. */
+bool live_script_check(struct live_script *live);
+/* Checks in the same way without the note, empties the scratch, and runs the set-up. */
 bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options);
 void live_script_free(struct live_script *live);
-struct live_link *live_script_connect(struct live_script *live); /* NULL after a mistake */
+struct live_link *live_script_connect(struct live_script *live); /* a client; NULL after a mistake */
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant);
 
 #endif

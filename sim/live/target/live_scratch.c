@@ -1,237 +1,280 @@
-/* live_scratch.c - reads the target, and creates, empties and drops the scratch database.
- *
- * A scratch has a random name of a fixed form. It is in use as long as a connection carries that name: as its
- * application_name in PostgreSQL, and as a lock in MySQL. Any other one is left over from a process that was killed. */
-#include <errno.h>
-#include <ftw.h>
+#include "sim/live/target/live_scratch.h"
+
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
-#include <unistd.h>
+#include <sys/socket.h>
 
-#include "sim/live/driver/live_link.h"
-#include "sim/play/sql/sql_level.h"
-
-#define IS_SCRATCH      "'^ccsim_scratch_[0-9a-f]{16}$'"
-#define IS_UNUSED(name) " AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = " name ")"
-#define MARK            "'ccsim may drop this'"
+/* In PostgreSQL, the application_name of a control connection is the scratch's name, and a client adds " client".
+ * In MySQL, the control connection holds a lock of that name, and a client adds its id. */
+#define POSTGRES_IS_LEFT(name, owner)                                                                      \
+    name " ~ '^ccsim_scratch_[0-9a-f]{16}$' AND pg_get_userbyid(" owner ") = current_user AND NOT EXISTS " \
+         "(SELECT FROM pg_stat_activity a WHERE application_name = " name " OR application_name = " name   \
+         " || ' client' AND state <> 'active')"
 
 static const char postgres_leftovers[] =
-    "SELECT 'DROP DATABASE ' || datname FROM pg_database d WHERE datname ~ " IS_SCRATCH
-    " AND pg_get_userbyid(datdba) = current_user AND shobj_description(oid, 'pg_database') = " MARK IS_UNUSED(
-        "d.datname") " UNION ALL SELECT 'DROP SCHEMA ' || nspname || ' CASCADE' FROM pg_namespace "
-                     "WHERE nspname ~ " IS_SCRATCH " AND pg_get_userbyid(nspowner) = current_user "
-                     "AND obj_description(oid, 'pg_namespace') = " MARK IS_UNUSED("nspname");
-static const char mysql_leftovers[] = "SELECT concat('DROP DATABASE ', schema_name) FROM information_schema.schemata "
-                                      "WHERE schema_name REGEXP " IS_SCRATCH " AND is_free_lock(schema_name)";
+    "SELECT d.datname FROM pg_database d WHERE " POSTGRES_IS_LEFT("d.datname", "datdba");
+static const char postgres_leftover_schemas[] =
+    "SELECT nspname FROM pg_namespace WHERE " POSTGRES_IS_LEFT("nspname", "nspowner");
+/* A database of MySQL has no owner, so its name ends with a digest of the user's name. */
+static const char mysql_leftovers[] =
+    "SELECT schema_name FROM information_schema.schemata WHERE schema_name REGEXP '^ccsim_scratch_[0-9a-f]{16}@$' "
+    "AND is_free_lock(schema_name) AND NOT EXISTS (SELECT 1 FROM information_schema.processlist "
+    "WHERE CAST(db AS BINARY) = CAST(schema_name AS BINARY) AND command = 'Sleep')";
 
-static bool starts(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+/* Lists the statements that empty a database. DROP DATABASE would force a checkpoint of the whole server. */
+static const char postgres_contents[] =
+    "SELECT format(command, name) FROM (SELECT 1, 'DROP EVENT TRIGGER IF EXISTS %I', evtname::text FROM pg_event_trigger "
+    "UNION SELECT 2, 'DROP PUBLICATION %I', pubname FROM pg_publication "
+    "UNION SELECT 3, 'DROP EXTENSION IF EXISTS %I CASCADE', extname FROM pg_extension WHERE extname <> 'plpgsql' "
+    "UNION SELECT 4, 'DROP SCHEMA IF EXISTS %I CASCADE', nspname FROM pg_namespace "
+    "WHERE nspname !~ '^(pg_|information_schema$)' "
+    "UNION SELECT 5, 'SELECT lo_unlink(%s)', oid::text FROM pg_largeobject_metadata "
+    "UNION SELECT 6, 'CREATE SCHEMA %I', 'public') AS t (place, command, name) WHERE current_database() = '@' ORDER BY place";
+/* Fails if the set-up has created other things outside schemas. Users' objects have ids from 16384 on. */
+static const char postgres_is_empty[] =
+    "SELECT 1 / (count(*) = 0)::int FROM (SELECT oid FROM pg_cast UNION ALL SELECT oid FROM pg_language UNION ALL "
+    "SELECT oid FROM pg_foreign_data_wrapper UNION ALL SELECT oid FROM pg_am UNION ALL SELECT oid FROM pg_proc "
+    "WHERE pronamespace = 'pg_catalog'::regnamespace) AS t WHERE oid >= 16384";
 
-static bool has_password(const char *word) {
-    const char *user = strstr(word, "://") != NULL ? strstr(word, "://") + 3 : word, *at = strrchr(user, '@');
-    return strcasestr(word, "password=") != NULL || (at != NULL && memchr(user, ':', (size_t)(at - user)) != NULL);
+struct live_names {
+    char **items;
+    size_t count, capacity;
+};
+
+static bool is_mysql(const struct live_target *target) { return sql_is_innodb(target->driver->dialect); }
+
+/* Returns the first column, which stays valid while the link runs other statements. */
+static struct live_names list(struct live_link *link, const char *query, const char *word) {
+    struct live_names names = {0};
+    bool good = live_ask(link, query, word);
+    for (size_t row = 1; good && row <= live_rows(&link->answer); row++) {
+        vector_push(&names, mem_string(live_cell(&link->answer, row, 0)));
+    }
+    return names;
 }
 
-static bool make_folder(struct live_target *target, struct text *error) {
-    text_add(&target->folder, "%s/ccsim-XXXXXX", getenv("TMPDIR") != NULL ? getenv("TMPDIR") : "/tmp");
-    if (mkdtemp(target->folder.bytes) == NULL) {
-        text_add(error, "%s: %s", target->folder.bytes, strerror(errno));
-        text_clear(&target->folder);
-        return false;
+static void names_free(struct live_names *names) {
+    for (size_t i = 0; i < names->count; i++) {
+        mem_free(names->items[i]);
     }
-    return true;
-}
-
-static bool read_word(struct live_target *target, const char *word, struct text *error) {
-    if (has_password(word)) {
-        text_add(error, "other users can see a password on the command line. Put it into ~/.pgpass or ~/.my.cnf, or "
-                        "put the URL into a variable and write --on env:NAME");
-        return false;
-    }
-    const char *url = starts(word, "env:") ? getenv(word + 4) : word;
-    if (url == NULL) {
-        text_add(error, "the variable %s is not set", word + 4);
-        return false;
-    }
-    if (strcmp(url, "postgres") == 0) {
-        target->driver = &live_postgres;
-        return make_folder(target, error) && live_server_start(target, error);
-    }
-    if (strcmp(url, "sqlite") == 0) {
-        target->driver = &live_sqlite;
-        bool good = make_folder(target, error);
-        text_add(&target->url, "%s/scratch.db", text_string(&target->folder));
-        return good;
-    }
-    target->driver = starts(url, "postgresql://") || starts(url, "postgres://") ? &live_postgres
-                     : starts(url, "mysql://")                                  ? &live_mysql
-                                                                                : NULL;
-    text_add(&target->url, "%s", url);
-    text_add(error, "%s", target->driver == NULL ? "write " LIVE_TARGETS : "");
-    return target->driver != NULL;
+    vector_free(names);
 }
 
 /* Runs each row of the query's result as a statement. */
-static bool run_each(struct live_link *link, const char *query, const char *word, const char *note) {
-    bool good = live_ask(link, query, word);
-    VECTOR(char *) statements = {0};
-    for (size_t row = 1; good && row <= live_rows(&link->answer); row++) {
-        vector_push(&statements, mem_string(live_cell(&link->answer, row, 0)));
+static bool run_each(struct live_link *link, const char *query, const char *word) {
+    struct live_names statements = list(link, query, word);
+    for (size_t i = 0; i < statements.count && link->answer.code[0] == '\0'; i++) {
+        live_run(link, statements.items[i]);
     }
-    for (size_t i = 0; i < statements.count; i++) {
-        good = good && live_run(link, statements.items[i]);
-        if (good && note != NULL) {
-            fprintf(stderr, "ccsim: %s: %s\n", note, statements.items[i]);
+    names_free(&statements);
+    return link->answer.code[0] == '\0';
+}
+
+/* ---- Ending connections ---- */
+
+/* Ends the connections that the query lists, until it lists none. PostgreSQL's query does the ending itself. */
+static void end_listed(const struct live_target *target, struct live_link *link, const char *query, const char *word) {
+    for (size_t count = 1; count > 0;) {
+        struct live_names ids = list(link, query, word);
+        for (size_t i = 0; i < ids.count && is_mysql(target); i++) {
+            live_ask(link, "KILL @", ids.items[i]);
         }
-        mem_free(statements.items[i]);
+        count = ids.count > 0 && live_pause(2, link->patience) ? ids.count : 0;
+        names_free(&ids);
     }
-    vector_free(&statements);
-    return good;
+}
+
+static void end_clients(const struct live_target *target, struct live_link *link, const char *scratch) {
+    end_listed(target, link,
+               is_mysql(target) ? "SELECT id FROM information_schema.processlist WHERE id <> connection_id() "
+                                  "AND (db = '@' OR is_used_lock(concat('@_', id)) = id)"
+                                : "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user "
+                                  "AND (datname = '@' OR application_name = '@ client')",
+               scratch);
+}
+
+static void end_ids(const struct live_target *target, const char *ids) {
+    struct text ignored = {0};
+    struct live_link *link = live_connect_aside(target, true, &ignored);
+    if (link != NULL) {
+        end_listed(target, link,
+                   is_mysql(target) ? "SELECT id FROM information_schema.processlist WHERE id IN (@)"
+                                    : "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid IN (@)",
+                   ids);
+    }
+    live_disconnect(link);
+    text_free(&ignored);
+}
+
+/* The id of a connection that the server has closed may belong to another connection by now. */
+static bool is_connected(const struct live_link *link) {
+    struct pollfd ear = {.fd = link->descriptor, .events = POLLRDHUP};
+    return link->handle != NULL && (!link->answer.is_lost || strcmp(link->answer.code, "ccsim") == 0) &&
+           poll(&ear, 1, 0) == 0;
+}
+
+/* All statements are stopped before any link is closed, because closing releases locks. */
+void live_end(const struct live_target *target, struct live_link *const *links, size_t count) {
+    struct text ids = {0};
+    for (size_t i = 0; i < count; i++) {
+        bool is_open = links[i] != NULL && is_connected(links[i]);
+        if (is_open && target->driver == &live_sqlite) {
+            shutdown(links[i]->descriptor, SHUT_RDWR);
+        } else if (is_open) {
+            text_add(&ids, "%s%s", ids.length > 0 ? ", " : "", links[i]->id);
+        }
+    }
+    if (ids.length > 0) {
+        end_ids(target, ids.bytes);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (links[i] != NULL && links[i]->handle != NULL) {
+            target->driver->close(links[i]);
+            links[i]->handle = NULL;
+            links[i]->descriptor = -1;
+            live_lose(&links[i]->answer, "ccsim", "ccsim has ended the connection");
+        }
+    }
+    text_free(&ids);
+}
+
+/* ---- The life of a scratch ---- */
+
+static bool drop(const struct live_target *target, struct live_link *link, const char *name, bool is_schema) {
+    end_clients(target, link, name);
+    return live_ask(link, is_schema ? "DROP SCHEMA IF EXISTS @ CASCADE" : "DROP DATABASE IF EXISTS @", name);
+}
+
+static bool create(const struct live_target *target, struct live_link *link) {
+    return live_ask(link,
+                    is_mysql(target)    ? "CREATE DATABASE @"
+                    : target->is_schema ? "CREATE SCHEMA @"
+                                        : "CREATE DATABASE @ TEMPLATE template0",
+                    target->scratch);
+}
+
+static void sweep(const struct live_target *target, const char *query, const char *word, bool are_schemas) {
+    struct live_names names = list(target->control, query, word);
+    for (size_t i = 0; i < names.count; i++) {
+        if (drop(target, target->control, names.items[i], are_schemas)) {
+            fprintf(stderr, "ccsim: dropped %s, which a killed ccsim left behind\n", names.items[i]);
+        }
+    }
+    names_free(&names);
 }
 
 static bool list_others(struct live_target *target, const char *query) {
-    bool good = live_ask(target->control, query, target->scratch);
-    for (size_t row = 1; good && row <= live_rows(&target->control->answer); row++) {
-        vector_push(&target->others, mem_string(live_cell(&target->control->answer, row, 0)));
+    struct live_names names = list(target->control, query, target->scratch);
+    for (size_t i = 0; i < names.count; i++) {
+        vector_push(&target->others, names.items[i]);
     }
+    vector_free(&names);
+    return target->control->answer.code[0] == '\0';
+}
+
+/* If the answer is lost, the server may still create the scratch. */
+static bool create_first(struct live_target *target) {
+    bool good = create(target, target->control);
+    target->is_created = good || target->control->answer.is_lost;
     return good;
 }
 
-static bool create(struct live_target *target) {
+static bool create_in_mysql(struct live_target *target) {
     struct live_link *link = target->control;
-    const char *name = target->scratch, *note = "an earlier ccsim was killed, so this one cleaned up";
-    if (target->driver == &live_mysql) {
-        run_each(link, mysql_leftovers, "", note);
-        return list_others(target, "SELECT schema_name FROM information_schema.schemata") &&
-               live_ask(link, "DO get_lock('@', 0)", name) &&
-               (target->is_created = live_ask(link, "CREATE DATABASE @", name));
-    }
-    run_each(link, postgres_leftovers, "", note);
-    if ((target->is_created = live_ask(link, "CREATE DATABASE @ TEMPLATE template0", name))) {
-        return live_ask(link, "COMMENT ON DATABASE @ IS " MARK, name);
-    }
-    target->is_schema = true;
-    return list_others(target, "SELECT nspname FROM pg_namespace WHERE nspname <> 'pg_catalog'") &&
-           (target->is_created = live_ask(link, "CREATE SCHEMA @; COMMENT ON SCHEMA @ IS " MARK, name));
-}
-
-bool live_open(struct live_target *target, const struct live_order *order, struct text *error) {
-    const char *word = order->word;
-    *target = (struct live_target){.order = *order};
-    sigset_t held;
-    sigemptyset(&held);
-    sigaddset(&held, SIGINT);
-    sigaddset(&held, SIGTERM);
-    sigaddset(&held, SIGHUP);
-    sigprocmask(SIG_BLOCK, &held, &target->signals);
-    signal(SIGPIPE, SIG_IGN);
-    uint64_t bits = 0;
-    if (getrandom(&bits, sizeof bits, 0) < 0) {
-        bits = (uint64_t)live_now_ns();
-    }
-    snprintf(target->scratch, sizeof target->scratch, "ccsim_scratch_%016" PRIx64, bits);
-    if (!read_word(target, word, error) || (target->control = live_connect(target, false, error)) == NULL) {
+    if (!live_run(link, "SET wait_timeout = 2000000") || !live_run(link, "SELECT current_user()")) {
         return false;
     }
-    if (live_run(target->control, target->driver->version)) {
-        text_add(&target->version, "%s", live_cell(&target->control->answer, 1, 0));
+    size_t length = strlen(target->scratch);
+    char *suffix = target->scratch + length;
+    snprintf(suffix, sizeof target->scratch - length, "_%08" PRIx32,
+             (uint32_t)text_digest(0, live_cell(&link->answer, 1, 0)));
+    if (target->order.existing_tables) {
+        return list_others(target,
+                           "SELECT schema_name FROM information_schema.schemata WHERE schema_name <> database()");
     }
-    if (target->driver != &live_sqlite && !create(target)) {
-        text_add(error, "cannot create a scratch database: %s", text_string(&target->control->answer.message));
-        return false;
+    sweep(target, mysql_leftovers, suffix, false);
+    return list_others(target, "SELECT schema_name FROM information_schema.schemata") &&
+           live_ask(link, "DO get_lock('@', 0)", target->scratch) && create_first(target);
+}
+
+bool live_scratch_create(struct live_target *target) {
+    if (is_mysql(target)) {
+        return create_in_mysql(target);
     }
-    return true;
+    if (target->driver == &live_sqlite || target->order.existing_tables) {
+        return true;
+    }
+    live_run(target->control, "SET idle_session_timeout = 0"); /* it fails before PostgreSQL 14 */
+    sweep(target, postgres_leftovers, "", false);
+    sweep(target, postgres_leftover_schemas, "", true);
+    if (create_first(target)) {
+        return true;
+    }
+    target->is_schema = strcmp(target->control->answer.code, "42501") == 0; /* no privilege */
+    return target->is_schema && list_others(target, "SELECT nspname FROM pg_namespace WHERE nspname !~ '^pg_'") &&
+           create_first(target);
 }
 
-static int remove_entry(const char *path, const struct stat *facts, int kind, struct FTW *place) {
-    (void)facts, (void)kind;
-    return place->level > 0 ? remove(path) : 0;
+/* Returns false if something may be left. Before PostgreSQL 15, only a superuser can drop the schema public. */
+static bool empty_in_place(const struct live_target *target) {
+    struct text ignored = {0};
+    struct live_link *link = live_connect(target, true, &ignored);
+    bool good = link != NULL && run_each(link, postgres_contents, target->scratch) && live_run(link, postgres_is_empty);
+    live_disconnect(link);
+    text_free(&ignored);
+    return good;
 }
 
-static void empty_folder(const struct live_target *target) {
-    nftw(target->folder.bytes, remove_entry, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
-}
-
-/* A server does not notice that a client is gone while its statement waits. */
-static void end_clients(const struct live_target *target, struct live_link *link) {
-    run_each(link,
-             target->driver == &live_mysql
-                 ? "SELECT concat('KILL ', id) FROM information_schema.processlist WHERE db = '@'"
-                 : "SELECT 'SELECT pg_terminate_backend(' || pid || ')' FROM pg_stat_activity "
-                   "WHERE application_name = '@' AND pid <> pg_backend_pid()",
-             target->scratch, NULL);
-}
-
-struct live_link *live_reset(const struct live_target *target, struct text *error) {
+bool live_scratch_reset(const struct live_target *target, struct text *error) {
     if (target->driver == &live_sqlite) {
-        empty_folder(target);
+        live_folder_empty(&target->folder);
+        return true;
     }
-    struct live_link *link = live_connect(target, true, error);
-    bool good = link == NULL || target->driver == &live_sqlite;
-    if (!good && target->driver == &live_mysql) {
-        good = live_ask(link, "DROP DATABASE @", target->scratch) &&
-               live_ask(link, "CREATE DATABASE @", target->scratch) && live_ask(link, "USE @", target->scratch);
-    } else if (!good && target->is_schema) {
-        good = live_ask(link, "DROP SCHEMA @ CASCADE; CREATE SCHEMA @; COMMENT ON SCHEMA @ IS " MARK, target->scratch);
-    } else if (!good) { /* DROP DATABASE would force a checkpoint of the whole server */
-        good = run_each(link,
-                        "SELECT format('DROP SCHEMA %I CASCADE', nspname) FROM pg_namespace WHERE nspname !~ "
-                        "'^(pg_|information_schema$)' AND current_database() = '@'",
-                        target->scratch, NULL) &&
-               live_run(link, "CREATE SCHEMA public");
+    struct live_link *link = live_connect_aside(target, false, error);
+    if (link == NULL) {
+        return false;
     }
+    end_clients(target, link, target->scratch);
+    bool good = target->order.existing_tables || (!is_mysql(target) && !target->is_schema && empty_in_place(target)) ||
+                (drop(target, link, target->scratch, target->is_schema) && create(target, link));
     if (!good) {
-        text_add(error, "cannot empty the scratch database: %s", text_string(&link->answer.message));
-        live_disconnect(link);
-        return NULL;
+        text_add(error, "cannot empty the scratch database: %s %s", link->answer.code,
+                 text_string(&link->answer.message));
     }
-    return link;
+    live_disconnect(link);
+    return good;
 }
 
-/* It uses a new connection, because the server may have closed the idle one. */
-static void drop(struct live_target *target) {
-    struct text error = {0};
-    const char *sql = target->is_schema               ? "DROP SCHEMA IF EXISTS @ CASCADE"
-                      : target->driver == &live_mysql ? "DROP DATABASE IF EXISTS @"
-                                                      : "DROP DATABASE IF EXISTS @ WITH (FORCE)";
-    struct live_link *link = live_connect(target, false, &error);
-    if (link != NULL) {
-        end_clients(target, link);
+/* PostgreSQL's plain ANALYZE would include the catalogue, and the user's tables outside a scratch schema. */
+bool live_scratch_analyze(const struct live_target *target, struct live_link *link) {
+    if (target->driver == &live_sqlite) {
+        return live_run(link, "ANALYZE");
     }
-    if (link == NULL || !live_ask(link, sql, target->scratch)) {
-        fprintf(stderr, "ccsim: %s is left on the server. The next `--on' removes it\n", target->scratch);
+    return run_each(link,
+                    is_mysql(target)
+                        ? "SELECT concat('ANALYZE TABLE `', replace(table_name, '`', '``'), '`') FROM "
+                          "information_schema.tables WHERE table_schema = '@' AND table_type = 'BASE TABLE'"
+                        : "SELECT 'ANALYZE ' || c.oid::regclass FROM pg_class c JOIN pg_namespace n ON n.oid = "
+                          "relnamespace WHERE relkind IN ('r', 'm', 'p') AND NOT relispartition AND (nspname = '@' OR "
+                          "current_database() = '@' AND nspname !~ '^(pg_|information_schema$)')",
+                    target->scratch);
+}
+
+/* It uses a new connection, because the control connection may be lost, or still be creating the scratch. */
+void live_scratch_drop(const struct live_target *target) {
+    struct text error = {0};
+    if (target->control->answer.is_lost && is_connected(target->control)) {
+        end_ids(target, target->control->id);
+    }
+    struct live_link *link = live_connect_aside(target, true, &error);
+    if (link != NULL && !target->is_created) {
+        end_clients(target, link, target->scratch);
+    } else if (target->is_created && (link == NULL || !drop(target, link, target->scratch, target->is_schema))) {
+        fprintf(stderr, "ccsim: %s is left on the server, and the next --on drops it: %s\n", target->scratch,
+                text_string(link != NULL ? &link->answer.message : &error));
     }
     live_disconnect(link);
     text_free(&error);
-}
-
-void live_close(struct live_target *target) {
-    live_disconnect(target->control);
-    if (target->is_created && target->server == 0) {
-        drop(target);
-    }
-    live_server_stop(target);
-    if (target->folder.length > 0) {
-        empty_folder(target);
-        rmdir(target->folder.bytes);
-    }
-    for (size_t i = 0; i < target->others.count; i++) {
-        mem_free(target->others.items[i]);
-    }
-    vector_free(&target->others);
-    text_free(&target->url);
-    text_free(&target->version);
-    text_free(&target->folder);
-    fflush(NULL);
-    sigprocmask(SIG_SETMASK, &target->signals, NULL);
-}
-
-const char *live_algorithm(const struct live_target *target) { return sql_level_algorithm(target->driver->dialect); }
-
-bool live_is_target(const char *word) {
-    size_t scheme = strspn(word, "abcdefghijklmnopqrstuvwxyz");
-    return starts(word + scheme, "://") || starts(word, "env:") || strcmp(word, "postgres") == 0 ||
-           strcmp(word, "mysql") == 0 || strcmp(word, "mariadb") == 0 || strcmp(word, "sqlite") == 0;
 }

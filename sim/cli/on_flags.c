@@ -1,0 +1,43 @@
+#include "sim/cli/on_flags.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/cli/cli.h"
+#include "sim/lab/run/lab.h"
+#include "sim/live/driver/live_url.h"
+
+/* The errors of --only quote its value, so a value with a password stays with --on, which refuses it. */
+bool on_flags_means_only(const char *text) {
+    return strchr(text, '=') != NULL && strstr(text, "://") == NULL && !live_url_has_password(text);
+}
+
+bool on_flags_take(struct live_order *order, int key, const char *text) {
+    switch (key) {
+    case ON_TARGET: order->word = text; return true;
+    case ON_EXISTING_TABLES: order->existing_tables = true; return true;
+    case ON_YES: order->yes = true; return true;
+    default: return false;
+    }
+}
+
+void on_flags_check(const struct live_order *order, const char *command) {
+    struct text error = {0};
+    if (order->word != NULL && !live_order_check(order, &error)) {
+        cli_bad_usage(command, "--on: %s", text_string(&error));
+    }
+    if (order->word == NULL && (order->existing_tables || order->yes)) {
+        cli_bad_usage(command, "%s needs --on", order->existing_tables ? "--existing-tables" : "--yes");
+    }
+}
+
+int on_flags_open(struct live_target *target, const struct live_order *order) {
+    struct text error = {0};
+    int end = LAB_DONE;
+    if (!live_open(target, order, &error)) {
+        end = live_interrupted() ? LAB_INTERRUPTED : target->is_bad_usage ? LAB_USAGE : LAB_INCOMPLETE;
+        fprintf(stderr, "ccsim: --on: %s\n", end == LAB_INTERRUPTED ? "interrupted" : text_string(&error));
+    }
+    text_free(&error);
+    return end;
+}
