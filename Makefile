@@ -156,10 +156,16 @@ check-postgres: ## calibrate on a temporary PostgreSQL server, and compare the p
 	@+$(MAKE) --no-print-directory all
 	@scripts/check_postgres.sh $(BUILD)
 
+.PHONY: check-live
+check-live: ## test run --on and play --on with temporary PostgreSQL and MariaDB servers, and MySQL if it is installed
+	@scripts/setup.sh live
+	@+$(MAKE) --no-print-directory all
+	@scripts/test.sh $(BUILD) $$(($(JOBS) + 1)) tests/live/*.bats
+
 .PHONY: check-servers
 check-servers: ## compare random schedules, SQL files and cures with temporary PostgreSQL, MySQL, MariaDB and SQLite servers
 	@scripts/setup.sh servers
-	@+$(MAKE) --no-print-directory all
+	@+$(MAKE) --no-print-directory check-live
 	tests/servers/check.py $(BUILD)/ccsim
 	tests/servers/check_sql.py $(BUILD)/ccsim
 	tests/servers/check_cures.py $(BUILD)/ccsim

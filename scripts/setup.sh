@@ -7,6 +7,7 @@
 #   setup.sh browsers   the browsers in which the web page is tested
 #   setup.sh cluster    what building and checking the launchers of docs/how-to/cluster.md need
 #   setup.sh postgres   what checking ccsim calibrate against a real server needs
+#   setup.sh live       the database servers of make check-live
 #   setup.sh servers    the database servers of make check-servers; MySQL only if micromamba is installed
 #   setup.sh packages   what building the packages needs
 #   setup.sh check-packages   also what testing the packages needs
@@ -14,7 +15,10 @@
 # Works as root or through sudo. Asks first when a person is at the terminal.
 set -eu
 
-build=(gcc libc6-dev make libgsl-dev libinih-dev libjansson-dev uthash-dev gnuplot-nox fonts-dejavu-core fontconfig)
+build=(gcc libc6-dev make libgsl-dev libinih-dev libjansson-dev uthash-dev gnuplot-nox fonts-dejavu-core fontconfig
+    libpq-dev libsqlite3-dev)
+# Installing MariaDB's header would remove Oracle's.
+[ -e /usr/include/mysql/mysql.h ] && [ ! -e /usr/include/mariadb/mysql.h ] || build+=(libmariadb-dev)
 test=(libcmocka-dev bats datamash miller shellcheck clang clang-tidy clang-format cppcheck valgrind gcovr graphviz
     libclang-rt-dev jq patch zsh fish bash-completion tmux mandoc man-db procps git python3 pyflakes3)
 cluster=(slurm-wlm munge parallel openmpi-bin mpich)
@@ -24,10 +28,11 @@ portable=(qemu-user musl-tools gnulib dpkg-dev gcc-i686-linux-gnu libc6-dev-i386
     libc6-dev-s390x-cross)
 browsers=()
 postgres=(miller)
+live=(pgbouncer openssl)
 servers=(python3 python3-psycopg2 python3-pymysql)
 # These programs often come from elsewhere, and Debian's packages may conflict with them.
-compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || { postgres+=(postgresql) && servers+=(postgresql); }
-[ -x /usr/sbin/mariadbd ] || servers+=(mariadb-server)
+compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || { postgres+=(postgresql) && live+=(postgresql); }
+[ -x /usr/sbin/mariadbd ] || live+=(mariadb-server)
 command -v node >/dev/null || page+=(nodejs)
 command -v npm >/dev/null || page+=(npm)
 command -v chromium chromium-browser >/dev/null || browsers+=(chromium)
@@ -52,8 +57,9 @@ page) wanted=("${build[@]}" "${page[@]}") ;;
 browsers) wanted=("${build[@]}" "${browsers[@]}") ;;
 cluster) wanted=("${build[@]}" "${cluster[@]}") ;;
 postgres) wanted=("${build[@]}" "${postgres[@]}") ;;
+live) wanted=("${build[@]}" "${test[@]}" "${live[@]}") ;;
 servers)
-    wanted=("${build[@]}" "${servers[@]}")
+    wanted=("${build[@]}" "${test[@]}" "${live[@]}" "${servers[@]}")
     install_mysql
     ;;
 packages) wanted=("${build[@]}" "${packages[@]}") ;;
@@ -61,7 +67,7 @@ check-packages) wanted=("${build[@]}" "${test[@]}" "${packages[@]}" lintian mmde
 readers) wanted=(python3-pandas r-base-core gnumeric poppler-utils texlive-latex-recommended) ;;
 portable) wanted=("${build[@]}" "${portable[@]}") ;;
 *)
-    echo "usage: scripts/setup.sh build|test|readers|page|browsers|cluster|postgres|servers|packages|check-packages|portable" >&2
+    echo "usage: scripts/setup.sh build|test|readers|page|browsers|cluster|postgres|live|servers|packages|check-packages|portable" >&2
     exit 2
     ;;
 esac

@@ -22,6 +22,11 @@ installed() { env -i -C "$folder" PATH="$prefix/bin:$PATH" "$@"; }
     [[ $output == *LOAD* && $output != *INTERP* && $output != *NEEDED* ]]
 }
 
+@test "--on says that the program has no drivers" {
+    run -3 installed ccsim play doctors.sql --on sqlite
+    [[ $output == *"this static ccsim has no drivers"* ]]
+}
+
 @test "the program works in a root that contains only the archive" {
     can_change_root || skip "changing the root needs root rights and namespaces"
     cd "$BATS_TEST_TMPDIR"

@@ -1,6 +1,5 @@
 #include "sim/live/target/live_server.h"
 
-#include <fcntl.h>
 #include <glob.h>
 #include <grp.h>
 #include <limits.h>
@@ -91,10 +90,10 @@ static bool find(const struct live_product *product, const char *command, char p
 
 /* A change of the user clears the signal at the parent's death, so that signal is set afterwards. */
 static _Noreturn void become(const struct live_server *server, pid_t parent, char **words) {
-    int log = chdir(server->folder) == 0 ? open("../log", O_WRONLY | O_CREAT | O_TRUNC, 0600) : -1;
-    if (log < 0 || dup2(log, STDOUT_FILENO) < 0 || dup2(log, STDERR_FILENO) < 0 || !freopen("/dev/null", "r", stdin) ||
-        (geteuid() == 0 && (setgroups(0, NULL) != 0 || setgid(LIVE_NOBODY) != 0 || setuid(LIVE_NOBODY) != 0))) {
-        perror("error: cannot become the server's user");
+    if ((geteuid() == 0 && (setgroups(0, NULL) != 0 || setgid(LIVE_NOBODY) != 0 || setuid(LIVE_NOBODY) != 0)) ||
+        chdir(server->folder) != 0 || !freopen("/dev/null", "r", stdin) || !freopen("log", "w", stdout) ||
+        dup2(STDOUT_FILENO, STDERR_FILENO) < 0) {
+        perror("ccsim: the server's user cannot work in its folder");
         _exit(1);
     }
     setsid();
@@ -141,7 +140,7 @@ static bool has_ended(struct live_server *server, int *status) {
 /* Adds the first error of the log, or else its last line. */
 static void explain(const struct live_server *server, const char *program, struct text *error) {
     char line[PATH_MAX];
-    snprintf(line, sizeof line, "%s/../log", server->folder);
+    snprintf(line, sizeof line, "%s/log", server->folder);
     FILE *log = fopen(line, "r");
     line[0] = '\0';
     while (log != NULL && fgets(line, sizeof line, log) != NULL && !strcasestr(line, "error") &&

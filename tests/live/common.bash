@@ -1,0 +1,101 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# What the tests on real servers share. A bats file gets it with `load common`.
+#
+# `--on postgres` needs nothing from here but `need postgres`. To test an existing server, call `start_server PRODUCT`
+# in setup_file. It sets $url, for the administrator and the database shop, and $port on 127.0.0.1.
+bats_require_minimum_version 1.5.0
+root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
+build=$(cd "${CCSIM_BUILD_DIR:-$root/build}" && pwd)
+ccsim=$build/ccsim
+configs=$root/configs
+[ ! -x "$root/build-servers/mysql/bin/mysqld" ] || export CCSIM_MYSQL_PREFIX=${CCSIM_MYSQL_PREFIX:-$root/build-servers/mysql}
+postgres_bin=${CCSIM_POSTGRES_PREFIX:-$(printf '%s\n' /usr/lib/postgresql/* | sort -V | tail -n 1)}/bin
+mariadb_prefix=${CCSIM_MARIADB_PREFIX:-/usr}
+unset "${!PG@}" "${!MYSQL_@}"
+
+# Each test starts in an empty folder, which is also its home.
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    export HOME=$BATS_TEST_TMPDIR
+}
+
+teardown_file() { stop_server; }
+
+# Debian has no MySQL, so only its tests may be skipped.
+has_product() { [ "$1" != mysql ] || [ -n "${CCSIM_MYSQL_PREFIX-}" ]; }
+need() { has_product "$1" || skip "MySQL is not installed; run scripts/setup.sh servers"; }
+
+# Replaces the shell. Servers refuse to run as root.
+become_plain_user() {
+    [ "$(id -u)" -ne 0 ] || exec setpriv --reuid=65534 --regid=65534 --clear-groups "$@"
+    exec "$@"
+}
+
+# Prints a new folder that a plain user can enter, unlike those of bats.
+open_folder() {
+    local folder
+    folder=$(mktemp -d /tmp/ccsim-test-XXXXXX)
+    [ "$(id -u)" -ne 0 ] || chown 65534:65534 "$folder"
+    chmod 711 "$folder"
+    echo "$folder"
+}
+
+free_port() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
+
+# eventually COMMAND...: repeats the command until it succeeds, for at most a minute.
+eventually() {
+    local end=$((SECONDS + 60))
+    until "$@"; do
+        ((SECONDS < end)) || { echo "never true: $*" >&2 && return 1; }
+        sleep 0.05
+    done
+}
+
+# sql STATEMENTS [DATABASE]: runs them as the administrator, and prints the rows.
+sql() {
+    if [ "$product" = postgres ]; then
+        "$postgres_bin/psql" -XAtq -v ON_ERROR_STOP=1 -h "$server_folder" -p "$port" -U postgres -d "${2-shop}" <<<"$1"
+    else
+        mariadb --no-defaults -N -S "$server_folder/socket" -u root "${2-shop}" <<<"$1"
+    fi
+}
+
+# The server allows 40 connections. Over TCP, it asks for a password, and offers TLS with $server_folder/cert.pem.
+start_server() {
+    has_product "$1" || return 0
+    product=$1 server_folder=$(open_folder) port=$(free_port)
+    local at=$server_folder prepare serve first=mysql
+    local innodb=(--no-defaults "--datadir=$at/data" "--tmpdir=$at" --innodb-flush-log-at-trx-commit=0 --innodb-flush-method=nosync)
+    local listen=("--socket=$at/socket" "--pid-file=$at/pid" --bind-address=127.0.0.1 "--port=$port" --max-connections=40
+        --skip-name-resolve "--ssl-cert=$at/cert.pem" "--ssl-key=$at/key.pem")
+    url="mysql://root@/shop?socket=$at/socket"
+    case $product in
+    postgres)
+        prepare=("$postgres_bin/initdb" -N -U postgres --auth-local=trust --auth-host=scram-sha-256 --locale=C -E UTF8 data)
+        serve=("$postgres_bin/postgres" -D data -k "$at" -h 127.0.0.1 -p "$port" -N 40 -F --ssl=on
+            "--ssl_cert_file=$at/cert.pem" "--ssl_key_file=$at/key.pem")
+        url="postgresql://postgres@/shop?host=$at&port=$port" first=postgres
+        ;;
+    mariadb)
+        prepare=("$mariadb_prefix/bin/mariadb-install-db" "${innodb[@]}" --auth-root-authentication-method=normal --skip-test-db)
+        serve=("$(PATH=$mariadb_prefix/sbin:$mariadb_prefix/bin command -v mariadbd)" "${innodb[@]}" "${listen[@]}")
+        ;;
+    mysql)
+        prepare=("$CCSIM_MYSQL_PREFIX/bin/mysqld" "${innodb[@]}" --initialize-insecure)
+        serve=("$CCSIM_MYSQL_PREFIX/bin/mysqld" "${innodb[@]}" "${listen[@]}" --mysqlx=OFF --skip-log-bin)
+        ;;
+    esac
+    (cd "$at" && become_plain_user openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=127.0.0.1 \
+        -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem) &>"$BATS_FILE_TMPDIR/log"
+    (cd "$at" && become_plain_user "${prepare[@]}") &>>"$BATS_FILE_TMPDIR/log"
+    (cd "$at" && become_plain_user "${serve[@]}") &>>"$BATS_FILE_TMPDIR/log" 3>&- &
+    export server_process=$! product server_folder port url
+    eventually sql 'CREATE DATABASE shop' $first 2>/dev/null || { cat "$BATS_FILE_TMPDIR/log" && return 1; }
+}
+
+stop_server() {
+    [ -n "${server_process-}" ] || return 0
+    kill "-$([ "$product" = postgres ] && echo QUIT || echo KILL)" "$server_process"
+    wait "$server_process" 2>/dev/null || true
+    rm -rf "$server_folder"
+}
