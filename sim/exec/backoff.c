@@ -23,3 +23,21 @@ int64_t backoff_decorrelated_ns(const struct option_call *delay, uint64_t aborts
     int64_t delay_ns = backoff_between_ns(stream, base_ns, high_ns);
     return delay_ns < cap_ns ? delay_ns : cap_ns;
 }
+
+int64_t backoff_draw_ns(const struct backoff *backoff, struct stream *stream) {
+    const struct option_call *delay = backoff->delay;
+    switch (backoff->kind) {
+    case RESTART_ADAPTIVE: return (int64_t)(stream_exponential(stream) * backoff->mean_ns + 0.5);
+    case RESTART_BACKOFF: return backoff_between_ns(stream, 0, backoff_limit_ns(delay, backoff->aborts));
+    case RESTART_NO_JITTER: return backoff_limit_ns(delay, backoff->aborts);
+    case RESTART_EQUAL_JITTER: {
+        int64_t limit_ns = backoff_limit_ns(delay, backoff->aborts);
+        return backoff_between_ns(stream, limit_ns / 2, limit_ns);
+    }
+    case RESTART_DECORRELATED:
+        return *backoff->previous_ns = backoff_decorrelated_ns(delay, backoff->aborts, *backoff->previous_ns, stream);
+    case RESTART_CLIMB: return backoff_between_ns(stream, 0, backoff->climbed_ns);
+    case RESTART_DISTRIBUTION: break;
+    }
+    return distribution_is_zero(&delay->distribution) ? 0 : distribution_draw(&delay->distribution, stream);
+}

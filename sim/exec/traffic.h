@@ -10,17 +10,13 @@
 #include <stdint.h>
 
 #include "sim/exec/actor.h"
+#include "sim/exec/arrivals.h"
 #include "sim/exec/climb.h"
 
 struct traffic {
     struct actor *stalled_first, *stalled_last;
     int64_t burst_left; /* transactions of a burst that have not ended, with those that have a start time */
-    struct {
-        struct stream stream;
-        uint64_t number;
-        int part;
-        int64_t part_end_ns;
-    } arrivals;
+    struct arrivals arrivals;
     bool follows_at_once;    /* each terminal always starts its next transaction without a pause */
     bool has_rules;          /* some transaction type has rules of its own (struct type_rules) */
     bool asks_response;      /* a restart delay may depend on response_mean_ns or response_count */

@@ -1,0 +1,28 @@
+#include "sim/exec/arrivals.h"
+
+void arrivals_open(struct arrivals *arrivals, const struct run_spec *spec) {
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    *arrivals = (struct arrivals){.profile = profile, .part_end_ns = profile->part[0].duration_ns};
+    struct stream_key key = {.seed = spec->seed, .replication = spec->replication, .purpose = STREAM_ARRIVAL};
+    stream_open(&arrivals->stream, &key);
+}
+
+/* If the rate changes before the next arrival, the time is drawn again at the new rate. This is exact, because a
+ * Poisson process has no memory. */
+int64_t arrivals_next_ns(struct arrivals *arrivals, int64_t from_ns) {
+    const struct option_profile *profile = arrivals->profile;
+    for (;;) {
+        double rate = profile->part[arrivals->part].per_second;
+        int64_t at_ns = INT64_MAX;
+        if (rate > 0) {
+            double gap_ns = stream_exponential(&arrivals->stream) * 1e9 / rate;
+            at_ns = gap_ns < 9e18 ? from_ns + (int64_t)(gap_ns + 0.5) : INT64_MAX;
+        }
+        if (arrivals->part == profile->count - 1 || at_ns <= arrivals->part_end_ns) {
+            return at_ns;
+        }
+        from_ns = arrivals->part_end_ns;
+        arrivals->part++;
+        arrivals->part_end_ns += profile->part[arrivals->part].duration_ns;
+    }
+}

@@ -1,0 +1,19 @@
+/* arrivals.h - the arrival times of an open system: Poisson, at the rate of the profile's current part. */
+#ifndef CCSIM_EXEC_ARRIVALS_H
+#define CCSIM_EXEC_ARRIVALS_H
+
+#include "sim/exec/spec/run_spec.h"
+
+struct arrivals {
+    const struct option_profile *profile;
+    struct stream stream;
+    uint64_t number; /* the caller counts the arrivals here */
+    int part;
+    int64_t part_end_ns;
+};
+
+void arrivals_open(struct arrivals *arrivals, const struct run_spec *spec);
+/* Draws the time of the arrival that follows the one at `from_ns`. Returns INT64_MAX if there is none. */
+int64_t arrivals_next_ns(struct arrivals *arrivals, int64_t from_ns);
+
+#endif
