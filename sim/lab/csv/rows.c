@@ -53,9 +53,12 @@ static void cell_whole(struct text *row, uint64_t value) {
     text_add(row, "%" PRIu64, value);
 }
 
-static void cell_digest(struct text *row, uint64_t digest) {
+/* A measured run has no digest. */
+static void cell_digest(struct text *row, uint64_t digest, bool is_measured) {
     separate(row);
-    text_add(row, "%016" PRIx64, digest);
+    if (!is_measured) {
+        text_add(row, "%016" PRIx64, digest);
+    }
 }
 
 static void header_start(const char *const *axes, size_t axis_count, struct text *row) {
@@ -154,7 +157,7 @@ void rows_runs_cells(const struct run_result *result, struct text *row) {
         rows_cell_number(row, metrics[i].get(result, metrics[i].argument));
     }
     rows_cell(row, audit_words[result->audit]);
-    cell_digest(row, result->digest);
+    cell_digest(row, result->digest, result->is_measured);
     text_add_bytes(row, "\n", 1);
 }
 
@@ -255,7 +258,7 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
     rows_cell_number(row, mean_of(rows, count, ROWS_RUN_SIM_SECONDS, values, NULL));
     metric_cells(rows, count, batches, row);
     rows_cell(row, audit_words[audit]);
-    cell_digest(row, digest);
+    cell_digest(row, digest, rows[0].cells[cell_count - 1][0] == '\0');
     text_add_bytes(row, "\n", 1);
     for (size_t r = 0; r < count; r++) {
         rows_run_free(&rows[r]);

@@ -30,7 +30,7 @@ static double time_of(const struct piece *p) { return (double)p->to.time_ns / NS
 static double commits(const struct piece *p) { return (double)(p->to.commits - p->from.commits); }
 static double aborts(const struct piece *p) { return (double)(p->to.aborts - p->from.aborts); }
 static double rollbacks(const struct piece *p) { return (double)(p->to.rollbacks - p->from.rollbacks); }
-static double waits(const struct piece *p) { return (double)(p->to.waits - p->from.waits); }
+static double waits(const struct piece *p) { return p->to.is_measured ? NAN : (double)(p->to.waits - p->from.waits); }
 static double throughput(const struct piece *p) { return per_second(p, commits(p)); }
 static double abort_rate(const struct piece *p) { return aborts(p) / (commits(p) + aborts(p)); }
 static double response(const struct piece *p) { return per_commit(p, p->to.response_sum_ns - p->from.response_sum_ns); }

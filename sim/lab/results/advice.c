@@ -218,6 +218,9 @@ static int64_t last_start_ns(const struct run_spec *spec) {
 
 void advice_look_for_symptoms(struct advice *advice, const struct experiment *experiment, size_t point,
                               const char *summary_row, char *const *run_rows, size_t run_count) {
+    if (experiment_facts(experiment)->is_live) { /* the symptoms show in metrics that only a simulation has */
+        return;
+    }
     struct looked_at row;
     struct point settings;
     open_row(&row, summary_row);
@@ -250,7 +253,7 @@ void advice_look_for_symptoms(struct advice *advice, const struct experiment *ex
 bool advice_look_at_range(struct advice *advice, const struct experiment *experiment, size_t point,
                           const char *summary_row) {
     const struct experiment_facts *facts = experiment_facts(experiment);
-    if (facts->measured_clients == 0 && facts->measured_cpus == 0) {
+    if (facts->is_live || (facts->measured_clients == 0 && facts->measured_cpus == 0)) {
         return false;
     }
     struct looked_at row;
@@ -418,9 +421,9 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
     case ADVICE_DRIFT:
         add_start(advice, kind, experiment, "the system was not in a steady state", out);
         text_add(out,
-                 ": the commits in the two halves of the measured time differ by %.3g%%. Set a longer warmup, or "
-                 "warmup = auto. If the difference remains, set a longer duration.",
-                 100 * worst);
+                 ": the commits in the two halves of the measured time differ by %.3g%%. Set a longer warmup%s. "
+                 "If the difference remains, set a longer duration.",
+                 100 * worst, experiment_facts(experiment)->is_live ? "" : ", or warmup = auto");
         break;
     case ADVICE_SATURATED:
         add_start(advice, kind, experiment, "the system is overloaded", out);

@@ -149,7 +149,7 @@ struct ceilings ceilings_find(const struct ceiling_source *source, const char *a
     const struct cells *summary = source->summary;
     struct ceilings ceilings = {.summary = summary};
     size_t points = source->experiment != NULL ? experiment_facts(source->experiment)->points : 0, load, top = 1;
-    if (points == 0 || points > RESULTS_REPORT_POINTS) {
+    if (points == 0 || points > RESULTS_REPORT_POINTS || experiment_facts(source->experiment)->is_live) {
         return ceilings;
     }
     ceilings.axis = find_axis(source, axis, &load);

@@ -31,6 +31,8 @@ static const char *path_of(struct folder *folder, const char *file) {
 
 static const char *string_of(const json_t *value) { return json_is_string(value) ? json_string_value(value) : ""; }
 
+static bool is_measured(const json_t *manifest) { return json_object_get(manifest, "measured") != NULL; }
+
 enum action { ACTION_DELETE, ACTION_SET_ASIDE };
 
 /* Deletes a file or sets it aside. The name comes from a manifest, so it is checked: it must not lead out of the
@@ -101,7 +103,12 @@ bool folder_accepts(const char *name, const char *manifest, struct text *error) 
     struct folder folder;
     folder_open(&folder, name, manifest, error);
     const json_t *files = json_object_get(folder.next, "files");
-    bool good = true;
+    bool good = folder.previous == NULL || is_measured(folder.previous) == is_measured(folder.next);
+    if (!good) {
+        text_add(error, "%s holds %s results, and these would be %s. Choose another folder with -o", name,
+                 is_measured(folder.previous) ? "measured" : "simulated",
+                 is_measured(folder.next) ? "measured" : "simulated");
+    }
     for (size_t i = 0; good && i < json_array_size(files); i++) {
         good = may_write(&folder, string_of(json_array_get(files, i)));
     }
@@ -220,7 +227,9 @@ static void set_aside_results(struct folder *folder, const char *previous_config
     clear_tables(folder, true);
     clear_figures(folder, true);
     clear_file(folder, "manifest.json", ACTION_SET_ASIDE);
-    if (folder->moved.length > 0) {
+    if (folder->moved.length > 0 && is_measured(folder->previous)) {
+        fprintf(stderr, "ccsim: the previous measurement was moved to %s\n", text_string(&folder->place));
+    } else if (folder->moved.length > 0) {
         fprintf(stderr,
                 "ccsim: the results of %s replace those of %s in %s. The previous results were moved to %s. Use -o to "
                 "give each config its own folder.\n",
@@ -250,7 +259,8 @@ bool folder_prepare(const char *name, const char *manifest, const char *summary_
     add_config_path(folder.previous, &previous_config);
     add_config_path(folder.next, &next_config);
     bool same_config = json_equal(json_object_get(folder.previous, "config"), json_object_get(folder.next, "config"));
-    if (!same_config && share_a_name(text_string(&previous_config), text_string(&next_config))) {
+    if (is_measured(folder.previous) ||
+        (!same_config && share_a_name(text_string(&previous_config), text_string(&next_config)))) {
         set_aside_results(&folder, text_string(&previous_config), text_string(&next_config));
     } else if (folder.previous != NULL) {
         clear_outdated(&folder,

@@ -92,6 +92,9 @@ static json_t *files_of(const struct manifest *manifest) {
             json_array_append_new(files, json_string(results_table_names[i]));
         }
     }
+    if (manifest->measured != NULL && manifest->measured->no_prediction == NULL) {
+        json_array_append_new(files, json_string(MANIFEST_PREDICTION));
+    }
     if (manifest->compared) {
         json_array_append_new(files, json_string("compare.csv"));
     }
@@ -122,6 +125,7 @@ static json_t *digests_of(const struct results *results) {
     if (results != NULL) {
         put_digest(digests, &results->summary);
         put_digest(digests, &results->compare);
+        put_digest(digests, &results->prediction);
         for (int i = 0; i < OUTCOME_TABLES; i++) {
             put_digest(digests, &results->tables[i]);
         }
@@ -151,6 +155,32 @@ static json_t *origin_facts(void) {
     put(source, "modified",
         origin->state == ORIGIN_UNKNOWN ? json_null() : json_boolean(origin->state == ORIGIN_MODIFIED));
     return source;
+}
+
+static json_t *rounded(double value) { return json_real((double)(int64_t)(value * 1000) / 1000); }
+
+static json_t *measured_facts(const struct manifest_measured *measured) {
+    json_t *facts = json_object(), *settings = json_object(), *notes = json_array();
+    char *setting_lines = mem_string(measured->settings), *note_lines = mem_string(measured->notes);
+    for (char *rest = setting_lines; rest != NULL && *rest != '\0';) {
+        char *value = strsep(&rest, "\n");
+        const char *name = strsep(&value, "=");
+        json_object_set_new(settings, name, jsonout_string(value != NULL ? value : ""));
+    }
+    for (char *rest = note_lines; rest != NULL && *rest != '\0';) {
+        json_array_append_new(notes, jsonout_string(strsep(&rest, "\n")));
+    }
+    put_words(facts, "server", measured->server);
+    put(facts, "temporary", json_boolean(measured->is_temporary));
+    put(facts, "existing_tables", json_boolean(measured->has_existing_tables));
+    put(facts, "settings", settings);
+    put_words(facts, "no_prediction", measured->no_prediction);
+    put(facts, "load_before", rounded(measured->load_before));
+    put(facts, "driver_cpu_share", rounded(measured->driver_cpu_share));
+    put(facts, "notes", notes);
+    mem_free(setting_lines);
+    mem_free(note_lines);
+    return facts;
 }
 
 static int add_written(const char *bytes, size_t count, void *out) {
@@ -187,8 +217,11 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     put(root, "digests", digests_of(manifest->results));
     put_words(root, "config", text_string(&config));
     put_words(root, "started", started);
-    put(root, "wall_seconds", json_real((double)(int64_t)(manifest->wall_seconds * 1000) / 1000));
+    put(root, "wall_seconds", rounded(manifest->wall_seconds));
     put(root, "host", host_facts(manifest->workers));
+    if (manifest->measured != NULL) {
+        put(root, "measured", measured_facts(manifest->measured));
+    }
     CHECK(json_dump_callback(root, add_written, out, JSON_INDENT(2) | JSON_REAL_PRECISION(9)) == 0);
     text_add(out, "\n");
     json_decref(root);
@@ -214,14 +247,18 @@ static json_t *manifest_load(const char *folder, struct text *error) {
     return root;
 }
 
-bool manifest_folder_is_complete(const char *folder) {
+static bool folder_has(const char *folder, const char *key, json_type type) {
     struct text error = {0};
     json_t *root = manifest_load(folder, &error);
-    bool complete = root != NULL && json_is_true(json_object_get(root, "complete"));
+    const json_t *value = json_object_get(root, key);
+    bool has = value != NULL && json_typeof(value) == type;
     json_decref(root);
     text_free(&error);
-    return complete;
+    return has;
 }
+
+bool manifest_folder_is_complete(const char *folder) { return folder_has(folder, "complete", JSON_TRUE); }
+bool manifest_folder_is_measured(const char *folder) { return folder_has(folder, "measured", JSON_OBJECT); }
 
 static char *words_of(const json_t *object, const char *key) {
     const char *words = json_string_value(json_object_get(object, key));

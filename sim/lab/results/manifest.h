@@ -15,7 +15,22 @@
 
 struct results;
 
+#define MANIFEST_MEASURED_FOLDER "measured"
+#define MANIFEST_PREDICTION      "prediction.csv"
+
+/* What the manifest says about the real server. It never has the server's URL. */
+struct manifest_measured {
+    const char *server; /* the product and its version */
+    bool is_temporary, has_existing_tables;
+    const char *settings;      /* lines NAME=VALUE */
+    const char *no_prediction; /* why the folder has no prediction.csv, or NULL */
+    double load_before;        /* the client machine's load average before the simulation */
+    double driver_cpu_share;   /* the highest of all runs, as a share of one CPU */
+    const char *notes;         /* lines */
+};
+
 struct manifest {
+    const struct manifest_measured *measured; /* NULL: the runs are simulated */
     const struct experiment *experiment;
     const char *workload, *command;           /* `command` repeats the experiment */
     size_t runs, runs_finished, runs_refused; /* refused: stopped by the simulator, reproducibly */
@@ -32,6 +47,9 @@ void manifest_add(const struct manifest *manifest, struct text *out);
 
 /* Returns true if the folder has a manifest in which every run is either finished or refused. */
 bool manifest_folder_is_complete(const char *folder);
+
+/* Whether the folder holds measurements of a real server. */
+bool manifest_folder_is_measured(const char *folder);
 
 /* The figures that a manifest names, for `ccsim plot`. */
 struct manifest_figures {

@@ -35,18 +35,20 @@ static bool explain(const char *path, int failure, struct text *error) {
 }
 
 /* The files are numbered in the order in which they are committed. The manifest is last. */
-enum { FILE_SUMMARY = OUTCOME_TABLES, FILE_COMPARE, FILE_MANIFEST, FILES };
+enum { FILE_SUMMARY = OUTCOME_TABLES, FILE_COMPARE, FILE_PREDICTION, FILE_MANIFEST, FILES };
 static struct outfile *file_of(struct results *results, int number) {
-    return number < OUTCOME_TABLES  ? &results->tables[number]
-           : number == FILE_SUMMARY ? &results->summary
-           : number == FILE_COMPARE ? &results->compare
-                                    : &results->manifest;
+    return number < OUTCOME_TABLES     ? &results->tables[number]
+           : number == FILE_SUMMARY    ? &results->summary
+           : number == FILE_COMPARE    ? &results->compare
+           : number == FILE_PREDICTION ? &results->prediction
+                                       : &results->manifest;
 }
 static const char *file_name(int number) {
-    return number < OUTCOME_TABLES  ? results_table_names[number]
-           : number == FILE_SUMMARY ? "summary.csv"
-           : number == FILE_COMPARE ? "compare.csv"
-                                    : "manifest.json";
+    return number < OUTCOME_TABLES     ? results_table_names[number]
+           : number == FILE_SUMMARY    ? "summary.csv"
+           : number == FILE_COMPARE    ? "compare.csv"
+           : number == FILE_PREDICTION ? MANIFEST_PREDICTION
+                                       : "manifest.json";
 }
 
 bool results_all_well(struct results *results, struct text *error) {
@@ -208,8 +210,16 @@ size_t results_rows_of_point(struct results *results, size_t point, char **rows)
 
 void results_write_all(struct results *results) { write_rows(results, true); }
 
+bool results_add_prediction(struct results *results, const char *summary, struct text *error) {
+    if (outfile_open(&results->prediction, results->folder, MANIFEST_PREDICTION)) {
+        outfile_write(&results->prediction, summary, strlen(summary));
+    }
+    return results_all_well(results, error);
+}
+
+/* Measurements need no subfolder, because the previous ones are set aside in any case. */
 bool results_step_aside(struct results *results, struct text *error) {
-    if (!manifest_folder_is_complete(results->folder)) {
+    if (experiment_facts(results->experiment)->is_live || !manifest_folder_is_complete(results->folder)) {
         return true;
     }
     struct text folder = {0};

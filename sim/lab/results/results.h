@@ -31,6 +31,7 @@ struct results {
     struct results_slot *slots;                     /* by job */
     struct outfile tables[OUTCOME_TABLES];          /* opened at their first row; runs.csv is opened at once */
     struct outfile summary, compare, manifest;      /* `compare` is opened only if experiment.compare is set */
+    struct outfile prediction;                      /* only beside measurements */
     struct rows_batches *batches; /* batch statistics for each point, if `batches` is set; count 0: not known */
     struct advice advice;
     /* for each compared point: the factor by which pairing narrows the throughput's confidence interval */
@@ -73,6 +74,9 @@ bool results_all_well(struct results *results, struct text *error);
 
 /* Writes the summary and fills `report` and `advice`. Call it after the last row. Returns false on a file error. */
 bool results_summarize(struct results *results, struct text *error);
+
+/* Writes the simulated summary beside the measured one. Returns false on a file error. */
+bool results_add_prediction(struct results *results, const char *summary, struct text *error);
 
 /* Writes `manifest` to manifest.json and gives all files their final names. Outdated files are cleared away first
  * (folder.h). */

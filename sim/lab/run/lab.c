@@ -70,6 +70,7 @@ static bool history_may_write(const struct lab *lab, const char *manifest, struc
 bool lab_may_write(const struct lab *lab) {
     const struct experiment_facts *facts = lab->facts;
     struct manifest planned = {
+        .measured = lab->request->server != NULL ? &lab->request->server->facts : NULL,
         .experiment = lab->experiment,
         .workload = lab->workload,
         .tables =
@@ -90,9 +91,20 @@ bool lab_may_write(const struct lab *lab) {
 }
 
 static bool commit(struct lab *lab) {
-    struct text command = {0}, content = {0};
+    const struct lab_server *server = lab->request->server;
+    if (server != NULL && server->facts.no_prediction == NULL &&
+        !results_add_prediction(&lab->results, server->prediction, &lab->error)) {
+        return false;
+    }
+    struct text command = {0}, content = {0}, notes = {0};
+    struct manifest_measured measured = server != NULL ? server->facts : (struct manifest_measured){.notes = ""};
+    text_add(&notes, "%s", measured.notes);
+    lab_add_warnings(lab, "", &notes);
+    measured.notes = text_string(&notes);
+    measured.driver_cpu_share = lab->measured.driver_cpu_share;
     lab_add_command(lab, (struct shard){0}, &command);
-    struct manifest manifest = {.experiment = lab->experiment,
+    struct manifest manifest = {.measured = server != NULL ? &measured : NULL,
+                                .experiment = lab->experiment,
                                 .workload = lab->workload,
                                 .command = text_string(&command),
                                 .runs = lab->known + lab->todo.count,
@@ -112,6 +124,7 @@ static bool commit(struct lab *lab) {
     bool good = results_commit(&lab->results, &content, &lab->error);
     text_free(&content);
     text_free(&command);
+    text_free(&notes);
     return good;
 }
 
@@ -157,7 +170,16 @@ static void print_method(const struct lab *lab) {
     summary_add_method(facts, least, most, &out);
     text_add(&out, "%s%s\n", most > 1 || facts->batches > 0 ? "; +- half the 95% confidence interval" : "",
              most == 1 && facts->batches > 0 ? ", from batches" : "");
-    add_products(lab, &out);
+    if (lab->request->server != NULL) {
+        const struct manifest_measured *measured = &lab->request->server->facts;
+        text_add(&out, "measured on %s%s\n", measured->server,
+                 measured->has_existing_tables ? ", in existing tables" : "");
+        if (measured->no_prediction != NULL) {
+            text_add(&out, "no prediction: %s\n", measured->no_prediction);
+        }
+    } else {
+        add_products(lab, &out);
+    }
     text_add(&out, "\n");
     print_beside_table(text_string(&out), 0);
     text_free(&out);
@@ -259,15 +281,18 @@ enum lab_exit lab_conclude(struct lab *lab) {
     if (!results_summarize(&lab->results, &lab->error) || !commit(lab)) {
         return cannot_write(lab);
     }
-    if ((!lab->request->quiet || lab->request->table.format != EXPORT_NONE) && table_print(lab) != LAB_DONE) {
+    if (lab->request->summary != NULL) {
+        outfile_load_bytes(lab->results.summary.path, lab->request->summary);
+    } else if ((!lab->request->quiet || lab->request->table.format != EXPORT_NONE) && table_print(lab) != LAB_DONE) {
         end = LAB_INCOMPLETE;
     }
+    lab_print_warnings(lab);
     return end;
 }
 
 /* After an interruption, writes the finished runs to the result files and prints the command that resumes. */
 static enum lab_exit keep_finished(struct lab *lab) {
-    if (lab->known + lab->computed == 0) {
+    if (lab->request->server != NULL ? lab->results.finished == 0 : lab->known + lab->computed == 0) {
         fprintf(stderr, "ccsim: interrupted before a run had finished; nothing was written\n");
         return LAB_INTERRUPTED;
     }
@@ -277,9 +302,10 @@ static enum lab_exit keep_finished(struct lab *lab) {
     }
     struct text command = {0};
     lab_add_command(lab, lab->request->shard, &command);
-    fprintf(stderr, "ccsim: interrupted; the %zu of %zu runs that had finished are in %s. To compute the others: %s\n",
+    fprintf(stderr, "ccsim: interrupted; the %zu of %zu runs that had finished are in %s. To %s: %s\n",
             lab->known + lab->computed, lab->known + lab->todo.count,
-            lab->results.finished > 0 ? lab->results.folder : lab->journal.path, text_string(&command));
+            lab->results.finished > 0 ? lab->results.folder : lab->journal.path,
+            lab->request->server != NULL ? "measure all again" : "compute the others", text_string(&command));
     text_free(&command);
     return LAB_INTERRUPTED;
 }
@@ -305,7 +331,7 @@ static enum lab_exit conclude_shard(const struct lab *lab) {
 }
 
 static enum lab_exit run_all(struct lab *lab) {
-    if (lab->known > 0) {
+    if (lab->known > 0 && lab->request->summary == NULL) {
         fprintf(stderr, "ccsim: %zu of %zu runs are known from %s%s\n", lab->known, lab->known + lab->todo.count,
                 lab->folder, lab->request->fresh ? "" : " (--fresh computes them again)");
     }
@@ -313,7 +339,7 @@ static enum lab_exit run_all(struct lab *lab) {
     switch (lab_compute(lab)) {
     case WORKERS_DONE: return lab->request->shard.count > 0 ? conclude_shard(lab) : lab_conclude(lab);
     case WORKERS_INTERRUPTED: return keep_finished(lab);
-    case WORKERS_STOPPED: return cannot_write(lab);
+    case WORKERS_STOPPED: return lab->error.length > 0 ? cannot_write(lab) : lab_conclude(lab);
     case WORKERS_NO_PROCESS: break;
     }
     text_add(&lab->error, "cannot start a worker process: %s", strerror(errno));
@@ -325,10 +351,9 @@ enum lab_exit lab_draw(const struct lab *lab, enum lab_exit end) {
         lab->error.length > 0) {
         return end;
     }
-    enum lab_exit drawn = plot_draw(&(struct plot_request){
-        .folder = lab->folder,
-        .style = lab->request->style,
-        .list = lab->request->quiet || lab->request->table.format != EXPORT_NONE ? NULL : stdout});
+    bool lists = !lab->request->quiet && lab->request->table.format == EXPORT_NONE && lab->request->summary == NULL;
+    enum lab_exit drawn = plot_draw(
+        &(struct plot_request){.folder = lab->folder, .style = lab->request->style, .list = lists ? stdout : NULL});
     if (lab->facts->has_default_figures && lab->request->style.formats == 0) {
         return end; /* the user asked for no figure, so the run does not need gnuplot */
     }
@@ -352,6 +377,9 @@ void lab_folder(const struct experiment *experiment, const struct lab_request *r
     }
     while (out->length > 1 && out->bytes[out->length - 1] == '/') {
         out->bytes[--out->length] = '\0';
+    }
+    if (experiment_facts(experiment)->is_live) {
+        text_add(out, "/" MANIFEST_MEASURED_FOLDER);
     }
 }
 
@@ -396,7 +424,7 @@ static bool open_all(struct lab *lab) {
     return (whole
                 ? results_open(&lab->results, lab->experiment, lab->folder, lab->request->only_replication, &lab->error)
                 : open_shard(lab)) &&
-           lab_open_journals(lab);
+           (lab->request->server != NULL || lab_open_journals(lab));
 }
 
 void lab_begin(struct lab *lab, const struct experiment *experiment, const struct lab_request *request) {
@@ -414,6 +442,7 @@ void lab_begin(struct lab *lab, const struct experiment *experiment, const struc
 
 void lab_end(struct lab *lab) {
     lab_close_journals(lab);
+    lab_free_warnings(lab);
     vector_free(&lab->todo);
     results_close(&lab->results);
     text_free(&lab->error);

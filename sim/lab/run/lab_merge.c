@@ -84,7 +84,11 @@ static bool read_parts(const struct merge_request *request, struct journals *par
     bool good = true;
     for (size_t i = 0; i < request->folder_count && good; i++) {
         size_t before = parts->count;
-        good = journal_read_folder(request->folders[i], NULL, parts, &error);
+        good = !manifest_folder_is_measured(request->folders[i]);
+        if (!good) {
+            text_add(&error, "%s holds measurements of a real server, which cannot be merged", request->folders[i]);
+        }
+        good = good && journal_read_folder(request->folders[i], NULL, parts, &error);
         *bare = parts->count == before ? request->folders[i] : *bare;
     }
     keep_shards(parts);

@@ -34,6 +34,11 @@ struct lab_stored {
     struct text lacking;        /* columns that are missing from reused runs (outcome_convert) */
 };
 
+struct lab_warning {
+    struct text sentence;
+    size_t runs, first_point;
+};
+
 struct lab {
     const struct experiment *experiment;
     const struct experiment_facts *facts;
@@ -56,11 +61,15 @@ struct lab {
         size_t first, count, computed_before;
         size_t *points; /* the points in a round of pilot runs, else NULL */
     } round;            /* the part of `todo` that the workers are computing */
+    struct {
+        VECTOR(struct lab_warning) warnings;
+        double driver_cpu_share; /* the highest */
+    } measured;
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
     size_t messages;
     size_t refused;    /* runs that the simulator stopped, such as for an endless backlog */
-    bool broken, lost; /* an algorithm broke its promise; a worker died */
+    bool broken, lost; /* an algorithm broke its promise; a worker died, or a server failed */
     struct text error; /* a file error, which ends the experiment */
     struct timespec began;
     time_t started;
@@ -99,6 +108,17 @@ enum workers_end lab_work(struct lab *lab, void (*run)(void *context, size_t num
 
 /* Adds the outcome of a finished run of the point, as outcome_add writes it. */
 void lab_add_outcome(const struct point *point, const struct run_result *result, bool histograms, struct text *out);
+
+/* --- lab_measured.c --- */
+
+/* Measures the run in a worker, and starts its answer with the remarks. */
+void lab_measure(const struct lab *lab, const struct run_spec *spec, struct run_result *result, struct text *answer);
+/* Records these remarks in the parent process, and returns their length. */
+size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *is_lost);
+/* Adds a line for each warning, which begins with `label`. */
+void lab_add_warnings(const struct lab *lab, const char *label, struct text *out);
+void lab_print_warnings(const struct lab *lab);
+void lab_free_warnings(struct lab *lab);
 
 /* --- lab_journals.c --- */
 

@@ -101,7 +101,7 @@ void experiment_free(struct experiment *experiment) {
 }
 
 /* Fills sweep->facts. The points are summed over all workloads; the other facts are the same for each. */
-static void state_facts(struct experiment *sweep) {
+static void state_facts(struct experiment *sweep, bool is_live) {
     size_t points = sweep->points;
     for (size_t i = 0; i < sweep->others.count; i++) {
         points += sweep->others.items[i]->points;
@@ -122,7 +122,8 @@ static void state_facts(struct experiment *sweep) {
         .price_error = sweep->own.price_error,
         .measured_clients = sweep->own.measured_clients,
         .measured_cpus = sweep->own.measured_cpus,
-        .certify = sweep->own.certify,
+        .is_live = is_live,
+        .certify = sweep->own.certify && !is_live,
         .histograms = sweep->own.histograms,
         .points = points,
         .workloads = sweep->others.count + 1,
@@ -196,7 +197,7 @@ struct experiment *experiment_load(const struct experiment_request *request, str
         experiment_free(sweep);
         return NULL;
     }
-    state_facts(sweep);
+    state_facts(sweep, request->is_live);
     if (sweep->facts.points > EXPERIMENT_POINTS_MAX / (size_t)sweep->facts.replications_most) {
         text_add(errors,
                  "%s: all workloads together have %zu points; with %" PRId64
@@ -205,7 +206,7 @@ struct experiment *experiment_load(const struct experiment_request *request, str
         experiment_free(sweep);
         return NULL;
     }
-    if (request->note != NULL) {
+    if (request->note != NULL && !request->is_live) {
         sweep_note_effects(sweep, request->varied);
     }
     tell_notes(sweep, request);

@@ -42,10 +42,20 @@ void progress_show(struct progress *progress, size_t settled) {
         return;
     }
     double seconds = progress_seconds_since(&progress->began);
-    fprintf(stderr, "%zu of %zu runs (%zu%%)", settled, progress->total, 100 * settled / progress->total);
-    if (settled > 0) {
+    fprintf(stderr, "%zu of %zu runs%s%s (%zu%%)", settled, progress->total, progress->verb != NULL ? " " : "",
+            progress->verb != NULL ? progress->verb : "", 100 * settled / progress->total);
+    if (settled != progress->settled) {
+        progress->settled = settled;
+        progress->settled_seconds = seconds;
+    }
+    double rest = settled > 0 ? seconds / (double)settled * (double)(progress->total - settled) : 0;
+    if (progress->run_seconds > 0) { /* the time counts down also during a run */
+        double each = settled > 0 ? progress->settled_seconds / (double)settled : progress->run_seconds;
+        rest = each * (double)progress->total - seconds;
+    }
+    if (settled > 0 || rest > 0) {
         fprintf(stderr, ", about ");
-        print_duration(seconds / (double)settled * (double)(progress->total - settled));
+        print_duration(rest > 0 ? rest : 0);
         fprintf(stderr, " to go");
     }
     fflush(stderr);

@@ -9,6 +9,10 @@
 struct progress {
     bool on, shown; /* enabled; a line is on the screen */
     size_t total;
+    const char *verb;   /* may be set to say what happens to the runs */
+    double run_seconds; /* may be set if runs have a known length, and run one at a time */
+    size_t settled;
+    double settled_seconds; /* when `settled` was first shown */
     struct timespec began, last;
 };
 

@@ -2,10 +2,17 @@
 #ifndef CCSIM_LIVE_MEASURE_LIVE_MEASURE_H
 #define CCSIM_LIVE_MEASURE_LIVE_MEASURE_H
 
-#include "sim/exec/run.h"
-#include "sim/live/target/live_target.h"
+#include "sim/lab/run/lab.h"
 
-/* The twin of run_simulate, for the workload sql. */
-void live_measure(const struct live_target *target, const struct run_spec *spec, struct run_result *result);
+enum {
+    LIVE_OPEN_CONNECTIONS = 64, /* serve the arrivals if system.mpl is not set */
+    LIVE_TERMINALS_MAX = 10000
+};
+
+/* The number of connections that the users of the run share. */
+size_t live_measure_connections(const struct system_settings *system);
+/* For struct lab_server. `target` is an open struct live_target, and the workload is sql. */
+void live_measure(const void *target, const struct run_spec *spec, struct run_result *result,
+                  struct lab_remarks *remarks);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "sim/base/digest.h"
 #include "sim/exec/walk/part_walk.h"
+#include "sim/exec/world.h"
 #include "sim/kit/lock/lock.h"
 #include "sim/play/sql/sql_player.h"
 #include "sim/play/sql_show/sql_words.h"
@@ -57,11 +58,11 @@ static char *short_copy(const char *words) {
     return copy.bytes;
 }
 
-/* Sets the place and the text, unless they are set. A spreadsheet would take a place such as =a.sql for a formula. */
-static void name_statement(const struct sql_blame *blame, const struct sql_statement *statement, char **words) {
+/* A spreadsheet would take a place such as =a.sql for a formula. */
+void sql_blame_name(const struct sql_bundle *bundle, const struct sql_statement *statement, char **words) {
     if (statement != NULL && words[BLAME_PLACE] == NULL) {
         uint32_t line = statement->place.line;
-        const char *name = sql_bundle_locate(blame->bundle, &line);
+        const char *name = sql_bundle_locate(bundle, &line);
         struct text place = {0};
         text_add(&place, "%s%s:%u", strchr("=+-@", name[0]) != NULL ? "./" : "", name, line);
         words[BLAME_PLACE] = short_copy(text_string(&place));
@@ -177,7 +178,7 @@ static void on_wait_end(void *state, const struct actor *actor) {
     }
     uint64_t id = text_digest(id_of(waiter->statement), waiter->scanned != NULL ? waiter->scanned->name : "");
     struct blame_entry *entry = charge(blame->world, actor, waiter, BLAME_STATEMENT, id);
-    name_statement(blame, waiter->statement, entry->words);
+    sql_blame_name(blame->bundle, waiter->statement, entry->words);
     if (waiter->scanned != NULL && entry->words[BLAME_CAUSE] == NULL) {
         text_add(&cause, "it scans %s without an index", waiter->scanned->name);
         take_cause(entry, &cause);
@@ -215,7 +216,7 @@ static void on_abort(void *state, const struct actor *actor, int reason) {
     const struct sql_statement *own = statement_of(blame, actor);
     struct blame_entry *entry = blames_at(blames, BLAME_FAILURE, digest_add(id_of(own), (uint64_t)reason));
     if (entry->count++ == 0) {
-        name_statement(blame, own, entry->words);
+        sql_blame_name(blame->bundle, own, entry->words);
         entry->words[BLAME_CAUSE] = mem_string(reason_texts[reason].name);
     }
     if (reason == REASON_DEADLOCK) {
@@ -225,8 +226,8 @@ static void on_abort(void *state, const struct actor *actor, int reason) {
         const struct sql_statement *first = swaps ? other : own, *second = swaps ? own : other;
         entry = blames_at(blames, BLAME_DEADLOCK, digest_add(digest_add(0, id_of(first)), id_of(second)));
         entry->count++;
-        name_statement(blame, first, entry->words);
-        name_statement(blame, second, entry->words + BLAME_OTHER_PLACE);
+        sql_blame_name(blame->bundle, first, entry->words);
+        sql_blame_name(blame->bundle, second, entry->words + BLAME_OTHER_PLACE);
     }
 }
 
@@ -242,7 +243,7 @@ void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *term
         bool is_null = failure->kind == SQL_FAILS_NOT_NULL || failure->kind == SQL_FAILS_NO_DEFAULT;
         struct text cause = {0};
         text_add(&cause, "%s%s", is_null ? "NOT NULL of " : "the constraint ", name);
-        name_statement(blame, own, entry->words);
+        sql_blame_name(blame->bundle, own, entry->words);
         take_cause(entry, &cause);
     }
 }

@@ -5,7 +5,7 @@
 #ifndef CCSIM_PLAY_SQL_LOAD_SQL_BLAME_H
 #define CCSIM_PLAY_SQL_LOAD_SQL_BLAME_H
 
-#include "sim/exec/world.h"
+#include "sim/exec/measure/blame.h"
 #include "sim/play/sql_load/sql_bundle.h"
 #include "sim/play/sql_load/sql_terminal.h"
 
@@ -24,6 +24,8 @@ struct sql_blame {
 void sql_blame_open(struct sql_blame *blame);
 /* Charges a rollback to the client's latest statement, which has violated a constraint. */
 void sql_blame_rollback(struct sql_blame *blame, const struct sql_terminal *terminal);
+/* Sets words[BLAME_PLACE] and words[BLAME_TEXT], unless they are set or `statement` is NULL. */
+void sql_blame_name(const struct sql_bundle *bundle, const struct sql_statement *statement, char **words);
 void sql_blame_free(struct sql_blame *blame);
 
 #endif
