@@ -63,6 +63,13 @@ thousand='1000\tpublic\tt\tt\n\nCREATE TABLE t (id integer, n integer DEFAULT 0,
     gives 1 60 70 cost.cpu_access=500us # 20 rows take 10 ms
 }
 
+@test "what only ccsim's own client knows is refused" {
+    script 'DELETE FROM t WHERE id = 1;' '\if :ROW_COUNT = 0' '\endif'
+    refuses 'a.sql:2:1: calibrate uses pgbench, which has no \retry and no :ROW_COUNT' a.sql --one one.txt
+    script 'DELETE FROM t WHERE id = 1;' '\if true' '\retry' '\endif'
+    refuses 'a.sql:3:1: calibrate uses pgbench' a.sql --one one.txt
+}
+
 @test "an array slice is no variable" {
     script 'SELECT tags[1:2] FROM t WHERE id = 1;' '\sleep 5 ms'
     calibrate

@@ -112,7 +112,9 @@ static const struct explore_part *read_block(struct explore_block *block, const 
         if (block->first == NULL && (is_work(part) || command == SQL_SAVEPOINT)) {
             block->first = outer;
         }
-        if (block->first != NULL && depth == 0 && (!block->is_loose || is_work(part) || command == SQL_ENDIF)) {
+        /* A COMMIT before a use of ROW_COUNT would reset it. */
+        bool belongs = is_work(part) || command == SQL_ENDIF || strstr(part->statement->text, ":ROW_COUNT") != NULL;
+        if (block->first != NULL && depth == 0 && (!block->is_loose || belongs)) {
             block->last = part;
         }
     }

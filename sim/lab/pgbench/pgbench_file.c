@@ -65,6 +65,16 @@ static void refuse_batches(const struct text *text, struct sql_mistake *mistake)
     }
 }
 
+static void refuse_retries(const struct sql_script *sql, struct sql_mistake *mistake) {
+    for (size_t i = 0; i < sql->steps.count; i++) {
+        const struct sql_statement *statement = sql->steps.items[i];
+        if (statement->command == SQL_RETRY ||
+            (sql->row_count != SIZE_MAX && strstr(statement->text, ":ROW_COUNT") != NULL)) {
+            sql_refuse(mistake, statement->place, "calibrate uses pgbench, which has no \\retry and no :ROW_COUNT");
+        }
+    }
+}
+
 static void list_commands(struct pgbench_script *script) {
     size_t first_sql = SIZE_MAX, last_sql = 0;
     bool inside = false;
@@ -151,8 +161,10 @@ static void parse(struct pgbench_script *script, const struct text *text, const 
     refuse_batches(text, &mistake);
     script->sql = mem_new(1, sizeof *script->sql);
     if (sql_script_read_pgbench(script->sql, text->bytes, text->length, SQL_POSTGRES, &host.pgbench, &mistake)) {
+        refuse_retries(script->sql, &mistake);
         list_commands(script);
-    } else {
+    }
+    if (mistake.found) {
         text_add(errors, "%s:%u:%u: %s\n", script->path, mistake.place.line - 1, mistake.place.column,
                  text_string(&mistake.message));
     }

@@ -40,8 +40,15 @@ static void substitute(const struct sql_session *session, const struct sql_state
 }
 
 enum live_turn live_client_start(struct sql_session *session, const struct sql_statement *statement, struct text *sql) {
+    if (statement->command < SQL_ASSIGN) {
+        if (sql_session_skips(session)) {
+            return LIVE_SKIPPED;
+        }
+        substitute(session, statement, sql);
+        return LIVE_SENDS;
+    }
     struct step unused;
-    enum live_turn turn = statement->command == SQL_NOTHING ? LIVE_SENDS : LIVE_DONE;
+    enum live_turn turn = statement->command == SQL_RETRY ? LIVE_RETRIES : LIVE_DONE;
     sql_session_start(session, statement, false);
     while (sql_session_next(session, NULL, &unused) == SQL_TURN_SLEEP) {
         turn = LIVE_SLEEPS;
@@ -49,15 +56,16 @@ enum live_turn live_client_start(struct sql_session *session, const struct sql_s
     if (session->result.code != NULL) {
         sql_refuse(session->server->mistake, statement->place, "%s", text_string(&session->result.message));
     }
-    if (turn == LIVE_SENDS && !session->result.skipped) {
-        substitute(session, statement, sql);
-    }
     return session->result.skipped ? LIVE_SKIPPED : turn;
 }
 
 void live_client_store(struct sql_session *session, const struct sql_statement *statement, struct live_answer *answer) {
     struct sql_script *script = session->server->script;
     size_t rows = live_rows(answer);
+    if (script->row_count != SIZE_MAX) {
+        int64_t count = answer->columns > 0 ? (int64_t)rows : answer->count;
+        session->variables[script->row_count] = answer->code[0] == '\0' ? count : 0;
+    }
     if (statement->gset == NULL || answer->code[0] != '\0') {
         return;
     }

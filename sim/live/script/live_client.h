@@ -6,7 +6,15 @@
 #include "sim/live/driver/live_link.h"
 #include "sim/sql/session/sql_session.h"
 
-enum live_turn { LIVE_DONE, LIVE_SKIPPED, LIVE_SLEEPS, LIVE_SENDS, LIVE_RETRIES };
+enum live_turn {
+    LIVE_DONE,
+    LIVE_SKIPPED,
+    LIVE_SLEEPS, /* for session->sleep_ns */
+    LIVE_SENDS,  /* send `sql`, and pass the answer to live_client_store, also an error */
+    /* \retry: send ROLLBACK if a transaction is open. Under load, call sql_bookmark_rewind, and then restart as after a
+     * conflict, with REASON_VALIDATION. In a play, show session->result.warning; the further statements are skipped. */
+    LIVE_RETRIES
+};
 
 /* Runs a command of the client, or puts the text for the server into `sql`. */
 enum live_turn live_client_start(struct sql_session *session, const struct sql_statement *statement, struct text *sql);

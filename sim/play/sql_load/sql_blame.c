@@ -40,7 +40,8 @@ static const struct sql_statement *statement_of(const struct sql_blame *blame, c
         return NULL;
     }
     size_t at = terminal->position - 1;
-    while (at + 1 < terminal->statements->count && terminal->statements->items[at]->text[0] == '\\') {
+    while (!terminal->session.has_retried && at + 1 < terminal->statements->count &&
+           terminal->statements->items[at]->text[0] == '\\') {
         at++;
     }
     return terminal->statements->items[at];

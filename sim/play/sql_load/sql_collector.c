@@ -70,17 +70,13 @@ static void keep_sequences(struct sql_values *values, struct sql_index *index) {
     }
 }
 
-static void keep_variables(const struct sql_server *server, const int64_t *variables) {
-    for (size_t i = 0; i < server->script->variables.count; i++) {
-        sql_value_keep(server->schema->values, variables[i]);
-    }
-}
-
 static void keep_clients(const struct sql_collection *collector) {
-    keep_variables(collector->server, collector->server->variables);
+    const struct sql_server *server = collector->server;
+    for (size_t i = 0; i < server->script->variables.count; i++) {
+        sql_value_keep(server->schema->values, server->variables[i]);
+    }
     for (size_t i = 0; i < collector->terminals->count; i++) {
-        keep_variables(collector->server, collector->terminals->items[i]->session.variables);
-        keep_variables(collector->server, collector->terminals->items[i]->bookmark.variables);
+        sql_bookmark_keep(&collector->terminals->items[i]->bookmark, &collector->terminals->items[i]->session);
     }
 }
 

@@ -43,11 +43,14 @@ static const struct sql_statement *latest(const struct sql_terminal *terminal) {
     return terminal->statements->items[terminal->position - 1];
 }
 
-static bool has_failed(const struct sql_terminal *terminal) { return terminal->session.result.code != NULL; }
+static bool has_failed(const struct sql_terminal *terminal) {
+    return terminal->session.result.code != NULL || terminal->session.has_retried;
+}
 
 /* Only a command with a backslash stays in the client: SET @x may have a subquery. */
 static bool may_take_time(const struct sql_statement *statement) {
-    return statement->command < SQL_ASSIGN || statement->command == SQL_SLEEP || statement->text[0] != '\\';
+    enum sql_command command = statement->command;
+    return command < SQL_ASSIGN || command == SQL_SLEEP || command == SQL_RETRY || statement->text[0] != '\\';
 }
 
 /* Whether a later statement may take time. The other branches of an open \if cannot run. */
@@ -102,7 +105,7 @@ static enum sql_turn advance(struct sql_terminal *terminal, const struct reply *
             sql_session_start(session, statement, false);
         }
         enum sql_turn turn = sql_session_next(session, reply, step);
-        if (session->result.code != NULL) {
+        if (has_failed(terminal)) {
             break;
         }
         if (turn != SQL_TURN_DONE) {
@@ -191,6 +194,12 @@ void sql_terminal_begin(struct sql_terminal *terminal) {
 static void give_up(struct sql_terminal *terminal, struct step *step) {
     const struct sql_result *result = &terminal->session.result;
     int reason = result->failure.reason;
+    if (terminal->session.has_retried) {
+        sql_bookmark_rewind(&terminal->bookmark);
+        terminal->has_rolled_back = false;
+        *step = (struct step){.kind = STEP_RETRY, .flags = STEP_FROM_START | (result->rolls_back ? 0 : STEP_NO_TRIP)};
+        return;
+    }
     if (result->failure.kind == SQL_NO_FAILURE || result->failure.kind > SQL_FAILS_RESTRICTED) {
         sql_refuse(terminal->session.server->mistake, latest(terminal)->place, "this statement fails: %s",
                    text_string(&result->message));

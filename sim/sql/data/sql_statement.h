@@ -23,9 +23,10 @@ enum sql_command {
     SQL_UNLOCK_TABLES,
     SQL_TRUNCATE, /* `tables` */
     SQL_DEFINE,   /* CREATE, ALTER or DROP: `definition` */
-    /* Commands of the client. The first four have a `query` with one value. */
+    /* Commands of the client. The assignment, the sleep and the conditions have a `query` with one value. */
     SQL_ASSIGN, /* \set or SET @x: `stores` has the variable */
     SQL_SLEEP,  /* in microseconds */
+    SQL_RETRY,
     SQL_IF,
     SQL_ELIF,
     SQL_ELSE,

@@ -123,7 +123,21 @@ enum sql_turn sql_sleep(struct sql_session *session, int64_t duration_ns, sql_st
 
 /* ---- The end of a statement ---- */
 
+static int64_t row_count_of(const struct sql_session *session) {
+    const struct sql_result *result = &session->result;
+    if (result->code != NULL || result->program == NULL || session->statement->command != SQL_QUERY) {
+        return 0;
+    }
+    const struct sql_query *query = result->program->query;
+    return sql_query_changes(query) || query->items.count == 0 ? result->count
+                                                               : (int64_t)(result->rows.count / query->items.count);
+}
+
 enum sql_turn sql_done(struct sql_session *session) {
+    size_t row_count = session->server->script->row_count;
+    if (row_count != SIZE_MAX && !session->result.skipped && session->statement->text[0] != '\\') {
+        session->variables[row_count] = row_count_of(session);
+    }
     session->statement = NULL;
     return SQL_TURN_DONE;
 }
@@ -210,8 +224,9 @@ void sql_session_ended(struct sql_session *session, enum reason reason) {
 
 enum branch { BRANCH_RUNS, BRANCH_SEEKS, BRANCH_IS_OVER };
 
-static bool is_skipping(const struct sql_session *session) {
-    return session->branches.count > 0 && session->branches.items[session->branches.count - 1] != BRANCH_RUNS;
+bool sql_session_skips(const struct sql_session *session) {
+    return session->has_retried ||
+           (session->branches.count > 0 && session->branches.items[session->branches.count - 1] != BRANCH_RUNS);
 }
 
 static enum sql_turn skip(struct sql_session *session) {
@@ -226,7 +241,7 @@ void sql_session_take_branch(struct sql_session *session) {
 static enum sql_turn branch(struct sql_session *session) {
     enum sql_command command = session->statement->command;
     if (command == SQL_IF) {
-        bool skips = is_skipping(session);
+        bool skips = sql_session_skips(session);
         vector_push(&session->branches, skips ? BRANCH_IS_OVER : BRANCH_SEEKS);
         return skips ? skip(session) : sql_query_start(session);
     }
@@ -244,7 +259,7 @@ static enum sql_turn branch(struct sql_session *session) {
     } else {
         *state = BRANCH_RUNS;
     }
-    return is_skipping(session) ? skip(session) : sql_done(session);
+    return sql_session_skips(session) ? skip(session) : sql_done(session);
 }
 
 /* PostgreSQL undoes a SET at a rollback, and SET LOCAL also at a commit. */
@@ -277,16 +292,23 @@ static enum sql_turn change_setting(struct sql_session *session) {
     return commits ? sql_end(session, true, sql_done) : sql_succeed(session);
 }
 
+static enum sql_turn retry(struct sql_session *session) {
+    session->has_retried = true;
+    session->result.rolls_back = session->transaction.in_block;
+    session->result.warning = "under load, the client would start again. Here it skips its further statements";
+    return sql_end(session, false, sql_done);
+}
+
 static enum sql_turn dispatch(struct sql_session *session) {
     enum sql_command command = session->statement->command;
     if (command >= SQL_IF) {
         return branch(session);
     }
-    if (is_skipping(session)) {
+    if (sql_session_skips(session)) {
         return skip(session);
     }
     if (command >= SQL_ASSIGN) {
-        return sql_query_start(session);
+        return command == SQL_RETRY ? retry(session) : sql_query_start(session);
     }
     enum reason killed = session->killed;
     session->killed = REASON_NONE;

@@ -201,6 +201,7 @@ struct sql_session {
     bool has_parts; /* it needs a STEP_FINISH */
     /* Branches and functions. */
     VECTOR(uint8_t) branches;       /* the state of each open \if */
+    bool has_retried;               /* it has run \retry. It skips all statements until the host restarts it */
     VECTOR(struct sql_drawn) drawn; /* the latest value of each sequence; the latest of all comes last */
     int64_t last_insert_id;
     int64_t first_free_id; /* the next value of the target's sequence when the statement began */
@@ -219,6 +220,8 @@ void sql_session_free(struct sql_session *session);
 void sql_session_start(struct sql_session *session, const struct sql_statement *statement, bool has_sequel);
 /* `reply` matters only after SQL_TURN_STEP. */
 enum sql_turn sql_session_next(struct sql_session *session, const struct reply *reply, struct step *step);
+/* Whether \if or \retry keeps the next statement from running. */
+bool sql_session_skips(const struct sql_session *session);
 /* For requests.recovers. */
 static inline bool sql_session_recovers(const struct sql_session *session) {
     return session->statement != NULL && session->savepoints.count > 0 && session->statement->command != SQL_COMMIT;
