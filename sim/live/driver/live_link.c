@@ -70,7 +70,8 @@ bool live_ask(struct live_link *link, const char *pattern, const char *word) {
 }
 
 void live_add_cell(struct live_answer *answer, const char *value, bool is_number) {
-    vector_push(&answer->cells, ((struct live_cell){value != NULL ? answer->bytes.length : SIZE_MAX, is_number}));
+    vector_push(&answer->cells,
+                ((struct live_cell){value != NULL ? answer->bytes.length : SIZE_MAX, is_number, false}));
     if (value != NULL) {
         text_add_bytes(&answer->bytes, value, strlen(value) + 1);
     }

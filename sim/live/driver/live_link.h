@@ -12,7 +12,7 @@
 
 struct live_cell {
     size_t at; /* in `bytes`; SIZE_MAX: NULL */
-    bool is_number;
+    bool is_number, is_boolean;
 };
 
 /* A statement with several results keeps the last rows and the first error. */
@@ -64,6 +64,7 @@ struct live_driver {
     /* Replaces `blockers` and `waiters` in SQLite: whether the running statement sleeps until its next try for a lock.
      * A sleep lasts up to 100 ms, even if the lock is released meanwhile. */
     bool (*is_waiting)(const struct live_link *link);
+    unsigned (*tries)(const struct live_link *link); /* with `is_waiting`: counts the link's failed tries for a lock */
 };
 /* MySQL and MariaDB differ only in their queries. sql_is_innodb(driver->dialect) is true for both. */
 extern const struct live_driver live_postgres, live_mysql, live_mariadb, live_sqlite;

@@ -21,7 +21,7 @@ static struct { FUNCTIONS(LIVE_POINTER) } pq;
 /* clang-format on */
 
 enum { READS_RESULTS, READS_COPY };
-enum { INT8 = 20, INT2 = 21, INT4 = 23, FLOAT4 = 700, FLOAT8 = 701, NUMERIC = 1700 }; /* pg_type.oid */
+enum { BOOLEAN = 16, INT8 = 20, INT2 = 21, INT4 = 23, FLOAT4 = 700, FLOAT8 = 701, NUMERIC = 1700 }; /* pg_type.oid */
 
 static void ignore(void *context, const char *notice) { (void)context, (void)notice; }
 
@@ -92,6 +92,7 @@ static void take_rows(struct live_answer *answer, PGresult *result) {
             live_add_cell(answer, pq.PQgetisnull(result, row, column) ? NULL : pq.PQgetvalue(result, row, column),
                           type == INT8 || type == INT2 || type == INT4 || type == FLOAT4 || type == FLOAT8 ||
                               type == NUMERIC);
+            answer->cells.items[answer->cells.count - 1].is_boolean = type == BOOLEAN;
         }
     }
 }

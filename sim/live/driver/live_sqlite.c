@@ -33,6 +33,7 @@ struct live_thread {
     sqlite3 *database;
     int socket, timeout_ms, slept_ms;
     atomic_bool is_waiting;
+    atomic_uint tries;
     struct text sql;
     struct live_answer answer;
 };
@@ -54,6 +55,7 @@ static int on_busy(void *context, int tries) {
     }
     delay_ms = delay_ms < rest_ms ? delay_ms : rest_ms;
     self->slept_ms += delay_ms;
+    self->tries++;
     self->is_waiting = true;
     bool goes_on = !is_stopped(self, delay_ms);
     self->is_waiting = false;
@@ -201,7 +203,14 @@ static bool is_waiting(const struct live_link *link) {
     return self != NULL && self->is_waiting;
 }
 
-#define CALLS   .open = open_link, .send = send_text, .resume = resume, .close = close_link, .is_waiting = is_waiting,
+static unsigned tries_of(const struct live_link *link) {
+    const struct live_thread *self = link->handle;
+    return self != NULL ? self->tries : 0;
+}
+
+#define CALLS                                                                                              \
+    .open = open_link, .send = send_text, .resume = resume, .close = close_link, .is_waiting = is_waiting, \
+    .tries = tries_of,
 #define SYMBOLS .names = FUNCTIONS(LIVE_NAME), .pointers = &lite
 #else
 #define CALLS

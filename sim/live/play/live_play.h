@@ -1,13 +1,23 @@
-/* live_play.h - plays the steps of a file on a real server. */
+/* live_play.h - plays steps on a real server, by the rules of sql_play.h, and records what the server did.
+ *
+ * Differs from the model:
+ *   - Time passes on a server, so a short timeout can fire between any two steps.
+ *   - The player waits only for timeouts that the file has set. InnoDB's default of 50 s is too long.
+ *   - The invariants are tested when the server is quiet again after a commit, unless a lock blocks their query. */
 #ifndef CCSIM_LIVE_PLAY_LIVE_PLAY_H
 #define CCSIM_LIVE_PLAY_LIVE_PLAY_H
 
-#include "sim/live/target/live_target.h"
+#include "sim/live/script/live_script.h"
+#include "sim/play/sql/sql_play.h"
 
-struct cc_ops;
+struct live_play {
+    struct sql_play record; /* free it with sql_play_free, before the script */
+    const char **sent;      /* for each step: its text with the values of its variables, or NULL if it was not sent */
+};
 
-/* Prints the steps as the server ran them, and marks what the algorithm predicts otherwise. Returns the exit code. */
-int live_play(const struct live_target *target, const struct cc_ops *algorithm, const void *options, const char *source,
-              const struct text *input);
+/* Plays the script, which must be freshly loaded with the algorithm. `order` has the number of each of its steps once;
+ * NULL is the written order. Returns false after a mistake or an interruption. Free the record in either case. */
+bool live_play_run(struct live_play *play, struct live_script *live, const struct cc_ops *algorithm,
+                   const size_t *order);
 
 #endif

@@ -12,7 +12,7 @@
 #include "sim/store/key_order.h"
 
 /* Makes a mistake of an error. A full disk or a lack of memory is no fault of the SQL. */
-static void take_error(struct live_script *live, const struct live_link *link, struct sql_place place) {
+void live_script_take_error(struct live_script *live, const struct live_link *link, struct sql_place place) {
     const char *code = link->answer.code;
     if (code[0] != '\0' && !live->mistake.found) {
         live->is_lost = link->answer.is_lost ||
@@ -25,7 +25,7 @@ static void take_error(struct live_script *live, const struct live_link *link, s
 
 static void run_own(struct live_script *live, struct live_link *link, const char *sql) {
     if (!live->mistake.found && !live_run(link, sql)) {
-        take_error(live, link, (struct sql_place){0});
+        live_script_take_error(live, link, (struct sql_place){0});
     }
 }
 
@@ -50,7 +50,7 @@ static void send_alone(struct live_script *live, struct sql_session *session, co
     live_run(live->link, sql);
     live->link->copy_data = NULL;
     live_client_store(session, statement, &live->link->answer);
-    take_error(live, live->link, statement->place);
+    live_script_take_error(live, live->link, statement->place);
 }
 
 /* With existing tables, only the settings run, and the queries that set variables. */
@@ -128,7 +128,7 @@ static void prepare_audit(struct live_script *live) {
     }
     if (!live->skips_statistics && !live->target->order.existing_tables &&
         !live_scratch_analyze(live->target, live->link)) {
-        take_error(live, live->link, (struct sql_place){0});
+        live_script_take_error(live, live->link, (struct sql_place){0});
     }
     greet(live, live->link);
     if (live->target->driver == &live_postgres) {

@@ -30,5 +30,7 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
 void live_script_free(struct live_script *live);
 struct live_link *live_script_connect(struct live_script *live); /* a client; NULL after a mistake */
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant);
+/* Makes a mistake of the link's error, if it has one. */
+void live_script_take_error(struct live_script *live, const struct live_link *link, struct sql_place place);
 
 #endif

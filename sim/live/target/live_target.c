@@ -45,6 +45,10 @@ bool live_is_target(const char *word) { return is_url(word) || starts(word, "env
 
 static const char *resolved(const char *word) { return starts(word, "env:") ? getenv(word + 4) : word; }
 
+enum sql_dialect live_order_dialect(const struct live_order *order) {
+    return driver_of(resolved(order->word))->dialect;
+}
+
 static bool names_database(const char *text) {
     struct live_url url = live_url_split(text);
     bool found = url.database != NULL || (url.query != NULL && strstr(url.query, "dbname=") != NULL);

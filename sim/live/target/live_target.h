@@ -42,6 +42,8 @@ struct live_target {
 bool live_is_target(const char *word);
 /* Checks the order without connecting. live_open does this too. The message never quotes a URL. */
 bool live_order_check(const struct live_order *order, struct text *error);
+/* The product that a checked order names. A URL of MySQL may lead to MariaDB, and the other way round. */
+enum sql_dialect live_order_dialect(const struct live_order *order);
 /* live_close must follow in either case. Signals are held in between: after a failure or after live_close,
  * live_interrupted tells whether the exit code is 130. */
 bool live_open(struct live_target *target, const struct live_order *order, struct text *error);

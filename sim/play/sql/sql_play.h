@@ -22,6 +22,7 @@
 #include "sim/sql/read/sql_script.h"
 
 struct cc_ops;
+struct sql_session;
 
 #define SQL_PLAY_NONE UINT32_MAX
 
@@ -203,7 +204,10 @@ struct sql_play {
     const struct cc_ops *algorithm;
     const char *product; /* such as "PostgreSQL", or NULL */
     struct text heading; /* says what ran */
-    int level;           /* enum level of a transaction that asks for none, by the product's name for it */
+    /* NULL, or the real server that played the steps (sim/live/play). Its record has no schema, programs, locks, causes
+     * or verdict. Its relations have only names, and its blockers only sessions. */
+    const char *server;
+    int level; /* enum level of a transaction that asks for none, by the product's name for it */
     size_t step_count;
     struct {
         SQL_LIST(struct sql_play_statement);
@@ -245,5 +249,7 @@ enum sql_dialect sql_play_dialect(const struct cc_ops *algorithm, const void *op
 /* Returns false after a mistake. Free the record in either case. */
 bool sql_play_run(struct sql_play *play, const struct sql_play_request *request, struct sql_mistake *mistake);
 void sql_play_free(struct sql_play *play);
+/* Copies the result of the session's latest statement into its record. */
+void sql_play_take_result(struct sql_play *play, struct sql_play_statement *record, const struct sql_session *session);
 
 #endif

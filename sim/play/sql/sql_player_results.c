@@ -21,10 +21,8 @@ static void take_values(struct sql_play *play, struct sql_play_rows *rows, const
     }
 }
 
-void sql_player_take_result(struct sql_player *player, struct sql_client *client) {
-    struct sql_play *play = player->play;
-    const struct sql_result *result = &client->session.result;
-    struct sql_play_statement *record = &play->statements.items[client->current];
+void sql_play_take_result(struct sql_play *play, struct sql_play_statement *record, const struct sql_session *session) {
+    const struct sql_result *result = &session->result;
     record->outcome = result->skipped ? SQL_PLAY_SKIPPED : result->code != NULL ? SQL_PLAY_FAILED : SQL_PLAY_OK;
     record->code = result->code;
     record->message = copy_text(play, &result->message);
@@ -32,15 +30,9 @@ void sql_player_take_result(struct sql_player *player, struct sql_client *client
     record->warning = result->warning;
     record->failure = result->failure;
     record->rolls_back = result->rolls_back;
-    record->stays_open = client->session.transaction.in_block || client->session.is_open;
+    record->stays_open = session->transaction.in_block || session->is_open;
     record->program = result->program;
     record->level = (int)result->level;
-    if (result->failure.kind == SQL_FAILS_IN_ENGINE && result->failure.reason < REASON_COUNT) {
-        sql_player_explain(player, client);
-        record->wait = client->wait;
-        record->cause = client->cause;
-        client->cause = SQL_PLAY_NONE;
-    }
     if (record->outcome != SQL_PLAY_OK || result->program == NULL) {
         return;
     }
@@ -57,6 +49,17 @@ void sql_player_take_result(struct sql_player *player, struct sql_client *client
         sql_push(&play->arena, &record->rows.columns, column);
     }
     take_values(play, &record->rows, &result->rows);
+}
+
+void sql_player_take_result(struct sql_player *player, struct sql_client *client) {
+    struct sql_play_statement *record = &player->play->statements.items[client->current];
+    sql_play_take_result(player->play, record, &client->session);
+    if (record->failure.kind == SQL_FAILS_IN_ENGINE && record->failure.reason < REASON_COUNT) {
+        sql_player_explain(player, client);
+        record->wait = client->wait;
+        record->cause = client->cause;
+        client->cause = SQL_PLAY_NONE;
+    }
 }
 
 /* ---- The end ---- */

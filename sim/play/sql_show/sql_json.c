@@ -150,9 +150,28 @@ json_t *sql_show_json(const struct sql_play *play) {
         }
     }
     struct text note = {0};
-    sql_notes_add_unmeasured(play, &note);
+    if (play->server == NULL) {
+        sql_notes_add_unmeasured(play, &note);
+    }
     return json_pack("{ss so ss so so so so so so so}", "algorithm", play->algorithm->name, "product",
                      string_or_null(play->product), "level", level_sql_names[play->level], "steps", steps, "events",
-                     events, "final", sql_show_final(play), "broken", broken, "note", take(&note), "anomalies", anomalies,
-                     "serializable", play->judged ? json_boolean(play->serializable) : json_null());
+                     events, "final", sql_show_final(play), "broken", broken, "note", take(&note), "anomalies",
+                     anomalies, "serializable", play->judged ? json_boolean(play->serializable) : json_null());
+}
+
+void sql_show_json_remarks(const struct sql_play *play, const struct sql_remarks *remarks, json_t *object) {
+    json_t *differences = remarks->has_prediction ? json_array() : json_null();
+    for (size_t i = 0; i < remarks->count; i++) {
+        const struct sql_remark *remark = &remarks->items[i];
+        uint32_t step = remark->event != SQL_PLAY_NONE ? play->events.items[remark->event].statement : SQL_PLAY_NONE;
+        json_t *words = sql_show_string(remark->words);
+        if (remark->is_plan) {
+            json_object_set_new(json_array_get(json_object_get(object, "steps"), step), "plan", words);
+        } else {
+            json_array_append_new(differences, json_pack("{so so}", "step", number_or_null(step), "predicted", words));
+        }
+    }
+    json_object_set_new(object, "note", string_or_null(remarks->note));
+    json_object_set_new(object, "server", sql_show_string(play->server));
+    json_object_set_new(object, "differences", differences);
 }

@@ -7,11 +7,26 @@
 
 #include "sim/play/sql/sql_play.h"
 
+/* A remark on the play of a real server: a difference from the prediction, or a note on a plan. */
+struct sql_remark {
+    bool is_plan;
+    uint32_t event; /* below which it stands. SQL_PLAY_NONE: it concerns the end */
+    const char *words;
+};
+
+struct sql_remarks {
+    SQL_LIST(struct sql_remark);
+    bool has_prediction;
+    size_t differences;
+    const char *note; /* why there is no prediction, or what was not compared. It may be NULL */
+};
+
 /* The lines of a play, in three pieces, so that the caller can pause between the events. */
 struct sql_show_view {
     const struct sql_play *play;
-    bool as_story; /* sentences instead of the table */
-    size_t width;  /* of the terminal */
+    const struct sql_remarks *remarks; /* NULL unless play->server is set */
+    bool as_story;                     /* sentences instead of the table */
+    size_t width;                      /* of the terminal */
     size_t session_width, statement_width;
 };
 
@@ -29,6 +44,8 @@ void sql_show_dot(const struct sql_play *play, struct text *out);
 /* Adds `words` as a quoted label for graphviz. */
 void sql_show_add_label(const char *words, struct text *out);
 json_t *sql_show_json(const struct sql_play *play);
+/* Adds the remarks to the result of sql_show_json. */
+void sql_show_json_remarks(const struct sql_play *play, const struct sql_remarks *remarks, json_t *object);
 /* Only its member `final`. */
 json_t *sql_show_final(const struct sql_play *play);
 /* A JSON string. Bytes that are not UTF-8 become escapes such as \xE9. */

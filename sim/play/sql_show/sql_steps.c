@@ -32,6 +32,18 @@ static void add_note(const struct sql_show_view *view, const char *label, struct
     add_line(STEP_WIDTH + GUTTER + GUTTER, label, words, view->width, out);
 }
 
+static void add_remarks(const struct sql_show_view *view, uint32_t event, struct text *out) {
+    for (size_t i = 0; view->remarks != NULL && i < view->remarks->count; i++) {
+        const struct sql_remark *remark = &view->remarks->items[i];
+        if (remark->event == event) {
+            struct text words = {0};
+            text_add(&words, "%s", remark->words);
+            add_line(remark->is_plan ? STEP_WIDTH + GUTTER + GUTTER : STEP_WIDTH + 1,
+                     remark->is_plan ? "plan: " : "!  predicted: ", &words, view->width, out);
+        }
+    }
+}
+
 /* ---- The lines of the table ---- */
 
 /* Splits the words that are wider than a column, behind a comma if possible. */
@@ -81,6 +93,10 @@ void sql_show_start(struct sql_show_view *view, struct text *out) {
     struct text heading = {0};
     text_add(&heading, "%s", text_string(&play->heading));
     add_line(0, "", &heading, view->width, out);
+    if (view->remarks != NULL && !view->remarks->has_prediction) {
+        text_add(&heading, "%s", view->remarks->note);
+        add_line(0, "no prediction: ", &heading, SIZE_MAX, out);
+    }
     text_add(out, "\n");
     size_t longest = STATEMENT_NARROWEST;
     for (size_t i = 0; i < play->statements.count; i++) {
@@ -220,7 +236,7 @@ static void add_statement(const struct sql_show_view *view, size_t number, struc
         sql_notes_add_plan(play, statement, &words);
         add_note(view, "plan: ", &words, out);
     }
-    if ((event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES) && !view->as_story) {
+    if ((event->kind == SQL_PLAY_WAITS || event->kind == SQL_PLAY_PAUSES) && !view->as_story && play->server == NULL) {
         sql_why_add_event(play, event, &words);
         add_note(view, event->kind == SQL_PLAY_WAITS ? "why: " : "", &words, out);
     } else if (event->kind == SQL_PLAY_DONE || event->kind == SQL_PLAY_RESUMED) {
@@ -304,6 +320,7 @@ void sql_show_event(const struct sql_show_view *view, size_t number, struct text
     } else {
         add_event(view, number > 0 && shows_closer(play, number - 1) ? number - 1 : number, out);
     }
+    add_remarks(view, (uint32_t)number, out);
     uint32_t step = play->events.items[number].during;
     if (play->moments != NULL && step < play->step_count &&
         (number + 1 == play->events.count || play->events.items[number + 1].during != step)) {
@@ -347,7 +364,8 @@ static void add_table(const struct sql_play *play, const struct sql_play_table *
 }
 
 static bool is_used(const struct sql_play *play, const struct sql_play_table *table) {
-    return table->relation->indexes.items[0]->table != NULL && (table->rows.count > 0 || play->tables.count <= 3);
+    return (play->server != NULL || table->relation->indexes.items[0]->table != NULL) &&
+           (table->rows.count > 0 || play->tables.count <= 3);
 }
 
 static void add_unfinished(const struct sql_play *play, struct text *out) {
@@ -362,6 +380,18 @@ static void add_unfinished(const struct sql_play *play, struct text *out) {
         if (play->is_open[i]) {
             text_add(out, "%s%s has not committed", out->length > 0 ? "; " : "", sql_words_session(play, (int)i));
         }
+    }
+}
+
+static void add_prediction(const struct sql_show_view *view, struct text *out) {
+    const struct sql_remarks *remarks = view->remarks;
+    struct text words = {0};
+    add_remarks(view, SQL_PLAY_NONE, out);
+    if (remarks->has_prediction) {
+        text_add(&words, "%s", remarks->note != NULL ? remarks->note : "");
+        add_fact(view, "note:", &words, out);
+        text_add(&words, "%zu difference%s", remarks->differences, sql_words_plural(remarks->differences));
+        add_fact(view, "prediction:", &words, out);
     }
 }
 
@@ -385,6 +415,10 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
                  breaker != SQL_PLAY_NONE ? "is broken" : "holds");
         sql_words_add_step(breaker != SQL_PLAY_NONE ? play->events.items[breaker].statement : SQL_PLAY_NONE, &words);
         add_fact(view, "invariant:", &words, out);
+    }
+    if (view->remarks != NULL) {
+        add_prediction(view, out);
+        return;
     }
     sql_notes_add_unmeasured(play, &words);
     add_fact(view, "note:", &words, out);

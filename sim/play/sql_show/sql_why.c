@@ -158,8 +158,10 @@ static void add_conflict(const struct sql_play *play, const struct sql_play_wait
 static void add_wait(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
     text_add(out, "%s waits for ", NAME(wait->session));
     sql_words_add_blockers(play, wait, out);
-    text_add(out, ": ");
-    add_conflict(play, wait, out);
+    if (play->server == NULL) {
+        text_add(out, ": ");
+        add_conflict(play, wait, out);
+    }
 }
 
 uint32_t sql_why_add_edge(const struct sql_play *play, const struct sql_play_event *deadlock, uint32_t edge,
@@ -327,6 +329,9 @@ static void add_earlier_error(const struct sql_play *play, uint32_t number, stru
 void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct text *out) {
     const struct sql_play_statement *statement = sql_words_statement(play, number);
     const struct sql_failure *failure = &statement->failure;
+    if (play->server != NULL) { /* a server gives only its message */
+        return;
+    }
     if (failure->reason == REASON_EARLIER_ERROR) {
         add_earlier_error(play, number, out);
         return;

@@ -252,7 +252,7 @@ void sql_words_add_blockers(const struct sql_play *play, const struct sql_play_w
     if (wait->blockers.count > BLOCKERS_SHOWN) {
         text_add(out, " and %zu more", wait->blockers.count - BLOCKERS_SHOWN);
     }
-    text_add(out, "%s", wait->blockers.count == 0 ? "its turn" : "");
+    text_add(out, "%s", wait->blockers.count > 0 ? "" : play->server != NULL ? "a lock" : "its turn");
 }
 
 /* ---- Results ---- */

@@ -1,0 +1,193 @@
+/* play_on.c - `ccsim play --on` (play_on.h). A usage error exits at once, so all flags and files are checked before the
+ * target is opened. */
+#include "sim/cli/commands/play_on.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "sim/cc/cc.h"
+#include "sim/cli/commands/play_sessions.h"
+#include "sim/cli/on_flags.h"
+#include "sim/lab/run/lab.h"
+#include "sim/live/play/live_compare.h"
+#include "sim/live/play/live_plan.h"
+#include "sim/play/sql/sql_level.h"
+
+struct play_input {
+    char *source;
+    struct text text;
+};
+
+static void check_flags(const struct play_request *request) {
+    const struct {
+        bool is_given;
+        const char *name;
+    } flags[] = {{request->show.locks, "--locks"},
+                 {request->show.dot, "--dot"},
+                 {request->show.sql, "--sql"},
+                 {request->show.step, "--step"},
+                 {request->html != NULL, "--html"},
+                 {request->exports, "--export"},
+                 {request->as_tester, "--isolationtester"},
+                 {request->expect, "--expect"},
+                 {request->show_input, "--show-input"},
+                 {request->inits.count > 0, "--init"},
+                 {request->predicates.count > 0, "--pred"}};
+    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
+        if (flags[i].is_given) {
+            cli_bad_usage(request->command, "%s does not work with --on", flags[i].name);
+        }
+    }
+    if (request->algorithms.count > 1) {
+        cli_bad_usage(request->command, "--on takes one algorithm, because the server runs at one level");
+    }
+}
+
+/* Leaves the chosen algorithm in the request, or else the product's. A URL of MySQL may lead to MariaDB. */
+static void check_algorithm(struct play_request *request, enum sql_dialect served) {
+    const char *product = sql_level_algorithm(served);
+    if (request->algorithms.count == 0) {
+        cli_add_algorithms(request->command, product, &request->algorithms);
+    }
+    const struct cc_ops *algorithm = request->algorithms.items[0];
+    enum sql_dialect modelled = sql_play_dialect(algorithm, NULL);
+    if (modelled != served && !(sql_is_innodb(modelled) && sql_is_innodb(served))) {
+        cli_bad_usage(request->command, "--on: %s is no model of this server. Use -a %s", algorithm->name, product);
+    }
+    if (request->level != NULL) {
+        play_request_take_level(request);
+    }
+    play_request_check_settings(request);
+}
+
+/* Without flags for the algorithm, a file can name one of the same product. */
+static const struct cc_ops *default_algorithm(const struct play_request *request, const struct play_input *input,
+                                              enum sql_dialect served) {
+    const struct cc_ops *named = cc_find(play_request_sql_algorithm(request, &input->text));
+    bool fits = request->settings.count == 0 && sql_play_dialect(named, NULL) == served;
+    return fits ? named : cc_find(sql_level_algorithm(served));
+}
+
+static bool read_script(struct live_script *live, const struct play_input *input, enum sql_dialect dialect) {
+    const struct sql_script *script = &live->script;
+    (void)sql_script_read_verbatim(&live->script, text_string(&input->text), input->text.length, dialect, NULL,
+                                   &live->mistake);
+    if (script->is_spec) {
+        sql_refuse(&live->mistake, (struct sql_place){1, 1}, "--on cannot play a spec of the isolation tester");
+    } else if (script->steps.count == 0) {
+        sql_refuse(&live->mistake, (struct sql_place){1, 1}, SQL_NO_STEPS);
+    } else if (script->paces.count > 0) {
+        sql_refuse(&live->mistake, script->paces.items[0].place,
+                   "--on cannot follow a pace, because a server does not pause inside a statement");
+    }
+    return !live->mistake.found;
+}
+
+/* Fills the remarks with the differences, or with the reason why there is no prediction. */
+static void predict(const struct play_request *request, const struct play_input *input, struct sql_play_request what,
+                    struct live_script *live, struct live_play *play, struct sql_remarks *remarks) {
+    struct sql_script script;
+    struct sql_play predicted = {0};
+    struct sql_mistake refusal = {0};
+    what.script = &script;
+    if (sql_script_read(&script, text_string(&input->text), input->text.length, live->script.values.dialect,
+                        &refusal) &&
+        sql_play_run(&predicted, &what, &refusal) && predicted.statements.count != play->record.statements.count) {
+        sql_refuse(&refusal, (struct sql_place){0}, "the model splits the file into other steps");
+    }
+    if (refusal.found) {
+        struct text words = {0};
+        play_sessions_add_mistake(request, &refusal, &words);
+        remarks->note = sql_arena_string(&play->record.arena, words.bytes, words.length);
+        text_free(&words);
+    } else {
+        live_compare(&play->record, &predicted, remarks);
+        live_plan_compare(play, live, &predicted, remarks);
+    }
+    sql_play_free(&predicted);
+    sql_script_free(&script);
+    text_free(&refusal.message);
+}
+
+static int play_file(struct play_request *request, const struct play_input *input, const struct live_target *target,
+                     const struct cc_ops *algorithm) {
+    void *options = play_request_options(request, algorithm);
+    /* With statistics, PostgreSQL scans every small table. Without them, it plans as for a larger one, as the model
+     * does. MySQL's plans depend on the moment of its background analysis, unless it gets the statistics first. */
+    struct live_script live = {.target = target, .skips_statistics = !sql_is_innodb(target->driver->dialect)};
+    struct live_play play = {0};
+    struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
+    int status = LAB_INTERRUPTED;
+    play_sessions_print_title(request);
+    if (read_script(&live, input, sql_play_dialect(algorithm, options)) && live_script_check(&live) &&
+        live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm, NULL)) {
+        if (!request->on.existing_tables) {
+            remarks.note = NULL;
+            predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &live, &play,
+                    &remarks);
+        }
+        play_sessions_print(request, &play.record, NULL, &remarks);
+        fflush(stdout);
+        status = remarks.differences > 0 ? LAB_BROKEN : LAB_DONE;
+    } else if (!live_interrupted()) {
+        play_sessions_report(request, algorithm, &live.mistake);
+        status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+    }
+    sql_play_free(&play.record);
+    live_script_free(&live);
+    mem_free(options);
+    return status;
+}
+
+/* Reads an argument, and counts its connections. Returns false if it has a mistake. */
+static bool take_input(struct play_request *request, size_t number, struct play_input *input,
+                       enum sql_dialect dialect) {
+    if (!play_request_open(request, number, &input->text)) {
+        cli_bad_usage(request->command,
+                      "--on needs a file of SQL, but %s is in the short notation. Without --on, --sql shows its SQL",
+                      play_request_source(request));
+    }
+    input->source = mem_string(request->source);
+    struct live_script live = {0};
+    bool good = read_script(&live, input, dialect);
+    if (!good) {
+        play_sessions_report(request, request->algorithms.items[0], &live.mistake);
+    }
+    request->on.connections = MAX(request->on.connections, live.script.sessions.count + sql_is_innodb(dialect));
+    live_script_free(&live);
+    return good;
+}
+
+static int play_inputs(struct play_request *request, const struct play_input *inputs, bool is_chosen) {
+    struct live_target target;
+    int status = on_flags_open(&target, &request->on);
+    bool is_open = status == LAB_DONE;
+    for (size_t i = 0; is_open && i < request->arguments.count && !live_interrupted(); i++) {
+        request->argument = request->arguments.items[i];
+        request->source = inputs[i].source;
+        const struct cc_ops *algorithm =
+            is_chosen ? request->algorithms.items[0] : default_algorithm(request, &inputs[i], target.driver->dialect);
+        int end = play_file(request, &inputs[i], &target, algorithm);
+        status = MAX(status, end);
+    }
+    live_close(&target);
+    return live_interrupted() ? LAB_INTERRUPTED : status;
+}
+
+int play_on(struct play_request *request) {
+    enum sql_dialect dialect = live_order_dialect(&request->on);
+    bool is_chosen = request->algorithms.count > 0, good = true;
+    check_flags(request);
+    check_algorithm(request, dialect);
+    struct play_input *inputs = mem_new(request->arguments.count, sizeof *inputs);
+    for (size_t i = 0; i < request->arguments.count; i++) {
+        good = take_input(request, i, &inputs[i], dialect) && good;
+    }
+    int status = good ? play_inputs(request, inputs, is_chosen) : LAB_USAGE;
+    for (size_t i = 0; i < request->arguments.count; i++) {
+        mem_free(inputs[i].source);
+        text_free(&inputs[i].text);
+    }
+    mem_free(inputs);
+    return status;
+}
