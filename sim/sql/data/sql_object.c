@@ -248,12 +248,19 @@ size_t sql_object_skip(const struct sql_object *text, size_t offset, int64_t cou
     return offset;
 }
 
+/* Each byte after the first begins a character, unless its bits are 10xxxxxx. The loop tests eight bytes at once. */
 int64_t sql_object_characters(const struct sql_object *text) {
-    int64_t count = 0;
-    for (size_t offset = 0; offset < text->size; offset = sql_object_skip(text, offset, 1)) {
-        count++;
+    const uint64_t ones = UINT64_MAX / 0xff;
+    const unsigned char *bytes = text->bytes;
+    size_t count = text->size, offset = 1;
+    for (uint64_t word; offset + sizeof word <= text->size; offset += sizeof word) {
+        memcpy(&word, bytes + offset, sizeof word);
+        count -= (size_t)((word >> 7 & ~word >> 6 & ones) * ones >> 56);
     }
-    return count;
+    for (; offset < text->size; offset++) {
+        count -= (bytes[offset] & 0xc0) == 0x80;
+    }
+    return (int64_t)count;
 }
 
 enum sql_kind sql_kind_of(const struct sql_values *values, int64_t value) {
