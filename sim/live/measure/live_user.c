@@ -194,6 +194,7 @@ static void run_next(struct live_bench *bench, struct live_user *user, int64_t n
         break;
     case LIVE_RETRIES:
         user->reason = REASON_VALIDATION;
+        sql_bookmark_rewind(&user->bookmark);
         fail(bench, user, now_ns);
         break;
     case LIVE_DONE:
