@@ -36,7 +36,7 @@ x_of() {
     [ "$(x_of --set variables.step=1,2 --only system.terminals=2)" = variables.step ]
     [ "$(x_of --set system.arrival_rate=10/s,500/s)" = 'system.arrival_rate log' ]
     [ "$(x_of --set system.arrival_rate=500/s)" = algorithm ]
-    [ "$(x_of --set system.terminals=2 --set algorithm=postgres,innodb)" = algorithm ]
+    [ "$(x_of --set system.terminals=2 --set algorithm=postgres,innodb-rr)" = algorithm ]
 }
 
 @test "--set changes a default figure, and a section replaces them all" {

@@ -100,7 +100,7 @@ drawn() {
         [ -z "$stderr" ]
         grep -q 'Measured on Server' $m/f.svg
     done
-    grep -q 'The measurement has no values of this metric' $m/f.svg
+    grep -q 'Not measured: cpu_utilization' $m/f.svg
     run ! grep -q '>simulated<' $m/f.svg
 }
 

@@ -19,6 +19,16 @@ const char *cells_named(const struct cells *data, size_t row, const char *name) 
     return column < data->width ? cells_at(data, row, column) : "";
 }
 
+bool cells_are_empty(const struct cells *data, const char *name) {
+    size_t column = cells_column(data, name);
+    for (size_t row = 1; row < data->rows && column < data->width; row++) {
+        if (cells_at(data, row, column)[0] != '\0') {
+            return false;
+        }
+    }
+    return true;
+}
+
 double cells_read_value(const void *row, const char *name) {
     const struct cells_row *at = row;
     return rows_value(cells_named(at->file, at->row, name));

@@ -26,6 +26,9 @@ size_t cells_column(const struct cells *data, const char *name);
 /* Returns the row's cell in the named column, or "" if there is no such column. */
 const char *cells_named(const struct cells *data, size_t row, const char *name);
 
+/* Whether no row has a value in the named column. */
+bool cells_are_empty(const struct cells *data, const char *name);
+
 struct cells_row {
     const struct cells *file;
     size_t row;

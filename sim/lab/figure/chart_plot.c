@@ -40,7 +40,7 @@ static void add_point_style(const struct chart *chart, const struct chart_curve 
               : type == 7 ? 0.86
                           : 1) *
                  (chart->curves.count > CHART_CURVES_FEW ? 0.75
-                  : chart->overlay != NULL               ? 1.2
+                  : chart->overlay != NULL               ? 1.1
                                                          : 1),
              point_colour(chart, curve));
 }

@@ -37,6 +37,7 @@ static bool has_column(const struct figure *figure, const struct cells *data, co
 struct panels {
     struct chart charts[FIGURE_UNITS_MOST];
     size_t count;
+    struct text unmeasured; /* the metrics that a measured figure leaves out */
 };
 
 /* Adds the metric to the chart that has its unit. */
@@ -84,15 +85,6 @@ static void add_explanations(const struct panels *panels, struct text *out) {
              wide ? "A bar that would end near or below 0 has no lower half. " : "",
              zeros ? "The logarithmic axis omits zeros. " : "",
              merged ? "Curves named together differ by less than 1% of the axis. " : "");
-}
-
-static void add_unmeasured(const struct panels *panels, struct text *out) {
-    for (const struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
-        if (chart->data->overlay != NULL && !chart->has_points) {
-            text_add(out, "The measurement has no values of %s. ",
-                     panels->count > 1 ? chart->metrics.items[0] : "this metric");
-        }
-    }
 }
 
 /* Returns words that describe all metrics of the chart. */
@@ -227,7 +219,9 @@ static void panels_draw(struct panels *panels, const struct figure *figure, cons
         has_points |= chart->has_points;
     }
     struct text explanation = {0};
-    add_unmeasured(panels, &explanation);
+    if (panels->unmeasured.length > 0) {
+        text_add(&explanation, "Not measured: %s. ", text_string(&panels->unmeasured));
+    }
     add_explanations(panels, &explanation);
     struct drawing_room room = drawing_head(figure, data, text_string(&explanation), script);
     if (has_points) {
@@ -245,7 +239,11 @@ static bool charts_script(const struct figure *figure, const struct cells *data,
     bool good = true;
     for (char *rest = metrics; good && rest != NULL;) {
         const char *metric = strsep(&rest, " ");
-        good = has_column(figure, data, metric, error) && panels_add(&panels, figure, data, metric, error);
+        if (data->overlay != NULL && figure->source != FIGURE_HISTOGRAMS && cells_are_empty(data, metric)) {
+            text_add(&panels.unmeasured, "%s%s", panels.unmeasured.length > 0 ? ", " : "", metric);
+        } else {
+            good = has_column(figure, data, metric, error) && panels_add(&panels, figure, data, metric, error);
+        }
     }
     if (good) {
         panels_draw(&panels, figure, data, script);
@@ -253,6 +251,7 @@ static bool charts_script(const struct figure *figure, const struct cells *data,
     for (size_t i = 0; i < panels.count; i++) {
         chart_free(&panels.charts[i]);
     }
+    text_free(&panels.unmeasured);
     mem_free(metrics);
     return good;
 }

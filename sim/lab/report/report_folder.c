@@ -177,11 +177,8 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
         }
     }
     /* A half-width is always kept, because the prediction follows it. */
-    bool is_shown = !manifest_is_measured(&folder->manifest) || strstr(name, SUMMARY_SPREAD) != NULL;
-    for (size_t row = 1; row < summary->rows; row++) {
-        is_shown |= cells_at(summary, row, column)[0] != '\0';
-    }
-    if (is_shown) {
+    if (!manifest_is_measured(&folder->manifest) || strstr(name, SUMMARY_SPREAD) != NULL ||
+        !cells_are_empty(summary, name)) {
         vector_push(columns, cells_at(summary, 0, column));
     }
     return true;

@@ -1,9 +1,8 @@
 /* sweep_default_figure.c - the figures of an experiment with SQL that has no [figure] section.
  *
  * They become ordinary sections, so --set can change them and the stored config has them. */
-#include <string.h>
+#include <stdlib.h>
 
-#include "sim/lab/csv/rows.h"
 #include "sim/lab/sweep/sweep.h"
 #include "sim/lab/sweep/sweep_sql.h"
 
@@ -51,8 +50,8 @@ static const struct axis *x_choose(const struct experiment *sweep) {
 
 void sweep_complete_default_figures(struct experiment *sweep) {
     const struct axis *x = x_choose(sweep);
-    double first = x != NULL ? rows_value(x->values.items[0]) : 0;
-    bool is_log = x != NULL && first > 0 && rows_value(x->values.items[x->values.count - 1]) >= LOG_FROM * first;
+    double first = x != NULL ? strtod(x->values.items[0], NULL) : 0;
+    bool is_log = x != NULL && first > 0 && strtod(x->values.items[x->values.count - 1], NULL) >= LOG_FROM * first;
     for (size_t i = 0; sweep->has_default_figures && i < FIGURES; i++) {
         if (sweep_find(sweep, figures[i][0], "x") == NULL) {
             sweep_put(sweep, figures[i][0], "x", x != NULL ? x->key : "algorithm", sweep_whole());
