@@ -179,3 +179,20 @@ TEXT
     run -2 "$ccsim" report $m
     [[ "$output" == *'prediction.csv:5:'*'from a backup'* && "$output" != *'ccsim run'* ]]
 }
+
+@test "run --on prints the table of report, and a measurement that was set aside still opens" {
+    rm -r out
+    "$ccsim" run c.ini --on sqlite -o out >printed
+    grep -q ' +- *simulated ' printed
+    [ "$(awk '/^out/ { exit } length > 80' printed)" = '' ]
+    "$ccsim" report $m --table text >table
+    [[ "$(cat printed)" == *"$(cat table)"* ]]
+    "$ccsim" run c.ini --on sqlite -o out --json >answer
+    jq -nr --arg heading 'run, merge, report' --rawfile page "$root/docs/reference/json.md" \
+        -f "$BATS_TEST_DIRNAME/json_shape.jq" answer | diff - <(echo 'comparisons: no object' && echo 'limits: no object')
+    m=out/measured/set-aside/1
+    [ "$(drawn 0)" = "$(awk -F, '$3 == 1 { printf "%s %g;", $4, $8 }' out/summary.csv)" ]
+    "$ccsim" plot $m
+    "$ccsim" report $m
+    grep -q 'Measured on SQLite' $m/f.svg $m/report.html
+}

@@ -34,7 +34,8 @@ void chart_add_fill_style(const struct chart_curve *curve, struct text *out) {
 
 static void add_point_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     size_t repeat = curve->look.repeat / (chart->form == CHART_LINES ? chart->metrics.count : 1);
-    int type = point_types[((size_t)curve->look.hue + 3 * repeat) % POINT_TYPES];
+    bool is_as_in_key = chart->overlay != NULL && chart->curves.count == 1;
+    int type = point_types[is_as_in_key ? 0 : ((size_t)curve->look.hue + 3 * repeat) % POINT_TYPES];
     text_add(out, " pointtype %d pointsize %.2f linewidth 1.8 linecolor rgb '%s'", type,
              (type == 5   ? 0.8
               : type == 7 ? 0.86

@@ -239,7 +239,9 @@ static bool charts_script(const struct figure *figure, const struct cells *data,
     bool good = true;
     for (char *rest = metrics; good && rest != NULL;) {
         const char *metric = strsep(&rest, " ");
-        if (data->overlay != NULL && figure->source != FIGURE_HISTOGRAMS && cells_are_empty(data, metric)) {
+        if (data->overlay != NULL && figure->source == FIGURE_HISTOGRAMS && strcmp(figure->x, "wait") == 0) {
+            text_add(&panels.unmeasured, "the distribution of waits");
+        } else if (data->overlay != NULL && cells_are_empty(data, metric)) {
             text_add(&panels.unmeasured, "%s%s", panels.unmeasured.length > 0 ? ", " : "", metric);
         } else {
             good = has_column(figure, data, metric, error) && panels_add(&panels, figure, data, metric, error);

@@ -19,7 +19,7 @@ static bool table_make(struct overlay_table *table, const char *folder, const st
     if (is_same) {
         text_add(&table->file, "%s.csv", name);
     } else {
-        text_add(&table->file, ".%s.%s.ccsim.csv", figure->name, name);
+        text_add(&table->file, PICTURE_TABLE_NAME, figure->name, name);
     }
     mem_free(original);
     text_free(&path);
@@ -94,8 +94,9 @@ bool overlay_make(struct overlay *overlay, const char *folder, const struct figu
         add_predicted(data, row, prediction, &predicted);
         add_ranges(overlay, figure, data, row, runs, &ranges);
     }
-    bool good = table_make(&overlay->ranges, folder, figure, "ranges", &ranges) &&
-                (prediction->rows == 0 || table_make(&overlay->prediction, folder, figure, "prediction", &predicted));
+    bool good =
+        table_make(&overlay->ranges, folder, figure, PICTURE_RANGES, &ranges) &&
+        (prediction->rows == 0 || table_make(&overlay->prediction, folder, figure, PICTURE_PREDICTION, &predicted));
     text_free(&predicted);
     text_free(&ranges);
     return good;

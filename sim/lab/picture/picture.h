@@ -34,6 +34,11 @@ enum picture_program { PICTURE_GNUPLOT, PICTURE_DOT };
 /* Writes the copy, or deletes it if SOURCE.csv has this content. Returns false with a message on stderr. */
 bool picture_write_data(const char *folder, const char *name, const char *source, const struct text *content);
 
+/* The further files that the script of a measured figure may read. The arguments are the figure's name and the table. */
+#define PICTURE_TABLE_NAME ".%s.%s.ccsim.csv"
+#define PICTURE_PREDICTION "prediction"
+#define PICTURE_RANGES     "ranges"
+
 /* Whether a picture may be drawn under this name. picture_draw replaces a sealed picture (seal.h). A picture of 0.1.0
  * or 0.2.0 has no seal, and neither has an edited one: it is set aside if it stands beside ccsim's files. For any other
  * file, adds a message to `error`. */

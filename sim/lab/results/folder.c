@@ -192,6 +192,11 @@ static void clear_figures(struct folder *folder, bool keep_all) {
         text_clear(&file);
         text_add(&file, PICTURE_DATA_NAME, name);
         clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
+        for (int table = 0; table < 2 && is_measured(folder->previous); table++) {
+            text_clear(&file);
+            text_add(&file, PICTURE_TABLE_NAME, name, table == 0 ? PICTURE_PREDICTION : PICTURE_RANGES);
+            clear_file(folder, text_string(&file), ACTION_SET_ASIDE);
+        }
     }
     if (ownership_holds(path_of(folder, REPORT_PAGE_NAME), OWNERSHIP_PAGE)) {
         clear_file(folder, REPORT_PAGE_NAME, ACTION_SET_ASIDE);

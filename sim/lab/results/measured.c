@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/text/encoding.h"
+#include "sim/lab/results/manifest.h"
 #include "sim/lab/system/outfile.h"
 #include "sim/play/sql_show/sql_show.h"
 
@@ -56,12 +57,12 @@ void measured_free(struct measured *measured) {
 
 struct measured_folders measured_folders(const char *folder) {
     struct measured_folders folders = {0};
-    bool has_inner = outfile_exists(folder, "measured/manifest.json");
+    bool has_inner = outfile_exists(folder, MANIFEST_MEASURED_FOLDER "/manifest.json");
     if (!has_inner || outfile_exists(folder, "manifest.json") || outfile_exists(folder, "trace.csv")) {
         folders.items[folders.count++] = folder;
     }
     if (has_inner) {
-        text_add(&folders.inner, "%s%smeasured", folder,
+        text_add(&folders.inner, "%s%s" MANIFEST_MEASURED_FOLDER, folder,
                  folder[0] != '\0' && folder[strlen(folder) - 1] == '/' ? "" : "/");
         folders.items[folders.count++] = folders.inner.bytes;
     }

@@ -237,9 +237,8 @@ static void print_files(const struct lab *lab) {
     printf("%s/summary.csv\n%s/manifest.json\n", lab->folder, lab->folder);
 }
 
-static void print_summary(struct lab *lab) {
+static void print_simulated(const struct lab *lab) {
     struct text table = {0};
-    print_method(lab);
     summary_add(lab->results.report.bytes, false, &table);
     fputs(text_string(&table), stdout);
     text_free(&table);
@@ -247,15 +246,26 @@ static void print_summary(struct lab *lab) {
         printf("... and %zu points more\n", lab->facts->points - RESULTS_REPORT_POINTS);
     }
     print_causes(lab);
+}
+
+/* The table of a measurement comes from its folder, which also holds the prediction. */
+static enum lab_exit print_summary(struct lab *lab) {
+    enum lab_exit end = LAB_DONE;
+    print_method(lab);
+    if (lab->facts->is_live) {
+        end = report_export(lab->folder, &(struct export_request){.format = EXPORT_TEXT});
+    } else {
+        print_simulated(lab);
+    }
     printf("\n");
     print_narrower(lab);
     print_files(lab);
+    return end;
 }
 
 static enum lab_exit table_print(struct lab *lab) {
-    if (lab->request->table.format == EXPORT_NONE) {
-        print_summary(lab);
-    } else if (report_export(lab->folder, &lab->request->table) != LAB_DONE) {
+    const struct export_request *table = &lab->request->table;
+    if ((table->format == EXPORT_NONE ? print_summary(lab) : report_export(lab->folder, table)) != LAB_DONE) {
         return LAB_INCOMPLETE;
     }
     /* Flush the table first, so that the warnings follow it if both streams go to one log. */
