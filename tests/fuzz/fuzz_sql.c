@@ -1,5 +1,8 @@
 /* fuzz_sql.c - libFuzzer: a text is refused with a message, or it plays to the end as an SQL file. A play loses no
- * wake-up, its indexes agree with their tables, and it can be shown in every form. */
+ * wake-up, its indexes agree with their tables, and it can be shown in every form. The reader for a real server
+ * refuses the text too, or finds variables only inside its statements. */
+#include <string.h>
+
 #include "sim/base/assertion.h"
 #include "sim/cc/cc.h"
 #include "sim/play/sql_show/sql_show.h"
@@ -44,10 +47,49 @@ static void play_under(const char *bytes, size_t size, const struct cc_ops *algo
     text_free(&mistake.message);
 }
 
+static bool has_line(const struct sql_pgbench *pgbench, uint32_t line) {
+    (void)pgbench;
+    return line > 10;
+}
+
+static bool defines(const struct sql_pgbench *pgbench, const char *name) {
+    (void)pgbench;
+    return strcmp(name, "scale") == 0;
+}
+
+static void check_splices(const struct sql_script *script, const struct sql_statements *statements) {
+    for (size_t i = 0; i < statements->count; i++) {
+        const struct sql_statement *statement = statements->items[i];
+        size_t done = 0;
+        for (size_t k = 0; k < statement->splices.count; k++) {
+            const struct sql_splice *splice = &statement->splices.items[k];
+            CHECK(splice->at >= done && splice->variable < script->variables.count);
+            done = splice->at + splice->length;
+            CHECK(done <= strlen(statement->text) && strchr(":@", statement->text[splice->at]) != NULL);
+        }
+    }
+}
+
+static void read_verbatim(const char *bytes, size_t size, enum sql_dialect dialect) {
+    const struct sql_pgbench pgbench = {has_line, defines};
+    struct sql_script script;
+    struct sql_mistake mistake = {0};
+    if (sql_script_read_verbatim(&script, bytes, size, dialect, size % 2 == 0 ? &pgbench : NULL, &mistake)) {
+        check_splices(&script, &script.setup);
+        check_splices(&script, &script.steps);
+    }
+    CHECK(!mistake.found || (mistake.message.length > 0 && mistake.place.line <= size + 1));
+    sql_script_free(&script);
+    text_free(&mistake.message);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     const char *bytes = (const char *)data;
     sql_script_is_sql("fuzz", bytes, size);
     play_under(bytes, size, cc_find(sql_is_innodb(sql_script_dialect(bytes, size)) ? "mysql" : "postgres"));
     play_under(bytes, size, cc_registry[size % cc_registry_count]);
+    read_verbatim(bytes, size, SQL_POSTGRES);
+    read_verbatim(bytes, size, SQL_MYSQL);
+    read_verbatim(bytes, size, SQL_SQLITE);
     return 0;
 }

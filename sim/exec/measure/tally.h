@@ -52,7 +52,7 @@ void tally_rollback(struct world *world, const struct actor *actor);
 void tally_give_up(struct world *world, const struct actor *actor);
 /* The digest encodes the end of an attempt as an abort reason or as one of these values. tally_abort shifts the higher
  * reasons past them, so adding a reason changes no digest. */
-enum outcome { OUTCOME_COMMIT = 14, OUTCOME_ROLLBACK };
+enum { OUTCOME_COMMIT = 14, OUTCOME_ROLLBACK };
 void tally_outcome(struct world *world, const struct actor *actor, uint64_t outcome);
 void tally_sample(struct world *world, struct run_samples *samples); /* appends the current counts */
 void tally_finish(struct world *world);

@@ -86,6 +86,7 @@ struct live_bench {
     struct lab_remarks *remarks;
     struct sql_statements types[SQL_SESSIONS_MAX];
     size_t client_id;
+    size_t kept_bytes;        /* of the values after their latest collection */
     int64_t origin_ns;        /* on the monotonic clock */
     int64_t start_ns, end_ns; /* of the measured window */
     VECTOR(struct live_user *) users;

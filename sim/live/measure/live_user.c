@@ -64,6 +64,20 @@ static void ask_for_connection(struct live_bench *bench, struct live_user *user,
 
 /* ---- Transactions ---- */
 
+/* Frees the texts of earlier answers that no variable holds. */
+static void collect(struct live_bench *bench) {
+    enum { GARBAGE_BYTES = 128 << 10 };
+    struct sql_values *values = &bench->live.script.values;
+    if (values->bytes > 2 * bench->kept_bytes + GARBAGE_BYTES) {
+        sql_values_unmark(values);
+        for (size_t i = 0; i < bench->users.count; i++) {
+            sql_bookmark_keep(&bench->users.items[i]->bookmark, &bench->users.items[i]->session);
+        }
+        sql_values_sweep(values);
+        bench->kept_bytes = values->bytes;
+    }
+}
+
 static void submit(struct live_bench *bench, struct live_user *user, uint64_t number, int64_t at_ns) {
     struct sql_session *session = &user->session;
     open_stream(bench, &session->stream, STREAM_PROGRAM, user->terminal, number);
@@ -75,8 +89,9 @@ static void submit(struct live_bench *bench, struct live_user *user, uint64_t nu
     user->submitted_ns = user->queued_ns = at_ns;
     user->admission_ns = user->wait_ns = 0;
     user->aborts = user->position = session->branches.count = 0;
-    user->has_rolled_back = false;
+    user->has_rolled_back = session->has_retried = false;
     sql_bookmark_set(&user->bookmark, session, 0);
+    collect(bench);
 }
 
 static void finish(struct live_bench *bench, struct live_user *user, enum live_end end, int64_t now_ns) {
@@ -279,6 +294,8 @@ void live_users_start(struct live_bench *bench) {
     const struct system_settings *system = &bench->spec->system;
     bench->due_ns = bench->arrival_ns = LIVE_NEVER;
     bench->burst_left = system->terminals;
+    bench->live.server.is_timed = true;
+    bench->live.script.values.use = SQL_USED;
     for (size_t i = bench->connection_count; is_pooled(bench) && i-- > 0;) {
         bench->connections[i].next = bench->free;
         bench->free = &bench->connections[i];

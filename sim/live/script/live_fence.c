@@ -237,7 +237,7 @@ static void check_words(const struct live_guard *guard, const struct live_words 
 
 static void check(const struct live_guard *guard, const struct sql_statement *statement) {
     struct live_words words = words_of(statement, guard->script->values.dialect);
-    if (statement->command == SQL_NOTHING) {
+    if (statement->command < SQL_ASSIGN) {
         check_words(guard, &words, false);
     }
     vector_free(&words);

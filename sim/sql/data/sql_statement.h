@@ -47,6 +47,20 @@ struct sql_table_lock {
     enum table_mode mode; /* MySQL's READ is TABLE_S, and its WRITE is TABLE_AX */
 };
 
+/* A variable in the text of a statement for a real server. */
+enum sql_splice_form {
+    SQL_SPLICE_VALUE,      /* :x */
+    SQL_SPLICE_TEXT,       /* :'x' */
+    SQL_SPLICE_USER,       /* MySQL's @x */
+    SQL_SPLICE_IN_STRING,  /* 'a:x' */
+    SQL_SPLICE_IN_ESCAPES, /* the same in a string in which a backslash escapes */
+    SQL_SPLICE_IN_CODE     /* table:x, "table:x" or $$ :x $$ */
+};
+struct sql_splice {
+    size_t at, length, variable;
+    enum sql_splice_form form;
+};
+
 struct sql_statement {
     enum sql_command command;
     struct sql_place place;
@@ -57,6 +71,9 @@ struct sql_statement {
     struct {
         SQL_LIST(size_t);
     } stores;
+    struct {
+        SQL_LIST(struct sql_splice);
+    } splices;        /* in the order of the text */
     const char *gset; /* the \gset and its prefix as written, or NULL */
     const char *name, *scope;
     const char *setting; /* in lower case, without quotes */

@@ -112,6 +112,7 @@ static const struct sign {
     {"pg_catalog", NULL, SQL_POSTGRES, STRONG},
     {"bigserial", NULL, SQL_POSTGRES, STRONG},
     {"timestamptz", NULL, SQL_POSTGRES, STRONG},
+    {"plpgsql", NULL, SQL_POSTGRES, STRONG},
     {"jsonb", NULL, SQL_POSTGRES, WEAK},
     {"no", "key", SQL_POSTGRES, STRONG},
     {"key", "share", SQL_POSTGRES, STRONG},
@@ -165,7 +166,9 @@ static void count_signs(const struct sql_token *last, int *weights) {
     const char *end = last->start + last->length;
     if (*last->start == '`' && last->kind == SQL_TOKEN_NAME) {
         weights[SQL_MYSQL] |= WEAK;
-    } else if (begins_with(last->start, end, "/*!")) {
+    } else if (begins_with(last->start, end, "/*!") ||
+               (sql_token_is(&last[1], "delimiter") && strchr("$/;|", *last->start) != NULL &&
+                last[1].place.column <= 1)) {
         weights[SQL_MYSQL] |= STRONG;
     } else if (begins_with(last->start, end, "-- MariaDB dump") ||
                (*last->start == '[' && sql_token_is(&last[1], "mariadb"))) {

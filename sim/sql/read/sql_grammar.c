@@ -9,7 +9,7 @@
 #include "sim/sql/read/sql_script.h"
 #include "sim/store/level.h"
 
-enum { VARIABLES_MAX = 1000, SHOWN_BYTES = 40, PATH_PARTS_MAX = 4 };
+enum { SHOWN_BYTES = 40, PATH_PARTS_MAX = 4 };
 
 /* These words are names only in quotes. */
 static const char reserved[] = "all|and|as|asc|between|case|check|constraint|create|cross|default|desc|distinct|else|"
@@ -317,8 +317,8 @@ size_t sql_read_variable(struct sql_parser *parser) {
     } else if (parser->at->start[1] == '@') {
         sql_stop(parser, parser->at->place, "ccsim does not model the system variable %.*s", shown_length(parser->at),
                  parser->at->start);
-    } else if (parser->file->variables->count > VARIABLES_MAX) {
-        sql_stop(parser, parser->at->place, "the file has more than %d variables", VARIABLES_MAX);
+    } else if (parser->file->variables->count > SQL_VARIABLES_MAX) {
+        sql_stop(parser, parser->at->place, "the file has more than %d variables", SQL_VARIABLES_MAX);
     } else {
         return sql_parse_variable(parser->file, sql_token_text(parser->arena, sql_take(parser), parser->written));
     }

@@ -9,6 +9,8 @@
 /* No tree of the parser is deeper, so recursive walks are safe. */
 enum { SQL_DEPTH_MAX = 200, SQL_QUERY_LEVELS = 4 /* the levels that a query counts for */ };
 
+enum { SQL_VARIABLES_MAX = 1000 };
+
 struct sql_enum {
     const char *name;
     struct sql_names labels;

@@ -51,15 +51,23 @@ static void add_tokens(const struct text *text, struct text *out) {
         text->bytes, text->bytes + text->length, {1, 1}, sql_script_dialect(text->bytes, text->length)};
     const char *done = lexer.at;
     struct sql_token before = {0};
+    bool has_data = false;
     for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END; before = token) {
         bool is_quoted = token.kind == SQL_TOKEN_STRING || token.kind == SQL_TOKEN_NAME;
+        has_data |= sql_token_is(&before, "from") && sql_token_is(&token, "stdin");
         if (is_quoted && is_apostrophe(&before, &token)) {
             lexer.at = token.start + 1;
         } else if (is_quoted) {
             add_unquoted(done, token.start, out);
             add_quoted(&token, out);
             done = lexer.at;
-        } else if (sql_token_is(&before, "stdin") && sql_token_is(&token, ";")) {
+        } else if (token.kind == SQL_TOKEN_COMMENT &&
+                   (strncmp(token.start, "/*!", 3) == 0 || strncmp(token.start, "/*M!", 4) == 0)) {
+            add_unquoted(done, token.start, out); /* MySQL executes the comment, and it may have strings */
+            text_add_bytes(out, token.start, token.length);
+            done = lexer.at;
+        } else if (has_data && sql_token_is(&token, ";")) {
+            has_data = false;
             const char *data = strchr(lexer.at, '\n'), *stop = data != NULL ? strstr(data, "\n\\.") : NULL;
             if (stop != NULL) {
                 add_unquoted(done, data, out);

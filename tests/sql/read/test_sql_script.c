@@ -243,6 +243,9 @@ static void the_text_shows_its_kind_and_dialect(void **state) {
         {"create table db.dbo.t (a int)", true, SQL_SQLSERVER},
         {"create table t (a number)", true, SQL_ORACLE},
         {"update t set a = '1'::int", true, SQL_POSTGRES},
+        {"create table t (a int);\nDELIMITER $$\ncreate procedure p() begin end$$", true, SQL_MYSQL},
+        {"create table t (a int); copy t from stdin delimiter '|'", true, SQL_STANDARD},
+        {"create table t (a int); do language plpgsql $$ begin end $$", true, SQL_POSTGRES},
         {spec, true, SQL_POSTGRES},
     };
     for (size_t i = 0; i < COUNT(examples); i++) {
