@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cc/cc.h"
 #include "sim/lab/sweep/sweep_sql.h"
 #include "sim/live/measure/live_measure.h"
 #include "sim/live/script/live_script.h"
@@ -80,8 +79,7 @@ static bool choose_algorithms(struct live_experiment *live, const struct experim
     for (size_t i = 0; i < experiment_facts(experiment)->points; i++) {
         struct point point;
         experiment_point(experiment, i, &point);
-        bool fits =
-            sql_play_dialect(point.spec.algorithm, point.algorithm_options) == sql_play_dialect(cc_find(usual), NULL);
+        bool fits = sql_play_dialect(point.spec.algorithm, point.algorithm_options) == live->target->driver->dialect;
         add_once(fits ? &kept : &others, point.algorithm);
         point_free(&point);
     }
@@ -121,6 +119,26 @@ static void note_simulated_axes(struct live_experiment *live, const struct exper
 }
 
 /* ---- The two experiments ---- */
+
+/* Every run checks its script too. This check spares the user the simulation, and prints the fence's note once. */
+static bool passes_fence(const struct live_experiment *live, const struct experiment *experiment) {
+    struct point point;
+    experiment_point(experiment, 0, &point);
+    const struct sql_load_options *options = point.workload_options;
+    struct live_script script = {.target = live->target};
+    sql_bundle_read(options->bundle, live->target->driver->dialect, &options->variables, &script.script,
+                    &script.mistake);
+    bool good = live_script_check(&script);
+    if (!good) {
+        struct text message = {0};
+        sql_bundle_tell(options->bundle, &script.mistake, &message);
+        fprintf(stderr, "%s\n", text_string(&message));
+        text_free(&message);
+    }
+    live_script_free(&script);
+    point_free(&point);
+    return good;
+}
 
 /* Returns LAB_INTERRUPTED, or else goes on with or without a prediction. */
 static enum lab_exit predict(struct live_experiment *live) {
@@ -184,7 +202,7 @@ static enum lab_exit run_both(struct live_experiment *live) {
     struct experiment *experiment = experiment_load(&live->request, &errors);
     enum lab_exit end = LAB_USAGE;
     fputs(text_string(&errors), stderr);
-    if (experiment != NULL) {
+    if (experiment != NULL && passes_fence(live, experiment)) {
         note_simulated_axes(live, experiment);
         text_add(&live->no_prediction, "%s", live->asked->skips_simulation ? "--skip-simulation was given" : "");
         bool is_interrupted = !live->asked->skips_simulation && predict(live) == LAB_INTERRUPTED;

@@ -181,6 +181,7 @@ void live_measure(const void *target, const struct run_spec *spec, struct run_re
     }
     if (live->mistake.found) {
         result->status = RUN_NO_SUCH_LEVEL;
+        remarks->is_lost = live->is_lost;
         sql_bundle_tell(options->bundle, &live->mistake, &result->message);
     } else {
         text_add(&remarks->warnings, "%s", text_string(&result->audit_message));

@@ -40,9 +40,7 @@ static void give_up(struct live_bench *bench) {
     const struct live_answer *answer = &bench->sampler.link->answer;
     bench->sampler.works = false;
     if (answer->is_lost) {
-        bench->remarks->is_lost = true;
-        sql_refuse(&bench->live.mistake, (struct sql_place){0}, "the connection was lost: %s",
-                   text_string(&answer->message));
+        live_script_take_error(&bench->live, bench->sampler.link, (struct sql_place){0});
     } else {
         text_add(
             &bench->remarks->warnings,
