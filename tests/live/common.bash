@@ -99,3 +99,39 @@ stop_server() {
     wait "$server_process" 2>/dev/null || true
     rm -rf "$server_folder"
 }
+
+# ---- Scripts for the tests ----
+
+# counter FILE [STATEMENT]: a transaction type that adds to one row.
+counter() {
+    cat >"$1" <<END
+CREATE TABLE counter (id int PRIMARY KEY, n int);
+INSERT INTO counter VALUES (1, 0);
+-- transaction add
+UPDATE counter SET n = n + 1 WHERE id = 1;
+${2-}
+END
+}
+briefly=(--no-plot --set 'system.terminals=2' --set experiment.warmup=0 --set experiment.duration=200ms --set experiment.replications=1)
+
+# in_background COMMAND...: sets $job. The output goes to the file `out`.
+in_background() {
+    "$@" >out 2>&1 3>&- &
+    job=$!
+    echo "$job" >>"$BATS_TEST_TMPDIR/jobs"
+}
+
+# ends_with CODE: waits for $job.
+ends_with() {
+    local code=0
+    wait "$job" || code=$?
+    sed -i "/^$job\$/d" "$BATS_TEST_TMPDIR/jobs"
+    [ "$code" -eq "$1" ] || { echo "exit code $code" && cat out && return 1; }
+}
+
+# Stops the jobs that a failed test has left.
+end_jobs() {
+    [ ! -e "$BATS_TEST_TMPDIR/jobs" ] || xargs -r kill <"$BATS_TEST_TMPDIR/jobs" || true
+}
+
+teardown() { end_jobs; }

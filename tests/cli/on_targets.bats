@@ -1,0 +1,96 @@
+#!/usr/bin/env bats
+# The targets of --on, as far as they need no server. tests/live has the rest.
+
+bats_require_minimum_version 1.5.0
+load common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR"
+    export HOME=$PWD TMPDIR="$PWD/my 'tmp'"
+    mkdir "$TMPDIR"
+    echo 'T1: SELECT 1;' >one.sql
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, n int);' 'INSERT INTO t VALUES (1, 0);' >table.sql
+    printf '%s\n' '-- transaction add' 'UPDATE t SET n = n + 1 WHERE id = 1;' | cat table.sql - >app.sql
+}
+
+@test "a password on the command line is refused, and not repeated" {
+    for target in postgresql://ann:s3cret@localhost/db mysql://ann:s3/cret@localhost 'postgres:///db?pass%77ord=s3cret' \
+        'postgresql:///db?sslpassword=s3cret' 'dbname=db password = s3cret' env:mysql://ann:s3cret@localhost; do
+        for command in 'play one.sql' 'run app.sql'; do
+            run -2 "$ccsim" $command --on "$target"
+            [[ $output == *"password on the command line"* && $output != *cret* ]]
+        done
+    done
+}
+
+@test "a wrong URL in a variable is not quoted" {
+    for DB in "postgresql://ann:s3@cret@/db?host=$PWD" "postgresql://ann:s3/cret@/db?host=$PWD" \
+        "postgresql://ann:s3%cret@/db?host=$PWD" "postgresql:///db?host=$PWD&password=s3&cret" \
+        "mysql:///db?socket=$PWD/none&password=s3cret" oracle://ann:s3cret@localhost; do
+        DB=$DB run "$ccsim" play one.sql --on env:DB
+        [[ $status == [23] && $output == *--on:* && $output != *cret* ]]
+    done
+}
+
+@test "wrong targets and flags are usage errors" {
+    refused() { run -2 "$ccsim" play one.sql "${@:2}" </dev/null && [[ $output == *"$1"* ]]; }
+    refused 'no target' --on oracle
+    refused 'without a file' --on sqlite:mine.db
+    refused 'NO_SUCH_URL is not set' --on env:NO_SUCH_URL
+    refused 'needs --on' --existing-tables
+    refused 'names a database' --on sqlite --existing-tables --yes
+    refused 'names a database' --on "mysql:///?socket=$PWD/none" --existing-tables --yes
+    refused 'add --yes' --on "mysql:///db?socket=$PWD/none" --existing-tables
+}
+
+@test "unknown parameters of a URL are refused, and a missing server is named" {
+    run "$ccsim" play one.sql --on "mysql:///db?socket=$PWD/none&sslmode=require"
+    [[ $status != 0 && $output == *"only parameter"* ]]
+    run "$ccsim" play one.sql --on "postgresql:///db?host=$PWD&tls=yes"
+    [[ $status != 0 && $output == *'"tls"'* ]]
+    run -3 "$ccsim" play one.sql --on "mariadb:///db?socket=/tmp/no%20such%20socket"
+    [[ $output == *"cannot connect"*"/tmp/no such socket"* ]]
+}
+
+@test "missing programs come with the command that installs them" {
+    CCSIM_POSTGRES_PREFIX=$PWD TMPDIR=/tmp run -3 "$ccsim" play one.sql --on postgres
+    [[ $output == *"initdb was not found"*"apt-get install postgresql" ]]
+    CCSIM_MARIADB_PREFIX=$PWD TMPDIR=/tmp run -3 "$ccsim" play one.sql --on mariadb
+    [[ $output == *"apt-get install mariadb-server" ]]
+}
+
+@test "abbreviations of other flags keep their meaning" {
+    "$ccsim" run app.sql --dry-run --on system.terminals=4 | cmp - <("$ccsim" run app.sql --dry-run --only system.terminals=4)
+    "$ccsim" play last_seat --ex | cmp - <("$ccsim" play last_seat --expect)
+}
+
+@test "SQLite's connections get the options, and inherit the set-up's pragmas" {
+    printf '%s\n' 'PRAGMA cache_size = 77;' 'T1: PRAGMA journal_mode;' 'T1: PRAGMA busy_timeout;' 'T1: PRAGMA cache_size;' >show.sql
+    run -0 "$ccsim" play show.sql --on sqlite -a sqlite-wal --set busy_timeout=1234ms
+    [[ $output == *wal*1234*77* ]]
+    printf '%s\n' 'T1: BEGIN;' 'T2: BEGIN;' | cat table.sql - >begin.sql
+    run -0 "$ccsim" play begin.sql --on sqlite --set begin=immediate
+    [[ $output == *SQLITE_BUSY* && -z $(ls -A "$TMPDIR") ]]
+}
+
+@test "SQLite's statements cannot name another file" {
+    for statement in "ATTACH '$PWD/mine.db' AS mine" "VACUUM INTO '$PWD/mine.db'"; do
+        echo "$statement;" | cat - one.sql >out.sql
+        run -2 "$ccsim" play out.sql --on sqlite
+        [[ $output == *out.sql:1:*"reaches beyond"* && ! -e mine.db ]]
+    done
+}
+
+@test "Ctrl-C stops an endless statement, and removes the file" {
+    echo 'WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r) SELECT count(*) FROM r;' | cat - one.sql >endless.sql
+    run -130 timeout --preserve-status -s INT -k 30 1 "$ccsim" play endless.sql --on sqlite
+    [ -z "$(ls -A "$TMPDIR")" ]
+}
+
+@test "only marked folders without a lock count as leftovers" {
+    mkdir -p "$TMPDIR"/ccsim-on-{left,living,mine}/work "$TMPDIR"/ccsim-on-{left,living}/ccsim-may-remove-this kept
+    touch kept/file
+    ln -s "$PWD/kept" "$TMPDIR/ccsim-on-left/work/link"
+    flock "$TMPDIR/ccsim-on-living" "$ccsim" play one.sql --on sqlite
+    [[ $(ls "$TMPDIR" | xargs) == 'ccsim-on-living ccsim-on-mine' && -e kept/file ]]
+}
