@@ -11,6 +11,8 @@ source:
 
 build:
   number: 0
+  dynamic_linking:
+    rpaths: [lib, lib/mariadb]
   script:
     - if [ -e extras/ccsim.html ]; then cp extras/ccsim.html page; fi
     - export CPPFLAGS="$CPPFLAGS -isystem extras" LDFLAGS="$LDFLAGS -Lextras -s"
@@ -26,6 +28,9 @@ requirements:
   host:
     - gsl
     - jansson
+    - libpq
+    - libsqlite
+    - mariadb-connector-c
 
 tests:
   - package_contents:
@@ -38,6 +43,7 @@ tests:
     script:
       - ccsim run hot_row_minimal --no-plot
       - ccsim play last_seat
+      - ccsim play doctors.sql --on sqlite
       # The exit code is 1 if an algorithm breaks its promise. Only the bytes matter here.
       - ccsim run tests/golden/hot_row.ini -o golden --no-plot --quiet || test $? = 1
       - cmp golden/runs.csv tests/golden/hot_row.csv
