@@ -228,7 +228,7 @@ END
 
 @test "a reset leaves nothing of the run before" {
     counter app.sql
-    either "CREATE EXTENSION pgcrypto SCHEMA pg_catalog; CREATE SCHEMA s; CREATE TYPE s.mood AS ENUM ('ok');
+    either "CREATE EXTENSION citext SCHEMA pg_catalog; CREATE SCHEMA s; CREATE TYPE s.mood AS ENUM ('ok');
         CREATE PUBLICATION p; SELECT lo_create(77); CREATE FUNCTION f() RETURNS int RETURN 1;" \
         'CREATE VIEW v AS SELECT 1; CREATE PROCEDURE p() SELECT 1;' | cat - app.sql >objects.sql
     "$ccsim" run objects.sql --on "$url" -o r "${briefly[@]}" --set experiment.replications=2
