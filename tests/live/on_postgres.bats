@@ -300,7 +300,7 @@ T1: SELECT concat_ws('/', @a, @@div_precision_increment, @@innodb_lock_wait_time
         echo "INSERT INTO t VALUES ('$(head -c 3000000 /dev/zero | tr '\0' x)');"
         either 'COPY t FROM stdin;' ''
         [ "$product" != postgres ] || { seq 200000 && echo '\.'; }
-        either "DO \$\$ BEGIN RAISE NOTICE 'noise'; END \$\$; LISTEN c; NOTIFY c; COPY t TO stdout;" \
+        either "DO \$\$ BEGIN RAISE NOTICE 'noise'; END \$\$; LISTEN c; NOTIFY c;" \
             'CREATE PROCEDURE p() BEGIN SELECT v FROM t; SELECT 1 FROM t WHERE false; END; CALL p();'
         echo 'T1: SELECT count(*), max(length(v)) FROM t;'
         echo 'T1: DROP TABLE t;'

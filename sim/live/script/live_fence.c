@@ -212,7 +212,8 @@ static void check_words(const struct live_guard *guard, const struct live_words 
     bool is_mysql = sql_is_innodb(target->driver->dialect);
     for (size_t at = 0; at < words->count && !guard->mistake->found; at++) {
         const struct sql_token *token = &words->items[at];
-        if (reaches_out(target, words, at) || (at == 0 && !is_body && has(words, at, server_commands))) {
+        bool begins = !is_body && (at == 0 || has(words, at - 1, ";"));
+        if (reaches_out(target, words, at) || (begins && has(words, at, server_commands))) {
             refuse_command(guard, words, at);
         }
         if (target->is_schema &&

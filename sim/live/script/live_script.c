@@ -57,7 +57,7 @@ static void send_alone(struct live_script *live, struct sql_session *session, co
 static void set_up(struct live_script *live, struct sql_session *session, const struct sql_statement *statement) {
     struct text sql = {0};
     enum live_kind kind = live_fence_kind(statement, live->script.values.dialect);
-    if ((kind == LIVE_BLANK && statement->command == SQL_NOTHING) ||
+    if ((kind == LIVE_BLANK && statement->command < SQL_ASSIGN) ||
         live_client_start(session, statement, &sql) != LIVE_SENDS) {
         text_free(&sql);
         return;
@@ -173,8 +173,7 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
         sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
                    algorithm->name, text_string(&live->target->version), live_algorithm(live->target));
     }
-    live_fence_check(live->target, &live->script, &live->mistake);
-    if (!live->mistake.found && !live_scratch_reset(live->target, &live->mistake.message)) {
+    if (live_script_check(live) && !live_scratch_reset(live->target, &live->mistake.message)) {
         live->mistake.found = live->is_lost = true;
     }
     if ((live->link = connect_bare(live)) == NULL) {

@@ -25,7 +25,7 @@ struct live_script {
 /* Checks that the SQL stays in the scratch, and sends nothing. The first call that finds skipped statements prints a
  * note. Returns false after a mistake. */
 bool live_script_check(struct live_script *live);
-/* Checks in the same way without the note, empties the scratch, and runs the set-up. */
+/* Calls live_script_check, empties the scratch, and runs the set-up. */
 bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options);
 void live_script_free(struct live_script *live);
 struct live_link *live_script_connect(struct live_script *live); /* a client; NULL after a mistake */
