@@ -14,8 +14,9 @@ setup() {
 }
 
 @test "a password on the command line is refused, and not repeated" {
-    for target in postgresql://ann:s3cret@localhost/db mysql://ann:s3/cret@localhost 'postgres:///db?pass%77ord=s3cret' \
-        'postgresql:///db?sslpassword=s3cret' 'dbname=db password = s3cret' env:mysql://ann:s3cret@localhost; do
+    for target in "postgresql://ann:s3cret@/db?host=$PWD" "mysql://ann:s3/cret@/?socket=$PWD/none" \
+        "postgres:///db?host=$PWD&pass%77ord=s3cret" "postgresql:///db?host=$PWD&sslpassword=s3cret" \
+        "host=$PWD password = s3cret" "env:mysql://ann:s3cret@/?socket=$PWD/none"; do
         for command in 'play one.sql' 'run app.sql'; do
             run -2 "$ccsim" $command --on "$target"
             [[ $output == *"password on the command line"* && $output != *cret* ]]
@@ -26,9 +27,9 @@ setup() {
 @test "a wrong URL in a variable is not quoted" {
     for DB in "postgresql://ann:s3@cret@/db?host=$PWD" "postgresql://ann:s3/cret@/db?host=$PWD" \
         "postgresql://ann:s3%cret@/db?host=$PWD" "postgresql:///db?host=$PWD&password=s3&cret" \
-        "mysql:///db?socket=$PWD/none&password=s3cret" oracle://ann:s3cret@localhost; do
-        DB=$DB run "$ccsim" play one.sql --on env:DB
-        [[ $status == [23] && $output == *--on:* && $output != *cret* ]]
+        "mysql:///db?socket=$PWD/none&password=s3cret" oracle://ann:s3cret@/db; do
+        DB=$DB run -2 "$ccsim" play one.sql --on env:DB
+        [[ $output == *--on:* && $output != *cret* ]]
     done
 }
 
@@ -44,12 +45,12 @@ setup() {
 }
 
 @test "unknown parameters of a URL are refused, and a missing server is named" {
-    run "$ccsim" play one.sql --on "mysql:///db?socket=$PWD/none&sslmode=require"
-    [[ $status != 0 && $output == *"only parameter"* ]]
-    run "$ccsim" play one.sql --on "postgresql:///db?host=$PWD&tls=yes"
-    [[ $status != 0 && $output == *'"tls"'* ]]
-    run -3 "$ccsim" play one.sql --on "mariadb:///db?socket=/tmp/no%20such%20socket"
-    [[ $output == *"cannot connect"*"/tmp/no such socket"* ]]
+    run -2 "$ccsim" play one.sql --on "mysql:///db?socket=$PWD/none&sslmode=require"
+    [[ $output == *"only parameter"* ]]
+    run -2 "$ccsim" play one.sql --on "postgresql:///db?host=$PWD&tls=yes"
+    [[ $output == *'"tls"'* ]]
+    run -3 "$ccsim" play one.sql --on "mariadb:///db?socket=$PWD/no%20such%20socket"
+    [[ $output == *"cannot connect"*"/no such socket"* ]]
 }
 
 @test "missing programs come with the command that installs them" {
@@ -69,8 +70,8 @@ setup() {
     run -0 "$ccsim" play show.sql --on sqlite -a sqlite-wal --set busy_timeout=1234ms
     [[ $output == *wal*1234*77* ]]
     printf '%s\n' 'T1: BEGIN;' 'T2: BEGIN;' | cat table.sql - >begin.sql
-    run -0 "$ccsim" play begin.sql --on sqlite --set begin=immediate
-    [[ $output == *SQLITE_BUSY* && -z $(ls -A "$TMPDIR") ]]
+    run "$ccsim" play begin.sql --on sqlite --set begin=immediate
+    [[ $output == *"T2  BEGIN "*"ERROR SQLITE_BUSY"* && -z $(ls -A "$TMPDIR") ]]
 }
 
 @test "SQLite's statements cannot name another file" {

@@ -103,6 +103,30 @@ END
     [[ $output == *certificate* ]]
 }
 
+@test "localhost with a port means TCP, not the socket of an option file" {
+    only mariadb mysql
+    printf '%s\n' '[client]' "socket=$PWD/none" "password='$password'" >.my.cnf
+    "$ccsim" play one.sql --on "mariadb://ann@localhost:$port"
+}
+
+@test "LOAD DATA LOCAL reads no file" {
+    only mariadb
+    printf '%s\n' '[client]' local-infile=1 >.my.cnf
+    printf '%s\n' 'CREATE TABLE t (v text);' "LOAD DATA LOCAL INFILE 'one.sql' INTO TABLE t;" 'T1: SELECT 1;' >load.sql
+    run ! "$ccsim" play load.sql --on "$url"
+    [[ $output == *load.sql:2:* ]]
+}
+
+@test "waits are measured, unless the user may not see them" {
+    printf '%s\n' 'CREATE TABLE t (n int);' 'INSERT INTO t VALUES (0);' '-- transaction add' 'BEGIN;' \
+        'UPDATE t SET n = n + 1;' '\sleep 50 ms' 'COMMIT;' >app.sql
+    run -0 "$ccsim" run app.sql --on "$(either "$bob" "$url")" -o r "${briefly[@]}" --set system.terminals=4 --set experiment.duration=2s
+    [[ $output == *"Statements that wait"*app.sql:5* ]]
+    [ "$product" != postgres ] || return 0
+    run -0 "$ccsim" run app.sql --on "$bob" -o r "${briefly[@]}" --set experiment.duration=1s
+    [[ $output == *PROCESS* ]]
+}
+
 @test "a dropped connection gives exit code 3" {
     napping "$url"
     drop_connection "$(naps)"
@@ -176,8 +200,8 @@ END
 @test "statements that leave the scratch are refused with their line" {
     while read -r statement; do
         printf '%s\n' 'CREATE TABLE t (id int);' "$statement;" 'T1: SELECT 1;' >out.sql
-        run -2 "$ccsim" play out.sql --on "$(either "$bob" "$url")"
-        [[ $output == *out.sql:2:* && $output != *"server says"* ]] || { echo "$statement" && false; }
+        run "$ccsim" play out.sql --on "$(either "$bob" "$url")"
+        [[ $status == 2 && $output == *out.sql:2:* && $output != *"server says"* ]] || { echo "$statement" && false; }
     done < <(either 'DELETE FROM public.precious
 UPDATE "public" . precious SET public = 1
 SET search_path = public
@@ -211,10 +235,10 @@ INSERT INTO shop VALUES (1, 0, 0, 0);
 ALTER TABLE shop RENAME COLUMN owner TO boss;
 UPDATE shop SET role = 7, boss = length('DROP DATABASE shop.x') WHERE shop.id = 1;
 SELECT count(*) FROM information_schema.tables;
-T1: SELECT public.role, shop.boss FROM shop AS public JOIN shop ON shop.id = public.id;
+T1: SELECT concat(public.role, '/', shop.boss) FROM shop AS public JOIN shop ON shop.id = public.id;
 END
     run -0 "$ccsim" play fine.sql --on "$(either "$bob" "$url")"
-    [[ $output == *"(7, 20)"* ]]
+    [[ $output == *7/20* ]]
 }
 
 @test "without CREATEDB, a scratch schema hides the user's table of the same name, and gets statistics" {
@@ -274,10 +298,10 @@ DELIMITER //
         echo 'GRANT SELECT ON item TO bob;' >>dump.sql
     fi
     export DB=${tcp/ann/ann:$encoded}
-    printf '%s\n' "T1: INSERT INTO item (name) VALUES ('new');" 'T1: SELECT name, (SELECT count(*) FROM log) FROM names;' |
+    printf '%s\n' "T1: INSERT INTO item (name) VALUES ('new');" "T1: SELECT concat(name, '/', (SELECT count(*) FROM log)) FROM names;" |
         cat dump.sql - >play.sql
     run -0 "$ccsim" play play.sql --on env:DB
-    [[ $output == *"s; grün"*new*", 1)"* ]]
+    [[ $output == *"s; grün/1"*new/1* ]]
     printf '%s\n' '-- transaction add' "INSERT INTO item (name) VALUES ('new');" | cat dump.sql - >app.sql
     run -0 "$ccsim" run app.sql --on env:DB -o r "${briefly[@]}" --set experiment.replications=2
     [ "$(grep -c 'skipped.*GRANT' <<<"$output")" = 1 ]
@@ -302,11 +326,11 @@ T1: SELECT concat_ws('/', @a, @@div_precision_increment, @@innodb_lock_wait_time
         [ "$product" != postgres ] || { seq 200000 && echo '\.'; }
         either "DO \$\$ BEGIN RAISE NOTICE 'noise'; END \$\$; LISTEN c; NOTIFY c;" \
             'CREATE PROCEDURE p() BEGIN SELECT v FROM t; SELECT 1 FROM t WHERE false; END; CALL p();'
-        echo 'T1: SELECT count(*), max(length(v)) FROM t;'
+        echo "T1: SELECT concat(count(*), '/', max(length(v))) FROM t;"
         echo 'T1: DROP TABLE t;'
     } >big.sql
     run -0 "$ccsim" play big.sql --on "$url"
-    [[ $output == *"($(either 200001 1), 3000000)"* && $output != *NOTICE* ]]
+    [[ $output == *"'$(either 200001 1)/3000000'"* && $output != *NOTICE* ]]
 }
 
 @test "PgBouncer is refused" {

@@ -49,6 +49,7 @@ struct live_address {
 struct live_driver {
     enum sql_dialect dialect;
     const struct live_library *library;
+    bool (*check_url)(const char *url, struct text *error); /* `open` gets only URLs that have passed */
     /* Connects within link->patience, and sets the id. A failure goes into the answer. */
     void (*open)(struct live_link *link, const struct live_address *address);
     /* Both return true when the answer is complete. The text must stay valid until then. */

@@ -20,6 +20,8 @@
 static struct { FUNCTIONS(LIVE_POINTER) } my;
 /* clang-format on */
 
+#define SOCKET "socket="
+
 enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
 enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
 
@@ -49,15 +51,31 @@ static void take_status(struct live_link *link) {
     }
 }
 
-static void connect_to(struct live_link *link, const struct live_url *url, unsigned port, const char *path) {
+static bool check_url(const char *text, struct text *error) {
+    struct live_url url = live_url_split(text);
+    int64_t port = 1;
+    size_t length = error->length;
+    if (url.query != NULL && (strncmp(url.query, SOCKET, strlen(SOCKET)) != 0 || strchr(url.query, '&') != NULL)) {
+        text_add(error, "the only parameter of this URL is socket=PATH. Put TLS settings into ~/.my.cnf");
+    } else if (url.port != NULL && (!text_parse_integer(url.port, &port) || port < 1 || port > UINT16_MAX)) {
+        text_add(error, "the port of the URL is not a number from 1 to 65535");
+    }
+    mem_free(url.bytes);
+    return error->length == length;
+}
+
+static void connect_to(struct live_link *link, const struct live_url *url, const char *database) {
+    const char *path = url->query != NULL ? live_url_decode(url->query + strlen(SOCKET)) : NULL;
     MYSQL *connected = NULL;
-    if (path != NULL || port != 0) { /* otherwise `localhost` means the default socket, whatever the port */
-        my.mysql_options(link->handle, MYSQL_OPT_PROTOCOL,
-                         &(unsigned){path != NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP});
+    int64_t port = 0;
+    if (path != NULL || (url->port != NULL && text_parse_integer(url->port, &port))) {
+        /* Otherwise `localhost` means the default socket, whatever the port. */
+        unsigned protocol = path != NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP;
+        my.mysql_options(link->handle, MYSQL_OPT_PROTOCOL, &protocol);
     }
     link->stage = QUERY;
     int waits = my.mysql_real_connect_start(&connected, link->handle, path != NULL ? "localhost" : url->host, url->user,
-                                            url->password, url->database, port, path, CLIENT_MULTI_RESULTS);
+                                            url->password, database, (unsigned)port, path, CLIENT_MULTI_RESULTS);
     for (; waits != 0; waits = my.mysql_real_connect_cont(&connected, link->handle, ready(link))) {
         link->descriptor = my.mysql_get_socket(link->handle);
         expect(link, waits);
@@ -66,37 +84,24 @@ static void connect_to(struct live_link *link, const struct live_url *url, unsig
         }
     }
     take_status(link);
-    if (connected != NULL) { /* an option file may have set these two */
+}
+
+static void open_link(struct live_link *link, const struct live_address *address) {
+    struct live_url url = live_url_split(address->url);
+    link->handle = my.mysql_init(NULL);
+    my.mysql_options(link->handle, MYSQL_OPT_NONBLOCK, NULL);
+    if (!address->is_temporary) {
+        my.mysql_options(link->handle, MYSQL_READ_DEFAULT_GROUP, "client");
+    }
+    connect_to(link, &url, address->database != NULL ? address->database : url.database);
+    mem_free(url.bytes);
+    if (link->answer.code[0] == '\0') { /* these settings override the option files, which are read by now */
         my.mysql_options(link->handle, MYSQL_OPT_RECONNECT, &(my_bool){0});
         my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
         link->descriptor = my.mysql_get_socket(link->handle);
         snprintf(link->id, sizeof link->id, "%lu", my.mysql_thread_id(link->handle));
         live_run(link, "SET NAMES utf8mb4, autocommit = 1");
     }
-}
-
-static void open_link(struct live_link *link, const struct live_address *address) {
-    struct live_url url = live_url_split(address->url);
-    char *database = address->database != NULL ? mem_string(address->database) : NULL;
-    int64_t port = 0;
-    if (url.query != NULL && (strncmp(url.query, "socket=", 7) != 0 || strchr(url.query, '&') != NULL)) {
-        live_lose(&link->answer, "ccsim",
-                  "the only parameter of this URL is socket=PATH. Put TLS settings into ~/.my.cnf");
-    } else if (url.port != NULL && (!text_parse_integer(url.port, &port) || port < 1 || port > UINT16_MAX)) {
-        live_lose(&link->answer, "ccsim", "the port of the URL is not a number from 1 to 65535");
-    } else {
-        link->handle = my.mysql_init(NULL);
-        my.mysql_options(link->handle, MYSQL_OPT_NONBLOCK, NULL);
-        my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
-        my.mysql_options(link->handle, MYSQL_SET_CHARSET_NAME, "utf8mb4");
-        if (!address->is_temporary) {
-            my.mysql_options(link->handle, MYSQL_READ_DEFAULT_GROUP, "client");
-        }
-        url.database = database != NULL ? database : url.database;
-        connect_to(link, &url, (unsigned)port, url.query != NULL ? live_url_decode(url.query + 7) : NULL);
-    }
-    mem_free(database);
-    mem_free(url.bytes);
 }
 
 static void take_rows(struct live_link *link, MYSQL_RES *result) {
@@ -167,7 +172,7 @@ static void close_link(struct live_link *link) {
     my.mysql_close(link->handle);
 }
 
-#define CALLS   .open = open_link, .send = send_text, .resume = resume, .close = close_link,
+#define CALLS   .check_url = check_url, .open = open_link, .send = send_text, .resume = resume, .close = close_link,
 #define SYMBOLS .names = FUNCTIONS(LIVE_NAME), .pointers = &my
 #else
 #define CALLS

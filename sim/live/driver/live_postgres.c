@@ -16,11 +16,10 @@
     F(PQerrorMessage) F(PQbackendPID) F(PQsetnonblocking) F(PQsetNoticeProcessor) F(PQsendQuery) F(PQflush)           \
     F(PQconsumeInput) F(PQisBusy) F(PQgetResult) F(PQtransactionStatus) F(PQresultStatus) F(PQresultErrorField)       \
     F(PQntuples) F(PQnfields) F(PQfname) F(PQftype) F(PQgetvalue) F(PQgetisnull) F(PQcmdTuples) F(PQcmdStatus)        \
-    F(PQputCopyData) F(PQputCopyEnd) F(PQgetCopyData) F(PQnotifies) F(PQfreemem) F(PQclear)
+    F(PQputCopyData) F(PQputCopyEnd) F(PQnotifies) F(PQfreemem) F(PQclear)
 static struct { FUNCTIONS(LIVE_POINTER) } pq;
 /* clang-format on */
 
-enum { READS_RESULTS, READS_COPY };
 enum { BOOLEAN = 16, INT8 = 20, INT2 = 21, INT4 = 23, FLOAT4 = 700, FLOAT8 = 701, NUMERIC = 1700 }; /* pg_type.oid */
 
 static void ignore(void *context, const char *notice) { (void)context, (void)notice; }
@@ -31,13 +30,14 @@ static bool lose(struct live_link *link) {
 }
 
 /* libpq's message quotes the URL or a piece of it. */
-static bool is_valid(const char *url, struct live_answer *answer) {
+static bool check_url(const char *url, struct text *error) {
     char *message = NULL;
     PQconninfoOption *options = pq.PQconninfoParse(url, &message);
     bool good = options != NULL;
     if (!good) {
         bool is_secret = message == NULL || live_url_has_password(url);
-        live_lose(answer, "08001", is_secret ? "the URL is not valid, or has an unknown parameter" : message);
+        const char *said = is_secret ? "the URL is not valid, or has an unknown parameter" : message;
+        text_add(error, "%.*s", (int)strcspn(said, "\n"), said);
     }
     pq.PQconninfoFree(options);
     pq.PQfreemem(message);
@@ -45,9 +45,6 @@ static bool is_valid(const char *url, struct live_answer *answer) {
 }
 
 static void open_link(struct live_link *link, const struct live_address *address) {
-    if (!is_valid(address->url, &link->answer)) {
-        return;
-    }
     /* The first dbname is expanded as a URL, and later keys override it. */
     const char *keys[] = {"dbname", "application_name", "client_encoding", "dbname", NULL};
     const char *values[] = {address->url, address->name, "UTF8", address->database, NULL};
@@ -104,8 +101,8 @@ static void take(struct live_link *link, PGresult *result) {
         if (pq.PQputCopyData(link->handle, data, (int)strlen(data)) < 1 || pq.PQputCopyEnd(link->handle, NULL) < 0) {
             lose(link);
         }
-    } else if (status == PGRES_COPY_OUT) {
-        link->stage = READS_COPY;
+    } else if (status == PGRES_COPY_OUT) { /* the reader refuses it, but a variable may hide it */
+        live_lose(&link->answer, "ccsim", "COPY TO stdout is not supported");
     } else if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK || status == PGRES_EMPTY_QUERY) {
         take_rows(&link->answer, result);
     } else if (pq.PQresultErrorField(result, PG_DIAG_SQLSTATE) != NULL) {
@@ -117,21 +114,11 @@ static void take(struct live_link *link, PGresult *result) {
     pq.PQclear(result);
 }
 
-/* Discards the data of COPY TO stdout. Returns whether more will come. */
-static bool skip_copy(struct live_link *link) {
-    int length;
-    for (char *data; (length = pq.PQgetCopyData(link->handle, &data, 1)) > 0;) {
-        pq.PQfreemem(data);
-    }
-    link->stage = length == 0 ? READS_COPY : READS_RESULTS;
-    return length == 0;
-}
-
 static bool resume(struct live_link *link) {
     if (!pq.PQconsumeInput(link->handle)) {
         return lose(link);
     }
-    while (!link->answer.is_lost && !(link->stage == READS_COPY && skip_copy(link)) && !pq.PQisBusy(link->handle)) {
+    while (!link->answer.is_lost && !pq.PQisBusy(link->handle)) {
         PGresult *result = pq.PQgetResult(link->handle);
         if (result == NULL) {
             for (PGnotify *notification; (notification = pq.PQnotifies(link->handle)) != NULL;) {
@@ -147,7 +134,7 @@ static bool resume(struct live_link *link) {
 
 static void close_link(struct live_link *link) { pq.PQfinish(link->handle); }
 
-#define CALLS   .open = open_link, .send = send_text, .resume = resume, .close = close_link,
+#define CALLS   .check_url = check_url, .open = open_link, .send = send_text, .resume = resume, .close = close_link,
 #define SYMBOLS .names = FUNCTIONS(LIVE_NAME), .pointers = &pq
 #else
 #define CALLS

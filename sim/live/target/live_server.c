@@ -16,7 +16,7 @@
 enum { START_SECONDS = 120, WORDS_MAX = 16, CONNECTIONS_MIN = 100 };
 
 /* In a command, @ stands for the folder and # for the number of connections. */
-#define INNODB         " --no-defaults --datadir=@/data --tmpdir=@"
+#define INNODB         " --no-defaults --datadir=@/data --tmpdir=@ --character-set-server=utf8mb4"
 #define INNODB_PREPARE INNODB " --innodb-flush-method=nosync --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0"
 #define INNODB_SERVE   INNODB " --skip-networking --socket=@/socket --pid-file=@/pid --max-connections=#"
 
@@ -36,7 +36,7 @@ static const struct live_product {
     [SQL_MARIADB] = {"CCSIM_MARIADB_PREFIX", "sudo apt-get install mariadb-server",
                      "mariadb-install-db" INNODB_PREPARE " --auth-root-authentication-method=normal --skip-test-db "
                      "--skip-name-resolve",
-                     "mariadbd" INNODB_SERVE " --character-set-server=utf8mb4", "socket", SIGKILL},
+                     "mariadbd" INNODB_SERVE, "socket", SIGKILL},
 };
 
 /* ---- Finding the programs ---- */

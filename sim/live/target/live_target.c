@@ -230,7 +230,8 @@ static bool confirm(struct live_target *target, struct text *error) {
 static bool locate(struct live_target *target, const char *word, struct text *error) {
     if (is_url(word)) {
         text_add(&target->url, "%s", word);
-        return true;
+        target->is_bad_usage = !target->driver->check_url(word, error);
+        return !target->is_bad_usage;
     }
     if (!live_folder_create(&target->folder, target->driver != &live_sqlite, error)) {
         return false;
