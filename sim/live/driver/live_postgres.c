@@ -101,7 +101,7 @@ static void take(struct live_link *link, PGresult *result) {
         if (pq.PQputCopyData(link->handle, data, (int)strlen(data)) < 1 || pq.PQputCopyEnd(link->handle, NULL) < 0) {
             lose(link);
         }
-    } else if (status == PGRES_COPY_OUT) { /* the reader refuses it, but a variable may hide it */
+    } else if (status == PGRES_COPY_OUT) { /* libpq would return this result for ever */
         live_lose(&link->answer, "ccsim", "COPY TO stdout is not supported");
     } else if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK || status == PGRES_EMPTY_QUERY) {
         take_rows(&link->answer, result);
