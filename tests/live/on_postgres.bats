@@ -308,12 +308,13 @@ DELIMITER //
 }
 
 @test "clients inherit the options and the set-up's settings, but not autocommit" {
-    either "SET work_mem = '7MB'; BEGIN; SET LOCAL work_mem = '9MB';
+    either "SET work_mem = '7MB'; BEGIN; SET LOCAL work_mem = '9MB'; COMMIT;
 T1: SELECT concat_ws('/', current_setting('work_mem'), current_setting('lock_timeout'), current_setting('transaction_isolation'));" \
-        "SET autocommit = 0, foreign_key_checks = 0, div_precision_increment = 7; SELECT 'é' INTO @a;
+        "SET autocommit = 0, foreign_key_checks = 0, div_precision_increment = 7;
+        DO last_insert_id(5); SET @a = concat('é', last_insert_id());
 T1: SELECT concat_ws('/', @a, @@div_precision_increment, @@innodb_lock_wait_timeout, @@autocommit + @@foreign_key_checks);" >set.sql
     run -0 "$ccsim" play set.sql --on "$url" --set lock_timeout=3s --level serializable
-    [[ $output == *"$(either 7MB/3s/serializable é/7/3/2)"* ]]
+    [[ $output == *"$(either 7MB/3s/serializable é5/7/3/2)"* ]]
     run -2 "$ccsim" play one.sql --on "$bob" --set "$(either 'detect=after(5ms)' deadlock_detect=no)"
     [[ $output == *"cannot set $product."*"$(either 'permission denied' 'whole server')"* ]]
 }

@@ -29,7 +29,7 @@ sleeping() {
 
 @test "PostgreSQL is durable, has no TCP port, and ignores the variables for other servers" {
     echo "T1: SELECT concat_ws('/', current_setting('fsync'), current_setting('synchronous_commit'), current_setting('listen_addresses'), 'end');" >show.sql
-    PGHOSTADDR=none PGPORT=none PGUSER=eve PGDATABASE=none run -0 "$ccsim" play show.sql --on postgres
+    PGHOSTADDR=none PGPORT=1 PGUSER=eve PGDATABASE=none run -0 "$ccsim" play show.sql --on postgres
     [[ $output == *PostgreSQL*on/on//end* ]]
 }
 

@@ -8,6 +8,7 @@
 #include "sim/live/driver/live_url.h"
 
 #ifdef LIVE_HEADER_MYSQL
+/* cppcheck-suppress preprocessorErrorDirective */
 #include LIVE_HEADER_MYSQL
 
 /* clang-format off */

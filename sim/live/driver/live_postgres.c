@@ -8,6 +8,7 @@
 #include "sim/live/driver/live_url.h"
 
 #ifdef LIVE_HEADER_POSTGRES
+/* cppcheck-suppress preprocessorErrorDirective */
 #include LIVE_HEADER_POSTGRES
 
 /* clang-format off */

@@ -15,6 +15,7 @@
 #include "sim/live/driver/live_link.h"
 
 #ifdef LIVE_HEADER_SQLITE
+/* cppcheck-suppress preprocessorErrorDirective */
 #include LIVE_HEADER_SQLITE
 
 /* clang-format off */

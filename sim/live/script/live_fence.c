@@ -94,7 +94,8 @@ static const char *end_of(const struct live_words *words, size_t at) {
 
 /* A routine without a definer belongs to the user. A dump's definer may not exist, or needs a privilege. */
 static void blank_definer(const struct live_words *words) {
-    for (size_t at = 1; at <= 6 && has(words, 0, "create|alter") && !has(words, at, "table|view|("); at++) {
+    for (size_t at = 1;
+         at <= 6 && at + 2 < words->count && has(words, 0, "create|alter") && !has(words, at, "table|view|("); at++) {
         if (has(words, at, "definer = ?")) {
             size_t last = at + 2;
             while (last + 1 < words->count && words->items[last + 1].start == end_of(words, last)) {
