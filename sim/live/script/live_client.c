@@ -3,7 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/play/sql_load/sql_bundle.h"
+#include "sim/base/assertion.h"
 #include "sim/sql/session/sql_stage.h"
 
 /* ---- Values become SQL ---- */
@@ -104,10 +104,8 @@ static enum live_turn run_command(struct sql_session *session, const struct sql_
     while ((turn = sql_session_next(session, NULL, &unused)) == SQL_TURN_SLEEP) {
         sleeps = true;
     }
-    if (turn != SQL_TURN_DONE) {
-        sql_refuse(session->server->mistake, statement->place, "the client cannot compute this. Use SELECT and \\gset");
-        sql_done(session);
-    } else if (result->code != NULL) {
+    CHECK(turn == SQL_TURN_DONE); /* the reader refuses a command that needs the server */
+    if (result->code != NULL) {
         if (session->server->is_timed || statement->session < 0) {
             sql_refuse(session->server->mistake, statement->place, "this statement fails: %s",
                        text_string(&result->message));
