@@ -218,6 +218,7 @@ DROP EXTENSION plpgsql' 'USE shop
 DELETE FROM shop.precious
 UPDATE t, `shop`.precious SET n = 0, shop = 1
 DROP TABLE t, shop.precious
+REPLACE shop.precious SET id = 1, shop = 1
 /*!40000 DROP DATABASE IF EXISTS shop*/
 /*M!100100 DELETE FROM shop.precious */
 CREATE OR REPLACE SCHEMA shop
@@ -230,8 +231,9 @@ CREATE TRIGGER x AFTER INSERT ON t FOR EACH ROW DELETE FROM shop.precious')
 
 @test "ordinary SQL that resembles such statements passes" {
     cat >fine.sql <<END
-CREATE TABLE shop (id int PRIMARY KEY, role int, owner int, $(either '"user"' user) int);
+CREATE TABLE shop (id int PRIMARY KEY, role int, owner int, $(either schema user) int);
 INSERT INTO shop VALUES (1, 0, 0, 0);
+UPDATE shop SET $(either schema user) = 1;
 ALTER TABLE shop RENAME COLUMN owner TO boss;
 UPDATE shop SET role = 7, boss = length('DROP DATABASE shop.x') WHERE shop.id = 1;
 SELECT count(*) FROM information_schema.tables;

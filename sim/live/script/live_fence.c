@@ -26,8 +26,9 @@ static const char rights[] = "grant|revoke,alter default privileges";
 static const char dump_settings[] =
     "select pg_catalog . set_config ( 'search_path' ? '',set row_security = off,set transaction_timeout = 0,"
     "set @@session . sql_log_bin,set @@session.sql_log_bin,set @@global . gtid_purged,set @@global.gtid_purged";
-static const char before_table[] = "from|join|straight_join|into|update|table|tables|references|truncate|exists|call|"
-                                   "view|trigger|procedure|function|sequence|to|ignore|low_priority|only|copy";
+static const char before_table[] =
+    "from|join|straight_join|insert|replace|into|update|table|tables|references|truncate|exists|call|"
+    "view|trigger|procedure|function|sequence|to|ignore|low_priority|only|copy";
 
 struct live_words {
     struct sql_token *items;
@@ -217,7 +218,7 @@ static void check_words(const struct live_guard *guard, const struct live_words 
         if (reaches_out(target, words, at) || (begins && has(words, at, server_commands))) {
             refuse_command(guard, words, at);
         }
-        if (target->is_schema &&
+        if (target->is_schema && !has(words, at, "set schema =") &&
             has(words, at,
                 "set|reset search_path,set local|session search_path,set schema,set_config ( 'search_path'")) {
             sql_refuse(guard->mistake, token->place,
