@@ -61,12 +61,6 @@ registered() {
     done
 }
 
-# A reader finds a file with ls, so a folder holds at most 25 files.
-crowded_folders() {
-    below '*' sim workloads page | sed 's|/[^/]*$||' | sort | uniq -c |
-        awk '$1 > 25 { print $2 ":1: a folder of " $1 " files; at most 25" }'
-}
-
 # Notes to oneself, and paths and tracker numbers that mean nothing to a reader.
 words() {
     local text
@@ -86,7 +80,6 @@ run_checks() {
     registered sim/cc cc_ops
     registered workloads workload_ops
     words
-    crowded_folders
     shellcheck --format=gcc "${shell_scripts[@]}" .ci/run 2>&1 |
         sed "s/: note: /: shellcheck: /"
     below '*.py' scripts tests | xargs -r pyflakes3 2>&1

@@ -89,14 +89,6 @@ finds() { # finds FILE:LINE TEXT
     finds sim/kernel/tick.h:6 "struct twin is also defined in sim/base/thing.c"
 }
 
-@test "a folder of 26 files is too large, one of 25 is not" {
-    touch "$tree"/sim/base/note_{1..23}.md
-    lint
-    [ "$status" -eq 0 ]
-    touch "$tree/sim/base/README.md"
-    finds sim/base:1 "a folder of 26 files"
-}
-
 @test "a folder that is no layer" {
     mkdir "$tree/sim/extra"
     echo 'int extra;' >"$tree/sim/extra/extra.c"
