@@ -90,6 +90,14 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     holds measured/runs '$blocked_mean > 0 && $blocked_mean < $active_mean'
 }
 
+@test "a run that ends before its transactions do says that its times are too low" {
+    app '-- transaction nap' 'SELECT n FROM c;' '\sleep :client_id s'
+    run measure --set system.terminals=1 --skip-simulation
+    [[ "$output" != *"are too low"* ]]
+    run measure --set system.terminals=3 --skip-simulation
+    [[ "$output" == *"times are too low"* ]]
+}
+
 @test "the series and the batches add up to the run" {
     app "${add[@]}"
     measure --set system.terminals=1 --set experiment.duration=1s --set experiment.series=300ms --set experiment.batches=10 --skip-simulation

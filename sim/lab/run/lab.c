@@ -234,6 +234,9 @@ static void print_files(const struct lab *lab) {
     if (lab->facts->compare != NULL) {
         printf("%s/compare.csv\n", lab->folder);
     }
+    if (lab->results.prediction.path != NULL) {
+        printf("%s\n", lab->results.prediction.path);
+    }
     printf("%s/summary.csv\n%s/manifest.json\n", lab->folder, lab->folder);
 }
 

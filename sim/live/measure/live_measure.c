@@ -9,8 +9,9 @@
 #include "sim/live/measure/live_bench.h"
 #include "sim/play/sql/sql_play.h"
 
-#define SATURATED_SHARE 0.85 /* of one CPU */
-#define LATE_SHARE      0.1  /* of the response time */
+#define SATURATED_SHARE  0.85 /* of one CPU */
+#define UNFINISHED_SHARE 0.3  /* of the time of all admitted transactions */
+#define LATE_SHARE       0.1  /* of the response time */
 
 size_t live_measure_connections(const struct system_settings *system) {
     int64_t most = system->terminals > 0             ? system->terminals
@@ -101,6 +102,10 @@ static void warn(const struct live_bench *bench) {
     const struct system_settings *system = &bench->spec->system;
     struct text *warnings = &bench->remarks->warnings;
     double response_ns = result->response_sum_ns + result->rollback_response_sum_ns;
+    if (result->gave_up == 0 && response_ns < (1 - UNFINISHED_SHARE) * result->active_area_ns) {
+        text_add(warnings, "the response and wait times are too low, because they omit the transactions that were "
+                           "unfinished at the end. Set a longer duration.\n");
+    }
     response_ns = response_ns > result->active_area_ns ? response_ns : result->active_area_ns;
     if (bench->remarks->driver_cpu_share > SATURATED_SHARE) {
         text_add(warnings, "ccsim's driver was the limit: it kept one CPU busy, so the server may carry more load.\n");
