@@ -38,7 +38,7 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
 
 @test "the server gets the transactions that the simulator draws" {
     app '-- transaction look, weight 3' 'SELECT n FROM c;' '-- transaction dice' '\set x random(1, 3)' 'BEGIN;' \
-        '\if :x = 1' 'ROLLBACK;' '\else' 'COMMIT;' '\endif'
+        'SELECT n FROM c;' '\if :x = 1' 'ROLLBACK;' '\else' 'COMMIT;' '\endif'
     measure --set system.terminals=60 --set system.mpl=5 "${burst[@]}"
     [ "$(cells measured/types commits)" = "$(cells types commits)" ]
     [ "$(cells measured/types rollbacks)" = "$(cells types rollbacks)" ]

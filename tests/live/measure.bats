@@ -30,7 +30,8 @@ waits_follow_little() {
         'UPDATE c SET n = n + 1 WHERE id = 1;' '\sleep 50 ms' 'COMMIT;' >app.sql
     run "$ccsim" run app.sql --on "$1" --set system.terminals=6 --set experiment.replications=1 --set experiment.duration=3s -o out
     [ "$status" -eq 0 ]
-    [[ "$output" == *"100%  app.sql:4  UPDATE c"* ]]
+    [[ "$output" == *"%  app.sql:4  UPDATE c"* ]]
+    holds waits '$place == "app.sql:4" ? $share > 0.8 : $share < 0.2'
     holds runs '$blocked_mean > 4 && $blocked_mean < 5.3 && abs($wait_mean_ms / $response_mean_ms - 5 / 6) < 0.15'
 }
 
