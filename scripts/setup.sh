@@ -29,7 +29,7 @@ portable=(qemu-user musl-tools gnulib dpkg-dev gcc-i686-linux-gnu libc6-dev-i386
 browsers=()
 postgres=(miller)
 live=(pgbouncer openssl)
-servers=(python3 python3-psycopg2 python3-pymysql)
+servers=(python3)
 # These programs often come from elsewhere, and Debian's packages may conflict with them.
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || { postgres+=(postgresql) && live+=(postgresql); }
 [ -x /usr/sbin/mariadbd ] || live+=(mariadb-server)

@@ -8,13 +8,10 @@ import argparse
 import json
 import pathlib
 import sys
-from concurrent.futures import ThreadPoolExecutor
 from typing import Iterator, Optional
 
-import measure
-from check import check_each, parser_for
-from measure import Json
-from servers import InnoDB, Server
+from measure import PLANNERS, read_case
+from server import Json, check_each, file_of, parser_for, play_on
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql/cases"))
 from compare import comparable
@@ -48,55 +45,43 @@ def canonical(final: Json) -> str:
     return json.dumps({table: comparable(rows) for table, rows in final.items()}, sort_keys=True)
 
 
-def confirm(program: str, server: Server, driver: measure.Server, cure: Json) -> tuple[int, Optional[str]]:
-    """Returns the number of orders that were run, and what went wrong."""
-    path = pathlib.Path(server.folder, "cure.sql")
-    path.write_text(cure["source"])
-    case = measure.read_sql(path)
-    flags = ["--level", cure["level"]] if cure["level"] else []
-    predicted = explore(program, server.product, cure["source"], *flags)
-    finals = {canonical(final) for final in predicted["finals"]}
-    command = SET_LEVEL.get(server.product, "SET SESSION TRANSACTION ISOLATION LEVEL")
+def fault_of(play: Json, predicted: Json) -> Optional[str]:
+    if "error" in play:
+        return play["error"]
+    codes, final = {step["code"] for step in play["steps"]} - {None}, canonical(play["final"])
+    if any(step["outcome"] not in ("ok", "error") for step in play["steps"]):
+        return "a wait without an end"
+    if codes - ({"40001", "25P02"} & set(predicted["codes"])):
+        return f"the errors {sorted(codes)}"
+    return None if final in map(canonical, predicted["finals"]) else f"the final rows {final}"
+
+
+def files_of(product: str, cure: Json) -> list[str]:
+    """One for each order."""
+    case = read_case("cure", cure["source"])
+    command = SET_LEVEL.get(product, "SET SESSION TRANSACTION ISOLATION LEVEL")
     levels = [{"session": session, "sql": f"{command} {cure['level'].replace('_', ' ')}"}
               for session in sorted({step["session"] for step in case["steps"]}) if cure["level"]]
-    count = 0
-    with ThreadPoolExecutor() as threads:
-        for count, order in enumerate(orders(turns_of(case["steps"])), 1):
-            driver.prepare(case["setup"], count)
-            run = measure.Run(driver, threads, levels + order)
-            try:
-                run.play()
-                codes = {result["code"] for result in run.results} - {None}
-                final = canonical(driver.final())
-                fault = (f"the errors {sorted(codes)}" if codes - ({"40001", "25P02"} & set(predicted["codes"]))
-                         else f"the final rows {final}" if final not in finals else None)
-            except measure.Dropped as dropped:
-                fault = dropped.args[0]
-            if fault is not None:
-                return count, fault + "".join(f"\n    {step['sql']}; -- {step['session']}" for step in order)
-    return count, None
+    return [file_of(case["setup"] + PLANNERS[product].settings, levels + order) for order in orders(turns_of(case["steps"]))]
 
 
-def check(asked: argparse.Namespace, server: Server) -> bool:
-    print(f"{server.product} {server.start()}: the safe cures in every order", flush=True)
-    driver = measure.ENGINES[server.product](f"{server.folder}/socket" if isinstance(server, InnoDB) else server.folder)
-    confirmed, good = 0, True
-    for problem in problems():
-        if problem.engine != server.product or problem.sessions > 2:
-            continue
-        for cure in fix(asked.program, problem)["cures"]:
-            if cure["safe"] and cure["orders"] <= asked.count:
-                count, fault = confirm(asked.program, server, driver, cure)
-                print(f"  {problem.name}: {cure['title']}: " + (f"order {count} gives {fault}" if fault else f"confirmed in {count} orders"),
-                      flush=True)
-                confirmed += fault is None
-                good &= fault is None
-    return good and confirmed > 0
+def check(asked: argparse.Namespace, product: str) -> bool:
+    print(f"{product}: the safe cures in every order", flush=True)
+    cures = [(problem.name, cure, files_of(product, cure)) for problem in problems() if problem.engine == product and problem.sessions <= 2
+             for cure in fix(asked.program, problem)["cures"] if cure["safe"] and cure["orders"] <= asked.count]
+    plays = iter(play_on(asked.program, product, [text for _, _, texts in cures for text in texts]))
+    good = bool(cures)
+    for name, cure, texts in cures:
+        predicted = explore(asked.program, product, cure["source"], *(["--level", cure["level"]] if cure["level"] else []))
+        faults = [f"{fault} in\n{text}" for text in texts if (fault := fault_of(next(plays), predicted))]
+        print(f"  {name}: {cure['title']}: " + (faults[0] if faults else f"confirmed in {len(texts)} orders"), flush=True)
+        good &= not faults
+    return good
 
 
 def main() -> int:
     asked = parser_for(__doc__, 300).parse_args()
-    return check_each(asked, lambda server: check(asked, server))
+    return check_each(asked, lambda product: check(asked, product))
 
 
 if __name__ == "__main__":

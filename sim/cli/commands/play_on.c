@@ -83,6 +83,21 @@ static bool read_script(struct live_script *live, const struct play_input *input
     return !live->mistake.found;
 }
 
+/* InnoDB's plans follow the rows, which the play has changed. To explain a difference, the set-up runs again. */
+static void compare_plans(const struct play_input *input, const struct sql_play_request *what, struct live_script *live,
+                          struct live_play *play, const struct sql_play *predicted, struct sql_remarks *remarks) {
+    enum sql_dialect dialect = live->script.values.dialect;
+    if (remarks->differences == 0 || !sql_is_innodb(dialect)) {
+        live_plan_compare(play, live, predicted, remarks);
+        return;
+    }
+    struct live_script fresh = {.target = live->target};
+    if (read_script(&fresh, input, dialect) && live_script_load(&fresh, what->algorithm, what->options)) {
+        live_plan_compare(play, &fresh, predicted, remarks);
+    }
+    live_script_free(&fresh);
+}
+
 /* Fills the remarks with the differences, or with the reason why there is no prediction. */
 static void predict(const struct play_request *request, const struct play_input *input, struct sql_play_request what,
                     struct live_script *live, struct live_play *play, struct sql_remarks *remarks) {
@@ -102,7 +117,7 @@ static void predict(const struct play_request *request, const struct play_input 
         text_free(&words);
     } else {
         live_compare(&play->record, &predicted, remarks);
-        live_plan_compare(play, live, &predicted, remarks);
+        compare_plans(input, &what, live, play, &predicted, remarks);
     }
     sql_play_free(&predicted);
     sql_script_free(&script);

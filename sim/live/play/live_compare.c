@@ -99,6 +99,11 @@ static size_t moment_length(const char *text) {
     return length - (text[length - 1] == '.');
 }
 
+static int add_bytes(const char *bytes, size_t count, void *text) {
+    text_add_bytes(text, bytes, count);
+    return 0;
+}
+
 static void add_normal(const struct live_comparison *comparison, const struct sql_values *values, int64_t value,
                        struct text *out) {
     struct text plain = {0};
@@ -107,15 +112,19 @@ static void add_normal(const struct live_comparison *comparison, const struct sq
     bool is_moment = fnmatch("[0-9][0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]*", text, 0) == 0 &&
                      text[strspn(text, "-+:. 0123456789")] == '\0';
     bool is_uuid = plain.length == UUID_LENGTH && strspn(text, "-0123456789abcdef") == UUID_LENGTH;
+    json_t *document = *text == '{' || *text == '[' ? json_loads(text, 0, NULL) : NULL;
     if ((comparison->chances & (CHANCE_RANDOM | (is_moment ? CHANCE_CLOCK : 0) | (is_uuid ? CHANCE_UUID : 0))) != 0) {
         text_add(out, "any,");
     } else if (value == SQL_NULL) {
         text_add(out, "null,");
+    } else if (document != NULL) { /* the server changes the blanks of JSON, and the order of its keys */
+        json_dump_callback(document, add_bytes, out, JSON_COMPACT | JSON_SORT_KEYS);
     } else if (sql_kind_of(values, value) == SQL_DECIMAL && strchr(text, '.') != NULL) {
         text_add(out, "'%.15g',", strtod(text, NULL)); /* the server rounds floats in binary */
     } else {
         text_add(out, "'%.*s',", (int)(is_moment ? moment_length(text) : plain.length), text);
     }
+    json_decref(document);
     text_free(&plain);
 }
 
@@ -298,16 +307,24 @@ static void compare_end(struct live_comparison *comparison) {
     }
 }
 
+/* Whether a timer of the model ends a wait after the last step, while the statement still waits on the server. */
+static bool is_cut(const struct sql_play *measured, const struct sql_play *predicted) {
+    bool has_timer = false, found = false;
+    for (size_t i = 0; i < predicted->events.count; i++) {
+        const struct sql_play_event *event = &predicted->events.items[i];
+        has_timer |= event->kind == SQL_PLAY_TIMER && event->during + 1 == predicted->step_count;
+        found |= has_timer && event->kind == SQL_PLAY_RESUMED &&
+                 sql_words_statement(measured, event->statement)->outcome == SQL_PLAY_HANGS;
+    }
+    return found;
+}
+
 void live_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks) {
     const struct sql_script *script = measured->script;
     struct live_comparison comparison = {.measured = measured, .predicted = predicted, .remarks = remarks};
     comparison.chances =
         chances_of(&script->setup, script->values.dialect) | chances_of(&script->steps, script->values.dialect);
-    for (uint32_t step = 0; step < measured->statements.count; step++) {
-        const struct sql_play_statement *model = sql_words_statement(predicted, step);
-        comparison.is_cut |=
-            sql_words_statement(measured, step)->outcome == SQL_PLAY_HANGS && model->failure.reason == REASON_TIMEOUT;
-    }
+    comparison.is_cut = is_cut(measured, predicted);
     for (uint32_t step = 0; step < measured->statements.count; step++) {
         compare_step(&comparison, step);
     }

@@ -12,11 +12,13 @@
 
 #define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
 
+enum { LOCAL_SHIFT = 8 };
+
 struct live_participant {
     struct sql_session session;
     uint32_t current;  /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
     uint64_t named;    /* the blockers of its latest event */
-    unsigned timeouts; /* a bit for each of `timeout_names` that is set */
+    unsigned timeouts; /* a bit for each of `timeout_names` that is set. SET LOCAL uses the bits from LOCAL_SHIFT on */
 };
 
 struct live_player {
@@ -50,11 +52,12 @@ static void note_timeouts(const struct live_player *player, const char *text, un
     struct sql_lexer lexer = {text, text + strlen(text), {0}, player->live->script.values.dialect};
     struct sql_token token = sql_token_next(&lexer);
     bool sets = sql_token_is(&token, "set") || sql_token_is(&token, "reset") || sql_token_is(&token, "pragma");
-    while (sets && (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END) {
+    for (size_t shift = 0; sets && (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+        shift = lexer.dialect == SQL_POSTGRES && sql_token_is(&token, "local") ? LOCAL_SHIFT : shift;
         for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
             if (sql_token_is(&token, timeout_names[i])) {
                 bool is_on = strcspn(lexer.at, "123456789") < strcspn(lexer.at, ",");
-                *timeouts = (*timeouts & ~(1u << i)) | (unsigned)is_on << i;
+                *timeouts = (*timeouts & ~(1u << (i + shift))) | (unsigned)is_on << (i + shift);
             }
         }
     }
@@ -131,6 +134,7 @@ static bool note_answer(struct live_player *player, int session) {
     if (step->outcome == SQL_PLAY_OK) {
         note_timeouts(player, step->statement->text, &client->timeouts);
     }
+    client->timeouts &= step->stays_open ? ~0u : (1u << LOCAL_SHIFT) - 1;
     player->play->is_open[session] = step->stays_open;
     step->resumed_after = step->waited ? player->now : SQL_PLAY_NONE;
     note(player, step->waited ? SQL_PLAY_RESUMED : SQL_PLAY_DONE, number);
@@ -209,7 +213,7 @@ static void run_issued(struct live_player *player) {
     }
 }
 
-/* Waits for the next timeout. If none comes, the client's timeout has ended with a transaction, or is very long. */
+/* Waits for the next timeout. If none comes, the client's timeout does not apply to this wait, or is very long. */
 static void let_time_pass(struct live_player *player, struct live_participant *client) {
     if (live_seats_pause(&player->seats, TIMEOUT_PATIENCE_NS, true)) {
         note(player, SQL_PLAY_TIMER, SQL_PLAY_NONE);

@@ -103,7 +103,9 @@ struct live_link *live_connect(const struct live_target *target, bool in_scratch
     in_scratch &= !target->order.existing_tables;
     const char *database = in_scratch && !target->is_schema ? target->scratch : NULL;
     struct live_link *link = open_link(target, database, " client", (struct live_patience){0}, error);
-    return sql_is_innodb(target->driver->dialect)
+    /* A lock marks the clients that the scratch's name does not. It has a cost: MySQL then reports some deadlocks of
+     * table locks, which it otherwise resolves by a retry. */
+    return sql_is_innodb(target->driver->dialect) && !in_scratch
                ? prepared(target, link, "DO get_lock(concat('@_', connection_id()), 0)", error)
            : in_scratch && target->is_schema ? prepared(target, link, "SET search_path = @", error)
                                              : link;

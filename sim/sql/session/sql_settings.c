@@ -14,6 +14,7 @@ static const char harmless[] =
     " unique_checks profiling net_* gtid_purged innodb_status_output* innodb_print_all_deadlocks"
     " synchronous cache_size temp_store mmap_size page_size encoding wal_autocheckpoint journal_size_limit"
     " nocount ansi_* quoted_identifier arithabort concat_null_yields_null recovery compatibility_level"
+    " join_collapse_limit max_seeks_for_key optimizer_switch automatic_index"
     " echo on_error_stop quiet verbosity serveroutput ";
 
 /* These are harmless only with the value 0. */
