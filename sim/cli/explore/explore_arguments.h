@@ -2,7 +2,7 @@
 #ifndef CCSIM_CLI_EXPLORE_EXPLORE_ARGUMENTS_H
 #define CCSIM_CLI_EXPLORE_EXPLORE_ARGUMENTS_H
 
-#include "sim/cli/commands/play_request.h"
+#include "sim/cli/play/play_request.h"
 
 #define EXPLORE_ALL_EXAMPLES SIZE_MAX
 

@@ -8,9 +8,9 @@
 
 #include "sim/base/text/terminal.h"
 #include "sim/cc/cc.h"
-#include "sim/cli/commands/play_sessions.h"
 #include "sim/cli/explore/explore_examples.h"
 #include "sim/cli/explore/explore_fix.h"
+#include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/cli/shipped.h"
 #include "sim/explore/cure/explore_level.h"

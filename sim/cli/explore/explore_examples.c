@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/cc/cc.h"
-#include "sim/cli/commands/play_sessions.h"
+#include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/system/outfile.h"
 #include "sim/lab/system/ownership.h"

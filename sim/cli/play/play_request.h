@@ -3,7 +3,7 @@
 #define CCSIM_CLI_COMMANDS_PLAY_REQUEST_H
 
 #include "sim/cli/cli.h"
-#include "sim/cli/commands/play_show.h"
+#include "sim/cli/play/play_show.h"
 #include "sim/live/target/live_target.h"
 
 struct play_request {
@@ -44,7 +44,7 @@ bool play_request_open(struct play_request *request, size_t number, struct text 
 /* The name of the source in messages. */
 const char *play_request_source(const struct play_request *request);
 
-/* play.c: plays the current source, whose text `input` is in the short notation. Returns the exit code. */
+/* play_command.c: plays the current source, whose text `input` is in the short notation. Returns the exit code. */
 int play_schedules(struct play_request *request, const struct text *input);
 
 #endif

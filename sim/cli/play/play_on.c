@@ -1,13 +1,13 @@
 /* play_on.c - `ccsim play --on` (play_on.h). A usage error exits at once, so all flags and files are checked before the
  * target is opened. */
-#include "sim/cli/commands/play_on.h"
+#include "sim/cli/play/play_on.h"
 
 #include <string.h>
 #include <sys/param.h>
 
 #include "sim/cc/cc.h"
-#include "sim/cli/commands/play_sessions.h"
 #include "sim/cli/on_flags.h"
+#include "sim/cli/play/play_sessions.h"
 #include "sim/lab/run/lab.h"
 #include "sim/live/play/live_compare.h"
 #include "sim/live/play/live_plan.h"

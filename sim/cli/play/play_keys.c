@@ -1,4 +1,4 @@
-#include "sim/cli/commands/play_keys.h"
+#include "sim/cli/play/play_keys.h"
 
 #include <signal.h>
 #include <stdio.h>

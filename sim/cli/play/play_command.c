@@ -1,4 +1,4 @@
-/* play.c - ccsim play SCHEDULE|FILE: feeds written schedules to algorithms, step by step. Files of SQL go to
+/* play_command.c - ccsim play SCHEDULE|FILE: feeds written schedules to algorithms, step by step. Files of SQL go to
  * play_sessions.c, or with --on to play_on.c. */
 #include "sim/play/show/play.h"
 
@@ -11,11 +11,11 @@
 #include "sim/base/memory.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/commands/play_on.h"
-#include "sim/cli/commands/play_request.h"
-#include "sim/cli/commands/play_sessions.h"
 #include "sim/cli/html.h"
 #include "sim/cli/on_flags.h"
+#include "sim/cli/play/play_on.h"
+#include "sim/cli/play/play_request.h"
+#include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/run/lab.h"
 #include "sim/play/show/play_refusal.h"

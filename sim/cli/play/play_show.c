@@ -1,7 +1,7 @@
-#include "sim/cli/commands/play_show.h"
+#include "sim/cli/play/play_show.h"
 
 #include "sim/base/text/terminal.h"
-#include "sim/cli/commands/play_keys.h"
+#include "sim/cli/play/play_keys.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/lab/run/lab.h"
 #include "sim/lab/system/jsonout.h"

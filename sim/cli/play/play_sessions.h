@@ -2,7 +2,7 @@
 #ifndef CCSIM_CLI_COMMANDS_PLAY_SESSIONS_H
 #define CCSIM_CLI_COMMANDS_PLAY_SESSIONS_H
 
-#include "sim/cli/commands/play_request.h"
+#include "sim/cli/play/play_request.h"
 #include "sim/play/sql_show/sql_show.h"
 
 /* Plays the request's current source, whose text is `input`. Returns the exit code. */

@@ -1,4 +1,4 @@
-#include "sim/cli/commands/play_sessions.h"
+#include "sim/cli/play/play_sessions.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #ifndef CCSIM_CLI_COMMANDS_PLAY_ON_H
 #define CCSIM_CLI_COMMANDS_PLAY_ON_H
 
-#include "sim/cli/commands/play_request.h"
+#include "sim/cli/play/play_request.h"
 
 /* Plays all arguments on one target. Returns the exit code. */
 int play_on(struct play_request *request);

@@ -1,4 +1,4 @@
-#include "sim/cli/commands/play_request.h"
+#include "sim/cli/play/play_request.h"
 
 #include <errno.h>
 #include <inttypes.h>
