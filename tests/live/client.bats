@@ -40,11 +40,12 @@ DELIMITER $$
 CREATE PROCEDURE note(ok int) BEGIN IF true THEN INSERT INTO seen VALUES (ok); END IF; END$$
 DELIMITER ;
 SET @given = 1;
+SELECT count(*) INTO @counted FROM t;
 -- transaction echo
 \set drawn 3
 SET @own = @drawn + 1;
 SELECT s AS text FROM t \gset
-CALL note((SELECT s = :text AND s = ':text' AND @given = 7 AND @own = 4 FROM t));
+CALL note((SELECT s = :text AND s = ':text' AND @given = 7 AND @own = 4 AND @counted = 1 FROM t));
 -- invariant same: SELECT min(coalesce(ok, 0)) FROM seen
 SQL
 }

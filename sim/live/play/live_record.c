@@ -8,19 +8,6 @@ static const char *copy(struct sql_play *play, const char *words) {
     return sql_arena_string(&play->arena, words, strlen(words));
 }
 
-/* A number that no decimal can hold, such as NaN, stays a text. */
-static int64_t value_of(struct sql_values *values, const char *cell, const struct live_cell *facts) {
-    if (cell == NULL) {
-        return SQL_NULL;
-    }
-    if (facts->is_boolean) {
-        return *cell == 't';
-    }
-    int64_t number = facts->is_number ? sql_number(values, cell, strlen(cell)) : SQL_NULL;
-    values->failure = (struct sql_failure){0};
-    return number != SQL_NULL ? number : sql_text(values, cell, strlen(cell));
-}
-
 static struct sql_play_rows rows_of(struct sql_play *play, const struct live_answer *answer) {
     struct sql_play_rows rows = {.count = live_rows(answer)};
     int64_t *values = sql_arena_new(&play->arena, rows.count * answer->columns + 1, sizeof *values);
@@ -28,8 +15,10 @@ static struct sql_play_rows rows_of(struct sql_play *play, const struct live_ans
         struct sql_play_column head = {.name = copy(play, live_cell(answer, 0, column))};
         for (size_t row = 0; row < rows.count; row++) {
             const struct live_cell *facts = &answer->cells.items[(row + 1) * answer->columns + column];
+            const char *cell = live_cell(answer, row + 1, column);
             values[row * answer->columns + column] =
-                value_of(&play->script->values, live_cell(answer, row + 1, column), facts);
+                cell != NULL && facts->is_boolean ? *cell == 't'
+                                                  : live_client_value(&play->script->values, cell, facts->is_number);
             head.type.kind = facts->is_boolean ? SQL_BOOLEAN : head.type.kind;
         }
         sql_push(&play->arena, &rows.columns, head);
@@ -40,37 +29,26 @@ static struct sql_play_rows rows_of(struct sql_play *play, const struct live_ans
 
 /* ---- Statements ---- */
 
-enum live_verb { VERB_OTHER, VERB_CHANGES, VERB_COMMITS, VERB_ROLLS_BACK };
-
 /* The verb is the first word. After WITH, it is the first verb outside of brackets. */
-static enum live_verb verb_of(const struct sql_play *play, const char *text) {
+static bool changes_rows(const struct sql_play *play, const char *text) {
     struct sql_lexer lexer = {text, text + strlen(text), {0}, play->script->values.dialect};
     struct sql_token token;
     do {
         token = sql_token_next(&lexer);
     } while (token.kind == SQL_TOKEN_COMMENT);
-    if (sql_token_is(&token, "commit") || sql_token_is(&token, "end")) {
-        return VERB_COMMITS;
-    }
-    if (sql_token_is(&token, "rollback") || sql_token_is(&token, "abort")) {
-        while (token.kind != SQL_TOKEN_END && !sql_token_is(&token, "to")) {
-            token = sql_token_next(&lexer);
-        }
-        return token.kind == SQL_TOKEN_END ? VERB_ROLLS_BACK : VERB_OTHER;
-    }
     bool has_with = sql_token_is(&token, "with");
     for (int depth = 0; token.kind != SQL_TOKEN_END; token = sql_token_next(&lexer)) {
         if (depth == 0 &&
             (sql_token_is(&token, "insert") || sql_token_is(&token, "update") || sql_token_is(&token, "delete") ||
              sql_token_is(&token, "replace") || sql_token_is(&token, "merge"))) {
-            return VERB_CHANGES;
+            return true;
         }
         if (!has_with || (depth == 0 && sql_token_is(&token, "select"))) {
             break;
         }
         depth += sql_token_is(&token, "(") - sql_token_is(&token, ")");
     }
-    return VERB_OTHER;
+    return false;
 }
 
 void live_record_answer(struct sql_play *play, struct sql_play_statement *step, const struct live_answer *answer) {
@@ -81,10 +59,10 @@ void live_record_answer(struct sql_play *play, struct sql_play_statement *step, 
         step->message = copy(play, text_string(&answer->message));
         return;
     }
-    enum live_verb verb = verb_of(play, step->statement->text);
+    enum sql_command command = step->statement->command;
     step->outcome = SQL_PLAY_OK;
-    step->rolls_back = verb == VERB_ROLLS_BACK || (verb == VERB_COMMITS && answer->rolled_back);
-    step->has_count = verb == VERB_CHANGES;
+    step->rolls_back = command == SQL_ROLLBACK || (command == SQL_COMMIT && answer->rolled_back);
+    step->has_count = changes_rows(play, step->statement->text);
     step->count = answer->count;
     step->rows = rows_of(play, answer);
 }

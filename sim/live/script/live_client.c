@@ -136,8 +136,7 @@ enum live_turn live_client_start(struct sql_session *session, const struct sql_s
 
 /* ---- Answers become values ---- */
 
-/* A number that the interpreter cannot hold, such as NaN or 1e300, stays a text. */
-static int64_t value_of(struct sql_values *values, const char *cell, bool is_number) {
+int64_t live_client_value(struct sql_values *values, const char *cell, bool is_number) {
     if (cell == NULL) {
         return SQL_NULL;
     }
@@ -154,7 +153,7 @@ static void store_last_row(struct sql_session *session, const char *prefix, cons
         for (size_t i = 0; i < answer->columns && strncasecmp(name, prefix, length) == 0; i++) {
             if (sql_same_name(name + length, live_cell(answer, 0, i))) {
                 bool is_number = answer->cells.items[row * answer->columns + i].is_number;
-                session->variables[k] = value_of(&script->values, live_cell(answer, row, i), is_number);
+                session->variables[k] = live_client_value(&script->values, live_cell(answer, row, i), is_number);
                 script->row_count = k == script->row_count ? SIZE_MAX : script->row_count; /* the user's own variable */
             }
         }

@@ -21,5 +21,7 @@ enum live_turn {
 enum live_turn live_client_start(struct sql_session *session, const struct sql_statement *statement, struct text *sql);
 /* Sets ROW_COUNT and the variables of \gset from the answer. A wrong number of rows for \gset turns the answer into an error. */
 void live_client_store(struct sql_session *session, const struct sql_statement *statement, struct live_answer *answer);
+/* The value of a cell, which may be NULL. A number that the interpreter cannot hold, such as NaN, stays a text. */
+int64_t live_client_value(struct sql_values *values, const char *cell, bool is_number);
 
 #endif

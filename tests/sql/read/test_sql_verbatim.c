@@ -167,8 +167,6 @@ static void what_cannot_be_sent_is_refused_with_its_place(void **state) {
         {SQL_MYSQL, "/*!80000 do 1 */; -- T1", "1:1: in a session, write this statement without the comment around it"},
         {SQL_MYSQL, "-- session a\nset @x = 1;\n\\if @x\n\\endif",
          "3:1: SQL assigns @x on the server, so the client cannot use it. Use \\set or \\gset with another name"},
-        {SQL_MYSQL, "select 1 into @x;\ndo @x; -- T1",
-         "1:1: on a server, the sessions do not inherit @x. Write SET @x = (SELECT ...)"},
     };
     try_all(examples, COUNT(examples));
 }
