@@ -12,7 +12,7 @@ setup() {
 }
 
 @test "each experiment of the demo prints a short table and no warning, and matches its reference (else: make reference)" {
-    diff <(printf '%s\n' "${names[@]}" | sort) <(ls "$root/results/reference" | sort)
+    diff <(printf '%s\n' "${names[@]}" sql_hot_row | sort) <(ls "$root/results/reference" | sort)
     for name in "${names[@]}"; do
         # The short suite draws from one short replication, and compares only the points with few clients.
         fewer=(--set experiment.replications=1 --set experiment.duration=5s) points=(--only 'system.terminals=1 4')
@@ -27,6 +27,14 @@ setup() {
         awk -F, -v all="${CCSIM_LONG:-}" 'NR == 1 || all || $3 == 1 || $3 == 4' "$root/results/reference/$name/summary.csv" |
             cmp - "results/$name/summary.csv"
     done
+}
+
+@test "the measured reference opens, and its prediction is still the simulator's" {
+    cp -r "$root/results/reference/sql_hot_row/measured" .
+    run -0 "$ccsim" report measured --table csv
+    [[ "$output" == *simulated_throughput_tps* ]]
+    "$ccsim" run sql_hot_row --only system.terminals=1 --only variables.optimistic=0 -q --no-plot -o out
+    head -n 2 measured/prediction.csv | cmp - out/summary.csv
 }
 
 @test "hot_row_minimal prints no warning" {
