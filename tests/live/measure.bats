@@ -47,6 +47,24 @@ deadlock_is_retried() {
     holds runs '$aborts_deadlock >= 1 && $rollbacks == 2 && $commits == 0 && $audit == "ok"'
 }
 
+# Each type's name begins with its outcome.
+outcomes_agree() {
+    local write='BEGIN; UPDATE c SET n = n + 1 WHERE id = 1;'
+    printf '%s\n' 'CREATE TABLE c (id int PRIMARY KEY, n int); INSERT INTO c VALUES (1, 0);' \
+        '-- transaction rollback_then_commit' "$write ROLLBACK; COMMIT;" \
+        '-- transaction rollback_then_set' "$write ROLLBACK; SET $2;" \
+        '-- transaction commit_then_rollback' "$write COMMIT; ROLLBACK;" \
+        '-- transaction commit_after_rollback' "$write ROLLBACK; SELECT n FROM c;" \
+        '-- transaction commit_after_savepoint' 'BEGIN; SAVEPOINT s; DELETE FROM c; ROLLBACK TO SAVEPOINT s; COMMIT;' >app.sql
+    "$ccsim" run app.sql --on "$1" "${briefly[@]}" --set system.terminals=40 --set system.mpl=1 --set system.burst=yes \
+        --set experiment.duration=60s -o out
+    for file in types ../types; do
+        holds $file '$type =~ "^commit" ? $commits > 0 && $rollbacks == 0 : $commits == 0 && $rollbacks > 0'
+    done
+}
+
+@test "PostgreSQL and its model count the same types as rollbacks" { outcomes_agree postgres 'lock_timeout = 0'; }
+@test "MariaDB and its model count the same types as rollbacks" { outcomes_agree mariadb 'autocommit = 1'; }
 @test "the shipped experiments run on PostgreSQL" { experiments_run postgres; }
 @test "the shipped experiments run on MariaDB" { experiments_run mariadb; }
 @test "the shipped experiments run on MySQL" { experiments_run mysql; }

@@ -5,6 +5,7 @@
 
 #include "sim/exec/backoff.h"
 #include "sim/live/measure/live_bench.h"
+#include "sim/live/script/live_fence.h"
 
 static void open_stream(const struct live_bench *bench, struct stream *stream, enum stream_purpose purpose,
                         uint64_t owner, uint64_t number) {
@@ -178,7 +179,6 @@ static void take_answer(struct live_bench *bench, struct live_user *user, int64_
     live_client_store(&user->session, statement, answer);
     if (answer->code[0] == '\0') {
         user->phase = LIVE_RUNNING;
-        user->has_rolled_back = statement->command == SQL_ROLLBACK;
         /* MySQL's SET TRANSACTION holds for one attempt, so a restart sends it again. */
         if (!answer->in_block && statement->command != SQL_SET_TRANSACTION) {
             sql_bookmark_set(&user->bookmark, &user->session, user->position);
@@ -187,6 +187,16 @@ static void take_answer(struct live_bench *bench, struct live_user *user, int64_
         stop_run(bench, user);
     } else {
         fail(bench, user, now_ns);
+    }
+}
+
+/* A setting does not change how the type has ended, nor does a COMMIT or ROLLBACK without a transaction. */
+static void note_outcome(struct live_user *user, const struct sql_statement *statement) {
+    const struct live_link *link = user->connection->link;
+    if (statement->command == SQL_COMMIT || statement->command == SQL_ROLLBACK) {
+        user->has_rolled_back = link->answer.in_block ? statement->command == SQL_ROLLBACK : user->has_rolled_back;
+    } else if (user->has_rolled_back) {
+        user->has_rolled_back = live_fence_kind(statement, link->driver->dialect) == LIVE_SETTING;
     }
 }
 
@@ -204,6 +214,7 @@ static void run_next(struct live_bench *bench, struct live_user *user, int64_t n
     switch (live_client_start(&user->session, latest(bench, user), &connection->sql)) {
     case LIVE_SLEEPS: pause_user(bench, user, LIVE_RUNNING, now_ns + user->session.sleep_ns); break;
     case LIVE_SENDS:
+        note_outcome(user, latest(bench, user));
         connection->latest = (struct live_execution){latest(bench, user), user, user->number, now_ns, 0};
         send_sql(user, text_string(&connection->sql), LIVE_AWAITING, now_ns);
         break;

@@ -288,8 +288,9 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
         if (step->kind == STEP_COMMIT || step->kind == STEP_ROLLBACK) {
             sql_bill_charge(&terminal->bill);
             step->flags |= has_sequel(terminal) ? STEP_CONTINUES : 0;
-            terminal->has_rolled_back = step->kind == STEP_ROLLBACK;
-            terminal->state = terminal->has_rolled_back ? SQL_TERMINAL_ENDED : SQL_TERMINAL_RUNNING;
+            /* In InnoDB, a return to a savepoint from before the first access also ends the attempt. */
+            terminal->has_rolled_back = step->kind == STEP_ROLLBACK && latest(terminal)->command != SQL_ROLLBACK_TO;
+            terminal->state = step->kind == STEP_ROLLBACK ? SQL_TERMINAL_ENDED : SQL_TERMINAL_RUNNING;
         }
     }
 }
