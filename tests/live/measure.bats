@@ -65,6 +65,19 @@ outcomes_agree() {
 
 @test "PostgreSQL and its model count the same types as rollbacks" { outcomes_agree postgres 'lock_timeout = 0'; }
 @test "MariaDB and its model count the same types as rollbacks" { outcomes_agree mariadb 'autocommit = 1'; }
+# contend SETUP CLAUSE OPTION...: two clients lock one row.
+contend() {
+    printf '%s\n' "$1" 'CREATE TABLE c (id int PRIMARY KEY); INSERT INTO c VALUES (1);' '-- transaction hold' 'BEGIN;' \
+        "SELECT id FROM c WHERE id = 1 FOR UPDATE $2;" '\sleep 1 s' 'COMMIT;' >app.sql
+    "$ccsim" run app.sql "${briefly[@]}" --set system.burst=yes --set experiment.duration=60s -o out "${@:3}"
+}
+
+@test "a dump's lock_timeout does not switch off the config's" {
+    contend 'SET lock_timeout = 0;' '' --on postgres --set postgres.lock_timeout=20ms
+    holds runs '$aborts_timeout > 0'
+    holds ../runs '$aborts_timeout > 0'
+}
+
 @test "the shipped experiments run on PostgreSQL" { experiments_run postgres; }
 @test "the shipped experiments run on MariaDB" { experiments_run mariadb; }
 @test "the shipped experiments run on MySQL" { experiments_run mysql; }
