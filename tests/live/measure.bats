@@ -78,6 +78,11 @@ contend() {
     holds ../runs '$aborts_timeout > 0'
 }
 
+@test "MariaDB's NOWAIT is no timeout" {
+    contend '' NOWAIT --on mariadb
+    holds runs '$aborts_nowait > 0 && $aborts_timeout == 0'
+}
+
 @test "the shipped experiments run on PostgreSQL" { experiments_run postgres; }
 @test "the shipped experiments run on MariaDB" { experiments_run mariadb; }
 @test "the shipped experiments run on MySQL" { experiments_run mysql; }

@@ -186,6 +186,9 @@ static void take_answer(struct live_bench *bench, struct live_user *user, int64_
     } else if (answer->is_lost || live_error_judge(answer, &user->reason) == LIVE_MISTAKE) {
         stop_run(bench, user);
     } else {
+        if (strcmp(answer->code, "1205") == 0 && strcasestr(statement->text, "nowait") != NULL) {
+            user->reason = REASON_NOWAIT; /* MariaDB reports it as a timeout */
+        }
         fail(bench, user, now_ns);
     }
 }
