@@ -82,6 +82,12 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     holds measured/runs '$audit == "broken"'
 }
 
+@test "an invariant that gives a decimal zero is broken" {
+    app "${add[@]}" '-- invariant some: SELECT avg(n - version) FROM c'
+    measure --set system.terminals=1 "${burst[@]}"
+    holds measured/runs '$audit == "broken"'
+}
+
 @test "waits are charged to the statement and the type that wait" {
     app 'PRAGMA busy_timeout = 60000;' '-- transaction hold' 'BEGIN IMMEDIATE;' '\sleep 300 ms' 'COMMIT;' '-- transaction idle' '\sleep 1 ms'
     run measure --set system.terminals=8 "${burst[@]}"

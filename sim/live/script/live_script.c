@@ -215,7 +215,7 @@ bool live_script_holds(struct live_script *live, const struct sql_invariant *inv
     holds &= answer->code[0] == '\0' && live_rows(answer) > 0;
     for (size_t i = answer->columns; i < answer->cells.count; i++) {
         const char *cell = live_cell(answer, 0, i);
-        holds &= cell != NULL && strcmp(cell, "f") != 0 && strcmp(cell, "0") != 0;
+        holds &= cell != NULL && strcmp(cell, "f") != 0 && cell[strspn(cell, "-0.")] != '\0';
     }
     return holds;
 }
