@@ -205,6 +205,8 @@ END
     done < <(either 'DELETE FROM public.precious
 UPDATE "public" . precious SET public = 1
 SET search_path = public
+SET "search_path" TO public
+SET LOCAL SCHEMA '"'public'"'
 SELECT set_config('"'search_path', 'public'"', false)
 RESET ALL
 ALTER TABLE t SET SCHEMA public

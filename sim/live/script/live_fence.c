@@ -220,7 +220,8 @@ static void check_words(const struct live_guard *guard, const struct live_words 
         }
         if (target->is_schema && !has(words, at, "set schema =") &&
             has(words, at,
-                "set|reset search_path,set local|session search_path,set schema,set_config ( 'search_path'")) {
+                "set|reset|local|session search_path|\"search_path\",set schema,set local|session schema,"
+                "set_config ( 'search_path'")) {
             sql_refuse(guard->mistake, token->place,
                        "without the right CREATEDB, ccsim works in a scratch schema. This statement would leave it");
         }
