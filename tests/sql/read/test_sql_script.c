@@ -137,6 +137,7 @@ static void unclear_input_is_refused_with_its_place(void **state) {
         {"COPY t FROM stdin CSV;\n\\.", "without options"},
         {"\xFF\xFEs", "UTF-16"},
         {"select 1;\n-- caf\xE9", "2:7: this is not UTF-8"},
+        {"-- Dumping data for table `t`\n'\xFF'", "2:2: this is not UTF-8; make the dump with --hex-blob"},
         {"------\nLATEST DETECTED DEADLOCK\n", "2:1: this is a deadlock log of InnoDB"},
         {"DETAIL: Process 1 waits for ShareLock on transaction 7; blocked by process 2.", "log of PostgreSQL"},
         {"session a step x { select 1; }\npermutation x y", "2:15: the spec has no step y"},
