@@ -197,3 +197,14 @@ CASES
     run_sql app.sql costs.ini --only "variables.tag='@a'"
     [ "$(cell summary variables.tag)" = "'@a'" ]
 }
+
+@test "a commit behind a return to an early savepoint is a commit, and stored runs of InnoDB are computed again" {
+    printf '%s\n' 'CREATE TABLE c (id int PRIMARY KEY); INSERT INTO c VALUES (1);' '-- transaction undo' \
+        'BEGIN; SAVEPOINT s; DELETE FROM c; ROLLBACK TO SAVEPOINT s; COMMIT;' >app.sql
+    run_sql app.sql --set algorithm=postgres --set system.terminals=1
+    [ "$(grep -c early_savepoint out/.runs.part)" -eq 0 ]
+    run_sql app.sql --set algorithm=mysql --set system.terminals=1
+    [ "$(cell runs rollbacks)" -eq 0 ]
+    [ "$(cell runs commits)" -gt 0 ]
+    grep -q early_savepoint=1 out/.runs.part
+}

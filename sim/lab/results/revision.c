@@ -6,6 +6,7 @@
 #include "sim/cc/cc.h"
 #include "sim/exec/spec/geography.h"
 #include "sim/lab/results/journal.h"
+#include "sim/play/sql_load/sql_load.h"
 #include "workloads/mix/mix.h"
 #include "workloads/workload.h"
 
@@ -112,6 +113,12 @@ static bool is_innodb(const struct run_spec *spec) {
     return spec->algorithm->engine != NULL && strcmp(spec->algorithm->engine->name, "InnoDB") == 0;
 }
 
+static bool has_sql_savepoints_in_innodb(const struct run_spec *spec) {
+    const struct sql_load_options *options = spec->workload_options;
+    return is_innodb(spec) && spec->workload == &workload_sql &&
+           strcasestr(text_string(&options->bundle->text), "savepoint") != NULL;
+}
+
 static bool has_mysql_flavour(const struct run_spec *spec) { return algorithm_has(spec, "flavour", "mysql"); }
 
 /* The other workloads neither scan, nor delete, nor take a value from another row. */
@@ -205,6 +212,8 @@ static const struct correction corrections[] = {
     {"dropped_snapshot", 1, certifies_innodb_snapshots},
     /* After a rollback to a savepoint, a deadlock's victim aborts instead of resuming. */
     {"partial_savepoint", 1, resumes_after_savepoints},
+    /* A type of SQL that returns to a savepoint before its first access, and then commits, counts as a commit. */
+    {"early_savepoint", 1, has_sql_savepoints_in_innodb},
     {0},
 };
 
