@@ -149,6 +149,8 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     run "$ccsim" run app.sql "${short[@]}" -o out/measured
     [ "$status" -eq 2 ]
     [[ "$output" == *"holds measured results"* ]]
+    run "$ccsim" run app.sql --on sqlite "${short[@]}" -o out/measured
+    [ "$status" -eq 2 ]
     run "$ccsim" merge out/measured
     [ "$status" -eq 2 ]
     [[ "$output" == *"cannot be merged"* ]]
