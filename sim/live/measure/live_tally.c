@@ -10,10 +10,11 @@
 
 enum { CAUSE_BYTES_MAX = 200 };
 
-/* The whole run's result is number 0. With several types, that of the type is number 1. */
+/* An event counts in the whole run's result, number 0, and with several types also in that of its type, number 1. */
+static int result_count(const struct live_bench *bench) { return bench->result->type_count > 0 ? 2 : 1; }
+
 static struct run_result *result_of(const struct live_bench *bench, size_t type, int number) {
-    struct run_result *all = bench->result;
-    return number == 0 ? all : number == 1 && all->types != NULL ? &all->types[type] : NULL;
+    return number == 0 ? bench->result : &bench->result->types[type];
 }
 
 static int64_t in_window_ns(const struct live_bench *bench, int64_t from_ns, int64_t to_ns) {
@@ -96,17 +97,15 @@ void live_tally_error(struct live_bench *bench, const struct live_user *user, co
         sql_words_add_short(is_abort ? reason_texts[user->reason].name : message, CAUSE_BYTES_MAX, &cause);
         entry->words[BLAME_CAUSE] = cause.bytes;
     }
-    struct run_result *result;
-    for (int i = 0; is_abort && (result = result_of(bench, user->type, i)) != NULL; i++) {
-        result->aborts_by_reason[user->reason]++;
+    for (int i = 0; is_abort && i < result_count(bench); i++) {
+        result_of(bench, user->type, i)->aborts_by_reason[user->reason]++;
     }
     bench->tally.sum.aborts += is_abort;
 }
 
 static void add_wait(struct live_bench *bench, size_t type, int64_t wait_ns) {
-    struct run_result *result;
-    for (int i = 0; (result = result_of(bench, type, i)) != NULL; i++) {
-        result->wait_sum_ns += (double)wait_ns;
+    for (int i = 0; i < result_count(bench); i++) {
+        result_of(bench, type, i)->wait_sum_ns += (double)wait_ns;
     }
     bench->tally.sum.wait_sum_ns += (double)wait_ns;
 }
@@ -121,8 +120,8 @@ void live_tally_end(struct live_bench *bench, struct live_user *user, enum live_
     if (!live_bench_counts(bench, now_ns)) {
         return;
     }
-    struct run_result *result;
-    for (int i = 0; (result = result_of(bench, user->type, i)) != NULL; i++) {
+    for (int i = 0; i < result_count(bench); i++) {
+        struct run_result *result = result_of(bench, user->type, i);
         if (end == LIVE_COMMITTED) {
             result->commits++;
             result->commits_first_half += now_ns - bench->start_ns < bench->end_ns - now_ns;
