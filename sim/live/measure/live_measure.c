@@ -52,7 +52,8 @@ static void await(struct live_bench *bench, struct pollfd *ears) {
     due_ns = bench->free != NULL && bench->arrival_ns < due_ns ? bench->arrival_ns : due_ns;
     int64_t rest_ns = due_ns - live_bench_now_ns(bench);
     rest_ns = rest_ns > 0 ? rest_ns : 0;
-    ppoll(ears, count + 1, &(struct timespec){rest_ns / 1000000000, rest_ns % 1000000000}, NULL);
+    ppoll(ears, count + 1, &(struct timespec){(time_t)(rest_ns / LIVE_SECOND_NS), (long)(rest_ns % LIVE_SECOND_NS)},
+          NULL);
 }
 
 static void serve(struct live_bench *bench, const struct pollfd *ears) {
