@@ -140,7 +140,7 @@ static bool passes_fence(const struct live_experiment *live, const struct experi
     return good;
 }
 
-/* Returns LAB_INTERRUPTED, or else goes on with or without a prediction. */
+/* Simulates the experiment, and stores its summary or the reason why there is none. Returns the exit code. */
 static enum lab_exit predict(struct live_experiment *live) {
     struct experiment_request request = live->request;
     struct text errors = {0}, command = {0};

@@ -40,7 +40,7 @@ static struct pollfd ear_of(const struct live_link *link, bool is_busy) {
     return is_busy ? (struct pollfd){link->descriptor, link->events, 0} : (struct pollfd){.fd = -1};
 }
 
-/* The last of the ears belongs to the sampler. */
+/* Waits for an answer or the next timer. `ears` has a poll entry for each connection, and a last one for the sampler. */
 static void await(struct live_bench *bench, struct pollfd *ears) {
     size_t count = bench->connection_count;
     for (size_t i = 0; i < count; i++) {

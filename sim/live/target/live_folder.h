@@ -1,8 +1,8 @@
 /* live_folder.h - the temporary folder of SQLite's file or of a server.
  *
  * The owner locks the folder with flock, and then puts a mark into it. So a folder that has the mark but no lock is
- * left over from a process that was killed. The files are in the subfolder `work`. Servers refuse to run as root, so
- * root gives that subfolder to the user nobody. */
+ * left over from a process that was killed. The files are in the subfolder `work`. Servers refuse to run as root. If
+ * ccsim runs as root, it makes the system account `nobody` the owner of that subfolder. */
 #ifndef CCSIM_LIVE_TARGET_LIVE_FOLDER_H
 #define CCSIM_LIVE_TARGET_LIVE_FOLDER_H
 
