@@ -35,11 +35,19 @@ void *sql_arena_grow(struct sql_arena *arena, const void *items, size_t *capacit
     return before == 0 ? grown : memcpy(grown, items, before * size);
 }
 
-void sql_arena_free(struct sql_arena *arena) {
-    while (arena->slabs != NULL) {
+struct sql_arena sql_arena_mark(struct sql_arena *arena) {
+    struct sql_arena mark = *arena;
+    arena->next = NULL; /* later blocks get their own slabs, so the rest of this one stays zeroed */
+    return mark;
+}
+
+void sql_arena_return(struct sql_arena *arena, struct sql_arena mark) {
+    while (arena->slabs != mark.slabs) {
         void **slab = arena->slabs;
         arena->slabs = *slab;
         mem_free(slab);
     }
-    *arena = (struct sql_arena){0};
+    *arena = mark;
 }
+
+void sql_arena_free(struct sql_arena *arena) { sql_arena_return(arena, (struct sql_arena){0}); }

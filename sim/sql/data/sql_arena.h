@@ -14,6 +14,9 @@ void *sql_arena_new(struct sql_arena *arena, size_t count, size_t size); /* zero
 void *sql_arena_copy(struct sql_arena *arena, const void *bytes, size_t size);
 char *sql_arena_string(struct sql_arena *arena, const char *bytes, size_t length); /* adds the terminator */
 void sql_arena_free(struct sql_arena *arena);
+/* sql_arena_return frees the blocks that are younger than the mark. */
+struct sql_arena sql_arena_mark(struct sql_arena *arena);
+void sql_arena_return(struct sql_arena *arena, struct sql_arena mark);
 
 /* The members of a growable array in an arena. A copy of the struct shares the items, so only one of them may grow. */
 #define SQL_LIST(type) \
