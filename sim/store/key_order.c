@@ -16,6 +16,7 @@ struct key_order {
     uint32_t levels;               /* the most levels that a node has had */
     struct key_links ends[LEVELS]; /* next: the first node of the level; previous: the last one */
     struct pool pools[LEVELS];     /* nodes by their number of levels */
+    struct key_node *finger;       /* the node that was last added or found by its order; may be NULL */
     struct key_order *shown;       /* its records point to the shown nodes; NULL: no node was ever hidden */
     void (*report)(void *watcher, struct key_node *node);
     void *watcher;
@@ -90,9 +91,17 @@ static bool is_behind_all(const struct key_order *order, int64_t key) {
     return order->count == 0 || key > order->ends[0].previous->key;
 }
 
+/* Whether the finger is the last node before `key`. Some node must have this key or a greater one. */
+static bool follows_finger(const struct key_order *order, int64_t key) {
+    return order->finger != NULL && order->finger->key < key && key <= order->finger->links.next->key;
+}
+
 struct key_node *key_order_find(const struct key_order *order, int64_t key) {
     if (is_behind_all(order, key)) {
         return NULL;
+    }
+    if (order->finger != NULL && order->finger->key == key) {
+        return order->finger;
     }
     struct key_node *node = *bucket_of(order, key);
     while (node != NULL && node->key != key) {
@@ -110,7 +119,7 @@ struct key_node *key_order_before(const struct key_order *order, int64_t key) {
     if (key <= order->ends[0].next->key) {
         return NULL;
     }
-    struct key_node *before = key_order_find(order, key - 1);
+    struct key_node *before = follows_finger(order, key) ? order->finger : key_order_find(order, key - 1);
     if (before != NULL) {
         return before;
     }
@@ -123,13 +132,15 @@ struct key_node *key_order_before(const struct key_order *order, int64_t key) {
     return before;
 }
 
-struct key_node *key_order_from(const struct key_order *order, int64_t key) {
-    struct key_node *node = key_order_find(order, key);
-    if (node != NULL) {
-        return node;
+struct key_node *key_order_from(struct key_order *order, int64_t key) {
+    if (is_behind_all(order, key)) {
+        return NULL;
     }
-    node = key_order_before(order, key);
-    return node != NULL ? node->links.next : order->ends[0].next;
+    struct key_node *node = follows_finger(order, key) ? order->finger->links.next : key_order_find(order, key);
+    if (node == NULL) {
+        node = links_or_ends(order, key_order_before(order, key), 0)->next;
+    }
+    return order->finger = node;
 }
 
 static struct key_node *add_node(struct key_order *order, int64_t key) {
@@ -155,7 +166,7 @@ static struct key_node *add_node(struct key_order *order, int64_t key) {
     order->levels = levels > order->levels ? levels : order->levels;
     order->count++;
     add_to_bucket(order, node);
-    return node;
+    return order->finger = node;
 }
 
 static void remove_node(struct key_order *order, struct key_node *node) {
@@ -170,6 +181,7 @@ static void remove_node(struct key_order *order, struct key_node *node) {
         links_or_ends(order, links.next, level)->previous = links.previous;
     }
     order->count--;
+    order->finger = node->links.previous;
     pool_put(&order->pools[node->levels - 1], links_of(node, node->levels - 1U));
 }
 
@@ -221,7 +233,7 @@ void key_order_show(struct key_order *order, struct key_node *node) {
     }
 }
 
-struct key_node *key_order_shown_from(const struct key_order *order, int64_t key) {
+struct key_node *key_order_shown_from(struct key_order *order, int64_t key) {
     return order->shown != NULL ? node_of_entry(key_order_from(order->shown, key)) : key_order_from(order, key);
 }
 

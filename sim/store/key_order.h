@@ -6,6 +6,9 @@
  * Expected time: O(1) to find or remove a key, and to step to its neighbours. key_order_from and key_order_insert take
  * O(1) if the key or key - 1 is in the map, or if the key follows all others. Otherwise they take O(log n).
  *
+ * A *finger* stays on the node of the latest key_order_from or key_order_insert. A search for this key, or for a key in
+ * the gap behind it, needs neither the hash table nor the skip list. So a scan and a sorted load miss no cache there.
+ *
  * A node can be hidden from key_order_shown_from and key_order_shown_after. These functions search a second map, which
  * holds only the shown keys. The first key_order_hide builds that map in O(n), so other users do not pay for it. */
 #ifndef CCSIM_STORE_KEY_ORDER_H
@@ -43,14 +46,14 @@ struct key_node *key_order_find(const struct key_order *order, int64_t key);
 struct key_node *key_order_insert(struct key_order *order, int64_t key); /* the key must be new */
 void key_order_remove(struct key_order *order, struct key_node *node);
 /* The first node with a key >= `key`, or NULL. */
-struct key_node *key_order_from(const struct key_order *order, int64_t key);
+struct key_node *key_order_from(struct key_order *order, int64_t key);
 /* The last node with a key < `key`, or NULL. */
 struct key_node *key_order_before(const struct key_order *order, int64_t key);
 
 void key_order_hide(struct key_order *order, struct key_node *node); /* the node must be shown, as a new node is */
 void key_order_show(struct key_order *order, struct key_node *node); /* the node may be shown already */
 /* The first shown node with a key >= `key`, or NULL. */
-struct key_node *key_order_shown_from(const struct key_order *order, int64_t key);
+struct key_node *key_order_shown_from(struct key_order *order, int64_t key);
 /* The next shown node after the shown `node`, or NULL. */
 struct key_node *key_order_shown_after(const struct key_order *order, const struct key_node *node);
 

@@ -1,9 +1,14 @@
-/* sql_audit.h - reads the committed rows of a relation, and checks its indexes against them. */
+/* sql_audit.h - reads the committed rows of a relation, and checks its indexes against them.
+ *
+ * The audit counts all entries of an index. It compares an entry with its row if a transaction has written either of
+ * them. The other entries are as the set-up left them, so it compares only an evenly spaced sample of these. */
 #ifndef CCSIM_SQL_SESSION_SQL_AUDIT_H
 #define CCSIM_SQL_SESSION_SQL_AUDIT_H
 
 #include "sim/sql/data/sql_schema.h"
 #include "sim/store/store.h"
+
+enum { SQL_AUDIT_SAMPLE = 4096 }; /* in a table with fewer rows, the sample has every entry */
 
 /* Finds the first committed row with a key of at least *key. Returns false if there is none. */
 bool sql_audit_next(struct store *store, struct table *table, int64_t *key, int64_t *value);
