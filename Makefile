@@ -132,7 +132,9 @@ fuzz: ## test the parsers with libFuzzer (FUZZ_SECONDS=60 each)
 	        build-fuzz/corpus/$$name tests/fuzz/corpus configs/schedules configs/sql; done
 storm: all ## random worlds through every algorithm until time is up (STORM_SECONDS=60)
 	$(BUILD)/ccsim storm --seconds $(STORM_SECONDS)
-bench: all $(BENCH_PROGRAMS) ## measure the speed of the simulator against its limits
+bench: ## install what is missing, build, measure the speed of the simulator, also beside PostgreSQL and SQLite
+	@scripts/setup.sh bench
+	@+$(MAKE) --no-print-directory all $(BENCH_PROGRAMS)
 	@tests/bench/bench.sh $(BUILD)
 figures: all ## run every experiment of configs/ and draw its figures, as svg and png
 	@set -e; for config in $(wildcard configs/*.ini); do echo "== $$config"; $(BUILD)/ccsim run $$config; \
@@ -215,6 +217,7 @@ $(BUILD)/growth: $(call objects,$(GROWTH)) $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -Wl,--strip-debug -o $@ $(filter %.o,$^) $(LIBRARIES)
 $(BENCH_PROGRAMS): %: %.o $(SHARED) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
+$(BUILD)/tests/bench/floor_sqlite: private LIBRARIES += -lsqlite3
 $(BUILD)/fuzz_%: $(BUILD)/tests/fuzz/fuzz_%.o $(COMMON)
 	$(call say,link)$(LINK) -fsanitize=fuzzer -o $@ $(filter %.o,$^) $(LIBRARIES)
 

@@ -13,36 +13,22 @@ given=$#
 [ -n "$*${POSTGRES_CPUS-}${POSTGRES_FLUSH_US-}" ] || set -- "$(dirname "$0")"/../tests/cli/pgbench/{hot,warm,pause}.sql
 seconds=${POSTGRES_SECONDS:-4}
 repeats=${POSTGRES_REPEATS:-5}
-initdb=$(compgen -G "${CCSIM_POSTGRES_PREFIX:-/usr/lib/postgresql/*}/bin/initdb" | sort -V | tail -n 1 || command -v initdb) ||
-    { echo "PostgreSQL is not installed; run scripts/setup.sh postgres" >&2 && exit 3; }
-bin=$(dirname "$initdb")
-# The user's environment must not lead to another server.
-unset "${!PG@}"
 export LC_ALL=C
-folder=$(mktemp -d -t ccsim-postgres-XXXXXX)
 spinners=()
-pin=()
-pgbench=("$bin/pgbench" -h "$folder" -U ccsim)
-
-# PostgreSQL refuses to run as root.
-owner=()
-[ "$(id -u)" -ne 0 ] || owner=(runuser -u postgres --)
-server() { (cd "$folder" && "${owner[@]}" "${pin[@]}" "$bin/$1" -D "$folder/data" "${@:2}" >/dev/null); }
+# shellcheck source=scripts/postgres.sh
+source "$(dirname "$0")/postgres.sh"
 
 stop() {
     [ ${#spinners[@]} -eq 0 ] || kill "${spinners[@]}"
-    [ ! -e "$folder/data/postmaster.pid" ] || server pg_ctl stop -m immediate
-    rm -rf "$folder"
+    postgres_remove
 }
 trap stop EXIT
 trap 'exit 130' INT TERM
 
-[ ${#owner[@]} -eq 0 ] || chown postgres "$folder"
-server initdb --no-sync --auth=trust --username=ccsim
-start() { server pg_ctl start -l "$folder/log" -o "-c listen_addresses='' -k $folder $*" || { cat "$folder/log" >&2 && exit 3; }; }
-start
+postgres_create
+postgres_start
 "${pgbench[@]}" --initialize --quiet postgres
-"$bin/psql" -qX -h "$folder" -U ccsim postgres -c "CREATE TABLE jobs (id int PRIMARY KEY, status text);
+"${psql[@]}" -c "CREATE TABLE jobs (id int PRIMARY KEY, status text);
     INSERT INTO jobs SELECT generate_series(1, 30000), 'queued';
     CREATE INDEX ON jobs (id) WHERE status = 'queued'; ANALYZE jobs; CHECKPOINT"
 
@@ -86,7 +72,7 @@ pin=(taskset -c "$server_cpus")
 log=(-c fsync=off)
 [ -z "${POSTGRES_FLUSH_US-}" ] || log=(-c commit_delay="$POSTGRES_FLUSH_US" -c commit_siblings=0)
 # No background work disturbs a run.
-start "${log[@]}" -c full_page_writes=off -c autovacuum=off -c jit=off -c shared_buffers=256MB -c max_wal_size=4GB
+postgres_start "${log[@]}" -c full_page_writes=off -c autovacuum=off -c jit=off -c shared_buffers=256MB -c max_wal_size=4GB
 # An idle CPU wakes slowly. A spinner of the lowest priority keeps it awake. Linux may share a CPU equally among
 # sessions, so the spinner gets a session of its own with the lowest share. It ends with this script.
 spin="echo 19 2>/dev/null >/proc/self/autogroup; while kill -0 $$; do for ((i = 0; i < 100000; i++)); do :; done; done"

@@ -7,6 +7,7 @@
 #   setup.sh browsers   the browsers in which the web page is tested
 #   setup.sh cluster    what building and checking the launchers of docs/how-to/cluster.md need
 #   setup.sh postgres   what checking ccsim calibrate against a real server needs
+#   setup.sh bench      what make bench needs
 #   setup.sh live       the database servers of make check-live
 #   setup.sh servers    the database servers of make check-servers; MySQL only if micromamba is installed
 #   setup.sh packages   what building the packages needs
@@ -57,6 +58,7 @@ page) wanted=("${build[@]}" "${page[@]}") ;;
 browsers) wanted=("${build[@]}" "${browsers[@]}") ;;
 cluster) wanted=("${build[@]}" "${cluster[@]}") ;;
 postgres) wanted=("${build[@]}" "${postgres[@]}") ;;
+bench) wanted=("${build[@]}" "${postgres[@]}" git procps time valgrind) ;;
 live) wanted=("${build[@]}" "${test[@]}" "${live[@]}") ;;
 servers)
     wanted=("${build[@]}" "${test[@]}" "${live[@]}" "${servers[@]}")
@@ -67,7 +69,7 @@ check-packages) wanted=("${build[@]}" "${test[@]}" "${packages[@]}" lintian mmde
 readers) wanted=(python3-pandas r-base-core gnumeric poppler-utils texlive-latex-recommended) ;;
 portable) wanted=("${build[@]}" "${portable[@]}") ;;
 *)
-    echo "usage: scripts/setup.sh build|test|readers|page|browsers|cluster|postgres|live|servers|packages|check-packages|portable" >&2
+    echo "usage: scripts/setup.sh build|test|readers|page|browsers|cluster|postgres|bench|live|servers|packages|check-packages|portable" >&2
     exit 2
     ;;
 esac

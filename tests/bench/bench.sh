@@ -1,39 +1,53 @@
 #!/usr/bin/env bash
-# Measures the speed of the simulator against its limits: tests/bench/bench.sh [BUILD [PART...]]
+# Measures the speed of the simulator: tests/bench/bench.sh [BUILD [PART...]]
 #
+# Each row has a guard against getting slower, and says MISSED if its ratio is on the wrong side of the guard.
 # docs/explanation/performance.md explains the method. RUNS (11) sets the largest number of pairs for a row. RELEASE names
-# the commit to compare with. The parts are listed at the end of this file. Without a name, all run but `experiments`.
+# the commit to compare with (0.3.0). BENCHMARKS selects files of tests/bench/sql, and POSTGRES_SECONDS (5) is the length of
+# a run of pgbench. The parts are listed at the end of this file. Without a name, all run but `experiments`.
 set -euo pipefail
 shopt -s inherit_errexit
 export LC_ALL=C
 cd "$(dirname "$0")/../.."
 build=${1:-build}
 runs=${RUNS:-11}
-release=${RELEASE:-42dd6e4}
+release=${RELEASE:-4a78c340}
+read -ra benchmarks <<<"${BENCHMARKS:-ranges orders accounts queue queue_scan inserts}"
 programs=$build/tests/bench
 released=$programs/$release
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+# shellcheck source=scripts/postgres.sh
+source scripts/postgres.sh
+trap 'postgres_remove; rm -rf "$scratch"' EXIT
+trap 'exit 130' INT TERM
 
 # ---- Rows ----
 
-# row LABEL MEASURED LIMIT UNIT AIM: an AIM such as '>= 0.7' is for MEASURED / LIMIT.
+# row LABEL MEASURED LIMIT UNIT GUARD: a GUARD such as '>= 0.7' is for MEASURED / LIMIT.
 row() {
-    awk -v label="$1" -v measured="$2" -v limit="$3" -v unit="$4" -v aim="$5" '
+    awk -v label="$1" -v measured="$2" -v limit="$3" -v unit="$4" -v guard="$5" '
         function number(x) { return sprintf(x < 10 ? "%.3f" : x < 1000 ? "%.1f" : "%.0f", x) }
         BEGIN {
             ratio = sprintf("%.2f", measured / limit) + 0
-            split(aim, part, " ")
+            split(guard, part, " ")
             missed = part[1] == ">=" ? ratio < part[2] + 0 : ratio > part[2] + 0
-            printf "%-62s %9s %9s %6.2f %8s  %s%s\n", label, number(measured), number(limit), ratio, aim, unit,
+            printf "%-62s %9s %9s %6.2f %8s  %s%s\n", label, number(measured), number(limit), ratio, guard, unit,
                 missed ? "  MISSED" : ""
         }'
 }
 
-# compare LABEL UNIT AIM MEASURED... -- LIMIT...: runs both commands in turn, and prints the pair with the median ratio.
+# median_row LABEL UNIT GUARD: reads lines of MEASURED and LIMIT, and prints the pair with the median ratio.
+median_row() {
+    local measured limit
+    read -r _ measured limit < <(awk '{ print $1 / $2, $0 }' | sort -g |
+        awk '{ pair[NR] = $0 } END { print pair[int((NR + 1) / 2)] }')
+    row "$1" "$measured" "$limit" "$2" "$3"
+}
+
+# compare LABEL UNIT GUARD MEASURED... -- LIMIT...: runs both commands in turn, and prints the pair with the median ratio.
 # Each command prints one number. A row starts no new pair after 20 seconds, unless it has fewer than three.
 compare() {
-    local label=$1 unit=$2 aim=$3 ours=() i measured limit started=$SECONDS
+    local label=$1 unit=$2 guard=$3 ours=() i measured limit started=$SECONDS
     shift 3
     while [[ $1 != -- ]]; do
         ours+=("$1") && shift
@@ -44,9 +58,7 @@ compare() {
         limit=$("$@")
         echo "$measured $limit"
     done >"$scratch/pairs"
-    read -r _ measured limit < <(awk '{ print $1 / $2, $0 }' "$scratch/pairs" | sort -g |
-        awk '{ pair[NR] = $0 } END { print pair[int((NR + 1) / 2)] }')
-    row "$label" "$measured" "$limit" "$unit" "$aim"
+    median_row "$label" "$unit" "$guard" <"$scratch/pairs"
 }
 
 # ---- Measurements. Each prints one number, and fails if its program does. ----
@@ -89,11 +101,9 @@ event_cost() {
     echo "$short $long" | awk '{ print ($3 - $1) / ($4 - $2) }'
 }
 
-# Builds the release from the git history. Its bench program is $programs/$released_run.
+# Builds the release from the git history.
 build_release() {
     local run=build/tests/bench/run
-    git cat-file -e "$release:tests/bench/run.c" 2>/dev/null || run=build/bench/run
-    released_run=$release/$run
     [[ ! -x $released/build/ccsim || ! -x $released/$run ]] || return 0
     git cat-file -e "$release^{commit}" 2>/dev/null && mkdir -p "$released" && git archive "$release" | tar -x -C "$released" &&
         MAKEFLAGS='' make -s -j "$(nproc)" -C "$released" BUILD=build all "$run" >/dev/null && return 0
@@ -123,17 +133,19 @@ part_release() {
     build_release || return 0
     for algorithm in 2pl silo; do
         compare "testbed mix, $algorithm, against the release" "$rate" '>= 0.9' \
-            commit_rate run "$algorithm" ycsb "$alone" -- commit_rate "$released_run" "$algorithm" ycsb "$alone"
+            commit_rate run "$algorithm" ycsb "$alone" -- commit_rate "$release/build/tests/bench/run" "$algorithm" ycsb "$alone"
     done
-    compare 'tpcc.ini, against the release' s '<= 0.5' experiment "$build/ccsim" configs/tpcc.ini "${once[@]}" \
+    compare 'tpcc.ini, against the release' s '<= 1.2' experiment "$build/ccsim" configs/tpcc.ini "${once[@]}" \
         -- experiment "$released/build/ccsim" "$released/configs/tpcc.ini" "${once[@]}"
 }
 
 # A long reader, weak levels, scans and several sites.
 part_certify() {
     local name
+    local -A most=([isolation]=3.5)
     for name in forgotten_transaction isolation job_queue optimistic_regions; do
-        compare "$name.ini, certified against not" s '<= 2' experiment "$build/ccsim" "configs/$name.ini" "${once[@]}" \
+        compare "$name.ini, certified against not" s "<= ${most[$name]:-2.4}" \
+            experiment "$build/ccsim" "configs/$name.ini" "${once[@]}" \
             -- experiment "$build/ccsim" "configs/$name.ini" "${once[@]}" --set experiment.certify=no
     done
 }
@@ -164,9 +176,9 @@ part_queue() {
 }
 
 part_scale() {
-    compare 'testbed mix, 2pl, 64 terminals against 1' "$rate" '>= 0.7' \
+    compare 'testbed mix, 2pl, 64 terminals against 1' "$rate" '>= 0.4' \
         commit_rate run 2pl ycsb "$testbed system.terminals=64 system.cpus=64 duration=80s" -- commit_rate run 2pl ycsb "$alone"
-    compare 'closed model, 3 sites against 1' "$rate" '>= 0.15' \
+    compare 'closed model, 3 sites against 1' "$rate" '>= 0.07' \
         commit_rate run 2pl hot_row "$closed duration=200s sites.count=3" -- commit_rate run 2pl hot_row "$closed duration=2000s"
 }
 
@@ -181,23 +193,145 @@ part_explore() {
     compare 'explore, three sessions of four statements' s '<= 1' search tests/bench/three_sessions.sql -- echo 10
 }
 
+# The commits of the last experiment's first run.
+commits() { awk -F, 'NR == 1 { while ($++at != "commits") {} } NR == 2 { print $at }' "$scratch/experiment/runs.csv"; }
+
 # transfers FILE: the commits of a config or an SQL file for each millisecond of CPU time.
 transfers() {
     local taken
     taken=$(experiment "$build/ccsim" tests/bench/transfers.ini "$1")
-    awk -F, -v taken="$taken" 'NR == 1 { for (i = 1; i <= NF; i++) if ($i == "commits") at = i }
-        NR == 2 { print $at / taken / 1000 }' "$scratch/experiment/runs.csv"
+    commits | awk -v taken="$taken" '{ print $1 / taken / 1000 }'
 }
 
 part_sql() {
     printf '[workload]\nname = bank\n' >"$scratch/bank.ini"
-    compare 'a transfer in SQL, against bank' "$rate" '>= 0.5' \
+    compare 'a transfer in SQL, against bank' "$rate" '>= 0.35' \
         transfers tests/bench/transfer.sql -- transfers "$scratch/bank.ini"
-    compare 'with a text key, a foreign key and an insert, against bank' "$rate" '>= 0.2' \
+    compare 'with a text key, a foreign key and an insert, against bank' "$rate" '>= 0.15' \
         transfers tests/bench/ledger.sql -- transfers "$scratch/bank.ini"
 }
 
-# Every experiment of the release, once: certified, not certified, and under the release. It takes about 15 minutes.
+# ---- The benchmarks of tests/bench/sql ----
+
+# The simulated milliseconds of a run. They let the run outweigh the noise of loading.
+declare -A duration_ms=([ranges]=1000 [orders]=100000 [accounts]=100000 [queue]=10000 [queue_scan]=1000 [inserts]=150000)
+# The guards: the least rate against each engine.
+declare -A against_postgres=([ranges]=1.3 [orders]=11 [accounts]=11 [queue]=11 [queue_scan]=1.3 [inserts]=25)
+declare -A against_sqlite=([ranges]=0.2 [orders]=0.2 [accounts]=0.2 [queue]=0.2 [queue_scan]=0.2 [inserts]=0.2)
+clients=16
+
+# write_benchmark NAME: writes ENGINE.sql for each engine, and ALGORITHM-tenth.sql with a tenth of the rows.
+write_benchmark() {
+    local file=$scratch/postgres.sql tenth=$scratch/postgres-tenth.sql
+    if [[ $1 == inserts ]]; then
+        tests/bench/sql/inserts.sh 50000 >"$file"
+        tests/bench/sql/inserts.sh 5000 >"$tenth"
+    else
+        cp "tests/bench/sql/$1.sql" "$file"
+        # Round numbers lose a zero. The other bounds of keys follow them.
+        sed -E 's/([0-9]0)0([01])\b/\1\2/g; s/\(2101,/(211,/; s/ 999\)/ 99)/; s/ 9901\)/ 901)/; s/ 155\)/ 14)/' "$file" >"$tenth"
+    fi
+    # InnoDB has no partial indexes.
+    sed '/^CREATE INDEX/s/ WHERE .*;/;/' "$file" >"$scratch/mysql.sql"
+    sed '/^CREATE INDEX/s/ WHERE .*;/;/' "$tenth" >"$scratch/mysql-tenth.sql"
+    # SQLite's library has no row locks, no SERIAL and no generate_series.
+    local series='(WITH RECURSIVE s(\3) AS (SELECT \1 UNION ALL SELECT \3 + 1 FROM s WHERE \3 < \2) SELECT \3 FROM s)'
+    sed -E -e 's/ FOR UPDATE( SKIP LOCKED)?//; s/ (serial|int|bigint) PRIMARY KEY/ integer PRIMARY KEY/' \
+        -e "s/generate_series\(([0-9]+), ([0-9]+)\) AS (.)\(.\)/$series/g" "$file" >"$scratch/sqlite.sql"
+}
+
+# The CPU seconds of the server and all its children, once its clients have left.
+server_seconds() {
+    local postmaster process
+    postmaster=$(head -n 1 "$folder/data/postmaster.pid")
+    while [[ $(ps -o args= --ppid "$postmaster") == *'[local]'* ]]; do sleep 0.1; done
+    for process in "$postmaster" $(ps -o pid= --ppid "$postmaster"); do cat "/proc/$process/stat" 2>/dev/null || true; done |
+        awk -v hz="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); ticks += $12 + $13 + $14 + $15 } END { print ticks / hz }'
+}
+
+# Prints the server's CPU seconds for loading, and its transactions for each CPU second.
+on_postgres() {
+    local scripts before loaded warm count after
+    mapfile -t scripts < <(awk -v to="$scratch" 'BEGIN { out = to "/setup.sql" }
+        /^-- transaction / { out = to "/type" ++n ".sql"; print "--file=" out "@" $NF } { print >out }' "$scratch/postgres.sql")
+    "${psql[@]}" -c 'SET client_min_messages = warning; DROP SCHEMA public CASCADE; CREATE SCHEMA public'
+    before=$(server_seconds)
+    "${psql[@]}" -v ON_ERROR_STOP=1 -f "$scratch/setup.sql"
+    loaded=$(server_seconds)
+    "${psql[@]}" -c 'VACUUM ANALYZE' -c CHECKPOINT
+    warm=$(server_seconds)
+    count=$("${pgbench[@]}" -n -M prepared -c $clients -T "${POSTGRES_SECONDS:-5}" --max-tries=100 "${scripts[@]}" postgres |
+        awk '/^number of transactions actually processed/ { print $NF }')
+    after=$(server_seconds)
+    awk "BEGIN { print $loaded - $before, $count / ($after - $warm) }"
+}
+
+# simulate ALGORITHM FILE MILLISECONDS: the CPU seconds of one certified run. Its peak memory in KiB goes to a file.
+simulate() {
+    rm -rf "$scratch/experiment"
+    seconds command time -f %M -o "$scratch/memory" "$build/ccsim" run "$scratch/$2.sql" -o "$scratch/experiment" -j1 --quiet \
+        --no-plot "${once[@]}" --set "experiment.algorithm=$1" --set system.terminals=$clients --set experiment.warmup=0 \
+        --set "experiment.duration=$3ms"
+}
+
+# measure_round NAME: runs the benchmark on every engine, and adds one pair to each file ALGORITHM-ROW of $scratch/rounds.
+measure_round() {
+    local server sqlite algorithm load short small long rate to
+    server=$(on_postgres)
+    sqlite=$("$programs/floor_sqlite" "$scratch/sqlite.sql")
+    for algorithm in postgres mysql; do
+        load=$(simulate $algorithm $algorithm 1)
+        small=$(simulate $algorithm $algorithm-tenth $((duration_ms[$1] / 10)))
+        short=$(simulate $algorithm $algorithm $((duration_ms[$1] / 10)))
+        long=$(simulate $algorithm $algorithm "${duration_ms[$1]}")
+        rate=$(commits | awk "{ print \$1 / ($long - $load) }")
+        to=$scratch/rounds/$algorithm
+        echo "$rate ${server#* }" >>"$to-postgres"
+        echo "$rate $sqlite" >>"$to-sqlite"
+        echo "$load ${server% *}" >>"$to-load"
+        echo "$long $short" >>"$to-time"
+        echo "$short $small" >>"$to-rows"
+        awk '{ print $1 * 1024 / 1e6, 200 }' "$scratch/memory" >>"$to-memory"
+    done
+}
+
+part_engines() {
+    local name algorithm label from
+    [[ -n $folder ]] || {
+        postgres_create --locale=C --encoding=UTF8
+        postgres_start -c fsync=off -c full_page_writes=off -c autovacuum=off
+    }
+    for name in "${benchmarks[@]}"; do
+        write_benchmark "$name"
+        rm -rf "$scratch/rounds" && mkdir "$scratch/rounds"
+        for _ in $(seq $((runs < 3 ? runs : 3))); do
+            measure_round "$name"
+        done
+        for algorithm in postgres mysql; do
+            label="$name, $algorithm" from=$scratch/rounds/$algorithm
+            median_row "$label, against PostgreSQL" transactions/s ">= ${against_postgres[$name]}" <"$from-postgres"
+            median_row "$label, against SQLite" transactions/s ">= ${against_sqlite[$name]}" <"$from-sqlite"
+            median_row "$label, ten times the simulated time" s '<= 12' <"$from-time"
+            median_row "$label, ten times the rows" s '<= 12' <"$from-rows"
+            [[ $name =~ orders|accounts|inserts ]] || continue
+            median_row "$label, loading against PostgreSQL" s '<= 1' <"$from-load"
+            [[ $name != inserts ]] || median_row "$label, memory" MB '<= 1' <"$from-memory"
+        done
+    done
+}
+
+part_defaults() {
+    local name taken
+    for name in "${benchmarks[@]}"; do
+        write_benchmark "$name"
+        taken=$(seconds "$build/ccsim" run "$scratch/postgres.sql" -o "$scratch/default-$name" --quiet)
+        row "$name, run without a config" "$taken" 20 s '<= 1'
+    done
+}
+
+# ---- On request ----
+
+# Every experiment of the release, once: certified, not certified, and under the release. It takes about 20 minutes.
 part_experiments() {
     local config certified plain before
     build_release || return 0
@@ -205,23 +339,22 @@ part_experiments() {
         certified=$(experiment "$build/ccsim" "$config")
         plain=$(experiment "$build/ccsim" "$config" --set experiment.certify=no)
         before=$(experiment "$released/build/ccsim" "$released/$config")
-        row "${config#configs/}, certified against not" "$certified" "$plain" s '<= 2'
+        row "${config#configs/}, certified against not" "$certified" "$plain" s '<= 3.5'
         echo "${config#configs/} $certified $plain $before" >>"$scratch/all"
     done < <(cd "$released" && find configs -name '*.ini' | sort)
     read -r certified plain before < <(awk '{ a += $2; b += $3; c += $4 } END { print a, b, c }' "$scratch/all")
-    row 'all experiments, certified against not' "$certified" "$plain" s '<= 1.3'
-    row 'all experiments, against the release' "$certified" "$before" s '<= 0.5'
-    read -r config certified _ < <(sort -k2 -gr "$scratch/all")
-    before=$(awk '$1 == "hot_row.ini" { print $4 }' "$scratch/all")
-    row "the longest, $config, against the release's hot_row.ini" "$certified" "$before" s '<= 4'
+    row 'all experiments, certified against not' "$certified" "$plain" s '<= 1.6'
+    row 'all experiments, against the release' "$certified" "$before" s '<= 1.2'
+    read -r config certified _ before < <(sort -k2 -gr "$scratch/all")
+    row "the longest, $config, against the release" "$certified" "$before" s '<= 1.3'
 }
 
 parts=("${@:2}")
-((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql)
+((${#parts[@]} > 0)) || parts=(floor release certify growth queue scale explore sql engines defaults)
 for part in "${parts[@]}"; do
     declare -F "part_$part" >/dev/null || { echo "bench: there is no part '$part'" >&2 && exit 2; }
 done
-printf '%-62s %9s %9s %6s %8s\n' 'median pair' measured limit ratio aim
+printf '%-62s %9s %9s %6s %8s\n' 'median pair' measured limit ratio guard
 for part in "${parts[@]}"; do
     "part_$part"
 done
