@@ -1,6 +1,6 @@
 # `make help` lists the targets. Sources and tests are found by their folders, so a new file needs no line here.
 #   make CC=clang BUILD=build-clang      another compiler, built elsewhere
-#   make OPT=-O0   make LTO=no   make WERROR=yes   make V=1 (shows the commands)
+#   make OPT=-O0   make WERROR=yes   make V=1 (shows the commands)
 
 ifeq ($(origin CC),default)
 CC := gcc
@@ -9,8 +9,6 @@ BUILD ?= build
 # Line tables give a backtrace, and compile faster than all debug information.
 DEBUG_INFO ?= -g1
 OPT ?= -O2 $(DEBUG_INFO)
-# Calls across files are short and many: link-time optimisation is worth 10%. clang would need another linker.
-LTO ?= $(if $(findstring clang,$(CC)),no,$(if $(findstring -O2,$(OPT)),yes,no))
 PREFIX ?= /usr/local
 # Some shells do not expand the tilde in PREFIX=~/.local.
 override PREFIX := $(if $(filter ~ ~/%,$(firstword $(PREFIX))),$(HOME)$(PREFIX:~%=%),$(PREFIX))
@@ -35,7 +33,7 @@ WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes -
 LANGUAGE := -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -ffp-contract=off -I.
 # 32-bit x86 needs SSE2, because the x87 unit rounds differently. musl has argp in a separate library.
 MACHINE := $(shell $(CC) $(CFLAGS) -dM -E -include limits.h -x c /dev/null 2>/dev/null | grep -ow -e __i386__ -e __GLIBC__)
-FLAVOUR := $(OPT) $(if $(filter yes,$(LTO)),-flto=auto) $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-omit-frame-pointer) \
+FLAVOUR := $(OPT) $(if $(SANITIZE),-fsanitize=$(SANITIZE)) $(if $(SANITIZE),-fno-omit-frame-pointer) \
            $(if $(filter yes,$(COVERAGE)),--coverage) $(if $(filter __i386__,$(MACHINE)),-msse2 -mfpmath=sse)
 COMPILE := $(CC) $(CPPFLAGS) $(LANGUAGE) $(WARNINGS) $(FLAVOUR) $(CFLAGS)
 LIBRARIES := -lgsl -lgslcblas -linih -ljansson -lm -ldl -pthread $(if $(filter __GLIBC__,$(MACHINE)),,-largp) $(LDLIBS)
@@ -53,10 +51,7 @@ BENCHES := $(wildcard tests/bench/*.c)
 BENCH_PROGRAMS := $(BENCHES:%.c=$(BUILD)/%)
 GROWTH := $(wildcard tests/growth/*.c)
 FUZZERS := $(wildcard tests/fuzz/fuzz_*.c)
-MODULES := $(call objects,$(filter-out $(MAIN),$(SOURCES)))
-COMMON := $(MODULES) $(BUILD)/origin.o
-# Link-time optimisation takes a minute, so it runs once and the programs share its result.
-SHARED := $(if $(filter yes,$(LTO)),$(BUILD)/modules.o,$(MODULES)) $(BUILD)/origin.o
+COMMON := $(call objects,$(filter-out $(MAIN),$(SOURCES))) $(BUILD)/origin.o
 TEST_OBJECTS := $(call objects,$(TESTS)) $(BUILD)/tests/groups.o $(BUILD)/tests/example.o
 CLANG_FORMAT_FILES = $(call below,sim workloads tests page,*.[ch])
 
@@ -64,8 +59,8 @@ CLANG_FORMAT_FILES = $(call below,sim workloads tests page,*.[ch])
 all: $(BUILD)/ccsim ## build the program (the default)
 
 .PHONY: dev
-dev: ## build program and tests for development in build-dev: without link-time optimisation, linked in a second
-	@+$(MAKE) --no-print-directory BUILD=build-dev LTO=no DEBUG_INFO=-g programs
+dev: ## build program and tests in build-dev, with all debug information
+	@+$(MAKE) --no-print-directory BUILD=build-dev DEBUG_INFO=-g programs
 
 .PHONY: demo reference
 demo: ## install what is missing, build, run the hot row, the bank and the job queue, and draw their figures
@@ -206,16 +201,14 @@ help: ## this list
 	    while IFS="$$(printf '\t')" read -r name text; do \
 	    printf '  %-16s %s\n' "$$name" "$$text"; done
 
-$(BUILD)/modules.o: $(MODULES) $(BUILD)/modules
-	$(call say,optimise)$(CC) $(FLAVOUR) $(CFLAGS) -r -flinker-output=nolto-rel -o $@ $(MODULES)
-$(BUILD)/ccsim: $(call objects,$(MAIN)) $(SHARED) $(BUILD)/objects
+$(BUILD)/ccsim: $(call objects,$(MAIN)) $(COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
-$(BUILD)/ccsim_tests: $(TEST_OBJECTS) $(SHARED) $(BUILD)/objects
+$(BUILD)/ccsim_tests: $(TEST_OBJECTS) $(COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) -lcmocka $(LIBRARIES)
 # Without debug information, valgrind starts faster and accepts the output of every compiler.
-$(BUILD)/growth: $(call objects,$(GROWTH)) $(SHARED) $(BUILD)/objects
+$(BUILD)/growth: $(call objects,$(GROWTH)) $(COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -Wl,--strip-debug -o $@ $(filter %.o,$^) $(LIBRARIES)
-$(BENCH_PROGRAMS): %: %.o $(SHARED) $(BUILD)/objects
+$(BENCH_PROGRAMS): %: %.o $(COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -o $@ $(filter %.o,$^) $(LIBRARIES)
 $(BUILD)/tests/bench/floor_sqlite: private LIBRARIES += -lsqlite3
 $(BUILD)/fuzz_%: $(BUILD)/tests/fuzz/fuzz_%.o $(COMMON)
@@ -226,8 +219,8 @@ $(BUILD)/%.o: %.c $(BUILD)/flags | $(BUILD)/libraries
 	$(call say,compile)$(COMPILE) $(DEFINE) -MMD -MP -c -o $@ $<
 $(BUILD)/origin.o $(BUILD)/tests/groups.o $(BUILD)/tests/example.o: %.o: %.c $(BUILD)/flags | $(BUILD)/libraries
 	$(call say,compile)$(COMPILE) -MMD -MP -c -o $@ $<
-# Optimising the tests would take longer than running them.
-$(TEST_OBJECTS): private DEFINE := -DCCSIM_BUILD_DIR='"$(BUILD)"' $(if $(filter yes,$(LTO)),-O0 -fno-lto)
+# Optimising the tests would take longer than running them, except under a sanitizer.
+$(TEST_OBJECTS): private DEFINE := -DCCSIM_BUILD_DIR='"$(BUILD)"' $(if $(SANITIZE),,-O0)
 $(TEST_OBJECTS): | $(BUILD)/libraries-test
 
 # Rewrites the file only if its content changes. Changed flags or a deleted source then cause a rebuild.
@@ -241,8 +234,6 @@ $(BUILD)/flags: force
 $(call objects,$(wildcard sim/live/driver/*.c)): $(BUILD)/drivers
 $(BUILD)/drivers: force
 	$(call remember,"$$($(CC) $(CPPFLAGS) $(CFLAGS) -dM -E sim/live/driver/live_headers.h | grep LIVE_HEADER_ | sort)")
-$(BUILD)/modules: force
-	$(call remember,$(MODULES))
 $(BUILD)/objects: force
 	$(call remember,$(COMMON) $(TEST_OBJECTS))
 $(BUILD)/origin.c: force

@@ -33,5 +33,5 @@ release: all ## check versions, promises, docs and packages; publishes and tags 
 	@cd $(PACKAGES) && sha256sum *.deb *.tar.gz conda/*/*.conda > SHA256SUMS && cat SHA256SUMS
 	@echo "$$($(BUILD)/ccsim --version) passed all checks. The packages are in $(PACKAGES). Nothing was published or tagged."
 
-$(BUILD)/ccsim-static: $(call objects,$(MAIN) scripts/packaging/no_dlopen.c) $(SHARED) $(BUILD)/objects
+$(BUILD)/ccsim-static: $(call objects,$(MAIN) scripts/packaging/no_dlopen.c) $(COMMON) $(BUILD)/objects
 	$(call say,link)$(LINK) -static -s -Wl,--wrap=dlopen,--wrap=dlerror -o $@ $(filter %.o,$^) $(LIBRARIES)

@@ -29,7 +29,7 @@ build_programs() {
         scripts/portable/sysroot.sh "$platform" "$root" "$compiler"
         touch "$root/complete"
     fi
-    make --no-print-directory BUILD="$build" CC="$compiler" CPPFLAGS="-isystem $root/include" WERROR=yes LTO=no \
+    make --no-print-directory BUILD="$build" CC="$compiler" CPPFLAGS="-isystem $root/include" WERROR=yes \
         LDFLAGS="-static -L$root/lib" LDLIBS="$libraries" GROUPS="$groups" \
         TESTS="$groups $(echo tests/support/{main,harness,selection}.c)" "$build"/ccsim{,_tests} >/dev/null
 }
