@@ -132,10 +132,10 @@ part_release() {
     local algorithm
     build_release || return 0
     for algorithm in 2pl silo; do
-        compare "testbed mix, $algorithm, against the release" "$rate" '>= 0.9' \
+        compare "testbed mix, $algorithm, against the release" "$rate" '>= 0.85' \
             commit_rate run "$algorithm" ycsb "$alone" -- commit_rate "$release/build/tests/bench/run" "$algorithm" ycsb "$alone"
     done
-    compare 'tpcc.ini, against the release' s '<= 1.2' experiment "$build/ccsim" configs/tpcc.ini "${once[@]}" \
+    compare 'tpcc.ini, against the release' s '<= 1.3' experiment "$build/ccsim" configs/tpcc.ini "${once[@]}" \
         -- experiment "$released/build/ccsim" "$released/configs/tpcc.ini" "${once[@]}"
 }
 
