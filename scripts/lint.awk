@@ -25,6 +25,8 @@ BEGIN {
     ban("strtok", "^$", "keeps hidden state; strtok_r or strcspn")
     ban("sprintf vsprintf strcpy strcat gets", "^$", "does not know where the buffer ends; snprintf or sim/base/text/text.h")
     ban("atoi atol atoll atof", "^$", "cannot report a mistake; strtol and its like")
+    ban("run_simulate", "^(sim/exec/|sim/explore/|sim/lab/preload/|sim/lab/storm/|page/|tests/)",
+        "it fills the tables again; preload_simulate")
     ban("alloca", "^$", "the stack has no message for its end")
 }
 

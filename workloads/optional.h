@@ -169,6 +169,17 @@ struct workload_config {
     void (*discard)(void *options);
 };
 
+/* ---- Tables that take long to fill. A command fills them once for all runs with the same key. ---- */
+
+struct run_spec;
+struct workload_image {
+    /* Creates and fills the tables, before `load`. No algorithm runs yet. The state must keep no pointer into `spec`,
+     * because `load` may be called for another run. */
+    void (*fill)(void *state, const struct run_spec *spec, struct store *store);
+    /* Adds everything on which `fill` depends. `fill` needs this function and `unload`. */
+    void (*add_key)(const struct run_spec *spec, struct text *key);
+};
+
 /* ---- Speed. These functions change no result. ---- */
 
 /* Locates a list of plain accesses in a program's arguments, so that sim/exec can run them without calling `next`. A

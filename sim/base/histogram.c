@@ -10,7 +10,7 @@
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
 
-enum { BLOCKS = 64, BINS = 1024, BIN_BITS = 10 };
+enum { BLOCKS = HISTOGRAM_BLOCKS, BINS = HISTOGRAM_BINS, BIN_BITS = 10 };
 
 void histogram_clear(struct histogram *histogram) {
     for (int block = 0; block < BLOCKS; block++) {

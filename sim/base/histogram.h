@@ -5,9 +5,11 @@
 
 #include <stdint.h>
 
+enum { HISTOGRAM_BLOCKS = 64, HISTOGRAM_BINS = 1024 };
+
 struct histogram {
-    uint64_t *counts[64]; /* one block of bins per power of two, allocated on first use */
-    uint64_t *owed;       /* the bin of the latest value, which does not count that value yet; or NULL */
+    uint64_t *counts[HISTOGRAM_BLOCKS]; /* one block of bins per power of two, allocated on first use */
+    uint64_t *owed;                     /* the bin of the latest value, which does not count that value yet; or NULL */
     uint64_t count;
     int64_t max_ns;
 };

@@ -89,6 +89,13 @@ struct world {
 };
 
 void world_init(struct world *world, const struct run_spec *spec, struct run_result *result);
+/* The three stages of world_init. world_prepare starts the algorithm, which lays out the empty store. world_fill
+ * returns the workload's state. A world may also be freed after the first stage. */
+void world_prepare(struct world *world, const struct run_spec *spec, struct run_result *result);
+void *world_fill(const struct run_spec *spec, struct store *store);
+void world_complete(struct world *world, void *workload_state);
+/* Runs a complete world from the warm-up to the audit (run.c). */
+void world_run(struct world *world);
 void world_free(struct world *world);
 /* Ends the run early, with a message for the user. Only the first call counts. */
 void world_stop(struct world *world, enum run_status status, const char *sentence);

@@ -9,3 +9,5 @@ configs=$root/configs
 setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
 }
+
+absent() { ! grep "$@"; }

@@ -12,7 +12,6 @@ setup() {
 
 small() { "$ccsim" run small.ini -o out --quiet "$@"; }
 trace() { "$ccsim" trace small.ini --only system.terminals=2 --only system.cpus=1 "$@"; }
-absent() { ! grep "$@"; }
 png_size() { od -An -j16 -N8 -tu4 --endian=big "$1" | xargs; }
 
 @test "run draws each format at the given size, and the manifest lists the files" {

@@ -33,7 +33,6 @@ INI
 
 hot() { "$ccsim" run hot.ini -o out --quiet "$@"; }
 trace() { "$ccsim" trace hot.ini --only algorithm=2pl -o traced "$@"; }
-absent() { ! grep "$@"; }
 
 # The text of an SVG file on one line.
 words() { sed -n '/<text/s/<[^>]*>//gp' "$1" | tr -s '\t\n' ' '; }

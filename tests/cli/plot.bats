@@ -37,7 +37,6 @@ INI
 small() { "$ccsim" run small.ini -o out "$@"; }
 
 # set -e does not mind a `! grep`.
-absent() { ! grep "$@"; }
 
 @test "run draws every figure and keeps its script" {
     small >table

@@ -33,7 +33,6 @@ small() { "$ccsim" run small.ini --no-plot "$@"; }
 long() { exec "$ccsim" run small.ini --no-plot --set experiment.duration=500s --set experiment.replications=5 "$@"; }
 
 # set -e does not mind a `! grep`.
-absent() { ! grep "$@"; }
 
 rows() { wc -l <"$1"; }
 

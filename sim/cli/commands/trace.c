@@ -11,6 +11,7 @@
 #include "sim/lab/figure/caption.h"
 #include "sim/lab/figure/timeline.h"
 #include "sim/lab/picture/picture.h"
+#include "sim/lab/preload/preload.h"
 #include "sim/lab/run/lab.h"
 #include "sim/lab/stats/pilot.h"
 #include "sim/lab/sweep/experiment.h"
@@ -85,7 +86,7 @@ static bool record_trace(struct run_spec *spec, struct trace *trace, int64_t at_
     for (int times = at_ns < 0 ? 2 : 1; times > 0; times--) {
         *trace = (struct trace){.at_ns = at_ns, .spans_max = SPANS_MOST};
         spec->trace = trace;
-        run_simulate(spec, &result);
+        preload_simulate(spec, &result);
         bool good = result.status == RUN_OK;
         text_add(error, "%s", good ? "" : text_string(&result.message));
         run_result_free(&result);

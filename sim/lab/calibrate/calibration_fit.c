@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "sim/lab/calibrate/calibration.h"
+#include "sim/lab/preload/preload.h"
 #include "sim/play/sql_load/sql_load.h"
 
 enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MOST_PERCENT = 50 };
@@ -86,7 +87,7 @@ static double mean_throughput(struct calibration *calibration, const char *confi
          ended < wanted && spec->replication <= REPLICATIONS_MOST && calibration->errors.length == 0;
          spec->replication++) {
         struct run_result result;
-        run_simulate(spec, &result);
+        preload_simulate(spec, &result);
         if (result.status != RUN_OK) {
             calibration_blame(calibration, config, text_string(&result.message));
         } else if (result.rollbacks > result.commits / 20 && !rolls_back(calibration)) {

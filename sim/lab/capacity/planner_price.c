@@ -135,10 +135,10 @@ static void list_effects(struct planner *planner, struct point *point) {
         vector_push(&planner->effects, trips);
     }
     const struct sql_load_options *sql = point->spec.workload == &workload_sql ? point->workload_options : NULL;
-    if (sql != NULL && sql->has_costs) {
+    if (sql != NULL && sql->outline->has_costs) {
         vector_push(&planner->effects, ((struct effect){.name = SQL_COSTS, .met = true, .price_ms = (double)NAN}));
     }
-    if (sql != NULL && sql->has_sleeps) {
+    if (sql != NULL && sql->outline->has_sleeps) {
         vector_push(&planner->effects, ((struct effect){.name = SQL_SLEEPS, .met = true, .price_ms = (double)NAN}));
     }
     vector_free(&prices);

@@ -10,6 +10,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text/encoding.h"
 #include "sim/lab/capacity/planner_parts.h"
+#include "sim/lab/preload/preload.h"
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/pilot.h"
 #include "sim/lab/system/workers.h"
@@ -233,7 +234,7 @@ static void simulate(void *context, size_t job, struct text *out) {
     point.spec.live_max = point.spec.system.terminals > 0 ? 0 : live_max(planner, &point.spec);
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
     struct run_result result;
-    run_simulate(&point.spec, &result);
+    preload_simulate(&point.spec, &result);
     summarize(planner, &point.spec, &result, &outcome);
     name_hot_row(&result.blames, &outcome);
     if (probe->raised > 0 && outcome.end == PROBE_REFUSED) {

@@ -6,6 +6,7 @@
 #include "sim/base/text/terminal.h"
 #include "sim/lab/config/label.h"
 #include "sim/lab/csv/rows.h"
+#include "sim/lab/preload/preload.h"
 #include "sim/lab/results/reload.h"
 #include "sim/lab/results/results.h"
 #include "sim/lab/terminal/summary_table.h"
@@ -49,7 +50,7 @@ static bool sample(const struct limit_evidence *evidence, struct run_spec spec, 
     spec.replication = replication;
     spec.certify = false;
     spec.asks_toll = true;
-    run_simulate(&spec, result);
+    preload_simulate(&spec, result);
     double blocked = result->blocked_area_ns / (result->sim_seconds * 1e9);
     double stored_blocked = limit_metric(evidence, "blocked_mean");
     double speed = (double)result->commits / result->sim_seconds / limit_metric(evidence, "throughput_tps");

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/lab/preload/preload.h"
 #include "sim/lab/stats/statistics.h"
 
 /* Sums over the pilot's runs for each time interval. `pieces` is the number of intervals in the shortest run. */
@@ -47,7 +48,7 @@ static bool simulate_pilot(const struct run_spec *spec, int64_t length_ns, int64
     for (int i = 0; i < PILOT_RUNS && !refused; i++) {
         struct run_result result;
         run.replication = i == 0 ? 0 : UINT64_MAX - (uint64_t)i;
-        run_simulate(&run, &result);
+        preload_simulate(&run, &result);
         add_run(sums, &result.samples);
         refused = result.status != RUN_OK;
         run_result_free(&result);

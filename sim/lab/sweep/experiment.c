@@ -74,6 +74,7 @@ static void free_results(struct experiment *sweep) {
     }
     vector_free(&sweep->candidates);
     vector_free(&sweep->figures);
+    vector_free(&sweep->work);
 }
 
 void experiment_free(struct experiment *experiment) {
@@ -197,6 +198,9 @@ struct experiment *experiment_load(const struct experiment_request *request, str
         experiment_free(sweep);
         return NULL;
     }
+    if (request->may_shorten && !request->is_live && sweep_sql_is_alone(request) && sweep->others.count == 0) {
+        sweep_shorten(sweep);
+    }
     state_facts(sweep, request->is_live);
     if (sweep->facts.points > EXPERIMENT_POINTS_MAX / (size_t)sweep->facts.replications_most) {
         text_add(errors,
@@ -214,6 +218,10 @@ struct experiment *experiment_load(const struct experiment_request *request, str
 }
 
 const struct experiment_facts *experiment_facts(const struct experiment *experiment) { return &experiment->facts; }
+
+double experiment_work(const struct experiment *experiment, size_t number) {
+    return experiment->work.count > 0 ? experiment->work.items[number] : 1;
+}
 
 const char *experiment_workload(const struct experiment *experiment, size_t number) {
     CHECK(number < experiment->facts.workloads);

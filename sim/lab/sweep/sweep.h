@@ -131,6 +131,7 @@ struct experiment {
         size_t count, capacity;
     } figures;
     bool has_default_figures;
+    VECTOR(double) work; /* the rate of events of each point, or empty if it is unknown */
     char *title, *stem, *description;
     struct experiment_facts facts;
 };
@@ -235,6 +236,11 @@ bool sweep_point(const struct experiment *sweep, const size_t *positions, struct
 /* --- sweep_workload.c --- */
 
 void sweep_check_workload(struct experiment *sweep);
+
+/* --- sweep_shorten.c --- */
+
+/* Shortens the default duration and warm-up of SQL without a config, if the runs would take long. Adds a note then. */
+void sweep_shorten(struct experiment *sweep);
 
 /* --- sweep_sites.c --- */
 

@@ -48,7 +48,9 @@ void progress_show(struct progress *progress, size_t settled) {
         progress->settled = settled;
         progress->settled_seconds = seconds;
     }
-    double rest = settled > 0 ? seconds / (double)settled * (double)(progress->total - settled) : 0;
+    double share =
+        progress->work_done > 0 ? progress->work_done / progress->work : (double)settled / (double)progress->total;
+    double rest = settled > 0 ? seconds / share - seconds : 0;
     if (progress->run_seconds > 0) { /* the time counts down also during a run */
         double each = settled > 0 ? progress->settled_seconds / (double)settled : progress->run_seconds;
         rest = each * (double)progress->total - seconds;

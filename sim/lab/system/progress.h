@@ -9,8 +9,9 @@
 struct progress {
     bool on, shown; /* enabled; a line is on the screen */
     size_t total;
-    const char *verb;   /* may be set to say what happens to the runs */
-    double run_seconds; /* may be set if runs have a known length, and run one at a time */
+    const char *verb;       /* may be set to say what happens to the runs */
+    double run_seconds;     /* may be set if runs have a known length, and run one at a time */
+    double work, work_done; /* may be set if the runs differ in size: of all runs, and of the settled ones */
     size_t settled;
     double settled_seconds; /* when `settled` was first shown */
     struct timespec began, last;

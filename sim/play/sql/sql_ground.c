@@ -50,6 +50,7 @@ void sql_ground_load(struct sql_ground *ground, struct sql_server *server, struc
         return;
     }
     sql_server_load(server, store);
+    sql_server_check(server);
     pass_on(server->mistake, &ground->mistake);
     ground->loaded = *server;
     ground->loaded.metadata = (struct sql_metadata){0};

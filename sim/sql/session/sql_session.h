@@ -46,7 +46,7 @@ struct sql_server {
     enum level level;    /* the default */
     bool refuses_levels; /* another level is a mistake. Otherwise the transaction gets the default, with a warning */
     bool is_timed;       /* the store serves only one run, so keys may be dense and values may be collected */
-    /* sql_server_load sets these. */
+    /* sql_server_load and sql_server_check set these. */
     struct store *store;
     struct table *blank;          /* has no rows. A read of it takes a snapshot or SQLite's lock, and nothing else */
     struct sql_settings settings; /* of a new session */
@@ -58,8 +58,10 @@ struct sql_server {
     struct sql_metadata metadata;
 };
 
-/* Adds the tables to the store, runs the set-up, and compiles each step and invariant once to find its mistakes. */
+/* Adds the tables to the store, and runs the set-up. */
 void sql_server_load(struct sql_server *server, struct store *store);
+/* Compiles each step and invariant once to find its mistakes. Call it after sql_server_load. */
+void sql_server_check(struct sql_server *server);
 /* Makes `server` a new server with the set-up of `loaded`, whose rows the caller puts into the store. They share their
  * programs. Of such a server, free only `metadata`. */
 void sql_server_follow(struct sql_server *server, const struct sql_server *loaded, struct store *store);

@@ -108,7 +108,7 @@ static size_t run_sql(const char *algorithm, const char *sql, const char *settin
     size_t before = heap_most = HEAP_BYTES();
     runs_outcome(&run, outcome);
     if (strncmp(text_string(outcome), "0 ", 2) != 0) {
-        sql_load_try(&run, &error);
+        sql_load_try(&run, run_simulate, &error);
         fail_msg("%s stops: %s %s", algorithm, text_string(outcome), text_string(&error));
     }
     workload_sql.config.discard(&options);

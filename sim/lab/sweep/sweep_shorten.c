@@ -1,0 +1,147 @@
+/* sweep_shorten.c - shortens the default duration of SQL without a config, if the runs would take long.
+ *
+ * A *probe* simulates the start of a point, and counts its events for each simulated second. The duration is the longest
+ * round one whose runs stay within a number of events. No clock is read, so each machine chooses the same duration.
+ * The probes ignore --only, so a replay and a shard have the duration of the whole experiment. */
+#include <inttypes.h>
+#include <math.h>
+
+#include "sim/base/memory.h"
+#include "sim/lab/preload/preload.h"
+#include "sim/lab/sweep/sweep.h"
+
+enum {
+    DEFAULT_RUNS = 21,     /* a smaller experiment may use the events of this many runs */
+    RUN_EVENTS = 4000000,  /* for the average run. They take about half a second */
+    PROBE_EVENTS = 50000,  /* a probe stops after these, if it covers PROBE_RESPONSES */
+    PROBE_RESPONSES = 3,   /* mean response times */
+    PROBES_MOST = 21,      /* a larger grid is sampled */
+    WINDOW_RESPONSES = 10, /* the duration stays above this many mean response times of each point */
+    WARMUP_DIVISOR = 5,    /* the default warm-up keeps its share of the duration */
+    MS = 1000000
+};
+
+static const int64_t durations_ms[] = {3000, 2000, 1000, 500, 300, 200, 100, 50, 30, 20};
+
+struct sweep_probe {
+    double events_per_ns, response_ns;
+};
+
+static struct sweep_probe probe(struct run_spec spec) {
+    struct sweep_probe found = {0};
+    spec.duration_ns += spec.warmup_ns > 0 ? spec.warmup_ns : 0;
+    spec.warmup_ns = spec.batches = 0;
+    spec.series_ns = MS;
+    spec.certify = false;
+    spec.events_max = PROBE_EVENTS;
+    for (bool is_enough = false; !is_enough; spec.events_max *= 4) {
+        struct run_result result;
+        preload_simulate(&spec, &result);
+        double ended = (double)(result.commits + result.rollbacks + result.gave_up), ns = result.sim_seconds * 1e9;
+        if (result.status == RUN_OK || result.status == RUN_OUT_OF_EVENTS) { /* the runs report any other status */
+            found = (struct sweep_probe){(double)result.events / ns, ended > 0 ? result.live_area_ns / ended : ns};
+        }
+        is_enough = result.status != RUN_OUT_OF_EVENTS || ns >= PROBE_RESPONSES * found.response_ns;
+        run_result_free(&result);
+    }
+    return found;
+}
+
+/* A burst, a changing arrival rate and a series are about given instants, which a shorter run would lose. */
+static bool names_instants(const struct run_spec *spec) {
+    return system_is_burst(&spec->system) || spec->system.arrival_rate.count > 1 || spec->series_ns > 0;
+}
+
+/* Without a config, no axes are zipped. */
+static uint64_t grid_size(const struct experiment *sweep) {
+    uint64_t size = 1;
+    for (size_t i = 0; i < sweep->axes.count && size <= EXPERIMENT_POINTS_MAX; i++) {
+        size *= sweep->axes.items[i].values.count;
+    }
+    return size;
+}
+
+/* Probes a point of the whole grid. Only the points that --only keeps are known to be valid. */
+static struct sweep_probe probe_point(const struct experiment *sweep, uint64_t number) {
+    size_t *positions = mem_new(sweep->axes.count, sizeof *positions);
+    for (size_t i = sweep->axes.count; i-- > 0; number /= sweep->axes.items[i].values.count) {
+        positions[i] = (size_t)(number % sweep->axes.items[i].values.count);
+    }
+    struct point point;
+    struct text ignored = {0};
+    struct sweep_probe found = {0};
+    if (sweep_point(sweep, positions, &point, &ignored) && sweep_sites_fit(sweep, positions, &point)) {
+        found = names_instants(&point.spec) ? (struct sweep_probe){0, INFINITY} : probe(point.spec);
+    }
+    point_free(&point);
+    text_free(&ignored);
+    mem_free(positions);
+    return found;
+}
+
+static bool is_default(const struct experiment *sweep, const char *key) {
+    return sweep_find(sweep, "experiment", key)->place.source < sweep->file_count;
+}
+
+static int64_t warmup_for(const struct experiment *sweep, int64_t duration_ns) {
+    return is_default(sweep, "warmup") ? duration_ns / WARMUP_DIVISOR : sweep->own.warmup_ns;
+}
+
+/* `mean` has the mean rate of events and the longest response time. */
+static int64_t choose_duration(const struct experiment *sweep, struct sweep_probe mean) {
+    double runs = (double)grid_size(sweep) * (double)sweep->own.replications;
+    double allowed_ns = RUN_EVENTS * fmax(DEFAULT_RUNS / runs, 1) / mean.events_per_ns;
+    int64_t duration_ns = sweep->own.duration_ns;
+    for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms; i++) {
+        if ((double)(duration_ns + warmup_for(sweep, duration_ns)) > allowed_ns &&
+            (double)(durations_ms[i] * MS) >= WINDOW_RESPONSES * mean.response_ns) {
+            duration_ns = durations_ms[i] * MS;
+        }
+    }
+    return duration_ns;
+}
+
+static void put_time(struct experiment *sweep, const char *key, int64_t ns) {
+    struct text value = {0};
+    text_add(&value, "%" PRId64 "ms", ns / MS);
+    if (is_default(sweep, key)) {
+        sweep_put(sweep, "experiment", key, value.bytes, sweep_whole());
+    }
+    text_free(&value);
+}
+
+static void take_duration(struct experiment *sweep, int64_t duration_ns) {
+    mistakes_add(
+        &sweep->notes, sweep_whole(),
+        "note: each run is shortened from %" PRId64 " s to %g s, because this SQL takes long to simulate. Short "
+        "runs can miss rare events, such as deadlocks. For full runs, add --set experiment.duration=%" PRId64 "s",
+        sweep->own.duration_ns / MS / 1000, (double)duration_ns / 1e9, sweep->own.duration_ns / MS / 1000);
+    sweep->own.warmup_ns = warmup_for(sweep, duration_ns);
+    sweep->own.duration_ns = duration_ns;
+    put_time(sweep, "warmup", sweep->own.warmup_ns);
+    put_time(sweep, "duration", duration_ns);
+    for (size_t i = 0; i < sweep->candidates.count; i++) {
+        sweep->candidates.items[i].spec.warmup_ns = sweep->own.warmup_ns;
+        sweep->candidates.items[i].spec.duration_ns = duration_ns;
+    }
+}
+
+void sweep_shorten(struct experiment *sweep) {
+    if (!is_default(sweep, "duration")) {
+        return;
+    }
+    uint64_t size = grid_size(sweep), count = size < PROBES_MOST ? size : PROBES_MOST;
+    struct sweep_probe mean = {0};
+    for (uint64_t i = 0; i < count; i++) {
+        struct sweep_probe one = probe_point(sweep, count > 1 ? i * (size - 1) / (count - 1) : 0);
+        mean.events_per_ns += one.events_per_ns / (double)count;
+        mean.response_ns = fmax(mean.response_ns, one.response_ns);
+        if (count == sweep->points && count == size) {
+            vector_push(&sweep->work, one.events_per_ns);
+        }
+    }
+    int64_t duration_ns = choose_duration(sweep, mean);
+    if (duration_ns < sweep->own.duration_ns) {
+        take_duration(sweep, duration_ns);
+    }
+}
