@@ -104,7 +104,7 @@ bool sql_script_is_sql(const char *name, const char *bytes, size_t length) {
 enum { WEAK = 1, STRONG = 4 };
 
 static const struct sign {
-    const char *first, *second; /* tokens in a row; `second` may be NULL */
+    const char *first, *second; /* tokens in a row; `second` may be NULL. The last one is none of , ( ) ; */
     enum sql_dialect dialect;
     int weight;
 } signs[] = {
@@ -154,7 +154,9 @@ static const struct sign {
 
 /* `last` has the latest token first. */
 static void count_signs(const struct sql_token *last, int *weights) {
-    for (size_t i = 0; i < COUNT(signs); i++) {
+    bool may_end_sign =
+        last->kind != SQL_TOKEN_NUMBER && last->kind != SQL_TOKEN_STRING && strchr(",();", *last->start) == NULL;
+    for (size_t i = 0; may_end_sign && i < COUNT(signs); i++) {
         const struct sign *sign = &signs[i];
         const char *latest = sign->second != NULL ? sign->second : sign->first;
         if ((*last->start | 0x20) == (*latest | 0x20) && last->length == strlen(latest) &&

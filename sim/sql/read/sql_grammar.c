@@ -33,24 +33,32 @@ const struct sql_token *sql_take(struct sql_parser *parser) {
     return token;
 }
 
-size_t sql_phrase_at(const struct sql_token *token, const char *phrase) {
-    for (size_t count = 0; phrase != NULL;) {
+/* The number of tokens of the first alternative of the phrase, or 0 if the tokens differ from it. */
+static size_t alternative_at(const struct sql_token *token, const char *phrase) {
+    for (size_t count = 1;; count++) {
         size_t length = 1;
         while (phrase[length] != '\0' && phrase[length] != ' ' && phrase[length] != '|') {
             length++;
         }
-        if (!sql_token_spells(&token[count], phrase, length)) {
-            phrase = strchr(phrase + length, '|');
-            phrase = phrase == NULL ? NULL : phrase + 1;
-            count = 0;
-        } else if (phrase[length] == ' ') {
-            phrase += length + 1;
-            count++;
-        } else {
-            return count + 1;
+        if (!sql_token_spells(token++, phrase, length)) {
+            return 0;
         }
+        if (phrase[length] != ' ') {
+            return count;
+        }
+        phrase += length + 1;
     }
-    return 0;
+}
+
+/* Only the alternatives that begin with the token's first character are read. */
+size_t sql_phrase_at(const struct sql_token *token, const char *phrase) {
+    int first = token->length > 0 ? (unsigned char)*token->start : '\0';
+    first += first >= 'A' && first <= 'Z' ? 'a' - 'A' : 0;
+    size_t count = 0;
+    for (const char *at = phrase; count == 0 && first != '\0' && at != NULL && (at = strchr(at, first)) != NULL; at++) {
+        count = at == phrase || at[-1] == '|' ? alternative_at(token, at) : 0;
+    }
+    return count;
 }
 
 bool sql_sees(const struct sql_parser *parser, const char *phrase) { return sql_phrase_at(parser->at, phrase) > 0; }

@@ -3,7 +3,7 @@
  * The parser descends recursively. A mistake moves the cursor to the end, where no phrase matches, so all loops stop
  * and no rule has to test for mistakes. A rule always returns a tree, which is discarded after a mistake.
  *
- * A *phrase* is words or symbols with spaces between them. A | separates alternatives: "order by|limit". */
+ * A *phrase* is lower-case words or symbols with spaces between them. A | separates alternatives: "order by|limit". */
 #ifndef CCSIM_SQL_READ_SQL_GRAMMAR_H
 #define CCSIM_SQL_READ_SQL_GRAMMAR_H
 

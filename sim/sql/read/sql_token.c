@@ -71,7 +71,7 @@ static struct quote quote_open(const char *at, const char *end, enum sql_dialect
     const char *mark = at;
     if (*at == '_') {
         mark = word_end(at, end);
-    } else if (*at != '\0' && strchr("enxb", lower(*at)) != NULL) {
+    } else if (lower(*at) == 'e' || lower(*at) == 'n' || lower(*at) == 'x' || lower(*at) == 'b') {
         mark = at + 1;
     }
     if (mark == end) {
@@ -221,6 +221,10 @@ static const char *symbol_end(const char *at, const char *end) {
 /* Sets the kind, and returns the end of the token, or NULL if it has none. `joined`: no space precedes it. */
 static const char *scan(const struct sql_lexer *lexer, bool joined, enum sql_token_kind *kind) {
     const char *at = lexer->at, *end = lexer->end;
+    if (*at == ',' || *at == '(' || *at == ')' || *at == ';') { /* half of the tokens of a dump */
+        *kind = SQL_TOKEN_SYMBOL;
+        return at + 1;
+    }
     bool mysql = sql_is_innodb(lexer->dialect);
     bool follows_word = joined && (word_end(at - 1, end) != at - 1 || at[-1] == ')' || at[-1] == ']');
     bool subtracts = mysql && follows_word && at + 2 < end && is_digit(at[2]); /* a--1 */
@@ -263,13 +267,14 @@ static const char *scan(const struct sql_lexer *lexer, bool joined, enum sql_tok
 }
 
 void sql_lexer_skip(struct sql_lexer *lexer, const char *to) {
-    for (; lexer->at < to; lexer->at++) {
-        if (*lexer->at == '\n') {
-            lexer->place = (struct sql_place){lexer->place.line + 1, 1};
-        } else if (((unsigned char)*lexer->at & 0xc0) != 0x80) {
-            lexer->place.column++;
-        }
+    struct sql_place place = lexer->place;
+    const char *at = lexer->at;
+    for (; at < to; at++) {
+        place.line += *at == '\n';
+        place.column = *at == '\n' ? 1 : place.column + (((unsigned char)*at & 0xc0) != 0x80);
     }
+    lexer->at = at;
+    lexer->place = place;
 }
 
 struct sql_token sql_token_next(struct sql_lexer *lexer) {
@@ -300,7 +305,7 @@ bool sql_token_spells(const struct sql_token *token, const char *text, size_t le
 }
 
 bool sql_token_is(const struct sql_token *token, const char *text) {
-    return sql_token_spells(token, text, strlen(text));
+    return token->length > 0 && lower(*token->start) == lower(*text) && sql_token_spells(token, text, strlen(text));
 }
 
 char *sql_token_text(struct sql_arena *arena, const struct sql_token *token, enum sql_dialect dialect) {
