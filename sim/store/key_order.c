@@ -3,56 +3,44 @@
 #include <string.h>
 
 #include "sim/base/assertion.h"
-#include "sim/base/memory.h"
+#include "sim/base/btree.h"
 #include "sim/base/random/random.h"
 
-enum { LEVELS = 14, FIRST_BUCKETS = 16 };
+enum { FIRST_BUCKETS = 16, KEYS_PER_SAMPLE = 4 };
 
 struct key_order {
     struct key_node **buckets;
     size_t bucket_count; /* a power of two, at least twice `count` */
     size_t count;
     size_t record_size;
-    uint32_t levels;               /* the most levels that a node has had */
-    struct key_links ends[LEVELS]; /* next: the first node of the level; previous: the last one */
-    struct pool pools[LEVELS];     /* nodes by their number of levels */
-    struct key_node *finger;       /* the node that was last added or found by its order; may be NULL */
-    struct key_order *shown;       /* its records point to the shown nodes; NULL: no node was ever hidden */
+    struct key_links ends; /* next: the first node; previous: the last one */
+    struct pool nodes;
+    struct btree sample;
+    struct key_node *finger; /* the node that was last added or found by its order; may be NULL */
+    struct key_order *shown; /* its records point to the shown nodes; NULL: no node was ever hidden */
     void (*report)(void *watcher, struct key_node *node);
     void *watcher;
 };
 
-/* A quarter of the nodes of each level are also in the next level. */
-static uint32_t levels_of(int64_t key) {
-    uint64_t bits = random_mix((uint64_t)key + UINT64_C(0x9e3779b97f4a7c15)) | (UINT64_C(1) << 2 * (LEVELS - 1));
-    return (uint32_t)__builtin_ctzll(bits) / 2 + 1;
-}
-
-static struct key_links *links_of(struct key_node *node, uint32_t level) {
-    return (struct key_links *)(void *)((char *)node - level * sizeof(struct key_links));
-}
-
 /* NULL stands for the ends of the list. */
-static struct key_links *links_or_ends(struct key_order *order, struct key_node *node, uint32_t level) {
-    return node != NULL ? links_of(node, level) : &order->ends[level];
+static struct key_links *links_of(struct key_order *order, struct key_node *node) {
+    return node != NULL ? &node->links : &order->ends;
 }
 
 struct key_order *key_order_new(size_t record_size) {
     struct key_order *order = mem_new(1, sizeof *order);
     order->record_size = record_size;
     order->bucket_count = FIRST_BUCKETS;
-    order->buckets = mem_new(FIRST_BUCKETS, sizeof(struct key_node *));
-    for (size_t level = 0; level < LEVELS; level++) {
-        pool_init(&order->pools[level], level * sizeof(struct key_links) + sizeof(struct key_node) + record_size);
-    }
+    order->buckets = mem_map(FIRST_BUCKETS, sizeof(struct key_node *));
+    pool_init(&order->nodes, sizeof(struct key_node) + record_size);
+    btree_init(&order->sample);
     return order;
 }
 
 static void free_map(struct key_order *order) {
-    for (size_t level = 0; level < LEVELS; level++) {
-        pool_free(&order->pools[level]);
-    }
-    mem_free(order->buckets);
+    pool_free(&order->nodes);
+    btree_free(&order->sample);
+    mem_unmap(order->buckets, order->bucket_count, sizeof(struct key_node *));
     mem_free(order);
 }
 
@@ -78,17 +66,19 @@ static void add_to_bucket(struct key_order *order, struct key_node *node) {
 }
 
 static void grow_buckets(struct key_order *order) {
-    mem_free(order->buckets);
+    mem_unmap(order->buckets, order->bucket_count, sizeof(struct key_node *));
     order->bucket_count *= 4;
-    order->buckets = mem_new(order->bucket_count, sizeof(struct key_node *));
-    for (struct key_node *node = order->ends[0].next; node != NULL; node = node->links.next) {
+    order->buckets = mem_map(order->bucket_count, sizeof(struct key_node *));
+    for (struct key_node *node = order->ends.next; node != NULL; node = node->links.next) {
         add_to_bucket(order, node);
     }
 }
 
+void key_order_expect(const struct key_order *order, int64_t key) { __builtin_prefetch(bucket_of(order, key)); }
+
 /* Keys from a sequence lie behind all others. They need no bucket, which is seldom cached. */
 static bool is_behind_all(const struct key_order *order, int64_t key) {
-    return order->count == 0 || key > order->ends[0].previous->key;
+    return order->count == 0 || key > order->ends.previous->key;
 }
 
 /* Whether the finger is the last node before `key`. Some node must have this key or a greater one. */
@@ -103,6 +93,9 @@ struct key_node *key_order_find(const struct key_order *order, int64_t key) {
     if (order->finger != NULL && order->finger->key == key) {
         return order->finger;
     }
+    if (follows_finger(order, key)) {
+        return order->finger->links.next->key == key ? order->finger->links.next : NULL;
+    }
     struct key_node *node = *bucket_of(order, key);
     while (node != NULL && node->key != key) {
         node = node->same_hash;
@@ -110,24 +103,23 @@ struct key_node *key_order_find(const struct key_order *order, int64_t key) {
     return node;
 }
 
-/* ---- The skip list ---- */
+/* ---- The order ---- */
 
 struct key_node *key_order_before(const struct key_order *order, int64_t key) {
     if (is_behind_all(order, key)) {
-        return order->ends[0].previous;
+        return order->ends.previous;
     }
-    if (key <= order->ends[0].next->key) {
+    if (key <= order->ends.next->key) {
         return NULL;
     }
     struct key_node *before = follows_finger(order, key) ? order->finger : key_order_find(order, key - 1);
     if (before != NULL) {
         return before;
     }
-    for (uint32_t level = order->levels; level-- > 0;) {
-        struct key_node *next = before != NULL ? links_of(before, level)->next : order->ends[level].next;
-        for (; next != NULL && next->key < key; next = links_of(next, level)->next) {
-            before = next;
-        }
+    const struct btree_entry *sampled = btree_floor(&order->sample, key - 1);
+    before = sampled != NULL ? sampled->item : order->ends.next;
+    while (before->links.next->key < key) {
+        before = before->links.next;
     }
     return before;
 }
@@ -138,7 +130,7 @@ struct key_node *key_order_from(struct key_order *order, int64_t key) {
     }
     struct key_node *node = follows_finger(order, key) ? order->finger->links.next : key_order_find(order, key);
     if (node == NULL) {
-        node = links_or_ends(order, key_order_before(order, key), 0)->next;
+        node = links_of(order, key_order_before(order, key))->next;
     }
     return order->finger = node;
 }
@@ -147,23 +139,17 @@ static struct key_node *add_node(struct key_order *order, int64_t key) {
     if (order->count * 2 == order->bucket_count) {
         grow_buckets(order);
     }
-    struct key_node *before = key_order_before(order, key);
-    uint32_t levels = levels_of(key);
-    struct key_links *highest = pool_get(&order->pools[levels - 1]);
-    struct key_node *node = (void *)(highest + levels - 1);
-    *node = (struct key_node){.key = key, .levels = (uint16_t)levels};
+    key_order_expect(order, key);
+    struct key_node *before = key_order_before(order, key), *next = links_of(order, before)->next;
+    struct key_node *node = pool_get(&order->nodes);
+    CHECK(next == NULL || next->key > key);
+    *node = (struct key_node){.links = {next, before}, .key = key};
     memset(key_node_record(node), 0, order->record_size);
-    for (uint32_t level = 0; level < levels; level++) {
-        while (before != NULL && before->levels <= level) {
-            before = links_of(before, level - 1)->previous;
-        }
-        struct key_node *next = links_or_ends(order, before, level)->next;
-        CHECK(next == NULL || next->key > key);
-        *links_of(node, level) = (struct key_links){.next = next, .previous = before};
-        links_or_ends(order, before, level)->next = node;
-        links_or_ends(order, next, level)->previous = node;
+    links_of(order, before)->next = links_of(order, next)->previous = node;
+    node->is_sampled = random_mix((uint64_t)key) % KEYS_PER_SAMPLE == 0;
+    if (node->is_sampled) {
+        btree_insert(&order->sample, (struct btree_entry){.key = key, .item = node});
     }
-    order->levels = levels > order->levels ? levels : order->levels;
     order->count++;
     add_to_bucket(order, node);
     return order->finger = node;
@@ -175,14 +161,14 @@ static void remove_node(struct key_order *order, struct key_node *node) {
         CHECK(*link != NULL);
     }
     *link = node->same_hash;
-    for (uint32_t level = 0; level < node->levels; level++) {
-        struct key_links links = *links_of(node, level);
-        links_or_ends(order, links.previous, level)->next = links.next;
-        links_or_ends(order, links.next, level)->previous = links.previous;
+    links_of(order, node->links.previous)->next = node->links.next;
+    links_of(order, node->links.next)->previous = node->links.previous;
+    if (node->is_sampled) {
+        btree_remove(&order->sample, node->key);
     }
     order->count--;
     order->finger = node->links.previous;
-    pool_put(&order->pools[node->levels - 1], links_of(node, node->levels - 1U));
+    pool_put(&order->nodes, node);
 }
 
 /* ---- Shown and hidden nodes ---- */
@@ -218,7 +204,7 @@ void key_order_hide(struct key_order *order, struct key_node *node) {
     CHECK(!node->is_hidden);
     if (order->shown == NULL) {
         order->shown = key_order_new(sizeof(struct key_node *));
-        for (struct key_node *each = order->ends[0].next; each != NULL; each = each->links.next) {
+        for (struct key_node *each = order->ends.next; each != NULL; each = each->links.next) {
             add_shown(order, each);
         }
     }

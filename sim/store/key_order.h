@@ -1,13 +1,13 @@
 /* key_order.h - a map from keys to records that also keeps the keys in order.
  *
- * A hash table finds a key. A skip list (Pugh 1990) keeps the order. Its levels are a hash of the key, so the same keys
- * always make the same list. Each level is linked in both directions.
+ * A hash table finds a key, and a list that is linked in both directions keeps the order. A B+tree holds a *sample* of
+ * the keys, which a hash chooses. A search for an absent key starts at the sampled key before it.
  *
- * Expected time: O(1) to find or remove a key, and to step to its neighbours. key_order_from and key_order_insert take
- * O(1) if the key or key - 1 is in the map, or if the key follows all others. Otherwise they take O(log n).
+ * Expected time: O(1) to find a key, and to step to its neighbours. key_order_from takes O(1) if the key or key - 1 is
+ * in the map, or if the key follows all others. Other searches, insertions and removals take O(log n).
  *
  * A *finger* stays on the node of the latest key_order_from or key_order_insert. A search for this key, or for a key in
- * the gap behind it, needs neither the hash table nor the skip list. So a scan and a sorted load miss no cache there.
+ * the gap behind it, needs neither the hash table nor the tree. This serves scans and sorted loads.
  *
  * A node can be hidden from key_order_shown_from and key_order_shown_after. These functions search a second map, which
  * holds only the shown keys. The first key_order_hide builds that map in O(n), so other users do not pay for it. */
@@ -24,14 +24,13 @@ struct key_links {
     struct key_node *next, *previous; /* NULL at the ends */
 };
 
-/* The links of the higher levels lie before the node, and the record lies behind it. */
+/* The record lies behind the node. */
 struct key_node {
     _Alignas(8) struct key_links links;
     struct key_node *same_hash;
     _Alignas(8) int64_t key;
-    uint32_t pins;   /* attempts that hold the record */
-    uint16_t levels; /* number of lists that contain the node */
-    bool is_hidden;
+    uint32_t pins; /* attempts that hold the record */
+    bool is_sampled, is_hidden;
     bool is_reported; /* to the watcher, which clears the flag */
 };
 
@@ -43,6 +42,7 @@ struct key_order *key_order_new(size_t record_size);
 void key_order_free(struct key_order *order);
 
 struct key_node *key_order_find(const struct key_order *order, int64_t key);
+void key_order_expect(const struct key_order *order, int64_t key);       /* prefetches for a later key_order_find */
 struct key_node *key_order_insert(struct key_order *order, int64_t key); /* the key must be new */
 void key_order_remove(struct key_order *order, struct key_node *node);
 /* The first node with a key >= `key`, or NULL. */

@@ -88,9 +88,9 @@ size_t sql_collation_unpadded(const struct sql_object *text) {
 int sql_collation_compare(const struct sql_values *values, const struct sql_object *a, const struct sql_object *b) {
     enum sql_dialect dialect = values->dialect;
     int collation = a->detail | b->detail;
-    bool folds = a->kind == SQL_TEXT && sql_ignores_case(dialect) && (collation & SQL_KEEPS_CASE) == 0;
+    bool folds = sql_collation_folds(dialect, a->kind, collation),
+         pads = sql_collation_pads(dialect, a->kind, collation);
     const char *x = a->bytes, *y = b->bytes;
-    bool pads = a->kind == SQL_TEXT && sql_pads_texts(dialect) != ((collation & SQL_OTHER_PADDING) != 0);
     size_t x_size = pads ? sql_collation_unpadded(a) : a->size, y_size = pads ? sql_collation_unpadded(b) : b->size;
     size_t i = 0;
     for (size_t common = x_size < y_size ? x_size : y_size; i < common; i++) {

@@ -1,4 +1,4 @@
-/* sql_object.h - the interned objects behind the handles of sql_value.h. Only this folder and sql_key.c use them. */
+/* sql_object.h - the interned objects behind the handles of sql_value.h. Only this folder and sim/sql/key use them. */
 #ifndef CCSIM_SQL_DATA_SQL_OBJECT_H
 #define CCSIM_SQL_DATA_SQL_OBJECT_H
 
@@ -39,6 +39,13 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
 /* Whether the next characters are equal without their case, as for LIKE. It moves both pointers on. */
 bool sql_collation_match(const struct sql_values *values, int collation, const char **x, const char **y);
 size_t sql_collation_unpadded(const struct sql_object *text); /* the size without the blanks at the end */
+/* Whether a comparison ignores case, and whether it ignores the blanks at the end. */
+static inline bool sql_collation_folds(enum sql_dialect dialect, int kind, int collation) {
+    return kind == SQL_TEXT && sql_ignores_case(dialect) && (collation & SQL_KEEPS_CASE) == 0;
+}
+static inline bool sql_collation_pads(enum sql_dialect dialect, int kind, int collation) {
+    return kind == SQL_TEXT && sql_pads_texts(dialect) != ((collation & SQL_OTHER_PADDING) != 0);
+}
 
 /* Texts are UTF-8. */
 static inline char sql_char_lower(char c) { return (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c); }

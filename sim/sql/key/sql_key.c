@@ -8,6 +8,7 @@
 #include "sim/sql/key/sql_label.h"
 
 enum { WIDTH_MAX = 2 * SQL_KEY_COLUMNS_MAX }; /* the declared columns, and those of the rows' key */
+_Static_assert((int)WIDTH_MAX <= SQL_LABEL_ITEMS_MAX, "each key fits a label");
 
 static const struct sql_range everything = {INT64_MIN, INT64_MAX, false, false}, nothing = {1, 0, false, false};
 
@@ -64,9 +65,9 @@ int64_t sql_key_of(struct sql_values *values, struct sql_index *index, const int
         }
         return INT64_MIN + 1; /* no row has this key */
     }
-    int64_t items[WIDTH_MAX] = {0};
+    int64_t items[WIDTH_MAX];
     size_t count = index->columns.count;
-    CHECK(count <= WIDTH_MAX);
+    CHECK(count > 0 && count <= WIDTH_MAX);
     for (size_t i = 0; i < count; i++) {
         items[i] = row[index->columns.items[i]];
     }

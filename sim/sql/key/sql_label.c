@@ -3,26 +3,22 @@
 #include <string.h>
 
 #include "sim/base/assertion.h"
-#include "sim/base/digest.h"
-#include "sim/base/memory.h"
+#include "sim/base/btree.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/store/key_order.h"
 
-enum { PERIODS = 4, FOUND_FIRST = 256, HOME_LEAST = 1 << 20, ROOM_LEAST = 1 << 10 };
+enum { PERIODS = 4, HINT_BYTES = 15, HOME_LEAST = 1 << 20, ROOM_LEAST = 1 << 10 };
 
 struct sql_path {
-    uint32_t age;             /* the number of the node that took the last step */
+    uint32_t age;             /* the serial number of the node that took the last step */
     uint32_t streak[PERIODS]; /* [p]: how many of the path's last steps repeat the step p + 1 before them */
     uint8_t steps;            /* the last steps of the path; bit 0 is the latest, and 1 is up */
 };
 
-/* A node of a treap. */
 struct sql_label {
-    struct sql_label *child[2];
     int64_t label;
     struct sql_path path;
-    uint32_t number;
     uint8_t count;
     bool is_row, is_used;
     enum sql_side side;
@@ -35,19 +31,17 @@ struct sql_respelled {
 };
 
 struct sql_labels {
-    struct sql_label *root;
+    struct btree tree; /* the nodes by their labels, which is also the order of their items */
     uint32_t count;
-    /* The nodes that a search has found, by the handles of their items, with linear probing. It saves the comparison of
-     * texts. It is emptied when it is half full, and before a node is freed. */
-    struct sql_label **found;
-    size_t found_count, found_size;
+    struct pool nodes[SQL_LABEL_ITEMS_MAX + 1]; /* by their number of items */
+    /* Hints compare texts only as long as each position has a single collation. */
+    int collations[HINT_BYTES]; /* plus 1; 0: no text was seen */
+    bool mixes_collations;
     /* The changes since sql_labels_keep. */
     bool is_kept;
     VECTOR(struct sql_label *) added;
     VECTOR(struct sql_respelled) respelled;
 };
-
-static uint64_t priority_of(const struct sql_label *node) { return digest_add(digest_add(0, node->number), 0); }
 
 static int compare(const struct sql_values *values, const int64_t *items, size_t count, enum sql_side side,
                    const struct sql_label *node) {
@@ -122,7 +116,7 @@ static struct sql_gap home_of(struct sql_values *values, const struct sql_label 
  *
  * A bound beside a sequence that it encloses stays close to it, and takes no step. Otherwise the bounds around each key
  * would double the length of every path. */
-static bool place(struct sql_values *values, struct sql_label *node, const struct sql_label *below,
+static bool place(struct sql_values *values, struct sql_label *node, uint32_t number, const struct sql_label *below,
                   const struct sql_label *above) {
     int64_t low = below != NULL ? below->label : all_labels.low, high = above != NULL ? above->label : all_labels.high;
     struct sql_gap home = home_of(values, node);
@@ -146,7 +140,7 @@ static bool place(struct sql_values *values, struct sql_label *node, const struc
             node->path.streak[p] = (parent->path.steps >> p & 1) == goes_up ? parent->path.streak[p] + 1 : 0;
         }
         node->path.steps = (uint8_t)(parent != NULL ? parent->path.steps << 1 | goes_up : 0);
-        node->path.age = node->number;
+        node->path.age = number;
         shares = predict(&node->path, &expects_up);
     }
     int64_t step = (high - low) / shares > 0 ? (high - low) / shares : 1;
@@ -154,45 +148,16 @@ static bool place(struct sql_values *values, struct sql_label *node, const struc
     return high - low >= 2;
 }
 
-/* The node replaces the first subtree of a lower priority on its way down, and splits that subtree. */
-static void insert(struct sql_labels *labels, struct sql_label *node) {
-    struct sql_label **link = &labels->root;
-    uint64_t priority = priority_of(node);
-    while (*link != NULL && priority_of(*link) > priority) {
-        link = &(*link)->child[node->label > (*link)->label];
-    }
-    struct sql_label *rest = *link, **ends[] = {&node->child[0], &node->child[1]};
-    *link = node;
-    while (rest != NULL) {
-        bool is_above = rest->label > node->label;
-        *ends[is_above] = rest;
-        ends[is_above] = &rest->child[!is_above];
-        rest = rest->child[!is_above];
-    }
-    *ends[0] = NULL;
-    *ends[1] = NULL;
+static struct sql_label *node_of(const struct sql_labels *labels, int64_t label) {
+    const struct btree_entry *entry = labels != NULL ? btree_floor(&labels->tree, label) : NULL;
+    return entry != NULL && entry->key == label ? entry->item : NULL;
 }
 
-/* The subtrees of the node at *link merge in its place. */
-static void unlink_node(struct sql_label **link) {
-    CHECK(*link != NULL);
-    struct sql_label *sides[] = {(*link)->child[0], (*link)->child[1]};
-    while (sides[0] != NULL && sides[1] != NULL) {
-        bool is_above = priority_of(sides[1]) > priority_of(sides[0]);
-        *link = sides[is_above];
-        link = &sides[is_above]->child[!is_above];
-        sides[is_above] = *link;
+/* It writes only if it must, because a forked run copies each page that it writes. */
+static void mark(struct sql_label *node) {
+    if (node != NULL && !node->is_used) {
+        node->is_used = true;
     }
-    *link = sides[sides[0] == NULL];
-}
-
-/* The link to the node with this label. It holds NULL if there is none. */
-static struct sql_label **link_to(struct sql_labels *labels, int64_t label) {
-    struct sql_label **link = &labels->root;
-    while (*link != NULL && (*link)->label != label) {
-        link = &(*link)->child[label > (*link)->label];
-    }
-    return link;
 }
 
 static size_t size_of(size_t count) { return sizeof(struct sql_label) + count * sizeof(int64_t); }
@@ -207,153 +172,205 @@ static void respell(struct sql_labels *labels, struct sql_label *node, const int
     node->is_row = true;
 }
 
-/* ---- Searches ---- */
+/* ---- Hints ---- */
 
-static void forget_found(struct sql_labels *labels) {
-    mem_free(labels->found);
-    labels->found = NULL;
-    labels->found_count = 0;
+/* A hint spells the start of a sequence in bytes whose order is that of the sequences. So most comparisons of a search
+ * read neither a node nor a text. It stops before anything that it cannot spell, and its last byte is its length. Two
+ * hints decide a comparison only if they differ within both lengths. */
+struct sql_hint {
+    uint64_t words[2];
+    unsigned length;
+};
+
+enum { TAG_BEFORE, TAG_NULL_FIRST, TAG_ZERO = 0x40, TAG_TEXT = 0x80, TAG_NULL_LAST = 0xfe, TAG_BEHIND };
+
+/* Returns false if the hint is full. */
+static bool spell(struct sql_hint *hint, uint64_t byte) {
+    if (hint->length < HINT_BYTES) {
+        hint->words[hint->length / 8] |= (byte & 0xff) << (56 - hint->length % 8 * 8);
+        hint->length++;
+    }
+    return hint->length < HINT_BYTES;
 }
 
-/* The slot of the node with exactly these items, or a free slot for it. */
-static struct sql_label **found_slot(const struct sql_labels *labels, const int64_t *items, size_t count,
-                                     enum sql_side side) {
-    uint64_t hash = (uint64_t)side;
-    for (size_t i = 0; i < count; i++) {
-        hash = digest_add(hash, (uint64_t)items[i]);
+/* The tag tells the sign and the number of bytes. */
+static bool spell_integer(struct sql_hint *hint, int64_t integer) {
+    int size = (71 - __builtin_clzll((uint64_t)(integer < 0 ? ~integer : integer) | 1)) / 8;
+    bool has_room = spell(hint, (uint64_t)(TAG_ZERO + (integer < 0 ? -size : size)));
+    while (size-- > 0) {
+        has_room = spell(hint, (uint64_t)integer >> 8 * size);
     }
-    for (;; hash++) {
-        struct sql_label **slot = &labels->found[hash & (labels->found_size - 1)];
-        if (*slot == NULL || ((*slot)->count == count && (*slot)->side == side &&
-                              memcmp((*slot)->items, items, count * sizeof *items) == 0)) {
-            return slot;
+    return has_room;
+}
+
+/* Only ASCII has the same order in all collations, apart from case and padding. */
+static bool spell_text(struct sql_hint *hint, enum sql_dialect dialect, const struct sql_object *text) {
+    const char *bytes = text->bytes;
+    bool folds = sql_collation_folds(dialect, text->kind, text->detail), has_room = spell(hint, TAG_TEXT + text->kind);
+    size_t size = sql_collation_pads(dialect, text->kind, text->detail) ? sql_collation_unpadded(text) : text->size;
+    for (size_t i = 0; has_room && i < size; i++) {
+        has_room = (signed char)bytes[i] > 0 && spell(hint, (uint64_t)(folds ? sql_char_lower(bytes[i]) : bytes[i]));
+    }
+    return has_room && spell(hint, 0);
+}
+
+static struct sql_hint hint_of(const struct sql_values *values, struct sql_labels *labels, const int64_t *items,
+                               size_t count, enum sql_side side) {
+    struct sql_hint hint = {0};
+    bool goes_on = true;
+    for (size_t i = 0; goes_on && i < count; i++) {
+        if (sql_is_integer(items[i])) {
+            goes_on = spell_integer(&hint, items[i]);
+        } else if (items[i] == SQL_NULL) {
+            goes_on = spell(&hint, sql_nulls_last(values->dialect) ? TAG_NULL_LAST : TAG_NULL_FIRST);
+        } else {
+            const struct sql_object *object = sql_object_of(values, items[i]);
+            goes_on = object->kind == SQL_TEXT || object->kind == SQL_UUID;
+            if (goes_on) {
+                labels->mixes_collations |= labels->collations[i] != 0 && labels->collations[i] != object->detail + 1;
+                labels->collations[i] = object->detail + 1;
+                goes_on = !labels->mixes_collations && spell_text(&hint, values->dialect, object);
+            }
         }
     }
+    if (goes_on && side != SQL_AT) {
+        spell(&hint, side == SQL_BEFORE ? TAG_BEFORE : TAG_BEHIND);
+    }
+    hint.words[1] |= hint.length;
+    return hint;
 }
 
-static void note_found(struct sql_labels *labels, struct sql_label *node) {
-    if (labels->found == NULL || 2 * labels->found_count >= labels->found_size) {
-        labels->found_size = labels->found == NULL ? FOUND_FIRST : 4 * labels->found_size;
-        forget_found(labels);
-        labels->found = mem_new(labels->found_size, sizeof(struct sql_label *));
-    }
-    struct sql_label **slot = found_slot(labels, node->items, node->count, node->side);
-    labels->found_count += *slot == NULL;
-    *slot = node;
+/* Returns 0 if the hints do not decide. */
+static int compare_hints(const uint64_t *a, const uint64_t *b) {
+    size_t word = a[0] == b[0];
+    uint64_t place = 8 * word + (uint64_t)__builtin_clzll((a[word] ^ b[word]) | 1) / 8;
+    return place >= (a[1] & 0xff) || place >= (b[1] & 0xff) ? 0 : a[word] < b[word] ? -1 : 1;
 }
 
-/* Sets the neighbours if there is no such node. */
-static struct sql_label *search(const struct sql_values *values, struct sql_labels *labels, const int64_t *items,
-                                size_t count, enum sql_side side, const struct sql_label **neighbours) {
-    struct sql_label *at = labels->found != NULL ? *found_slot(labels, items, count, side) : NULL;
-    if (at != NULL) {
-        return at;
+/* ---- Searches ---- */
+
+/* Sets the neighbours if there is no such node. It tries the last entry of a page first, because keys often ascend. It
+ * skips the first entry of a child, which it has compared in the parent. */
+static struct sql_label *search(const struct sql_values *values, const struct sql_labels *labels, const int64_t *items,
+                                size_t count, enum sql_side side, const uint64_t *hint,
+                                const struct sql_label **neighbours) {
+    const struct btree_page *page = labels->tree.root, *above = NULL;
+    size_t above_slot = 0;
+    for (size_t low = 0; page != NULL; page = low > 0 ? btree_child(page, low - 1) : NULL, low = 1) {
+        for (size_t high = page->count, middle = high - 1; low < high; middle = (low + high) / 2) {
+            int order = compare_hints(hint, page->entries[middle].hint);
+            if (order == 0 && (order = compare(values, items, count, side, btree_item(page, middle))) == 0) {
+                return btree_item(page, middle);
+            }
+            low = order > 0 ? middle + 1 : low;
+            high = order > 0 ? high : middle;
+        }
+        if (low < page->count) {
+            above = page;
+            above_slot = low;
+        }
+        neighbours[0] = page->height == 0 && low > 0 ? btree_item(page, low - 1) : NULL;
     }
-    at = labels->root;
-    for (int order; at != NULL && (order = compare(values, items, count, side, at)) != 0; at = at->child[order > 0]) {
-        neighbours[order < 0] = at;
+    neighbours[1] = above != NULL ? btree_item(above, above_slot) : NULL;
+    return NULL;
+}
+
+static struct sql_labels *open_labels(struct sql_labels **labels) {
+    if (*labels == NULL) {
+        *labels = mem_new(1, sizeof **labels);
+        btree_init(&(*labels)->tree);
+        for (size_t count = 0; count <= SQL_LABEL_ITEMS_MAX; count++) {
+            pool_init(&(*labels)->nodes[count], size_of(count));
+        }
     }
-    if (at != NULL && !labels->is_kept) {
-        note_found(labels, at);
-    }
-    return at;
+    return *labels;
 }
 
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row) {
-    if (*labels == NULL) {
-        *labels = mem_new(1, sizeof **labels);
-    }
+    struct sql_labels *all = open_labels(labels);
     const struct sql_label *neighbours[2] = {NULL, NULL};
-    struct sql_label *node = search(values, *labels, items, count, side, neighbours);
+    struct sql_hint hint = hint_of(values, all, items, count, side);
+    struct sql_label *node = search(values, all, items, count, side, hint.words, neighbours);
     if (node != NULL) {
         if (is_row && !node->is_row) {
-            respell(*labels, node, items);
+            respell(all, node, items);
         }
-        node->is_used = true;
+        mark(node);
         return node->label;
     }
-    node = mem_new(1, size_of(count));
-    node->number = ++(*labels)->count;
-    node->count = (uint8_t)count;
-    node->side = side;
-    node->is_row = is_row;
-    node->is_used = true;
+    CHECK(count <= SQL_LABEL_ITEMS_MAX);
+    node = pool_get(&all->nodes[count]);
+    *node = (struct sql_label){.count = (uint8_t)count, .is_row = is_row, .is_used = true, .side = side};
     memcpy(node->items, items, count * sizeof *items);
-    if (!place(values, node, neighbours[0], neighbours[1])) {
+    if (!place(values, node, all->count + 1, neighbours[0], neighbours[1])) {
         sql_value_limit(
             values,
             "ccsim cannot number its keys, because too many fall between two others. Shorten the run, or begin the index with a column of numbers");
-        (*labels)->count--;
-        mem_free(node);
+        pool_put(&all->nodes[count], node);
         return 0;
     }
-    insert(*labels, node);
-    values->bytes += size_of(count);
-    if ((*labels)->is_kept) {
-        vector_push(&(*labels)->added, node);
+    all->count++;
+    btree_insert(&all->tree, (struct btree_entry){node->label, node, {hint.words[0], hint.words[1]}});
+    values->bytes += size_of(count) + sizeof(struct btree_entry);
+    if (all->is_kept) {
+        vector_push(&all->added, node);
     }
     return node->label;
 }
 
 const int64_t *sql_label_items(struct sql_labels *labels, int64_t label, size_t *count) {
-    const struct sql_label *at = labels != NULL ? *link_to(labels, label) : NULL;
+    const struct sql_label *at = node_of(labels, label);
     *count = at != NULL ? at->count : 0;
     return at != NULL ? at->items : NULL;
 }
 
 /* ---- Collection ---- */
 
-static void unmark(struct sql_label *node) {
-    for (; node != NULL; node = node->child[1]) {
-        node->is_used = false;
-        unmark(node->child[0]);
-    }
+static void unmark(void *context, const struct btree_entry *entry) {
+    (void)context;
+    ((struct sql_label *)entry->item)->is_used = false;
 }
 
-void sql_labels_unmark(struct sql_labels *labels) { unmark(labels != NULL ? labels->root : NULL); }
-
-void sql_label_keep(struct sql_labels *labels, int64_t label) {
-    struct sql_label *node = labels != NULL ? *link_to(labels, label) : NULL;
-    if (node != NULL) {
-        node->is_used = true;
-    }
+void sql_labels_unmark(struct sql_labels *labels) {
+    btree_visit(labels != NULL ? labels->tree.root : NULL, unmark, NULL);
 }
 
-static void sweep(struct sql_values *values, struct sql_label **link, const struct key_order *records) {
-    struct sql_label *node = *link;
-    if (node == NULL) {
+void sql_label_keep(struct sql_labels *labels, int64_t label) { mark(node_of(labels, label)); }
+
+struct sql_sweep {
+    struct sql_values *values;
+    struct sql_labels *labels;
+    const struct key_order *records;
+};
+
+static void sweep_node(void *context, const struct btree_entry *entry) {
+    struct sql_sweep *sweep = context;
+    struct sql_label *node = entry->item;
+    if (!node->is_used && key_order_find(sweep->records, node->label) == NULL) {
+        sweep->values->bytes -= size_of(node->count) + sizeof *entry;
+        pool_put(&sweep->labels->nodes[node->count], node);
         return;
     }
-    sweep(values, &node->child[0], records);
-    sweep(values, &node->child[1], records);
-    if (node->is_used || key_order_find(records, node->label) != NULL) {
-        for (size_t i = 0; i < node->count; i++) {
-            sql_value_keep(values, node->items[i]);
-        }
-        return;
+    for (size_t i = 0; i < node->count; i++) {
+        sql_value_keep(sweep->values, node->items[i]);
     }
-    unlink_node(link);
-    values->bytes -= size_of(node->count);
-    mem_free(node);
+    btree_insert(&sweep->labels->tree, *entry);
 }
 
+/* The nodes that stay go into a new tree, whose pages are full again. */
 void sql_labels_sweep(struct sql_values *values, struct sql_labels *labels, const struct key_order *records) {
     if (labels != NULL) {
-        forget_found(labels);
-        sweep(values, &labels->root, records);
+        struct btree old = labels->tree;
+        btree_init(&labels->tree);
+        btree_visit(old.root, sweep_node, &(struct sql_sweep){values, labels, records});
+        btree_free(&old);
     }
 }
 
 /* ---- Rewinding ---- */
 
-void sql_labels_keep(struct sql_labels **labels) {
-    if (*labels == NULL) {
-        *labels = mem_new(1, sizeof **labels);
-    }
-    (*labels)->is_kept = true;
-    forget_found(*labels);
-}
+void sql_labels_keep(struct sql_labels **labels) { open_labels(labels)->is_kept = true; }
 
 void sql_labels_rewind(struct sql_labels *labels) {
     while (labels->respelled.count > 0) {
@@ -364,17 +381,8 @@ void sql_labels_rewind(struct sql_labels *labels) {
     }
     for (; labels->added.count > 0; labels->count--) {
         struct sql_label *node = labels->added.items[--labels->added.count];
-        unlink_node(link_to(labels, node->label));
-        mem_free(node);
-    }
-}
-
-static void free_tree(struct sql_label *node) {
-    while (node != NULL) {
-        struct sql_label *above = node->child[1];
-        free_tree(node->child[0]);
-        mem_free(node);
-        node = above;
+        btree_remove(&labels->tree, node->label);
+        pool_put(&labels->nodes[node->count], node);
     }
 }
 
@@ -383,8 +391,10 @@ void sql_labels_free(struct sql_labels *labels) {
         sql_labels_rewind(labels);
         vector_free(&labels->added);
         vector_free(&labels->respelled);
-        forget_found(labels);
-        free_tree(labels->root);
+        btree_free(&labels->tree);
+        for (size_t count = 0; count <= SQL_LABEL_ITEMS_MAX; count++) {
+            pool_free(&labels->nodes[count]);
+        }
         mem_free(labels);
     }
 }

@@ -16,6 +16,8 @@
 struct key_order;
 struct sql_labels;
 
+enum { SQL_LABEL_ITEMS_MAX = 64 };
+
 enum sql_side {
     SQL_BEFORE = -1, /* before all sequences that begin with the items */
     SQL_AT,          /* the sequence itself. No other labelled sequence may begin with it */

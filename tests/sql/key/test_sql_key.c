@@ -5,6 +5,7 @@
 
 #include "sim/base/digest.h"
 #include "sim/sql/data/sql_evaluate.h"
+#include "sim/sql/data/sql_object.h"
 #include "sim/sql/key/sql_label.h"
 #include "sim/store/key_order.h"
 #include "tests/support/harness.h"
@@ -156,6 +157,71 @@ static void ranges_equal_a_filter(void **state) {
     }
 }
 
+/* Values around the places where a hint changes its form or stops. */
+static int64_t awkward_value(struct keyed *k, int collation) {
+    static const char *const pieces[] = {"a", "A", "b", "_", " ", "\t", "\xc3\xa9", "e", "0123456", "\x7f"};
+    int64_t kind = draw(k, 8), size = (INT64_C(1) << 8 * draw(k, 8)) - draw(k, 2);
+    if (kind < 4) {
+        struct text text = {0};
+        for (int64_t count = draw(k, 5); count > 0; count--) {
+            text_add(&text, "%s", pieces[draw(k, 10)]);
+        }
+        return sql_object_take(&k->values, &text, collation);
+    }
+    if (kind == 4) {
+        return draw(k, 2) ? SQL_NULL : sql_number(&k->values, draw(k, 2) ? "1.0" : "1.5", 3);
+    }
+    return draw(k, 2) ? size : ~size;
+}
+
+struct labelled {
+    int64_t items[COLUMNS], label;
+    size_t count;
+    enum sql_side side;
+};
+
+static int order_of(const struct keyed *k, const struct labelled *a, const struct labelled *b) {
+    int order = 0;
+    for (size_t i = 0; order == 0 && i < a->count && i < b->count; i++) {
+        order = sql_value_order(&k->values, a->items[i], b->items[i]);
+    }
+    order = order != 0 ? order : (a->count <= b->count ? a->side : 0) - (a->count >= b->count ? b->side : 0);
+    return (order > 0) - (order < 0);
+}
+
+static void hints_agree_with_comparisons(void **state) {
+    (void)state;
+    enum { COUNT = 400 };
+    static struct labelled all[COUNT];
+    for (uint64_t seed = 0; seed < 7 * 4; seed++) {
+        struct keyed k;
+        keyed_init(&k, (enum sql_dialect)(seed % 7), COLUMNS, seed);
+        for (struct labelled *one = all; one < all + COUNT; one++) {
+            *one = one > all ? all[draw(&k, (uint64_t)(one - all))] : (struct labelled){0}; /* for common prefixes */
+            for (int64_t i = draw(&k, COLUMNS + 1); i < COLUMNS; i++) {
+                one->items[i] = awkward_value(&k, (int)(seed / 7));
+            }
+            one->side = (enum sql_side)(draw(&k, 3) - 1);
+            one->count = one->side == SQL_AT ? COLUMNS : 1 + (size_t)draw(&k, COLUMNS - 1);
+            one->label = sql_label_of(&k.values, &k.index.labels, one->items, one->count, one->side, false);
+            for (const struct labelled *other = all; other < one; other++) {
+                assert_int_equal((one->label > other->label) - (one->label < other->label), order_of(&k, one, other));
+            }
+        }
+        keyed_free(&k);
+    }
+}
+
+static void a_text_that_keeps_case_meets_one_that_does_not(void **state) {
+    (void)state;
+    struct keyed k;
+    keyed_init(&k, SQL_MYSQL, 1, 1);
+    int64_t folded = sql_text(&k.values, "B", 1), kept = sql_object_intern(&k.values, SQL_TEXT, SQL_KEEPS_CASE, "a", 1);
+    int64_t first = sql_label_of(&k.values, &k.index.labels, &folded, 1, SQL_AT, true);
+    assert_true(first < sql_label_of(&k.values, &k.index.labels, &kept, 1, SQL_AT, true));
+    keyed_free(&k);
+}
+
 static int64_t nth_of_pattern(struct keyed *k, int pattern, int64_t n) {
     switch (pattern) {
     case 0: return n;
@@ -259,7 +325,9 @@ static void rows_of_every_size_keep_their_values(void **state) {
     keyed_free(&k);
 }
 
-TEST_GROUP(sql_key, cmocka_unit_test(wandering_keys_find_labels),
-           cmocka_unit_test(rows_of_every_size_keep_their_values), cmocka_unit_test(keys_keep_the_order_and_the_values),
-           cmocka_unit_test(ranges_equal_a_filter), cmocka_unit_test(long_series_find_labels),
-           cmocka_unit_test(a_gap_that_is_used_up_is_a_limit), cmocka_unit_test(an_integer_is_its_own_key))
+TEST_GROUP(sql_key, cmocka_unit_test(hints_agree_with_comparisons),
+           cmocka_unit_test(a_text_that_keeps_case_meets_one_that_does_not),
+           cmocka_unit_test(wandering_keys_find_labels), cmocka_unit_test(rows_of_every_size_keep_their_values),
+           cmocka_unit_test(keys_keep_the_order_and_the_values), cmocka_unit_test(ranges_equal_a_filter),
+           cmocka_unit_test(long_series_find_labels), cmocka_unit_test(a_gap_that_is_used_up_is_a_limit),
+           cmocka_unit_test(an_integer_is_its_own_key))
