@@ -142,7 +142,7 @@ static void take_table(struct sql_player *player, const struct sql_relation *rel
             add_row(play, relation, key, value, &values);
         }
         if (play->audit.length == 0 && (play->algorithm->flags & CC_NO_CERTIFICATE) == 0) {
-            (void)sql_audit_indexes(play->schema, relation, store, &play->audit);
+            (void)sql_audit_indexes(play->schema, relation, &play->audit);
         }
     }
     take_values(play, &final.rows, &values);

@@ -14,7 +14,6 @@ enum { SQL_AUDIT_SAMPLE = 4096 }; /* in a table with fewer rows, the sample has 
 bool sql_audit_next(struct store *store, struct table *table, int64_t *key, int64_t *value);
 /* Returns false, and adds a sentence, if an entry belongs to no row or a row lacks its entry. A partial index may lack
  * any entry. */
-bool sql_audit_indexes(struct sql_schema *schema, const struct sql_relation *relation, struct store *store,
-                       struct text *out);
+bool sql_audit_indexes(struct sql_schema *schema, const struct sql_relation *relation, struct text *out);
 
 #endif

@@ -12,6 +12,9 @@
 enum { SMALL = 10, LARGE = 3 * SQL_AUDIT_SAMPLE, VICTIM = 3 };
 enum damage { NO_DAMAGE, CHANGED_ROW, DELETED_ROW, DELETED_ENTRY, MISLED_ENTRY, EXTRA_ENTRY, MISLOADED_ENTRY };
 
+static const char labelled[] = "CREATE INDEX by_n ON t (n)", dense[] = "CREATE UNIQUE INDEX by_n ON t (n)",
+                  partial[] = "CREATE INDEX by_n ON t (n) WHERE id > 0";
+
 struct audited {
     struct sql_script script;
     struct sql_schema schema;
@@ -20,12 +23,12 @@ struct audited {
     struct store store;
 };
 
-static void load(struct audited *a, int rows, const char *where) {
+static void load(struct audited *a, int rows, const char *index) {
     struct text sql = {0};
     text_add(&sql,
-             "CREATE TABLE t (id int PRIMARY KEY, n int);\nCREATE INDEX by_n ON t (n) %s;\n"
+             "CREATE TABLE t (id int PRIMARY KEY, n int NOT NULL);\n%s;\n"
              "INSERT INTO t SELECT g, g FROM generate_series(1, %d) AS g;\nSELECT * FROM t; -- T1\n",
-             where, rows);
+             index, rows);
     *a = (struct audited){.server = {.script = &a->script, .schema = &a->schema, .mistake = &a->mistake}};
     a->server.is_timed = true;
     store_init(&a->store, 0, NULL);
@@ -60,12 +63,12 @@ static void damage(struct audited *a, const struct sql_relation *relation, enum 
     }
 }
 
-static bool passes(int rows, const char *where, enum damage kind) {
+static bool passes(int rows, const char *index, enum damage kind) {
     static struct audited a;
     struct text message = {0};
-    load(&a, rows, where);
+    load(&a, rows, index);
     damage(&a, a.schema.relations.items[0], kind);
-    bool is_right = sql_audit_indexes(&a.schema, a.schema.relations.items[0], &a.store, &message);
+    bool is_right = sql_audit_indexes(&a.schema, a.schema.relations.items[0], &message);
     assert_int_equal(strstr(text_string(&message), "the index by_n has") == NULL, is_right);
     text_free(&message);
     sql_server_free(&a.server);
@@ -78,15 +81,16 @@ static bool passes(int rows, const char *where, enum damage kind) {
 static void a_wrong_write_is_found_in_a_large_table(void **state) {
     (void)state;
     for (enum damage kind = NO_DAMAGE; kind <= EXTRA_ENTRY; kind++) {
-        assert_int_equal(passes(LARGE, "", kind), kind == NO_DAMAGE);
-        assert_int_equal(passes(LARGE, "WHERE id > 0", kind), kind == NO_DAMAGE || kind == DELETED_ENTRY);
+        assert_int_equal(passes(LARGE, labelled, kind), kind == NO_DAMAGE);
+        assert_int_equal(passes(LARGE, dense, kind), kind == NO_DAMAGE);
+        assert_int_equal(passes(LARGE, partial, kind), kind == NO_DAMAGE || kind == DELETED_ENTRY);
     }
 }
 
 static void a_small_table_is_checked_in_full(void **state) {
     (void)state;
     for (enum damage kind = NO_DAMAGE; kind <= MISLOADED_ENTRY; kind++) {
-        assert_int_equal(passes(SMALL, "", kind), kind == NO_DAMAGE);
+        assert_int_equal(passes(SMALL, labelled, kind), kind == NO_DAMAGE);
     }
 }
 
