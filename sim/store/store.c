@@ -8,6 +8,8 @@
 #include "sim/store/unmatched.h"
 #include "sim/store/version_index.h"
 
+enum { DENSE_FIRST = 8 };
+
 void store_init(struct store *store, size_t record_tail_size, const struct harness *harness) {
     *store = (struct store){.record_tail = (record_tail_size + 7) / 8 * 8,
                             .stamp = STORE_STAMP_LOADER,
@@ -39,7 +41,7 @@ void table_init(const struct store *store, struct table *table, int64_t first_ke
 
 void table_free(struct table *table) {
     mem_unmap(table->dense, table->loaded.count > 0 ? table->loaded.capacity : (size_t)table->rows, table->stride);
-    vector_free(&table->loaded);
+    mem_unmap(table->loaded.items, table->loaded.capacity, sizeof *table->loaded.items);
     mem_free(table->end);
     mem_free(table->site_ends);
     if (!key_order_is_watched(table->sparse)) {
@@ -107,21 +109,31 @@ static inline void free_place(const struct store *store, struct record *record, 
 
 /* ---- Loading ---- */
 
-/* Makes `key` the last dense key. The array of records has the capacity of table->loaded. */
-static void append_dense(struct table *table, int64_t key, int64_t value) {
-    size_t room = table->loaded.capacity;
-    vector_push(&table->loaded, value);
-    if (table->loaded.capacity != room) {
-        char *dense = mem_map(table->loaded.capacity, table->stride);
-        for (size_t i = 0; i < room; i++) {
-            const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
-            if (record->newest != NULL) { /* the other pages stay untouched */
-                memcpy(dense + i * table->stride, record, table->stride);
-            }
+/* Doubles the room for dense keys. The array of records has the capacity of table->loaded. */
+static void grow_dense(struct table *table) {
+    size_t room = table->loaded.capacity, grown = room == 0 ? DENSE_FIRST : 2 * room;
+    char *dense = mem_map(grown, table->stride);
+    int64_t *loaded = mem_map(grown, sizeof *loaded);
+    for (size_t i = 0; i < room; i++) {
+        const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
+        if (record->newest != NULL) { /* the other pages stay untouched */
+            memcpy(dense + i * table->stride, record, table->stride);
         }
-        mem_unmap(table->dense, room, table->stride);
-        table->dense = dense;
+        loaded[i] = table->loaded.items[i];
     }
+    mem_unmap(table->dense, room, table->stride);
+    mem_unmap(table->loaded.items, room, sizeof *loaded);
+    table->dense = dense;
+    table->loaded.items = loaded;
+    table->loaded.capacity = grown;
+}
+
+/* Makes `key` the last dense key. */
+static void append_dense(struct table *table, int64_t key, int64_t value) {
+    if (table->loaded.count == table->loaded.capacity) {
+        grow_dense(table);
+    }
+    table->loaded.items[table->loaded.count++] = value;
     if (table->vacant != NULL) {
         key_set_free(table->vacant);
         table->vacant = NULL;
@@ -163,6 +175,15 @@ struct record *store_record_sparse(struct store *store, struct table *table, int
     return key_order_use(table->sparse, node);
 }
 
+void store_expect_row(const struct table *table, int64_t key) {
+    store_expect(table, key);
+    if (!table_is_dense(table, key)) {
+        key_order_expect(table->sparse, key);
+    } else if (table->loaded.count > 0) {
+        __builtin_prefetch(&table->loaded.items[key - table->first_key]);
+    }
+}
+
 static bool only_absent(const struct record *record) {
     const struct version *newest = record->newest;
     return newest == NULL ||
@@ -196,8 +217,8 @@ void store_release_sparse(struct store *store, struct table *table, int64_t key,
     forget_if_empty(store, table, node);
 }
 
-static bool bounds_gap(const struct table *table, const struct record *record, bool dense,
-                       bool (*bounds)(const struct record *)) {
+static inline bool bounds_gap(const struct table *table, const struct record *record, bool dense,
+                              bool (*bounds)(const struct record *)) {
     if (record->newest == NULL ? dense && !table->initially_absent : !only_absent(record)) {
         return true;
     }
@@ -288,8 +309,8 @@ static struct key_node *next_sparse(const struct store *store, struct table *tab
     return node;
 }
 
-struct record *store_next(struct store *store, struct table *table, int64_t key,
-                          bool (*is_bound)(const struct record *), int64_t *found) {
+static __attribute__((noinline)) struct record *search_next(struct store *store, struct table *table, int64_t key,
+                                                            bool (*is_bound)(const struct record *), int64_t *found) {
     struct key_node *node = NULL;
     if (key < table->first_key) {
         node = next_sparse(store, table, key, table->first_key - 1, is_bound);
@@ -305,6 +326,16 @@ struct record *store_next(struct store *store, struct table *table, int64_t key,
     node = node != NULL ? node : next_sparse(store, table, key, INT64_MAX, is_bound);
     *found = node != NULL ? node->key : INT64_MAX;
     return node != NULL ? key_order_use(table->sparse, node) : table->end;
+}
+
+/* In a scan, the key itself usually has a row. Such a key is not vacant (invariant 7). */
+struct record *store_next(struct store *store, struct table *table, int64_t key,
+                          bool (*is_bound)(const struct record *), int64_t *found) {
+    if (table_is_dense(table, key) && bounds_gap(table, store_dense_record(table, key), true, NULL)) {
+        *found = key;
+        return store_dense_record(table, key);
+    }
+    return search_next(store, table, key, is_bound, found);
 }
 
 struct record *store_previous(struct table *table, int64_t key, bool (*is_bound)(const struct record *),

@@ -115,6 +115,8 @@ ALWAYS_INLINE void store_expect_next(const struct table *table, int64_t key) {
         store_expect_next_dense(table, (uint64_t)key - (uint64_t)table->first_key);
     }
 }
+/* Like store_expect, for any key. It also fetches the loaded value. */
+void store_expect_row(const struct table *table, int64_t key);
 
 /* Unpins a record, and frees a sparse record that holds no information. Each store_record of a sparse key needs one
  * store_release. */

@@ -298,6 +298,9 @@ static void next_step(struct sql_terminal *terminal, const struct reply *reply, 
 void sql_terminal_next(struct sql_terminal *terminal, const struct reply *reply, struct step *step) {
     if (!terminal->bill.holds) {
         next_step(terminal, reply, step);
+        if (step->kind <= STEP_INSERT && (step->flags & STEP_NO_TRIP) == 0) { /* other clients run during its trip */
+            store_expect_row(step->table, step->first);
+        }
     }
     if (terminal->bill.holds || terminal->bill.due.count > 0) {
         sql_bill_pay(&terminal->bill, step);

@@ -16,6 +16,7 @@ struct sql_objects {
     size_t mask;
     struct pool pools[POOLS]; /* the small objects, by their number of words */
     size_t large;             /* the number of other objects */
+    bool has_unused;          /* a collection is running. Otherwise sql_value_keep need not read the object */
     unsigned guesses;
 };
 
@@ -151,7 +152,9 @@ int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int det
         struct sql_object *old = objects->slots[slot] >> 32 == hash ? objects->all.items[number - 1] : NULL;
         if (old != NULL && old->kind == kind && old->detail == detail && old->size == size &&
             (size == 0 || memcmp(old->bytes, bytes, size) == 0)) {
-            old->use = old->use > values->use ? old->use : (uint8_t)values->use;
+            if (old->use < values->use) { /* a forked run copies each page that it writes */
+                old->use = (uint8_t)values->use;
+            }
             return SQL_NULL + number;
         }
     }
@@ -184,6 +187,7 @@ const struct sql_object *sql_object_of(const struct sql_values *values, int64_t 
 /* ---- Collection ---- */
 
 void sql_values_unmark(struct sql_values *values) {
+    values->objects->has_unused = true;
     for (size_t i = 0; i < values->objects->all.count; i++) {
         struct sql_object *object = values->objects->all.items[i];
         if (object != NULL && object->use == SQL_USED) {
@@ -193,7 +197,7 @@ void sql_values_unmark(struct sql_values *values) {
 }
 
 void sql_value_keep(struct sql_values *values, int64_t value) {
-    struct sql_object *object = find_object(values->objects, value);
+    struct sql_object *object = values->objects->has_unused ? find_object(values->objects, value) : NULL;
     if (object != NULL && object->use == SQL_UNUSED) {
         object->use = SQL_USED;
     }
@@ -225,6 +229,7 @@ void sql_values_sweep(struct sql_values *values) {
             vector_push(&objects->spare, (uint32_t)i + 1);
         }
     }
+    objects->has_unused = false;
     rehash(objects, objects->mask + 1);
 }
 

@@ -64,8 +64,11 @@ static int64_t read_uuid(struct sql_values *values, int64_t text) {
     return sql_object_intern(values, SQL_UUID, 0, spelling, length);
 }
 
-static int64_t spell_integer(struct sql_values *values, int64_t integer) {
-    char digits[20], *at = digits + sizeof digits;
+enum { INTEGER_BYTES = 20 };
+
+/* Writes the integer before `end`, and returns its start. */
+static const char *write_integer(int64_t integer, char *end) {
+    char *at = end;
     int64_t rest = integer < 0 ? -integer : integer;
     do {
         *--at = (char)('0' + rest % 10);
@@ -74,7 +77,13 @@ static int64_t spell_integer(struct sql_values *values, int64_t integer) {
     if (integer < 0) {
         *--at = '-';
     }
-    return sql_text(values, at, (size_t)(digits + sizeof digits - at));
+    return at;
+}
+
+static int64_t spell_integer(struct sql_values *values, int64_t integer) {
+    char digits[INTEGER_BYTES], *end = digits + sizeof digits;
+    const char *start = write_integer(integer, end);
+    return sql_text(values, start, (size_t)(end - start));
 }
 
 int64_t sql_value_spell(struct sql_values *values, int64_t value) {
@@ -351,9 +360,11 @@ void sql_value_add(const struct sql_values *values, int64_t value, enum sql_kind
         text_add(out, "%s", value != 0 ? "t" : "f");
         return;
     }
+    char digits[INTEGER_BYTES], *end = digits + sizeof digits;
+    const char *start = sql_is_integer(value) ? write_integer(value, end) : end;
     switch (sql_kind_of(values, value)) {
     case SQL_UNKNOWN: break;
-    case SQL_INTEGER:
+    case SQL_INTEGER: text_add_bytes(out, start, (size_t)(end - start)); break;
     case SQL_DECIMAL: sql_decimal_add(values, value, out); break;
     case SQL_DATE:
     case SQL_TIMESTAMP:

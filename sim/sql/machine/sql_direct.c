@@ -15,17 +15,17 @@ struct sql_direct {
     bool has_mark;
 };
 
-static struct sql_image committed(struct table *table, int64_t key) {
+ALWAYS_INLINE struct sql_image committed(struct table *table, int64_t key) {
     struct key_node *node = table_is_dense(table, key) ? NULL : key_order_find(table->sparse, key);
     const struct record *record = node != NULL                 ? key_node_record(node)
                                   : table_is_dense(table, key) ? store_dense_record(table, key)
                                                                : NULL;
-    struct sql_image image = {.table = table, .key = key};
-    image.absent = record == NULL || !store_committed_value(table, record, key, &image.value);
-    return image;
+    int64_t value = 0;
+    bool absent = record == NULL || !store_committed_value(table, record, key, &value);
+    return (struct sql_image){table, key, value, absent};
 }
 
-static bool matches(const struct step *step, struct sql_image row) {
+static inline bool matches(const struct step *step, struct sql_image row) {
     return !row.absent && condition_holds(&step->condition, row.key, row.value) &&
            condition_holds(&step->extra->also, row.key, row.value);
 }
