@@ -4,11 +4,10 @@
 
 #include "sim/base/assertion.h"
 #include "sim/base/wrap.h"
+#include "sim/store/dense.h"
 #include "sim/store/key_order.h"
 #include "sim/store/unmatched.h"
 #include "sim/store/version_index.h"
-
-enum { DENSE_FIRST = 8 };
 
 void store_init(struct store *store, size_t record_tail_size, const struct harness *harness) {
     *store = (struct store){.record_tail = (record_tail_size + 7) / 8 * 8,
@@ -109,45 +108,10 @@ static inline void free_place(const struct store *store, struct record *record, 
 
 /* ---- Loading ---- */
 
-/* Doubles the room for dense keys. The array of records has the capacity of table->loaded. */
-static void grow_dense(struct table *table) {
-    size_t room = table->loaded.capacity, grown = room == 0 ? DENSE_FIRST : 2 * room;
-    char *dense = mem_map(grown, table->stride);
-    int64_t *loaded = mem_map(grown, sizeof *loaded);
-    for (size_t i = 0; i < room; i++) {
-        const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
-        if (record->newest != NULL) { /* the other pages stay untouched */
-            memcpy(dense + i * table->stride, record, table->stride);
-        }
-        loaded[i] = table->loaded.items[i];
-    }
-    mem_unmap(table->dense, room, table->stride);
-    mem_unmap(table->loaded.items, room, sizeof *loaded);
-    table->dense = dense;
-    table->loaded.items = loaded;
-    table->loaded.capacity = grown;
-}
-
-/* Makes `key` the last dense key. */
-static void append_dense(struct table *table, int64_t key, int64_t value) {
-    if (table->loaded.count == table->loaded.capacity) {
-        grow_dense(table);
-    }
-    table->loaded.items[table->loaded.count++] = value;
-    if (table->vacant != NULL) {
-        key_set_free(table->vacant);
-        table->vacant = NULL;
-    }
-    table->first_key = key - table->rows++;
-    table->initially_absent = false;
-    table->committed_rows++;
-    table_add_to_sum(table, 0, value);
-}
-
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent) {
     if (table->loads_densely && !absent && (table->rows == 0 || key == table->first_key + table->rows) &&
         key_order_find(table->sparse, key) == NULL) {
-        append_dense(table, key, value);
+        dense_append(table, key, value);
         return;
     }
     struct record *record = store_record(store, table, key);
