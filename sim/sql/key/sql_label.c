@@ -196,7 +196,7 @@ static bool spell(struct sql_hint *hint, uint64_t byte) {
 /* The tag tells the sign and the number of bytes. */
 static bool spell_integer(struct sql_hint *hint, int64_t integer) {
     int size = (71 - __builtin_clzll((uint64_t)(integer < 0 ? ~integer : integer) | 1)) / 8;
-    bool has_room = spell(hint, (uint64_t)(TAG_ZERO + (integer < 0 ? -size : size)));
+    bool has_room = spell(hint, integer < 0 ? TAG_ZERO - (unsigned)size : TAG_ZERO + (unsigned)size);
     while (size-- > 0) {
         has_room = spell(hint, (uint64_t)integer >> 8 * size);
     }
