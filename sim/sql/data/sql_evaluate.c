@@ -109,6 +109,15 @@ static int64_t apply_to_texts(struct sql_values *values, enum sql_operator op, i
     return is_like(values, x, y, folds);
 }
 
+/* A comparison from SQL_EQ to SQL_SAME. No operand is NULL. */
+static inline int64_t compare(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
+    static const bool truths[SQL_SAME + 1][3] = {
+        [SQL_EQ] = {0, 1, 0}, [SQL_NE] = {1, 0, 1}, [SQL_LT] = {1, 0, 0},  [SQL_LE] = {1, 1, 0},
+        [SQL_GT] = {0, 0, 1}, [SQL_GE] = {0, 1, 1}, [SQL_SAME] = {0, 1, 0}};
+    int sign = a == b || (sql_is_integer(a) && sql_is_integer(b)) ? (a > b) - (a < b) : sql_compare(values, a, b);
+    return truths[op][(sign >= 0) + (sign > 0)];
+}
+
 int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b) {
     if (a == SQL_NULL || b == SQL_NULL) {
         if (op == SQL_CONCAT && values->dialect == SQL_ORACLE) {
@@ -116,18 +125,11 @@ int64_t sql_apply(struct sql_values *values, enum sql_operator op, int64_t a, in
         }
         return op == SQL_SAME ? a == b : SQL_NULL;
     }
-    switch (op) {
-    case SQL_SAME:
-    case SQL_EQ: return sql_compare(values, a, b) == 0;
-    case SQL_NE: return sql_compare(values, a, b) != 0;
-    case SQL_LT: return sql_compare(values, a, b) < 0;
-    case SQL_LE: return sql_compare(values, a, b) <= 0;
-    case SQL_GT: return sql_compare(values, a, b) > 0;
-    case SQL_GE: return sql_compare(values, a, b) >= 0;
-    case SQL_LIKE:
-    case SQL_ILIKE:
-    case SQL_CONCAT: return apply_to_texts(values, op, a, b);
-    default: break;
+    if (op <= SQL_SAME) {
+        return compare(values, op, a, b);
+    }
+    if (op == SQL_LIKE || op == SQL_ILIKE || op == SQL_CONCAT) {
+        return apply_to_texts(values, op, a, b);
     }
     /* SQL Server joins texts with +. */
     if (op == SQL_ADD && values->dialect == SQL_SQLSERVER && sql_kind_of(values, a) == SQL_TEXT &&
@@ -249,6 +251,12 @@ static int64_t binary(struct sql_values *values, const struct sql_expr *expr, co
     return result;
 }
 
+static int64_t comparison(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
+    int64_t a = sql_evaluate(values, expr->args.items[0], registers);
+    int64_t b = sql_evaluate(values, expr->args.items[1], registers);
+    return a == SQL_NULL || b == SQL_NULL ? SQL_NULL : compare(values, expr->op, a, b);
+}
+
 static int64_t negate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
     int64_t truth = truth_of(values, expr->args.items[0], registers);
     return truth == SQL_NULL ? truth : !truth;
@@ -272,7 +280,9 @@ int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *
         [SQL_IS_NULL] = test_null,    [SQL_IN] = is_among,           [SQL_IN_TUPLE] = is_among,
         [SQL_CONCAT] = concatenate,   [SQL_CASE] = choose_case,      [SQL_COALESCE] = coalesce,
         [SQL_DIFFERS] = compare_bits, [SQL_OVERLAPS] = compare_bits, [SQL_CAST] = cast,
-        [SQL_FUNCTION] = call};
+        [SQL_FUNCTION] = call,        [SQL_EQ] = comparison,         [SQL_NE] = comparison,
+        [SQL_LT] = comparison,        [SQL_LE] = comparison,         [SQL_GT] = comparison,
+        [SQL_GE] = comparison};
     return (operators[expr->op] != NULL ? operators[expr->op] : binary)(values, expr, registers);
 }
 

@@ -283,6 +283,27 @@ static void decimals_agree_with_integers(void **state) {
     sql_values_free(&v);
 }
 
+static void each_comparison_agrees_with_c(void **state) {
+    (void)state;
+    struct sql_values v;
+    struct sql_expr x = {.op = SQL_VALUE}, y = {.op = SQL_VALUE}, *args[] = {&x, &y};
+    sql_values_init(&v, SQL_POSTGRES);
+    for (int round = 0; round < 4 * 9; round++) {
+        int a = round % 3, b = round / 3 % 3, decimals = round / 9;
+        const bool truths[] = {[SQL_EQ] = (a == b), [SQL_NE] = (a != b), [SQL_LT] = (a < b),   [SQL_LE] = (a <= b),
+                               [SQL_GT] = (a > b),  [SQL_GE] = (a >= b), [SQL_SAME] = (a == b)};
+        x.value = decimals & 1 ? thousandths(&v, 1000 * (int64_t)a) : a;
+        for (enum sql_operator op = SQL_EQ; op <= SQL_SAME; op++) {
+            struct sql_expr expr = {.op = op, .args = {args, 2, 2}};
+            y.value = decimals & 2 ? thousandths(&v, 1000 * (int64_t)b) : b;
+            assert_int_equal(sql_evaluate(&v, &expr, NULL), truths[op]);
+            y.value = SQL_NULL;
+            assert_int_equal(sql_evaluate(&v, &expr, NULL), op == SQL_SAME ? 0 : SQL_NULL);
+        }
+    }
+    sql_values_free(&v);
+}
+
 TEST_GROUP(sql_evaluate, cmocka_unit_test(postgres_numbers), cmocka_unit_test(postgres_logic_and_texts),
            cmocka_unit_test(postgres_times), cmocka_unit_test(other_dialects),
-           cmocka_unit_test(decimals_agree_with_integers))
+           cmocka_unit_test(decimals_agree_with_integers), cmocka_unit_test(each_comparison_agrees_with_c))
