@@ -59,7 +59,8 @@ struct engine {
     enum level (*promise)(const void *options);
     /* Chooses the next row of a scan, before range and read. *key arrives as the first key after the row visited last,
      * or INT64_MAX at the end of the table. In a backward scan it is the key before that row, or INT64_MAX if there is
-     * none. The function may change it. CC_SKIP ends the scan without a call of range. */
+     * none. The function may change it. CC_SKIP ends the scan without a call of range. While txn.current.finds_rows is
+     * set, the walker need not search that key, so the function must not use it. */
     enum cc_status (*next_row)(struct cc *cc, struct txn *txn, int64_t *key);
     /* Whether the current scan searches the table's index. It then finds all its rows before it reads the first.
      * NULL: an engine with next_row may use the index in any scan. */

@@ -102,10 +102,10 @@ static enum cc_status lock_record(struct cc *cc, struct txn *txn, const struct i
 static void release_fresh(struct cc *cc, struct txn *txn, const struct innodb_place *place) {
     struct innodb_cursor *cursor = cursor_of(txn);
     bool is_entry = place->table->owner != NULL;
-    struct innodb_place row = *place;
     if (innodb_locks_gaps(txn) || (is_entry && !innodb_is_mysql(cc))) {
         return;
     }
+    struct innodb_place row = *place;
     if ((cursor->fresh & PART_FRESH_ENTRY) != 0) {
         innodb_lock_release_type(cc, txn, place->head, mode_of(txn) | INNODB_RECORD);
     }
@@ -194,7 +194,14 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
 static bool advance(struct cc *cc, struct txn *txn, struct innodb_place *place, bool *is_beyond) {
     struct innodb_cursor *cursor = cursor_of(txn);
     const struct current_statement *statement = &innodb_txn(txn)->statement;
-    *place = (cursor->backwards ? innodb_row_upto : innodb_row_from)(cc, txn->current.table, cursor->from);
+    struct table *table = txn->current.table;
+    int64_t key;
+    struct record *record = cursor->backwards ? store_previous(table, cursor->from, innodb_awaits_purge, &key)
+                                              : store_next(cc->store, table, cursor->from, innodb_awaits_purge, &key);
+    place->head = record_tail(record); /* field by field: a wide load right after narrow stores stalls */
+    place->table = table;
+    place->key = key;
+    place->is_counter = false;
     if (place->key == INT64_MAX) {
         if (!cursor->backwards) {
             innodb_lock_row_gap(cc, txn, place, mode_of(txn));

@@ -28,7 +28,8 @@ void innodb_part_start(struct cc *cc, struct txn *txn) {
     struct innodb_txn *own = innodb_txn(txn);
     struct part *part = txn->current.part;
     own->has_parts = true;
-    own->statement = current_statement(cc, txn);
+    cc->harness->describe(txn, &own->statement); /* in place, because a copy of the new fields stalls */
+    txn->current.finds_rows = is_locking(txn);
     own->owner.checks |= part->checks;
     own->owner.upserts |= part->replaces;
     innodb_cursor_open(cc, txn);

@@ -1,4 +1,4 @@
-/* ahead_row.h - prefetches one row at a time, if ahead.goes_by_row is set.
+/* ahead_row.h - prefetches one row at a time: for the scans of SQL, and for lists if ahead.goes_by_row is set.
  *
  * Each access prefetches the value that the actor's next access reads. A settled record holds its value. Any other
  * record points to a version, so it is prefetched one access earlier. */
@@ -22,6 +22,26 @@ ALWAYS_INLINE void ahead_fetch_row(const struct world *world, const struct actor
         record = next[1] != 0 ? store_dense_record(list->table, next[1] >> list->key_shift) : record;
     }
     store_expect_record(list->table, record);
+}
+
+/* Prefetches for a scan that has reached `key`, in stages that are one row apart: a record, its version, and for an
+ * index entry the record and the version of its row. */
+ALWAYS_INLINE void ahead_fetch_scan(const struct txn *txn, const struct table *table, int64_t key) {
+    __builtin_prefetch(txn->rows.items + txn->rows.count, 1);
+    uint64_t place = (uint64_t)key - (uint64_t)table->first_key;
+    if (!table_is_dense(table, key) || place + 3 >= (uint64_t)table->rows) {
+        return;
+    }
+    store_expect_dense(table, place + 3);
+    store_expect_next_dense(table, place + 2);
+    if (table->owner != NULL) {
+        const struct version *own = record_newest(store_dense_record(table, key));
+        const struct version *next = record_newest(store_dense_record(table, key + 1));
+        if (own != NULL && next != NULL) {
+            store_expect(table->owner, next->value);
+            store_expect_next(table->owner, own->value);
+        }
+    }
 }
 
 #endif
