@@ -26,12 +26,11 @@ static bool filter_holds(const struct row_test *test, int64_t constant, int64_t 
     const struct sql_filter *filter = (const struct sql_filter *)(const void *)test;
     struct sql_failure before = filter->values->failure;
     enum sql_strictness strictness = filter->values->strictness;
-    size_t count;
-    const int64_t *others = sql_tuple_of(filter->values, constant, &count);
-    for (size_t i = 0; i < count; i++) {
+    const int64_t *others = filter->others.count > 0 ? sql_tuple_of(filter->values, constant, NULL) : NULL;
+    for (size_t i = 0; i < filter->others.count; i++) {
         filter->scratch[filter->others.items[i]] = others[i];
     }
-    sql_row_unpack(filter->values, filter->relation, id, value, filter->scratch + filter->row);
+    sql_row_unpack_first(filter->values, filter->relation, id, value, filter->scratch + filter->row, filter->columns);
     filter->scratch[sql_row_key(filter->relation, filter->row)] = id;
     filter->scratch[sql_row_value(filter->relation, filter->row)] = value;
     filter->values->failure.kind = SQL_NO_FAILURE;
@@ -43,13 +42,16 @@ static bool filter_holds(const struct row_test *test, int64_t constant, int64_t 
     return holds;
 }
 
-static void note_others(struct sql_unit *unit, struct sql_filter *filter, const struct sql_expr *expr) {
+static void note_registers(struct sql_unit *unit, struct sql_filter *filter, const struct sql_expr *expr) {
     if (expr->op == SQL_REGISTER &&
         (expr->value < filter->row || expr->value >= filter->row + sql_row_width(filter->relation))) {
         sql_push(unit->arena, &filter->others, (int)expr->value);
+    } else if (expr->op == SQL_REGISTER && expr->value < sql_row_key(filter->relation, filter->row)) {
+        size_t column = (size_t)(expr->value - filter->row);
+        filter->columns = column < filter->columns ? filter->columns : column + 1;
     }
     for (size_t i = 0; i < expr->args.count; i++) {
-        note_others(unit, filter, expr->args.items[i]);
+        note_registers(unit, filter, expr->args.items[i]);
     }
 }
 
@@ -68,7 +70,7 @@ struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs 
                                   .expr = all->args.count == 1 ? all->args.items[0] : all,
                                   .relation = relation,
                                   .row = row};
-    note_others(unit, filter, all);
+    note_registers(unit, filter, all);
     filter->scratch =
         sql_arena_new(unit->arena, (size_t)unit->program->registers + filter->others.count, sizeof(int64_t));
     return filter;

@@ -115,10 +115,8 @@ static int each_stored(struct sql_unit *unit, struct sql_plan *plan, int most, i
     }
     sql_jump(unit, next);
     sql_place(unit, stored);
-    if (keys > 0) {
-        sql_sort(unit, buffer, width, &plan->order);
-    }
-    next = sql_each(unit, buffer, row, width, done);
+    next = keys > 0 ? sql_each_sorted(unit, buffer, &row, width, &plan->order, done)
+                    : sql_each(unit, buffer, row, width, done);
     move_found(unit, plan, row + keys, true);
     return next;
 }

@@ -76,6 +76,8 @@ void sql_append(struct sql_unit *unit, int buffer, int row, int width);
 int sql_each(struct sql_unit *unit, int buffer, int row, int width, int done);
 /* A stable sort. The first columns of a row are the keys, one for each entry of `order`. It ignores their `expr`. */
 void sql_sort(struct sql_unit *unit, int buffer, int width, const struct sql_orders *order);
+/* A loop over the rows in that order. It sorts only as far as the loop runs. Sets *row to the registers of the row. */
+int sql_each_sorted(struct sql_unit *unit, int buffer, int *row, int width, const struct sql_orders *order, int done);
 /* Treats the buffer as a sorted set of rows. Adds a row, or jumps if the set has it already. */
 void sql_remember(struct sql_unit *unit, int buffer, int row, int width, int known);
 /* The same at run time. Returns false if the set has the row already. */

@@ -111,6 +111,23 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
     return (x_size > y_size) - (x_size < y_size);
 }
 
+/* The collation plus 1, and the first seven bytes. Only ASCII is abbreviated. */
+int64_t sql_abbreviate(const struct sql_values *values, int64_t value) {
+    if (sql_kind_of(values, value) != SQL_TEXT) {
+        return 0;
+    }
+    const struct sql_object *text = sql_object_of(values, value);
+    bool folds = sql_collation_folds(values->dialect, SQL_TEXT, text->detail);
+    size_t size =
+        sql_collation_pads(values->dialect, SQL_TEXT, text->detail) ? sql_collation_unpadded(text) : text->size;
+    int64_t word = text->detail + 1;
+    for (size_t i = 0; i < SQL_ABBREVIATED_BITS / 8; i++) {
+        const char *byte = i < size ? (const char *)text->bytes + i : "";
+        word = word << 8 | (unsigned char)(folds ? sql_char_lower(*byte) : *byte);
+    }
+    return (word & INT64_C(0x80808080808080)) == 0 ? word : 0;
+}
+
 bool sql_collation_match(const struct sql_values *values, int collation, const char **x, const char **y) {
     if ((collation & SQL_OTHER_LETTERS) != 0 && ((**x | **y) & 0x80) != 0) {
         sql_values_guess(values, SQL_GUESSES_LETTERS);

@@ -102,6 +102,10 @@ const int64_t *sql_tuple_of(const struct sql_values *values, int64_t tuple, size
 /* Returns a negative number, 0 or a positive number. NULL equals NULL, and sorts as in the dialect's indexes. A text
  * that meets another kind is converted to it. */
 int sql_compare(struct sql_values *values, int64_t a, int64_t b);
+/* Abbreviates a text, as PostgreSQL does in a sort. Any other value gives 0. If two abbreviations differ only in their
+ * lowest SQL_ABBREVIATED_BITS, their order is that of sql_compare. */
+enum { SQL_ABBREVIATED_BITS = 56 };
+int64_t sql_abbreviate(const struct sql_values *values, int64_t value);
 /* Converts a value as a column of this type stores it. */
 int64_t sql_convert(struct sql_values *values, int64_t value, struct sql_type type);
 /* Adds the value as the product's client prints it. `kind` tells booleans from integers. NULL adds nothing. */

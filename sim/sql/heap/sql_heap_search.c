@@ -34,16 +34,26 @@ static struct sql_access *access_new(const struct source_read *search, struct sq
     return access;
 }
 
+/* Sets the columns of the row in the registers from a on, from its key and its value. */
+static bool run_unpack(struct sql_frame *frame, const struct sql_op *op) {
+    const struct sql_relation *relation = op->subject;
+    int64_t *row = frame->registers + op->a;
+    sql_row_unpack(frame->values, relation, row[sql_row_key(relation, 0)], row[sql_row_value(relation, 0)], row);
+    return true;
+}
+
 /* Reads the whole table in one step, because only the engine knows the physical order. */
 static int each_by_place(const struct source_read *search, int cursor, int done) {
     struct sql_unit *unit = search->unit;
-    const struct sql_relation *relation = search->source->relation;
+    struct sql_relation *relation = search->source->relation;
     struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
     access->form.scan = access->part.physical = true;
     access->form.limit = search->most;
     access->batch = sql_buffer_fresh(unit);
     sql_step(unit, access, done);
-    return sql_each(unit, access->batch, search->source->row, sql_row_width(relation), done);
+    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), 2, done);
+    sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_unpack, .a = access->row, .subject = relation});
+    return next;
 }
 
 /* The rows or entries of an interval. The step that returns them is `access`. */

@@ -305,16 +305,20 @@ int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relat
     return small >= 0 ? small : sql_tuple(values, items, count);
 }
 
-void sql_row_unpack(const struct sql_values *values, const struct sql_relation *relation, int64_t key, int64_t value,
-                    int64_t *row) {
+void sql_row_unpack_first(const struct sql_values *values, const struct sql_relation *relation, int64_t key,
+                          int64_t value, int64_t *row, size_t wanted) {
+    const struct sql_column *columns = relation->columns.items;
     size_t skipped = key_column(values, relation), count = relation->columns.count - (skipped != SIZE_MAX);
     const int64_t *items = count == 1 ? &value : value < 0 ? sql_tuple_of(values, value, NULL) : NULL;
     uint64_t packed = (uint64_t)value;
-    for (size_t i = 0; i < relation->columns.count; i++) {
-        row[i] = i == skipped
-                     ? key
-                     : against_key(&relation->columns.items[i], items != NULL ? *items++ : take_small(&packed), key);
+    for (size_t i = 0; i < wanted; i++) {
+        row[i] = i == skipped ? key : against_key(&columns[i], items != NULL ? *items++ : take_small(&packed), key);
     }
+}
+
+void sql_row_unpack(const struct sql_values *values, const struct sql_relation *relation, int64_t key, int64_t value,
+                    int64_t *row) {
+    sql_row_unpack_first(values, relation, key, value, row, relation->columns.count);
 }
 
 void sql_row_keep(struct sql_values *values, const struct sql_relation *relation, int64_t value) {

@@ -39,6 +39,9 @@ void sql_key_free(struct sql_index *index); /* its labels */
 int64_t sql_row_pack(struct sql_values *values, const struct sql_relation *relation, const int64_t *row);
 void sql_row_unpack(const struct sql_values *values, const struct sql_relation *relation, int64_t key, int64_t value,
                     int64_t *row);
+/* Sets only the first `wanted` columns. */
+void sql_row_unpack_first(const struct sql_values *values, const struct sql_relation *relation, int64_t key,
+                          int64_t value, int64_t *row, size_t wanted);
 /* sql_value_keep for all that a packed row refers to. */
 void sql_row_keep(struct sql_values *values, const struct sql_relation *relation, int64_t value);
 

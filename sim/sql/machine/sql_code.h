@@ -37,6 +37,7 @@ struct sql_filter {
     const struct sql_expr *expr;
     const struct sql_relation *relation;
     int row;
+    size_t columns; /* it uses no column from this one on */
     struct sql_numbers others;
     int64_t *scratch;               /* registers */
     enum sql_strictness strictness; /* of its statement */
@@ -52,7 +53,7 @@ struct sql_access {
     struct sql_index *index;
     int cursor, row;
     int answer;                /* the register for part.answer, or 0 */
-    int batch;                 /* a buffer to which a scan appends the registers of each row, or 0 */
+    int batch;                 /* a buffer to which a scan appends the key and the value of each row, or 0 */
     bool covers;               /* a SELECT of an entry also sets the columns that the entry contains */
     bool unchanged;            /* it applies only if the row still has the value that was read */
     bool weak, holds_range;    /* as in struct step_extra */
@@ -91,6 +92,8 @@ struct sql_buffer {
     size_t count, capacity;
 };
 
+/* Appends `count` values that the caller must set, and returns the first. */
+int64_t *sql_buffer_extend(struct sql_buffer *buffer, size_t count);
 void sql_buffer_add(struct sql_buffer *buffer, const int64_t *items, size_t count);
 
 /* The most values in a buffer or a result, and the most rows of generate_series. */

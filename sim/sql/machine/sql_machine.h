@@ -43,8 +43,8 @@ struct sql_machine {
     enum sql_strictness strictness;
     struct sql_calls due;
     size_t next_due;
-    bool awaits;
-    int64_t written; /* the value of the step that it waits for */
+    const struct sql_op *awaited; /* the instruction that waits for the caller, or NULL */
+    int64_t written;              /* the value of the step that it waits for */
     struct part part;
     struct step_extra extra;
 };
