@@ -4,7 +4,6 @@
 
 #include "sim/base/assertion.h"
 #include "sim/base/wrap.h"
-#include "sim/store/dense.h"
 #include "sim/store/key_order.h"
 #include "sim/store/unmatched.h"
 #include "sim/store/version_index.h"
@@ -40,7 +39,7 @@ void table_init(const struct store *store, struct table *table, int64_t first_ke
 
 void table_free(struct table *table) {
     mem_unmap(table->dense, table->loaded.count > 0 ? table->loaded.capacity : (size_t)table->rows, table->stride);
-    mem_unmap(table->loaded.items, table->loaded.capacity, sizeof *table->loaded.items);
+    vector_free(&table->loaded);
     mem_free(table->end);
     mem_free(table->site_ends);
     if (!key_order_is_watched(table->sparse)) {
@@ -108,10 +107,35 @@ static inline void free_place(const struct store *store, struct record *record, 
 
 /* ---- Loading ---- */
 
+/* Makes `key` the last dense key. The array of records has the capacity of table->loaded. */
+static void append_dense(struct table *table, int64_t key, int64_t value) {
+    size_t room = table->loaded.capacity;
+    vector_push(&table->loaded, value);
+    if (table->loaded.capacity != room) {
+        char *dense = mem_map(table->loaded.capacity, table->stride);
+        for (size_t i = 0; i < room; i++) {
+            const struct record *record = store_dense_record(table, table->first_key + (int64_t)i);
+            if (record->newest != NULL) { /* the other pages stay untouched */
+                memcpy(dense + i * table->stride, record, table->stride);
+            }
+        }
+        mem_unmap(table->dense, room, table->stride);
+        table->dense = dense;
+    }
+    if (table->vacant != NULL) {
+        key_set_free(table->vacant);
+        table->vacant = NULL;
+    }
+    table->first_key = key - table->rows++;
+    table->initially_absent = false;
+    table->committed_rows++;
+    table_add_to_sum(table, 0, value);
+}
+
 void store_set_initial(struct store *store, struct table *table, int64_t key, int64_t value, bool absent) {
     if (table->loads_densely && !absent && (table->rows == 0 || key == table->first_key + table->rows) &&
         key_order_find(table->sparse, key) == NULL) {
-        dense_append(table, key, value);
+        append_dense(table, key, value);
         return;
     }
     struct record *record = store_record(store, table, key);
