@@ -1,7 +1,8 @@
 /* sql_audit.h - reads the committed rows of a relation, and checks its indexes against them.
  *
  * The audit counts all entries of an index. It compares an entry with its row if a transaction has written either of
- * them. The other entries are as the set-up left them, so it compares only an evenly spaced sample of these. */
+ * them. The other entries are as the set-up left them, so it compares only an evenly spaced sample of these. It skips a
+ * large index if neither the index nor its table has changed since the set-up. */
 #ifndef CCSIM_SQL_SESSION_SQL_AUDIT_H
 #define CCSIM_SQL_SESSION_SQL_AUDIT_H
 
