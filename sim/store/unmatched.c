@@ -18,16 +18,9 @@ struct unmatched {
 
 static uint64_t place_of(const struct table *table, int64_t key) { return (uint64_t)key - (uint64_t)table->first_key; }
 
-static bool is_same(const struct condition *a, const struct condition *b) {
-    if (a->operator!= b->operator|| a->of_id != b->of_id || a->constant != b->constant) {
-        return false;
-    }
-    return a->operator== CONDITION_CALL ? a->test == b->test : a->modulus == b->modulus;
-}
-
 static struct unmatched_set *find_set(struct unmatched *unmatched, const struct condition *condition) {
     for (int i = 0; unmatched != NULL && i < CONDITIONS && unmatched->sets[i].places != NULL; i++) {
-        if (is_same(&unmatched->sets[i].condition, condition)) {
+        if (condition_equals(&unmatched->sets[i].condition, condition)) {
             return &unmatched->sets[i];
         }
     }

@@ -40,7 +40,17 @@ load common
 }
 
 @test "the certifier walks no old versions for a condition outside the row's values" {
-    CCSIM_GROWTH_STRICT=1 "$build/growth" work 2 99 99 ssn
+    "$build/growth" work 2 99 99 ssn
+}
+
+@test "certifying range reads in SQL is linear, also beside an open reader" {
+    "$build/growth" sql 2 2 2 mysql
+    "$build/growth" sql 2 3 3 postgres
+    "$build/growth" sql 2 1 1 postgres-ser
+    "$build/growth" sql 2 2 2 innodb-ser
+    for algorithm in ${CCSIM_LONG:+mysql postgres postgres-ser innodb-ser}; do
+        "$build/growth" sql 2 4 9 "$algorithm"
+    done
 }
 
 @test "the claims of a job queue leap over the finished jobs" {

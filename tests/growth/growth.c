@@ -1,6 +1,6 @@
 /* growth.c - finds work and memory that grow faster than the model, in the random worlds of `ccsim storm`.
  *
- *     growth work|memory|queue SEED FIRST_WORLD LAST_WORLD [ALGORITHM]
+ *     growth work|memory|queue|sql SEED FIRST_WORLD LAST_WORLD [ALGORITHM]
  *
  * The worlds take the algorithms in turn, unless one is named. The algorithm `canary` has a fault of each kind.
  * The algorithm `stall` never finishes a commit.
@@ -16,6 +16,8 @@
  *           grow more slowly.
  *   queue   Like work, but each world is a job queue whose finished jobs stay in the table.
  *           Its rows cost no time, so the rows that a claim passes are no steps of the model.
+ *   sql     Like work, but each world reads ranges in SQL and scans a few hot rows that never match. The keys of the odd
+ *           worlds have gaps. It needs the name of an engine.
  *
  * The steps bound each run, but one step may never end. So a world that uses 300 seconds of CPU time fails and ends the
  * test. CCSIM_GROWTH_SECONDS sets another limit. */
@@ -31,21 +33,18 @@
 #include "sim/base/text/text.h"
 #include "sim/exec/spec/spec.h"
 #include "sim/lab/storm/storm_world.h"
+#include "sim/play/sql_load/sql_load.h"
 #include "tests/growth/probe.h"
 #include "tests/growth/profile.h"
 
 enum { ROUNDS = 3, LONGER = 4, FORGETS_ONE_IN = 3, SLOWER_MOST = 16 };
-enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, QUEUE_STEPS = 400 }; /* of the first run */
+enum { WORK_STEPS = 3000, MEMORY_STEPS = 20000, QUEUE_STEPS = 400, RANGES_STEPS = 3000 }; /* of the first run */
 enum { ROW_BYTES = 1024, TXN_BYTES = 16384, NOISE_BYTES = 65536 };
 enum { WORLD_SECONDS = 300 };
 /* Shares of all instructions. A function below the first is ignored; this limit doubles in each round. Above the
  * second, the slow last round is skipped. */
 #define SHARE_LEAST   0.004
 #define SHARE_CERTAIN 0.3
-/* The instructions of this function and of its calls do not count. It walks back through the versions of a row that a
- * scan rejected, which is a limit in docs/explanation/performance.md. Only an open transaction keeps that many versions;
- * otherwise the check of memory fails. With CCSIM_GROWTH_STRICT set, the function counts too. */
-#define LIMIT_REJECTED_ROW "predicate_last_change"
 
 enum verdict { VERDICT_FLAT, VERDICT_GROWS, VERDICT_ENDED };
 
@@ -112,7 +111,7 @@ static void guard_set(const char *message) {
 
 struct trial {
     const struct run_spec *spec;
-    bool is_work, is_queue;
+    bool is_work, is_queue, is_sql;
     double step_seconds; /* if not 0, a transaction is forgotten, and this is the time of a step without it */
 };
 
@@ -178,7 +177,7 @@ static void measure(const struct trial *trial, uint64_t steps, struct measuremen
 static enum verdict examine(struct trial trial, bool forgets, struct text *out) {
     static struct measurement runs[2];
     bool is_work = trial.is_work;
-    uint64_t steps = trial.is_queue ? QUEUE_STEPS : is_work ? WORK_STEPS : MEMORY_STEPS;
+    uint64_t steps = trial.is_queue ? QUEUE_STEPS : trial.is_sql ? RANGES_STEPS : is_work ? WORK_STEPS : MEMORY_STEPS;
     double least = is_work ? SHARE_LEAST : NOISE_BYTES;
     measure(&trial, steps, &runs[0]);
     if (forgets && runs[0].probe.complete) {
@@ -232,15 +231,56 @@ static void queue_open(struct spec *queue, const struct storm_subject *subject) 
     queue->run.system.terminals = 1 + (int64_t)(subject->number % 16);
 }
 
+struct ranges {
+    struct sql_bundle bundle;
+    struct sql_load_options options;
+};
+
+/* Most transactions read rows that a concurrent one changes, so the certifier keeps many commits and often searches. */
+static void ranges_open(struct spec *spec, struct ranges *ranges, const struct storm_subject *subject) {
+    struct text sql = {0}, error = {0};
+    int stride = 1 + (int)(subject->number % 2);
+    text_add(&sql,
+             "CREATE TABLE note (id int PRIMARY KEY, rating int);\n"
+             "CREATE INDEX by_rating ON note (rating);\n"
+             "CREATE TABLE counter (id int PRIMARY KEY, hits int);\n"
+             "INSERT INTO note SELECT %d * g, g FROM generate_series(1, 400) AS g(g);\n"
+             "INSERT INTO counter VALUES (1, 0), (2, 0);\n"
+             "-- transaction browse, weight %d\n"
+             "\\set from %d * random(1, 380)\n\\set id %d * random(1, 400)\n"
+             "BEGIN;\n"
+             "SELECT sum(rating) FROM note WHERE id BETWEEN :from AND :from + %d * 20;\n"
+             "UPDATE note SET rating = rating + 1 WHERE id = :id;\n"
+             "COMMIT;\n"
+             "-- transaction count\n"
+             "\\set id random(1, 2)\n\\set n random(1, 1000000)\n"
+             "SELECT id FROM counter WHERE hits + :n = 0;\n"
+             "UPDATE counter SET hits = hits + 1 WHERE id = :id;\n",
+             stride, subject->number % FORGETS_ONE_IN == 0 ? 1 : 4, stride, stride, stride);
+    *ranges = (struct ranges){0};
+    sql_bundle_embed(&ranges->bundle, "ranges", 1, &sql);
+    if (!spec_open(spec, subject->algorithm->name, "bank") ||
+        !spec_set(spec, "duration=100000s system.terminals=24 cost.round_trip=100us cost.log_force=400us", &error) ||
+        !sql_load_attach(&ranges->options, &ranges->bundle, &spec->run, &error)) {
+        fprintf(stderr, "cannot run SQL under %s. %s\n", subject->algorithm->name, text_string(&error));
+        exit(2);
+    }
+    spec->run.seed = subject->seed;
+    spec->run.workload = &workload_sql;
+    spec->run.workload_options = &ranges->options;
+    text_free(&sql);
+}
+
 static enum verdict test_world(char **argv, const struct storm_subject *subject, struct trial trial) {
-    struct spec queue;
+    struct spec spec;
+    struct ranges ranges;
     struct storm_world world;
     struct text replay = {0}, report = {0}, stalled = {0};
-    if (trial.is_queue) {
-        queue_open(&queue, subject);
-        world = (struct storm_world){.spec = queue.run,
-                                     .algorithm_options = queue.algorithm_options,
-                                     .workload_options = queue.workload_options};
+    if (trial.is_queue || trial.is_sql) {
+        trial.is_sql ? ranges_open(&spec, &ranges, subject) : queue_open(&spec, subject);
+        world = (struct storm_world){.spec = spec.run,
+                                     .algorithm_options = spec.algorithm_options,
+                                     .workload_options = trial.is_sql ? &ranges.options : spec.workload_options};
     } else {
         storm_world_draw(&world, subject);
     }
@@ -266,8 +306,12 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
     text_free(&report);
     text_free(&stalled);
     if (trial.is_queue) {
-        queue.run.workload->config.discard(queue.workload_options);
-        spec_close(&queue);
+        spec.run.workload->config.discard(spec.workload_options);
+        spec_close(&spec);
+    } else if (trial.is_sql) {
+        workload_sql.config.discard(&ranges.options);
+        sql_bundle_free(&ranges.bundle);
+        spec_close(&spec);
     } else {
         storm_world_free(&world);
     }
@@ -277,12 +321,13 @@ static enum verdict test_world(char **argv, const struct storm_subject *subject,
 int main(int argc, char **argv) {
     int64_t seed, first, last;
     bool is_queue = argc > 1 && strcmp(argv[1], "queue") == 0;
-    bool is_work = is_queue || (argc > 1 && strcmp(argv[1], "work") == 0);
+    bool is_sql = argc == 6 && strcmp(argv[1], "sql") == 0;
+    bool is_work = is_queue || is_sql || (argc > 1 && strcmp(argv[1], "work") == 0);
     const struct cc_ops *named = argc == 6 ? find_algorithm(argv[5]) : NULL;
     if ((argc != 5 && named == NULL) || (!is_work && strcmp(argv[1], "memory") != 0) ||
         !text_parse_integer(argv[2], &seed) || !text_parse_integer(argv[3], &first) ||
         !text_parse_integer(argv[4], &last) || first < 1 || last < first) {
-        fprintf(stderr, "usage: %s work|memory|queue SEED FIRST_WORLD LAST_WORLD [ALGORITHM]\n", argv[0]);
+        fprintf(stderr, "usage: %s work|memory|queue|sql SEED FIRST_WORLD LAST_WORLD [ALGORITHM]\n", argv[0]);
         return 2;
     }
     const char *seconds = getenv("CCSIM_GROWTH_SECONDS");
@@ -291,7 +336,7 @@ int main(int argc, char **argv) {
         return 2;
     }
     if (is_work) {
-        profile_start(argv, getenv("CCSIM_GROWTH_STRICT") == NULL ? LIMIT_REJECTED_ROW : NULL);
+        profile_start(argv);
     }
     int counts[VERDICT_ENDED + 1] = {0};
     for (uint64_t number = (uint64_t)first; number <= (uint64_t)last; number++) {
@@ -299,7 +344,8 @@ int main(int argc, char **argv) {
                                         .seed = (uint64_t)seed,
                                         .number = number,
                                         .sites = STORM_SITES_SOME};
-        counts[test_world(argv, &subject, (struct trial){.is_work = is_work, .is_queue = is_queue})]++;
+        counts[test_world(argv, &subject,
+                          (struct trial){.is_work = is_work, .is_queue = is_queue, .is_sql = is_sql})]++;
     }
     printf("%d worlds are flat, %d grow, %d ended early\n", counts[VERDICT_FLAT], counts[VERDICT_GROWS],
            counts[VERDICT_ENDED]);

@@ -19,18 +19,12 @@ _Noreturn static void give_up(const char *what) {
     exit(2);
 }
 
-_Noreturn static void become_callgrind(const char *path, char **argv, const char *left_out) {
-    struct text output = {0}, toggle = {0};
+_Noreturn static void become_callgrind(const char *path, char **argv) {
+    struct text output = {0};
     text_add(&output, "--callgrind-out-file=%s", path);
     const char *words[16] = {
         "valgrind", "-q", "--tool=callgrind", "--compress-strings=no", "--separate-recs=1", text_string(&output)};
-    size_t count = 6;
-    if (left_out != NULL) {
-        text_add(&toggle, "--toggle-collect=%s*", left_out); /* the compiler may add a suffix to the name */
-        words[count++] = text_string(&toggle);
-        words[count++] = "--collect-atstart=yes";
-    }
-    for (size_t i = count; *argv != NULL && i + 1 < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 6; *argv != NULL && i + 1 < sizeof words / sizeof words[0]; i++) {
         words[i] = *argv++;
     }
     setenv(PATH_VARIABLE, path, 1);
@@ -38,7 +32,7 @@ _Noreturn static void become_callgrind(const char *path, char **argv, const char
     give_up(words[0]);
 }
 
-void profile_start(char **argv, const char *left_out) {
+void profile_start(char **argv) {
     if (RUNNING_ON_VALGRIND) {
         return;
     }
@@ -51,7 +45,7 @@ void profile_start(char **argv, const char *left_out) {
     }
     pid_t child = fork();
     if (child == 0) {
-        become_callgrind(name, argv, left_out);
+        become_callgrind(name, argv);
     }
     int status;
     if (child < 0 || waitpid(child, &status, 0) != child) {

@@ -15,9 +15,8 @@ struct profile {
     double instructions;
 };
 
-/* Returns only under callgrind. Otherwise it runs the program again under callgrind, and exits with that status.
- * Callgrind counts nothing during a call of the function `left_out`, which may be NULL. */
-void profile_start(char **argv, const char *left_out);
+/* Returns only under callgrind. Otherwise it runs the program again under callgrind, and exits with that status. */
+void profile_start(char **argv);
 
 /* Replaces *profile with the next dump, and removes the dump's file. */
 void profile_read(struct profile *profile);

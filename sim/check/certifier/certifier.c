@@ -2,8 +2,6 @@
  * abort is cheap. certifier_commit.c judges them when the attempt ends. */
 #include "sim/check/certifier/certifier.h"
 
-#include <stdlib.h>
-
 #include <inttypes.h>
 
 #include "sim/base/assertion.h"
@@ -42,6 +40,7 @@ void certifier_free(struct certifier *certifier) {
     }
     graph_free(&certifier->graph);
     vector_free(&certifier->cycle.edges);
+    vector_free(&certifier->strays);
     for (size_t i = 0; i < certifier->tables.count; i++) {
         mem_free(certifier->tables.items[i]);
     }
@@ -265,84 +264,6 @@ void certifier_pass(struct certifier *certifier, struct node *txn, uint32_t stat
         .key = key, .writer = txn->id, .seq = certifier->seq, .statement = statement, .table = table, .kind = READ_OWN};
 }
 
-/* Returns the index of the first read of the scan that has just ended. Searches backwards through the statement's
- * reads as long as they are in `table` and in key order. */
-static size_t scan_from(const struct node *txn, unsigned table) {
-    const struct read *accesses = txn->accesses.items;
-    size_t from = txn->accesses.count;
-    while (from > txn->statement_from && accesses[from - 1].table == table &&
-           (from == txn->accesses.count || accesses[from - 1].key <= accesses[from].key)) {
-        from--;
-    }
-    return from;
-}
-
-static int by_key(const void *left, const void *right) {
-    const struct read *a = left, *b = right;
-    if (a->key != b->key) {
-        return a->key < b->key ? -1 : 1;
-    }
-    return a->seq != b->seq ? (a->seq < b->seq ? -1 : 1) : (int)a->kind - (int)b->kind;
-}
-
-/* Sorts the statement's reads. A read of a source row in another table stays in front. */
-static void sort_reads(struct node *txn, unsigned table) {
-    size_t from = txn->statement_from;
-    while (from < txn->accesses.count && txn->accesses.items[from].table != table) {
-        from++;
-    }
-    if (scan_from(txn, table) > from) {
-        qsort(txn->accesses.items + from, txn->accesses.count - from, sizeof *txn->accesses.items, by_key);
-    }
-}
-
-static bool has_unvisited(const struct node *txn, const struct graph_scan *scan) {
-    int64_t next = scan->first;
-    for (size_t i = scan->from; i < scan->to; i++) {
-        if (txn->accesses.items[i].key == next) {
-            if (next == scan->last) {
-                return false;
-            }
-            next++;
-        }
-    }
-    return true;
-}
-
-void certifier_scan(struct certifier *certifier, struct node *txn, uint32_t statement,
-                    const struct certifier_scan *scan) {
-    if (scan->unordered || scan->backwards || scan->has_late_reads) {
-        sort_reads(txn, scan->table);
-    }
-    struct graph_scan entry = {.first = scan->first,
-                               .last = scan->last,
-                               .condition = scan->condition,
-                               .also = scan->also,
-                               .unordered = scan->unordered,
-                               .backwards = scan->backwards,
-                               .uses_index = scan->unordered && !scan->snapshot,
-                               .start_seq = txn->statement_seq,
-                               .published_seq = certifier->distributed ? txn->published_seq : txn->statement_seq,
-                               .site = txn->site,
-                               .distributed = certifier->distributed,
-                               .end_seq = scan->snapshot ? txn->statement_seq : certifier->seq,
-                               .from = scan_from(txn, scan->table),
-                               .to = txn->accesses.count,
-                               .rereads = &txn->rereads,
-                               .search = scan->search,
-                               .statement = statement,
-                               .table = scan->table};
-    bool searched_first = entry.uses_index && !scan->stepwise; /* the search ended before the first read */
-    for (size_t i = entry.from; searched_first && i < entry.to; i++) {
-        entry.end_seq = txn->accesses.items[i].seq < entry.end_seq ? txn->accesses.items[i].seq : entry.end_seq;
-    }
-    entry.has_unvisited = has_unvisited(txn, &entry);
-    vector_push(&txn->scans, entry);
-    if (certifier->record != NULL) {
-        recording_scan(certifier, txn, statement, scan);
-    }
-}
-
 void certifier_skip(struct certifier *certifier, struct node *txn, int table, int64_t key) {
     if (certifier->record != NULL) {
         recording_line(certifier, "k %s %d %" PRId64, recording_name(certifier, txn), table, key);
@@ -370,6 +291,7 @@ static void take_back(struct node *txn, uint32_t statement, bool keeps) {
         if (kept->kind == READ_PEEK) {
             *vector_add(&txn->scans) = (struct graph_scan){.first = kept->key,
                                                            .last = kept->key,
+                                                           .has_peeks = true,
                                                            .start_seq = kept->seq,
                                                            .published_seq = kept->seq,
                                                            .end_seq = kept->seq,
@@ -422,6 +344,7 @@ void certifier_install(struct certifier *certifier, struct node *txn, const stru
     entry->key = install->key;
     entry->writer = txn;
     entry->undecided = 0;
+    entry->is_beneath = false;
     entry->site = site;
     entry->behind = install->behind;
     entry->under = install->under;

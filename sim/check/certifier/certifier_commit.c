@@ -389,10 +389,9 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
         if (scan->has_unvisited) {
             return true;
         }
-        for (size_t j = scan->from; j < scan->to; j++) {
-            const struct read *access = &node->accesses.items[j];
+        for (size_t j = scan->from; scan->has_peeks && j < scan->to; j++) {
             const struct install *change =
-                read_is_committed_peek(access) ? predicate_last_change(graph, scan, access) : NULL;
+                predicate_source(graph, scan, &node->accesses.items[j], neighbours.first_target);
             note_source(&neighbours, change != NULL ? change->writer->seq : 0);
         }
     }

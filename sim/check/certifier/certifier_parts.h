@@ -31,6 +31,7 @@ struct certifier {
     struct certifier_counts counts;
     bool last_search_found; /* the latest search found a cycle */
     struct cycle cycle;
+    VECTOR(struct read) strays; /* for sorting the reads of a scan */
     VECTOR(char *) tables;
     uint64_t labelled; /* bit set of tables */
     FILE *record;

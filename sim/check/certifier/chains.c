@@ -161,6 +161,10 @@ struct install *chains_newest(const struct chains *chains, uint32_t table, int64
     return *place_of_row(chains, table, key);
 }
 
+struct install *chains_version(struct chains *chains, uint32_t table, int64_t key, uint64_t writer) {
+    return version_of(chains, *place_of_row(chains, table, key), writer);
+}
+
 bool chains_is_above(struct chains *chains, const struct read *access, uint64_t base) {
     struct install *seen;
     chains_after(chains, access, &seen);
@@ -227,6 +231,7 @@ bool chains_link(struct chains *chains, struct install *install) {
     struct install **place = place_of_row(chains, install->table, install->key), *newest = *place;
     uint64_t under = install->under;
     install->writer_id = install->writer->id;
+    install->writer_seq = install->writer->seq;
     install->readers = NULL;
     install->older = install->newer = NULL;
     install->follows_gap = install->is_hashed = install->is_beneath = false;

@@ -14,8 +14,9 @@ struct install {
     struct install *next_in_bucket;
     struct install *oldest;        /* in a row's newest version: the other end of the chain */
     struct install *older, *newer; /* the neighbours in the row's chain */
+    uint64_t behind;               /* the writer of the previous version */
     struct node *writer;
-    uint64_t behind; /* the writer of the previous version */
+    uint64_t writer_seq;
     union {
         uint64_t under;         /* before chains_link: the writer of the next committed version, or 0 */
         struct reader *readers; /* after chains_link: the nodes that read this version */
@@ -58,6 +59,8 @@ struct install *chains_after(struct chains *chains, const struct read *access, s
 
 /* The newest version of the row that is kept, or NULL. */
 struct install *chains_newest(const struct chains *chains, uint32_t table, int64_t key);
+/* The version of the row that `writer` wrote, or NULL if it is not kept. */
+struct install *chains_version(struct chains *chains, uint32_t table, int64_t key, uint64_t writer);
 /* Whether `access` read a version newer than the one that `base` wrote. Pruned versions are older than all kept
  * versions. */
 bool chains_is_above(struct chains *chains, const struct read *access, uint64_t base);

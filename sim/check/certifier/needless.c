@@ -41,6 +41,7 @@ void needless_keep(struct certifier *certifier, struct node *node) {
     for (size_t i = 0; i < node->accesses.count; i++) {
         node->accesses.items[i].gone |= node->accesses.items[i].dirty;
     }
+    predicate_group(node);
     node->state = NODE_ABORTED;
     node->seq = ++certifier->seq;
     node->judged_after = certifier->latest_id;

@@ -55,7 +55,7 @@ static struct edge find_stale_read(struct graph *graph, struct node *node) {
     }
     for (size_t i = 0; i < node->scans.count; i++) {
         const struct graph_scan *scan = &node->scans.items[i];
-        for (size_t j = scan->from; j < scan->to; j++) {
+        for (size_t j = scan->from; scan->has_peeks && j < scan->to; j++) {
             const struct read *access = &node->accesses.items[j];
             if (read_is_committed_peek(access)) {
                 note_newer(graph, node, access, scan, &stale);
