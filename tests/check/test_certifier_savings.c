@@ -9,7 +9,7 @@
 enum { HISTORIES = 2000, HISTORIES_LONG = 400000 };
 
 static const int64_t now_ns = 0;
-static const struct graph_thresholds never = {SIZE_MAX, SIZE_MAX};
+static const struct graph_thresholds never = {SIZE_MAX, SIZE_MAX, SIZE_MAX};
 
 static struct certifier *play(uint64_t seed, struct graph_thresholds least) {
     enum certifier_level level = (enum certifier_level)(seed % CERTIFIER_LEVELS);
@@ -32,9 +32,14 @@ static void expect_no_change(struct graph_thresholds least) {
     }
 }
 
+static void notes_change_no_count_and_no_witness(void **state) {
+    (void)state;
+    expect_no_change((struct graph_thresholds){.pause_steps = SIZE_MAX, .sweep_nodes = SIZE_MAX});
+}
+
 static void paused_walks_change_no_count_and_no_witness(void **state) {
     (void)state;
-    expect_no_change((struct graph_thresholds){.sweep_nodes = SIZE_MAX});
+    expect_no_change((struct graph_thresholds){.notes_reads = SIZE_MAX, .sweep_nodes = SIZE_MAX});
 }
 
 static void sweeps_change_no_count_and_no_witness(void **state) {
@@ -267,7 +272,8 @@ static void the_reads_of_an_unordered_scan_are_sorted(void **state) {
     }
 }
 
-TEST_GROUP(certifier_savings, cmocka_unit_test(paused_walks_change_no_count_and_no_witness),
+TEST_GROUP(certifier_savings, cmocka_unit_test(notes_change_no_count_and_no_witness),
+           cmocka_unit_test(paused_walks_change_no_count_and_no_witness),
            cmocka_unit_test(sweeps_change_no_count_and_no_witness),
            cmocka_unit_test(long_histories_keep_the_needed_nodes_with_the_same_edges),
            cmocka_unit_test(a_scan_that_rejects_a_row_is_not_merged),

@@ -13,6 +13,7 @@
 #include "sim/base/assertion.h"
 #include "sim/check/certifier/certifier.h"
 #include "sim/check/certifier/certifier_parts.h"
+#include "sim/check/certifier/notes.h"
 
 /* ---- Verdicts ---- */
 
@@ -184,9 +185,14 @@ static bool is_after_snapshot(const struct certifier *certifier, const struct no
 }
 
 /* Looks up a read in its row's chain. */
-static void match_read(struct certifier *certifier, struct node *node, const struct read *access,
-                       struct neighbours *neighbours) {
-    struct install *seen, *after = chains_after(&certifier->graph.chains, access, &seen);
+ALWAYS_INLINE void match_read(struct certifier *certifier, struct node *node, const struct read *access,
+                              struct neighbours *neighbours) {
+    struct graph *graph = &certifier->graph;
+    struct install *seen, *after = node->has_notes ? notes_look_up(graph, node, access, &seen)
+                                                   : chains_after(&graph->chains, access, &seen);
+    if (!read_counts(access)) {
+        return;
+    }
     if (after != NULL) {
         hold(neighbours, after->writer);
     }
@@ -207,10 +213,11 @@ static void match_reads(struct certifier *certifier, struct node *node, struct n
     size_t access_count = node->accesses.count, install_count = node->installs.count, next = 0;
     for (size_t i = 0; i < access_count; i++) {
         const struct read *access = &accesses[i];
-        if (!read_counts(access)) {
+        if (!read_counts(access) && !node->has_notes) {
             continue;
         }
-        if (next < install_count && installs[next].key == access->key && installs[next].table == access->table) {
+        if (read_counts(access) && next < install_count && installs[next].key == access->key &&
+            installs[next].table == access->table) {
             const struct install *own = &installs[next++];
             if (own->behind == access->writer && own->under == 0) {
                 continue;
@@ -366,6 +373,7 @@ static bool place(struct certifier *certifier, struct node *node, struct neighbo
     if (node->waiting.count > 0) {
         note_cyclic(certifier, node);
     }
+    notes_start(&certifier->graph, node);
     match_reads(certifier, node, neighbours);
     bool backward = link_installs(certifier, node);
     graph_add(&certifier->graph, node, true);
@@ -401,6 +409,7 @@ static bool may_close_cycle(struct graph *graph, const struct node *node, struct
 static __attribute__((noinline)) void judge(struct certifier *certifier, struct node *node) {
     struct neighbours neighbours = {.first_target = UINT64_MAX};
     bool backward = node->leads_back = place(certifier, node, &neighbours);
+    node->first_target = neighbours.first_target < node->first_target ? neighbours.first_target : node->first_target;
     if (backward && certifier->graph.has_ranks) {
         rank_spread(&certifier->graph, node);
     }

@@ -76,6 +76,7 @@ void chains_init(struct chains *chains) {
 void chains_free(struct chains *chains) {
     mem_free(chains->newest.buckets);
     mem_free(chains->superseded.buckets);
+    mem_free(chains->linked_seq);
 }
 
 /* ---- Lookups ---- */
@@ -230,6 +231,9 @@ static void link_beneath(struct chains *chains, struct install *install, struct 
 bool chains_link(struct chains *chains, struct install *install) {
     struct install **place = place_of_row(chains, install->table, install->key), *newest = *place;
     uint64_t under = install->under;
+    if (chains->linked_seq != NULL) {
+        chains->linked_seq[chains_slot(install->table, install->key)] = install->writer->seq;
+    }
     install->writer_id = install->writer->id;
     install->writer_seq = install->writer->seq;
     install->readers = NULL;

@@ -43,7 +43,17 @@ struct chains_table {
 struct chains {
     struct chains_table newest, superseded;
     size_t gaps; /* the number of versions with `follows_gap` */
+    /* For each slot of rows, the latest commit that linked a version, or a later one. It is NULL until a node takes notes (notes.h). */
+    uint64_t *linked_seq;
 };
+
+enum { CHAINS_SLOTS = 1 << 14 };
+
+/* A slot from 1 on. Consecutive keys mostly have consecutive slots, so the rows of a range share cache lines. */
+static inline size_t chains_slot(uint32_t table, int64_t key) {
+    uint64_t block = ((uint64_t)key / CHAINS_SLOTS + ((uint64_t)table << 50)) * UINT64_C(0x9e3779b97f4a7c15);
+    return 1 + (size_t)(((uint64_t)key + (block >> 50)) % CHAINS_SLOTS);
+}
 
 void chains_init(struct chains *chains);
 void chains_free(struct chains *chains);

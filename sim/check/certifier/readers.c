@@ -8,7 +8,7 @@
  *  1. A list of readers is sorted by `order`, highest first. A paused walk keeps its number, so a pause does not change
  *     the order of edges, nor the cycle that a search finds.
  *  2. A walk pauses at a commit before its scanner's commit, and no later than graph->paused_seq. */
-#include "sim/check/certifier/graph.h"
+#include "sim/check/certifier/notes.h"
 
 ALWAYS_INLINE void add_reader(struct graph *graph, struct install *install, struct node *node, uint64_t order) {
     struct reader *reader = pool_get(&graph->readers), **link = &install->readers;
@@ -17,7 +17,10 @@ ALWAYS_INLINE void add_reader(struct graph *graph, struct install *install, stru
     }
     *reader = (struct reader){.next = *link, .node = node, .order = order};
     *link = reader;
-    node->reads_later |= install->writer_seq > node->seq;
+    if (install->writer_seq > node->seq) {
+        node->reads_later = true;
+        install->writer->first_target = 0;
+    }
 }
 
 /* Walks back from `version`, at least to the commit `floor`. Lists the node at the change, or stores the walk. */
@@ -78,7 +81,7 @@ static void index_access(struct graph *graph, struct node *node, const struct re
 static void index_node(struct graph *graph, struct node *node) {
     for (size_t i = 0, next = 0; i < node->accesses.count; i++) {
         const struct read *access = &node->accesses.items[i];
-        if (!read_counts(access)) {
+        if (!notes_may_have_source(graph, node, i) || !read_counts(access)) {
             continue;
         }
         struct install *own = graph_own_after(graph, node, access, &next);
@@ -92,7 +95,7 @@ static void index_node(struct graph *graph, struct node *node) {
         const struct graph_scan *scan = &node->scans.items[i];
         for (size_t j = scan->from; scan->has_peeks && j < scan->to; j++) {
             const struct read *access = &node->accesses.items[j];
-            if (read_is_committed_peek(access)) {
+            if (notes_may_have_source(graph, node, j) && read_is_committed_peek(access)) {
                 index_access(graph, node, access, scan);
             }
         }
