@@ -131,7 +131,7 @@ struct experiment {
         size_t count, capacity;
     } figures;
     bool has_default_figures;
-    VECTOR(double) work; /* the rate of events of each point, or empty if it is unknown */
+    VECTOR(double) work; /* the rate of work of each point, or empty if it is unknown */
     char *title, *stem, *description;
     struct experiment_facts facts;
 };

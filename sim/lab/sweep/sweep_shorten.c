@@ -1,7 +1,8 @@
 /* sweep_shorten.c - shortens the default duration of SQL without a config, if the runs would take long.
  *
- * A *probe* simulates the start of a point, and counts its events for each simulated second. The duration is the longest
- * round one whose runs stay within a number of events. No clock is read, so each machine chooses the same duration.
+ * A *probe* simulates the start of a point, and counts its *work*: the events and the steps of the SQL. If the runs would
+ * exceed LONG_WORK, the duration becomes the longest round one at which they stay within SHORT_WORK. No clock is read,
+ * so each machine chooses the same duration.
  * The probes ignore --only, so a replay and a shard have the duration of the whole experiment. */
 #include <inttypes.h>
 #include <math.h>
@@ -11,9 +12,10 @@
 #include "sim/lab/sweep/sweep.h"
 
 enum {
-    DEFAULT_RUNS = 21,     /* a smaller experiment may use the events of this many runs */
-    RUN_EVENTS = 4000000,  /* for the average run. They take about half a second */
-    PROBE_EVENTS = 50000,  /* a probe stops after these, if it covers PROBE_RESPONSES */
+    LONG_WORK = 4000000, /* of the average run. It takes about a second */
+    SHORT_WORK = 1200000,
+    DEFAULT_RUNS = 21,     /* a smaller experiment may use the work of this many runs */
+    PROBE_WORK = 100000,   /* a probe stops after this work, if it covers PROBE_RESPONSES */
     PROBE_RESPONSES = 3,   /* mean response times */
     PROBES_MOST = 21,      /* a larger grid is sampled */
     WINDOW_RESPONSES = 10, /* the duration stays above this many mean response times of each point */
@@ -24,7 +26,7 @@ enum {
 static const int64_t durations_ms[] = {3000, 2000, 1000, 500, 300, 200, 100, 50, 30, 20};
 
 struct sweep_probe {
-    double events_per_ns, response_ns;
+    double work_per_ns, response_ns;
 };
 
 static struct sweep_probe probe(struct run_spec spec) {
@@ -33,15 +35,16 @@ static struct sweep_probe probe(struct run_spec spec) {
     spec.warmup_ns = spec.batches = 0;
     spec.series_ns = MS;
     spec.certify = false;
-    spec.events_max = PROBE_EVENTS;
-    for (bool is_enough = false; !is_enough; spec.events_max *= 4) {
+    spec.work_max = PROBE_WORK;
+    for (bool is_enough = false; !is_enough; spec.work_max *= 4) {
         struct run_result result;
         preload_simulate(&spec, &result);
         double ended = (double)(result.commits + result.rollbacks + result.gave_up), ns = result.sim_seconds * 1e9;
-        if (result.status == RUN_OK || result.status == RUN_OUT_OF_EVENTS) { /* the runs report any other status */
-            found = (struct sweep_probe){(double)result.events / ns, ended > 0 ? result.live_area_ns / ended : ns};
+        if (result.status == RUN_OK || result.status == RUN_WORK_DONE) { /* the runs report any other status */
+            found = (struct sweep_probe){(double)(result.events + result.program_work) / ns,
+                                         ended > 0 ? result.live_area_ns / ended : ns};
         }
-        is_enough = result.status != RUN_OUT_OF_EVENTS || ns >= PROBE_RESPONSES * found.response_ns;
+        is_enough = result.status != RUN_WORK_DONE || ns >= PROBE_RESPONSES * found.response_ns;
         run_result_free(&result);
     }
     return found;
@@ -87,13 +90,18 @@ static int64_t warmup_for(const struct experiment *sweep, int64_t duration_ns) {
     return is_default(sweep, "warmup") ? duration_ns / WARMUP_DIVISOR : sweep->own.warmup_ns;
 }
 
-/* `mean` has the mean rate of events and the longest response time. */
+static double length_ns(const struct experiment *sweep, int64_t duration_ns) {
+    return (double)(duration_ns + warmup_for(sweep, duration_ns));
+}
+
+/* `mean` has the mean rate of work and the longest response time. */
 static int64_t choose_duration(const struct experiment *sweep, struct sweep_probe mean) {
     double runs = (double)grid_size(sweep) * (double)sweep->own.replications;
-    double allowed_ns = RUN_EVENTS * fmax(DEFAULT_RUNS / runs, 1) / mean.events_per_ns;
+    double work_per_ns = mean.work_per_ns * fmin(runs / DEFAULT_RUNS, 1);
     int64_t duration_ns = sweep->own.duration_ns;
-    for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms; i++) {
-        if ((double)(duration_ns + warmup_for(sweep, duration_ns)) > allowed_ns &&
+    bool is_long = work_per_ns * length_ns(sweep, duration_ns) > LONG_WORK;
+    for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms && is_long; i++) {
+        if (work_per_ns * length_ns(sweep, duration_ns) > SHORT_WORK &&
             (double)(durations_ms[i] * MS) >= WINDOW_RESPONSES * mean.response_ns) {
             duration_ns = durations_ms[i] * MS;
         }
@@ -134,10 +142,10 @@ void sweep_shorten(struct experiment *sweep) {
     struct sweep_probe mean = {0};
     for (uint64_t i = 0; i < count; i++) {
         struct sweep_probe one = probe_point(sweep, count > 1 ? i * (size - 1) / (count - 1) : 0);
-        mean.events_per_ns += one.events_per_ns / (double)count;
+        mean.work_per_ns += one.work_per_ns / (double)count;
         mean.response_ns = fmax(mean.response_ns, one.response_ns);
         if (count == sweep->points && count == size) {
-            vector_push(&sweep->work, one.events_per_ns);
+            vector_push(&sweep->work, one.work_per_ns);
         }
     }
     int64_t duration_ns = choose_duration(sweep, mean);
