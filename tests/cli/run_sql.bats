@@ -179,6 +179,16 @@ CASES
     grep 'Warning: the report lacks' out/report.html
 }
 
+@test "--history refuses a scan with a condition, and leaves no file" {
+    app '-- transaction look' 'SELECT * FROM c WHERE n > 0;'
+    for algorithm in postgres mysql; do
+        run run_sql app.sql --set system.terminals=1 --set algorithm=$algorithm --history history.txt
+        [ "$status" -eq 2 ]
+        [[ "$output" == *'app.sql:4:1: --history cannot record a scan'* ]]
+        [ ! -e history.txt ]
+    done
+}
+
 @test "list and help know the workload sql" {
     "$ccsim" list workloads | grep '^sql '
     "$ccsim" help sql | grep '^sql, a workload'

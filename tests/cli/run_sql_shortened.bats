@@ -30,7 +30,8 @@ times_of() { "$ccsim" run "$@" --dry-run 2>notes | awk '$1 == "warmup" || $1 == 
     scans 1000
     [ "$(times_of app.sql --set experiment.duration=5s)" = '1s 5s ' ]
     absent shortened notes
-    [[ "$(times_of app.sql --set experiment.warmup=700ms)" == '700ms '*'ms ' ]]
+    read -r _ duration <<<"$(times_of app.sql)"
+    [ "$(times_of app.sql --set experiment.warmup=2s)" = "2s $duration " ]
     "$ccsim" run app.sql --set experiment.duration=5s --dry-run >app.ini
     [ "$(times_of app.ini)" = '1s 5s ' ]
 }
@@ -38,6 +39,15 @@ times_of() { "$ccsim" run "$@" --dry-run 2>notes | awk '$1 == "warmup" || $1 == 
 @test "a run stays ten response times long" {
     scans 13000
     [ "$(times_of app.sql --set system.terminals=64 --set experiment.replications=21)" = '400ms 2000ms ' ]
+}
+
+@test "a rare slow type, a slow branch and a slow start keep the full duration" {
+    scans 1000 '-- transaction nap' '\sleep 2 s'
+    [ "$(times_of app.sql --set weights.total=1000000)" = '1s 5s ' ]
+    scans 1000 '\if random(1, 50) = 1' '\sleep 2 s' '\endif'
+    [ "$(times_of app.sql)" = '1s 5s ' ]
+    scans 1000
+    [ "$(times_of app.sql --set system.start_within=1ms)" = '1s 5s ' ]
 }
 
 @test "a single run of a shortened experiment has its duration and its result" {

@@ -8,6 +8,7 @@
 #include "sim/lab/preload/preload.h"
 #include "sim/lab/run/lab_parts.h"
 #include "sim/play/sql_load/sql_load.h"
+#include "sim/play/sql_load/sql_trial.h"
 #include "tests/support/runs.h"
 
 /* Only the set-up reads `rows`. Only the types read `hot` and `word`. */
@@ -49,7 +50,7 @@ static void give(struct sql_load_options *options, const char *name, const char 
 }
 
 /* Adds all that a journal would store, and the toll. `mark` makes the SQL differ from that of other tests. */
-static void add_outcome(const char *mark, const struct shop_run *shop_run, sql_load_simulator *simulate,
+static void add_outcome(const char *mark, const struct shop_run *shop_run, sql_trial_simulator *simulate,
                         struct text *out) {
     struct text source = {0}, error = {0};
     struct sql_bundle bundle = {0};

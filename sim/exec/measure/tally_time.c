@@ -33,8 +33,12 @@ void tally_time_start(struct world *world) {
 void tally_time_finish(struct world *world) {
     const struct tally *tally = &world->tally;
     for (size_t i = 0; i < world->actors.count; i++) {
-        if (world->actors.items[i]->live) {
-            tally_time_settle(world, world->actors.items[i]);
+        struct actor *actor = world->actors.items[i];
+        if (actor->live) {
+            int64_t age_ns = world->agenda.now_ns - actor->submitted_ns;
+            world->result->oldest_live_ns =
+                age_ns > world->result->oldest_live_ns ? age_ns : world->result->oldest_live_ns;
+            tally_time_settle(world, actor);
         }
     }
     wide_int sum_ns = wide_of(0);

@@ -5,7 +5,7 @@
 
 #include "sim/lab/calibrate/calibration.h"
 #include "sim/lab/preload/preload.h"
-#include "sim/play/sql_load/sql_load.h"
+#include "sim/play/sql_load/sql_trial.h"
 
 enum { BISECTIONS = 10, MARGIN_UNTESTED_PERCENT = 10, MARGIN_UNTESTED_CPU_PERCENT = 15, MARGIN_MOST_PERCENT = 50 };
 static const double waiter_typical_ms = .025, waiter_most_ms = 1;
@@ -63,7 +63,7 @@ static bool check_writes(struct calibration *calibration) {
     }
     struct point point;
     experiment_point(experiment, 0, &point);
-    sql_load_visit_misses(&point.spec, note_miss, calibration);
+    sql_trial_visit_misses(&point.spec, note_miss, calibration);
     point_free(&point);
     experiment_free(experiment);
     return true;

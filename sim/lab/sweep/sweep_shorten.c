@@ -10,13 +10,13 @@
 #include "sim/base/memory.h"
 #include "sim/lab/preload/preload.h"
 #include "sim/lab/sweep/sweep.h"
+#include "sim/play/sql_load/sql_trial.h"
 
 enum {
     LONG_WORK = 4000000, /* of the average run. It takes about a second */
     SHORT_WORK = 1200000,
     DEFAULT_RUNS = 21,     /* a smaller experiment may use the work of this many runs */
-    PROBE_WORK = 100000,   /* a probe stops after this work, if it covers PROBE_RESPONSES */
-    PROBE_RESPONSES = 3,   /* mean response times */
+    PROBE_WORK = 100000,   /* a probe stops after this work, unless it has seen too little of the transactions */
     PROBES_MOST = 21,      /* a larger grid is sampled */
     WINDOW_RESPONSES = 10, /* the duration stays above this many mean response times of each point */
     WARMUP_DIVISOR = 5,    /* the default warm-up keeps its share of the duration */
@@ -26,33 +26,42 @@ enum {
 static const int64_t durations_ms[] = {3000, 2000, 1000, 500, 300, 200, 100, 50, 30, 20};
 
 struct sweep_probe {
-    double work_per_ns, response_ns;
+    double work_per_ns;
+    double least_ns; /* the shortest duration that still shows the steady state */
 };
 
+static bool can_shorten(struct sweep_probe probe) { return probe.least_ns <= (double)(durations_ms[0] * MS); }
+
+/* The warm-up must outlast the longest transaction. The trial finds a slow type even if the probe never draws it. */
 static struct sweep_probe probe(struct run_spec spec) {
-    struct sweep_probe found = {0};
+    int64_t slowest_type_ns = sql_trial_longest_ns(&spec, preload_simulate);
+    struct sweep_probe found = {0, WARMUP_DIVISOR * (double)slowest_type_ns};
     spec.duration_ns += spec.warmup_ns > 0 ? spec.warmup_ns : 0;
     spec.warmup_ns = spec.batches = 0;
     spec.series_ns = MS;
     spec.certify = false;
     spec.work_max = PROBE_WORK;
-    for (bool is_enough = false; !is_enough; spec.work_max *= 4) {
+    for (bool is_enough = false; !is_enough && can_shorten(found); spec.work_max *= 4) {
         struct run_result result;
         preload_simulate(&spec, &result);
         double ended = (double)(result.commits + result.rollbacks + result.gave_up), ns = result.sim_seconds * 1e9;
         if (result.status == RUN_OK || result.status == RUN_WORK_DONE) { /* the runs report any other status */
-            found = (struct sweep_probe){(double)(result.events + result.program_work) / ns,
-                                         ended > 0 ? result.live_area_ns / ended : ns};
+            double mean_ns = ended > 0 ? result.live_area_ns / ended : ns;
+            double longest_ns = fmax((double)run_longest_ns(&result), (double)slowest_type_ns);
+            found.work_per_ns = (double)(result.events + result.program_work) / ns;
+            found.least_ns = fmax(WINDOW_RESPONSES * fmin(mean_ns, ns), WARMUP_DIVISOR * longest_ns);
         }
-        is_enough = result.status != RUN_WORK_DONE || ns >= PROBE_RESPONSES * found.response_ns;
+        is_enough = result.status != RUN_WORK_DONE || 3 * ns >= found.least_ns;
         run_result_free(&result);
     }
     return found;
 }
 
-/* A burst, a changing arrival rate and a series are about given instants, which a shorter run would lose. */
+/* These settings are about given instants, which a shorter run would lose. */
 static bool names_instants(const struct run_spec *spec) {
-    return system_is_burst(&spec->system) || spec->system.arrival_rate.count > 1 || spec->series_ns > 0;
+    const struct system_settings *system = &spec->system;
+    return system_is_burst(system) || system->arrival_rate.count > 1 || system->start_within_ns > 0 ||
+           spec->series_ns > 0;
 }
 
 /* Without a config, no axes are zipped. */
@@ -86,23 +95,18 @@ static bool is_default(const struct experiment *sweep, const char *key) {
     return sweep_find(sweep, "experiment", key)->place.source < sweep->file_count;
 }
 
-static int64_t warmup_for(const struct experiment *sweep, int64_t duration_ns) {
-    return is_default(sweep, "warmup") ? duration_ns / WARMUP_DIVISOR : sweep->own.warmup_ns;
+static double work_of(double work_per_ns, int64_t duration_ns) {
+    return work_per_ns * (double)duration_ns * (1 + 1.0 / WARMUP_DIVISOR);
 }
 
-static double length_ns(const struct experiment *sweep, int64_t duration_ns) {
-    return (double)(duration_ns + warmup_for(sweep, duration_ns));
-}
-
-/* `mean` has the mean rate of work and the longest response time. */
-static int64_t choose_duration(const struct experiment *sweep, struct sweep_probe mean) {
+/* `all` has the mean rate of work and the largest `least_ns`. A warm-up from --set does not count as work. */
+static int64_t choose_duration(const struct experiment *sweep, struct sweep_probe all) {
     double runs = (double)grid_size(sweep) * (double)sweep->own.replications;
-    double work_per_ns = mean.work_per_ns * fmin(runs / DEFAULT_RUNS, 1);
+    double work_per_ns = all.work_per_ns * fmin(runs / DEFAULT_RUNS, 1);
     int64_t duration_ns = sweep->own.duration_ns;
-    bool is_long = work_per_ns * length_ns(sweep, duration_ns) > LONG_WORK;
+    bool is_long = work_of(work_per_ns, duration_ns) > LONG_WORK;
     for (size_t i = 0; i < sizeof durations_ms / sizeof *durations_ms && is_long; i++) {
-        if (work_per_ns * length_ns(sweep, duration_ns) > SHORT_WORK &&
-            (double)(durations_ms[i] * MS) >= WINDOW_RESPONSES * mean.response_ns) {
+        if (work_of(work_per_ns, duration_ns) > SHORT_WORK && (double)(durations_ms[i] * MS) >= all.least_ns) {
             duration_ns = durations_ms[i] * MS;
         }
     }
@@ -124,7 +128,7 @@ static void take_duration(struct experiment *sweep, int64_t duration_ns) {
         "note: each run is shortened from %" PRId64 " s to %g s, because this SQL takes long to simulate. Short "
         "runs can miss rare events, such as deadlocks. For full runs, add --set experiment.duration=%" PRId64 "s",
         sweep->own.duration_ns / MS / 1000, (double)duration_ns / 1e9, sweep->own.duration_ns / MS / 1000);
-    sweep->own.warmup_ns = warmup_for(sweep, duration_ns);
+    sweep->own.warmup_ns = is_default(sweep, "warmup") ? duration_ns / WARMUP_DIVISOR : sweep->own.warmup_ns;
     sweep->own.duration_ns = duration_ns;
     put_time(sweep, "warmup", sweep->own.warmup_ns);
     put_time(sweep, "duration", duration_ns);
@@ -139,16 +143,17 @@ void sweep_shorten(struct experiment *sweep) {
         return;
     }
     uint64_t size = grid_size(sweep), count = size < PROBES_MOST ? size : PROBES_MOST;
-    struct sweep_probe mean = {0};
-    for (uint64_t i = 0; i < count; i++) {
+    struct sweep_probe all = {0};
+    for (uint64_t i = 0; i < count && can_shorten(all); i++) {
         struct sweep_probe one = probe_point(sweep, count > 1 ? i * (size - 1) / (count - 1) : 0);
-        mean.work_per_ns += one.work_per_ns / (double)count;
-        mean.response_ns = fmax(mean.response_ns, one.response_ns);
-        if (count == sweep->points && count == size) {
-            vector_push(&sweep->work, one.work_per_ns);
-        }
+        all.work_per_ns += one.work_per_ns / (double)count;
+        all.least_ns = fmax(all.least_ns, one.least_ns);
+        vector_push(&sweep->work, one.work_per_ns);
     }
-    int64_t duration_ns = choose_duration(sweep, mean);
+    if (!can_shorten(all) || count != size || count != sweep->points) {
+        vector_free(&sweep->work);
+    }
+    int64_t duration_ns = choose_duration(sweep, all);
     if (duration_ns < sweep->own.duration_ns) {
         take_duration(sweep, duration_ns);
     }

@@ -9,7 +9,7 @@
 #include "sim/lab/preload/preload.h"
 #include "sim/lab/sweep/sweep.h"
 #include "sim/lab/sweep/sweep_sql.h"
-#include "sim/play/sql_load/sql_load.h"
+#include "sim/play/sql_load/sql_trial.h"
 
 enum { WORKLOADS_CHECKED_MAX = 2000 };
 
@@ -116,7 +116,7 @@ static bool check_workload_at(struct experiment *sweep, const size_t *positions)
     bool sound = sweep_point(sweep, positions, &point, &error);
     sound = sound && (sweep->workload->check == NULL || sweep->workload->check(point.workload_options, &error));
     sound = sound && declares_accesses(sweep, &point, &error) && honours_timeouts(&point, &error);
-    sound = sound && (!sweep_sql_is_used(sweep) || sql_load_try(&point.spec, preload_simulate, &error));
+    sound = sound && (!sweep_sql_is_used(sweep) || sql_trial_check(&point.spec, preload_simulate, &error));
     if (!sound) {
         report_mistake(sweep, positions, &error);
     } else if (sweep->workload->requests.levels != NULL) {

@@ -9,6 +9,7 @@
 
 #include "sim/cc/cc.h"
 #include "sim/play/sql_load/sql_load.h"
+#include "sim/play/sql_load/sql_trial.h"
 #include "tests/support/runs.h"
 
 /* The values that it reads choose its rows, so a wrong value changes the course of the run. */
@@ -108,7 +109,7 @@ static size_t run_sql(const char *algorithm, const char *sql, const char *settin
     size_t before = heap_most = HEAP_BYTES();
     runs_outcome(&run, outcome);
     if (strncmp(text_string(outcome), "0 ", 2) != 0) {
-        sql_load_try(&run, run_simulate, &error);
+        sql_trial_check(&run, run_simulate, &error);
         fail_msg("%s stops: %s %s", algorithm, text_string(outcome), text_string(&error));
     }
     workload_sql.config.discard(&options);
