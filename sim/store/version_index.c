@@ -1,6 +1,7 @@
 #include "sim/store/version_index.h"
 
 #include "sim/base/assertion.h"
+#include "sim/base/inline.h"
 #include "sim/store/key_order.h"
 
 enum { SHORT_WALK = 8 }; /* a search in the index costs about as much as this many hops */
@@ -97,8 +98,9 @@ static bool is_seen(const struct sighting *at, uint64_t stamp) {
     return at->version->stamp != 0 && at->version->stamp <= stamp;
 }
 
-/* Walks down until the snapshot sees the version, or until `most` versions are passed in all. */
-static struct sighting walk(struct sighting at, uint64_t stamp, uint32_t most) {
+/* Walks down until the snapshot sees the version, or until `most` versions are passed in all. A call would
+ * return the struct through memory, where its next load stalls. */
+ALWAYS_INLINE struct sighting walk(struct sighting at, uint64_t stamp, uint32_t most) {
     while (at.passed < most && !is_seen(&at, stamp)) {
         at = (struct sighting){at.version->older, at.version, at.passed + 1};
         CHECK(at.version != NULL);
