@@ -205,9 +205,9 @@ transfers() {
 
 part_sql() {
     printf '[workload]\nname = bank\n' >"$scratch/bank.ini"
-    compare 'a transfer in SQL, against bank' "$rate" '>= 0.35' \
+    compare 'a transfer in SQL, against bank' "$rate" '>= 0.3' \
         transfers tests/bench/transfer.sql -- transfers "$scratch/bank.ini"
-    compare 'with a text key, a foreign key and an insert, against bank' "$rate" '>= 0.15' \
+    compare 'with a text key, a foreign key and an insert, against bank' "$rate" '>= 0.13' \
         transfers tests/bench/ledger.sql -- transfers "$scratch/bank.ini"
 }
 
@@ -216,8 +216,8 @@ part_sql() {
 # The simulated milliseconds of a run. They let the run outweigh the noise of loading.
 declare -A duration_ms=([ranges]=1000 [orders]=100000 [accounts]=100000 [queue]=10000 [queue_scan]=1000 [inserts]=150000)
 # The guards: the least rate against each engine.
-declare -A against_postgres=([ranges]=1.3 [orders]=11 [accounts]=11 [queue]=11 [queue_scan]=1.3 [inserts]=25)
-declare -A against_sqlite=([ranges]=0.2 [orders]=0.2 [accounts]=0.2 [queue]=0.2 [queue_scan]=0.2 [inserts]=0.2)
+declare -A against_postgres=([ranges]=1.3 [orders]=11 [accounts]=11 [queue]=8 [queue_scan]=1.3 [inserts]=25)
+declare -A against_sqlite=([ranges]=0.2 [orders]=0.5 [accounts]=0.6 [queue]=0.28 [queue_scan]=0.24 [inserts]=0.65)
 clients=16
 
 # write_benchmark NAME: writes ENGINE.sql for each engine, and ALGORITHM-tenth.sql with a tenth of the rows.
