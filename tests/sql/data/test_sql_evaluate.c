@@ -296,9 +296,9 @@ static void each_comparison_agrees_with_c(void **state) {
         for (enum sql_operator op = SQL_EQ; op <= SQL_SAME; op++) {
             struct sql_expr expr = {.op = op, .args = {args, 2, 2}};
             y.value = decimals & 2 ? thousandths(&v, 1000 * (int64_t)b) : b;
-            assert_int_equal(sql_evaluate(&v, &expr, NULL), truths[op]);
+            assert_int_equal(sql_evaluate_operator(&v, &expr, NULL), truths[op]);
             y.value = SQL_NULL;
-            assert_int_equal(sql_evaluate(&v, &expr, NULL), op == SQL_SAME ? 0 : SQL_NULL);
+            assert_int_equal(sql_evaluate_operator(&v, &expr, NULL), op == SQL_SAME ? 0 : SQL_NULL);
         }
     }
     sql_values_free(&v);
