@@ -320,3 +320,15 @@ int sql_decimal_magnitude(const struct sql_values *values, int64_t number) {
     struct sql_digits n = load(values, number);
     return n.count == 0 ? -SQL_DIGITS_MAX : n.count - n.scale;
 }
+
+double sql_decimal_estimate(const struct sql_values *values, int64_t number) {
+    struct sql_digits n = load(values, number);
+    double estimate = 0;
+    for (int place = n.count; place-- > 0;) {
+        estimate = 10 * estimate + n.digit[place];
+    }
+    for (int place = 0; place < n.scale; place++) {
+        estimate /= 10;
+    }
+    return n.negative ? -estimate : estimate;
+}

@@ -218,9 +218,13 @@ int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t 
     return sql_value_fail(values, SQL_FAILS_BAD_VALUE, b);
 }
 
-int sql_time_compare(const struct sql_values *values, int64_t a, int64_t b) {
+int64_t sql_time_distance_us(const struct sql_values *values, int64_t a, int64_t b) {
     struct sql_span gap = span_sum(span_of(values, a), span_of(values, b), -1);
-    int64_t us = (gap.months * 30 + gap.days) * DAY_US + gap.us;
+    return (gap.months * 30 + gap.days) * DAY_US + gap.us;
+}
+
+int sql_time_compare(const struct sql_values *values, int64_t a, int64_t b) {
+    int64_t us = sql_time_distance_us(values, a, b);
     return (us > 0) - (us < 0);
 }
 

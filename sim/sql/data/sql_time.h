@@ -11,6 +11,8 @@ int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_ty
 void sql_time_add(const struct sql_values *values, int64_t value, struct text *out);
 /* Compares two moments or two intervals. A month counts as 30 days. */
 int sql_time_compare(const struct sql_values *values, int64_t a, int64_t b);
+/* a - b in the same way. */
+int64_t sql_time_distance_us(const struct sql_values *values, int64_t a, int64_t b);
 /* `op` is one of SQL_ADD to SQL_REMAINDER. One argument is a moment or an interval, and none is NULL. */
 int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b);
 /* The start of the year, month, day or other unit that contains the moment. `unit` is a text. */

@@ -6,9 +6,11 @@
 #include "sim/base/btree.h"
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
+#include "sim/sql/data/sql_time.h"
 #include "sim/store/key_order.h"
 
 enum { PERIODS = 4, HINT_BYTES = 15, HOME_LEAST = 1 << 20, ROOM_LEAST = 1 << 10 };
+enum { TRUSTED_SHARES = 64, INTERPOLATED_SHARES_MOST = 1 << 10 }; /* a path that predicts more is not interpolated */
 
 struct sql_path {
     uint32_t age;             /* the serial number of the node that took the last step */
@@ -33,12 +35,15 @@ struct sql_respelled {
 struct sql_labels {
     struct btree tree; /* the nodes by their labels, which is also the order of their items */
     uint32_t count;
+    uint32_t edges[SQL_LABEL_ITEMS_MAX +
+                   1]; /* the nodes that were added at an edge, by the kinship of their farther neighbour */
     struct pool nodes[SQL_LABEL_ITEMS_MAX + 1]; /* by their number of items */
     /* Hints compare texts only as long as each position has a single collation. */
     int collations[HINT_BYTES]; /* plus 1; 0: no text was seen */
     bool mixes_collations;
     /* The changes since sql_labels_keep. */
     bool is_kept;
+    uint32_t kept_edges[SQL_LABEL_ITEMS_MAX + 1];
     VECTOR(struct sql_label *) added;
     VECTOR(struct sql_respelled) respelled;
 };
@@ -112,12 +117,65 @@ static struct sql_gap home_of(struct sql_values *values, const struct sql_label 
     return home;
 }
 
+/* 1 + the number of leading items that two nodes share, or 0 without a neighbour. */
+static size_t kinship(const struct sql_values *values, const struct sql_label *node,
+                      const struct sql_label *neighbour) {
+    size_t shared = 0;
+    while (neighbour != NULL && shared < node->count && shared < neighbour->count &&
+           (node->items[shared] == neighbour->items[shared] ||
+            sql_value_order(values, node->items[shared], neighbour->items[shared]) == 0)) {
+        shared++;
+    }
+    return shared + (neighbour != NULL);
+}
+
+/* a - b for two numbers or two moments, and otherwise 0. */
+static double distance(const struct sql_values *values, int64_t a, int64_t b) {
+    enum sql_kind kind = sql_kind_of(values, a), other = sql_kind_of(values, b);
+    if (sql_kind_is_number(kind) && sql_kind_is_number(other)) {
+        return sql_decimal_estimate(values, a) - sql_decimal_estimate(values, b);
+    }
+    return kind == other && (kind == SQL_DATE || kind == SQL_TIMESTAMP) ? (double)sql_time_distance_us(values, a, b)
+                                                                        : 0;
+}
+
+/* A new label lies 1 / `shares` of the gap from the lower end if `is_low`, and otherwise from the upper end. */
+struct sql_spot {
+    double shares;
+    bool is_low;
+};
+
+/* Improves the spot that the path predicts, by the values of the node and its neighbours. */
+static struct sql_spot refine(const struct sql_values *values, struct sql_labels *labels, const struct sql_label *node,
+                              const struct sql_label *below, const struct sql_label *above, int64_t room,
+                              struct sql_spot spot) {
+    size_t to_below = kinship(values, node, below), to_above = kinship(values, node, above);
+    if (to_below != to_above) {
+        int64_t wanted = 2 * (int64_t)++labels->edges[to_below < to_above ? to_below : to_above];
+        int64_t most = INT64_C(2) << (63 - __builtin_clzll((uint64_t)room | 1)) / 3; /* about the cube root */
+        struct sql_spot edge = {(double)(wanted < most ? wanted : most), to_below > to_above};
+        return edge.is_low == spot.is_low && edge.shares < spot.shares ? spot : edge;
+    }
+    size_t item = to_below - 1;
+    if (to_below == 0 || spot.shares > TRUSTED_SHARES || item >= node->count || item >= below->count ||
+        item >= above->count) {
+        return spot;
+    }
+    double down = distance(values, node->items[item], below->items[item]);
+    double up = distance(values, above->items[item], node->items[item]);
+    if (down <= 0 || up <= 0) {
+        return spot;
+    }
+    double shares = (down + up) / (down < up ? down : up);
+    return (struct sql_spot){shares < INTERPOLATED_SHARES_MOST ? shares : INTERPOLATED_SHARES_MOST, down < up};
+}
+
 /* Returns false if no number is left between the neighbours. Either may be NULL.
  *
  * A bound beside a sequence that it encloses stays close to it, and takes no step. Otherwise the bounds around each key
  * would double the length of every path. */
-static bool place(struct sql_values *values, struct sql_label *node, uint32_t number, const struct sql_label *below,
-                  const struct sql_label *above) {
+static bool place(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
+                  const struct sql_label *below, const struct sql_label *above) {
     int64_t low = below != NULL ? below->label : all_labels.low, high = above != NULL ? above->label : all_labels.high;
     struct sql_gap home = home_of(values, node);
     if ((high < home.high ? high : home.high) - (low > home.low ? low : home.low) >= ROOM_LEAST) {
@@ -127,12 +185,11 @@ static bool place(struct sql_values *values, struct sql_label *node, uint32_t nu
         high = above != NULL ? high : home.high;
     }
     const struct sql_label *inner = node->side == SQL_BEFORE ? above : node->side == SQL_BEHIND ? below : NULL;
-    bool expects_up = true;
-    int64_t shares;
+    struct sql_spot spot = {.is_low = true};
     if (begins_with(values, inner, node)) {
         node->path = inner->path;
-        shares = 8 * predict(&node->path, &expects_up);
-        expects_up = node->side == SQL_BEHIND;
+        spot.shares = (double)(8 * predict(&node->path, &spot.is_low));
+        spot.is_low = node->side == SQL_BEHIND;
     } else {
         bool goes_up = below != NULL && (above == NULL || below->path.age > above->path.age);
         const struct sql_label *parent = goes_up ? below : above;
@@ -140,11 +197,13 @@ static bool place(struct sql_values *values, struct sql_label *node, uint32_t nu
             node->path.streak[p] = (parent->path.steps >> p & 1) == goes_up ? parent->path.streak[p] + 1 : 0;
         }
         node->path.steps = (uint8_t)(parent != NULL ? parent->path.steps << 1 | goes_up : 0);
-        node->path.age = number;
-        shares = predict(&node->path, &expects_up);
+        node->path.age = labels->count + 1;
+        spot.shares = (double)predict(&node->path, &spot.is_low);
+        spot = refine(values, labels, node, below, above, high - low, spot);
     }
-    int64_t step = (high - low) / shares > 0 ? (high - low) / shares : 1;
-    node->label = expects_up ? low + step : high - step;
+    int64_t step = (int64_t)((double)(high - low) / spot.shares);
+    step = step > 0 ? step : 1;
+    node->label = spot.is_low ? low + step : high - step;
     return high - low >= 2;
 }
 
@@ -303,10 +362,9 @@ int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, cons
     node = pool_get(&all->nodes[count]);
     *node = (struct sql_label){.count = (uint8_t)count, .is_row = is_row, .is_used = true, .side = side};
     memcpy(node->items, items, count * sizeof *items);
-    if (!place(values, node, all->count + 1, neighbours[0], neighbours[1])) {
-        sql_value_limit(
-            values,
-            "ccsim cannot number its keys, because too many fall between two others. Shorten the run, or begin the index with a column of numbers");
+    if (!place(values, all, node, neighbours[0], neighbours[1])) {
+        sql_value_limit(values,
+                        "ccsim cannot number its keys, because too many fall between two others. Shorten the run");
         pool_put(&all->nodes[count], node);
         return 0;
     }
@@ -370,7 +428,11 @@ void sql_labels_sweep(struct sql_values *values, struct sql_labels *labels, cons
 
 /* ---- Rewinding ---- */
 
-void sql_labels_keep(struct sql_labels **labels) { open_labels(labels)->is_kept = true; }
+void sql_labels_keep(struct sql_labels **labels) {
+    struct sql_labels *all = open_labels(labels);
+    all->is_kept = true;
+    memcpy(all->kept_edges, all->edges, sizeof all->edges);
+}
 
 void sql_labels_rewind(struct sql_labels *labels) {
     while (labels->respelled.count > 0) {
@@ -379,6 +441,7 @@ void sql_labels_rewind(struct sql_labels *labels) {
         before.node->is_row = false;
         mem_free(before.items);
     }
+    memcpy(labels->edges, labels->kept_edges, sizeof labels->edges);
     for (; labels->added.count > 0; labels->count--) {
         struct sql_label *node = labels->added.items[--labels->added.count];
         btree_remove(&labels->tree, node->label);

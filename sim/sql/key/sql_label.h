@@ -7,7 +7,12 @@
  *
  * A sequence that begins with numbers of moderate size has a *home*: a range of labels that only these numbers decide.
  * Its label stays in the home while there is room. Otherwise keys that wander, like balances, would push each other's
- * labels together. */
+ * labels together.
+ *
+ * Two more rules serve keys that wander without a home, such as a stock level behind the name of a store:
+ *  - A sequence that shares more leading items with one neighbour than with the other is at the *edge* of a group. It
+ *    stays close to the group, and the more so the more often edges have moved.
+ *  - Between two numbers or two moments, the label is interpolated. */
 #ifndef CCSIM_SQL_KEY_SQL_LABEL_H
 #define CCSIM_SQL_KEY_SQL_LABEL_H
 

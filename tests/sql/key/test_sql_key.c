@@ -277,6 +277,38 @@ static void wandering_keys_find_labels(void **state) {
     keyed_free(&k);
 }
 
+/* Stock levels fall by 1 and rise by 9 within five stores, so their keys have no home. */
+static void keys_that_wander_behind_a_text_find_labels(void **state) {
+    (void)state;
+    enum { ITEMS = 200 };
+    struct sql_values values;
+    struct sql_labels *labels = NULL;
+    struct key_order *no_records = key_order_new(0);
+    int64_t keys[ITEMS][3], kept[ITEMS] = {0};
+    uint64_t chance = 1;
+    sql_values_init(&values, SQL_POSTGRES);
+    for (int i = 0; i < ITEMS; i++) {
+        memcpy(keys[i], (int64_t[]){sql_text(&values, &"abcde"[i % 5], 1), 1000, i}, sizeof keys[i]);
+    }
+    for (int n = 0; n < (test_long() ? 5000000 : 400000); n++) {
+        chance = chance * 6364136223846793005u + 1442695040888963407u;
+        size_t item = (size_t)(chance >> 40) % ITEMS;
+        keys[item][1] += (chance >> 24) % 10 == 0 ? 9 : -1;
+        kept[item] = sql_label_of(&values, &labels, keys[item], 3, SQL_AT, true);
+        assert_int_equal(values.failure.kind, SQL_NO_FAILURE);
+        if (n % 1000 == 0) {
+            sql_labels_unmark(labels);
+            for (int i = 0; i < ITEMS; i++) {
+                sql_label_keep(labels, kept[i]);
+            }
+            sql_labels_sweep(&values, labels, no_records);
+        }
+    }
+    key_order_free(no_records);
+    sql_labels_free(labels);
+    sql_values_free(&values);
+}
+
 static void a_gap_that_is_used_up_is_a_limit(void **state) {
     (void)state;
     struct keyed k;
@@ -327,7 +359,7 @@ static void rows_of_every_size_keep_their_values(void **state) {
 
 TEST_GROUP(sql_key, cmocka_unit_test(hints_agree_with_comparisons),
            cmocka_unit_test(a_text_that_keeps_case_meets_one_that_does_not),
-           cmocka_unit_test(wandering_keys_find_labels), cmocka_unit_test(rows_of_every_size_keep_their_values),
-           cmocka_unit_test(keys_keep_the_order_and_the_values), cmocka_unit_test(ranges_equal_a_filter),
-           cmocka_unit_test(long_series_find_labels), cmocka_unit_test(a_gap_that_is_used_up_is_a_limit),
-           cmocka_unit_test(an_integer_is_its_own_key))
+           cmocka_unit_test(wandering_keys_find_labels), cmocka_unit_test(keys_that_wander_behind_a_text_find_labels),
+           cmocka_unit_test(rows_of_every_size_keep_their_values), cmocka_unit_test(keys_keep_the_order_and_the_values),
+           cmocka_unit_test(ranges_equal_a_filter), cmocka_unit_test(long_series_find_labels),
+           cmocka_unit_test(a_gap_that_is_used_up_is_a_limit), cmocka_unit_test(an_integer_is_its_own_key))
