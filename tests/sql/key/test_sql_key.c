@@ -280,7 +280,7 @@ static void wandering_keys_find_labels(void **state) {
 /* Stock levels fall by 1 and rise by 9 within five stores, so their keys have no home. */
 static void keys_that_wander_behind_a_text_find_labels(void **state) {
     (void)state;
-    enum { ITEMS = 200 };
+    enum { ITEMS = 400 };
     struct sql_values values;
     struct sql_labels *labels = NULL;
     struct key_order *no_records = key_order_new(0);
@@ -289,6 +289,7 @@ static void keys_that_wander_behind_a_text_find_labels(void **state) {
     sql_values_init(&values, SQL_POSTGRES);
     for (int i = 0; i < ITEMS; i++) {
         memcpy(keys[i], (int64_t[]){sql_text(&values, &"abcde"[i % 5], 1), 1000, i}, sizeof keys[i]);
+        kept[i] = sql_label_of(&values, &labels, keys[i], 3, SQL_AT, true);
     }
     for (int n = 0; n < (test_long() ? 5000000 : 400000); n++) {
         chance = chance * 6364136223846793005u + 1442695040888963407u;
