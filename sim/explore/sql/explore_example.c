@@ -304,6 +304,9 @@ void explore_example_add(const struct sql_play *play, const char *bytes, size_t 
     struct example_file file = {
         .play = play, .dialect = script->shown != SQL_STANDARD ? script->shown : script->values.dialect, .out = out};
     add_setup(&file, bytes, length);
+    if (script->start != NULL) {
+        text_add(out, "-- now: %s\n", script->start);
+    }
     text_add(out, "%s", purges ? "-- pace: purge keeps up\n" : "");
     for (size_t i = 0; i < script->sessions.count; i++) {
         add_session_setup(&file, (int)i);

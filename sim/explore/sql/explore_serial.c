@@ -1,7 +1,8 @@
 /* explore_serial.c - plays the serial orders of the transactions that a play has committed (explore_serial.h).
  *
  * A serial play is dropped at its first result that differs. Until then its clients know what they knew in the play. So
- * it takes their branches from the record, and also the variables that no committed statement has set. */
+ * it takes their branches from the record, and also the variables that no committed statement has set.
+ * Each statement sees the times that it saw in the play, so a time alone makes no difference. */
 #include "sim/explore/sql/explore_serial.h"
 
 #include <string.h>
@@ -185,6 +186,8 @@ static bool repeats(struct sql_player *player, const struct sql_play *play, int 
                 .command = SQL_BEGIN, .text = "BEGIN", .session = number, .traits = {.level = LEVEL_OWN}};
             (void)send_one(player, &begin);
         }
+        session->clock = record->clock;
+        session->keeps_clock = true;
         const struct sql_play_statement *again = send_one(player, record->statement);
         if (again == NULL || digest_result(again) != digest_result(record)) {
             return false;

@@ -12,13 +12,15 @@
 
 #define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
 
-enum { LOCAL_SHIFT = 8 };
+enum { SHORT_SHIFT = 8, LOCAL_SHIFT = 16, SHORT_BITS = 0xff << SHORT_SHIFT };
 
 struct live_participant {
     struct sql_session session;
-    uint32_t current;  /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
-    uint64_t named;    /* the blockers of its latest event */
-    unsigned timeouts; /* a bit for each of `timeout_names` that is set. SET LOCAL uses the bits from LOCAL_SHIFT on */
+    uint32_t current; /* the step that was sent and is not recorded yet, or SQL_PLAY_NONE */
+    uint64_t named;   /* the blockers of its latest event */
+    /* A bit for each of `timeout_names` that is set, and one from SHORT_SHIFT on if it is short. SET LOCAL uses the bits
+     * from LOCAL_SHIFT on. */
+    unsigned timeouts;
 };
 
 struct live_player {
@@ -47,6 +49,18 @@ static struct sql_play_event *note(struct live_player *player, enum sql_play_eve
 static const char *const timeout_names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
                                             "lock_wait_timeout", "busy_timeout"};
 
+/* Whether the first number of the text is at most SQL_SHORT_TIMEOUT_NS. Without a unit, it counts `unit_ns`. */
+static bool is_short(const char *text, int64_t unit_ns) {
+    char value[32] = {0};
+    int64_t number = 0;
+    text += strcspn(text, "0123456789");
+    size_t length = strcspn(text, "',;)");
+    memcpy(value, text, length < sizeof value ? length : sizeof value - 1);
+    return text_parse_integer(text_trim(value), &number)
+               ? number <= SQL_SHORT_TIMEOUT_NS / unit_ns
+               : !text_parse_duration(value, &number) || number <= SQL_SHORT_TIMEOUT_NS;
+}
+
 /* Follows `SET lock_timeout = '1s'` and the like. The value 0 or DEFAULT switches a timeout off. */
 static void note_timeouts(const struct live_player *player, const char *text, unsigned *timeouts) {
     struct sql_lexer lexer = {text, text + strlen(text), {0}, player->live->script.values.dialect};
@@ -57,7 +71,9 @@ static void note_timeouts(const struct live_player *player, const char *text, un
         for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
             if (sql_token_is(&token, timeout_names[i])) {
                 bool is_on = strcspn(lexer.at, "123456789") < strcspn(lexer.at, ",");
-                *timeouts = (*timeouts & ~(1u << (i + shift))) | (unsigned)is_on << (i + shift);
+                unsigned both = 1u | 1u << SHORT_SHIFT;
+                unsigned bits = is_short(lexer.at, sql_is_innodb(lexer.dialect) ? 1000000000 : 1000000) ? both : 1u;
+                *timeouts = (*timeouts & ~(both << (i + shift))) | (is_on ? bits : 0) << (i + shift);
             }
         }
     }
@@ -228,7 +244,8 @@ static void issue(struct live_player *player, const struct sql_statement *statem
     struct sql_play *play = player->play;
     struct live_participant *client = &player->clients[statement->session];
     /* SQLite's busy_timeout asks to wait, not to give up. */
-    while (may_time_out(client) && play->script->values.dialect != SQL_SQLITE && goes_on(player)) {
+    while (may_time_out(client) && ((client->timeouts | client->timeouts >> LOCAL_SHIFT) & SHORT_BITS) != 0 &&
+           play->script->values.dialect != SQL_SQLITE && goes_on(player)) {
         let_time_pass(player, client);
     }
     player->now = (uint32_t)play->step_count++;

@@ -3,6 +3,7 @@
 #include "sim/base/assertion.h"
 #include "sim/base/digest.h"
 #include "sim/play/sql/sql_play.h"
+#include "sim/sql/data/sql_time.h"
 #include "sim/sql/define/sql_define.h"
 #include "sim/sql/define/sql_rewind.h"
 
@@ -86,8 +87,10 @@ bool sql_ground_holds(struct sql_ground *ground, struct sql_server *server, size
     }
     struct sql_finding *finding = &ground->findings[digest % SQL_FINDINGS];
     if (!finding->is_known || finding->digest != digest) {
-        bool holds = sql_server_holds(server, &ground->script->invariants.items[number]);
-        *finding = (struct sql_finding){digest, !server->mistake->found, holds};
+        const struct sql_invariant *invariant = &ground->script->invariants.items[number];
+        bool holds = sql_server_holds(server, invariant);
+        bool lasts = !server->mistake->found && !sql_time_is_read(invariant->statement->text);
+        *finding = (struct sql_finding){digest, lasts, holds};
     }
     return finding->holds;
 }

@@ -161,6 +161,8 @@ static bool drops(struct sql_play *play, struct sql_client *client, struct sql_p
     return command != SQL_BEGIN;
 }
 
+enum { STATEMENT_NS = 1000000 }; /* now() advances by this with each statement. Timers ignore it */
+
 static void start(struct sql_player *player, struct sql_client *client) {
     uint32_t index = client->next;
     struct sql_play_statement *record = record_of(player, index);
@@ -180,6 +182,7 @@ static void start(struct sql_player *player, struct sql_client *client) {
     client->has_paused = false;
     record->outcome = SQL_PLAY_HANGS;
     sql_player_begin_move(player, client);
+    player->server.added_ns += STATEMENT_NS;
     sql_session_start(&client->session, record->statement, has_sequel(player, index));
     sql_player_note_span(player, client);
     sql_player_advance(player, client);

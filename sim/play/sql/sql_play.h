@@ -5,8 +5,8 @@
  *   - A step of a waiting session is postponed. Postponed steps run when their session is free, the earliest first.
  *   - A failed statement ends its step: the step's later statements are skipped.
  *   - The victim of a deadlock in PostgreSQL is the session that closes the cycle. InnoDB's purge is held back.
- *   - Lock timeouts fire during a sleep, or when no further step can run. A timeout that a session has set also fires
- *     before that session's next step.
+ *   - Lock timeouts fire during a sleep, or when no further step can run. A short timeout that a session has set also
+ *     fires before that session's next step.
  *   - Transactions that are still open at the end are not committed.
  *
  * In a *paced* play, a statement can pause between two of its steps, and a woken statement does not go on by itself.
@@ -25,6 +25,8 @@ struct cc_ops;
 struct sql_session;
 
 #define SQL_PLAY_NONE UINT32_MAX
+/* A longer timeout is a safety net, and the author of a file does not mean to wait for it. */
+#define SQL_SHORT_TIMEOUT_NS INT64_C(5000000000)
 
 /* ---- What to play ---- */
 
@@ -157,6 +159,7 @@ struct sql_play_statement {
     uint32_t ran_after;     /* if it was postponed: the latest step issued when it began. Otherwise SQL_PLAY_NONE */
     const struct sql_program *program; /* NULL if it is no query, or failed before it was compiled */
     int level;                         /* enum level of its transaction, by the product's name for it */
+    struct sql_clock clock;
     /* After SQL_FAILS_IN_ENGINE. */
     uint32_t wait;  /* the request that was refused or timed out: an index into `waits`, or SQL_PLAY_NONE */
     uint32_t cause; /* the algorithm's latest report on its transaction: an index into `causes`, or SQL_PLAY_NONE */

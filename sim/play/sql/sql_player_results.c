@@ -32,6 +32,7 @@ void sql_play_take_result(struct sql_play *play, struct sql_play_statement *reco
     record->rolls_back = result->rolls_back;
     record->stays_open = session->transaction.in_block || session->is_open;
     record->program = result->program;
+    record->clock = session->clock;
     record->level = (int)result->level;
     if (record->outcome != SQL_PLAY_OK || result->program == NULL) {
         return;

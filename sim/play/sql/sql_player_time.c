@@ -137,7 +137,7 @@ void sql_player_settle(struct sql_player *player) {
 
 /* Whether the client waits for a table under a lock_wait_timeout that its session has set. */
 static bool gives_up_table(const struct sql_player *player, const struct sql_client *client) {
-    return can_expire(client) && client->session.guard.timeout_ns < DRIVER_PATIENCE_NS &&
+    return can_expire(client) && client->session.guard.timeout_ns <= SQL_SHORT_TIMEOUT_NS &&
            sql_metadata_newest(&player->server.metadata, &client->session)->relation != NULL;
 }
 

@@ -17,6 +17,7 @@ static void load(void *state, const void *options, struct store *store, struct s
     (void)stream;
     *(struct sql_player **)state = player_of(options);
     sql_ground_load(player_of(state)->play->ground, &player_of(state)->server, store);
+    sql_server_start_clock(&player_of(state)->server, &player_of(state)->driver.world.agenda.now_ns);
 }
 
 static void draw(void *state, const struct draw *draw, void *arguments) {
@@ -103,7 +104,7 @@ void sql_client_use_timeout(struct sql_client *client) {
 
 /* SQLite's busy_timeout asks to wait, not to give up. */
 bool sql_player_has_timeout(const struct sql_player *player, const struct sql_client *client) {
-    return own_timeout_ns(client) >= 0 && own_timeout_ns(client) < DRIVER_PATIENCE_NS &&
+    return own_timeout_ns(client) >= 0 && own_timeout_ns(client) <= SQL_SHORT_TIMEOUT_NS &&
            !player->driver.world.engine.polls && spec_has_lock_timeout(player->request->algorithm);
 }
 

@@ -4,6 +4,7 @@
 
 #include "sim/play/sql_show/sql_words.h"
 #include "sim/sql/compile/sql_plan.h"
+#include "sim/sql/data/sql_time.h"
 #include "sim/store/level.h"
 
 /* ---- The plan ---- */
@@ -256,6 +257,21 @@ static const char *find_unset_variable(const struct sql_play *play) {
     return NULL;
 }
 
+/* Names the first statement that reads the clock, if the file has times that lie after the default start. */
+static void add_start(const struct sql_play *play, const char *separator, struct text *out) {
+    bool has_later =
+        play->script->start == NULL && (sql_values_guesses(&play->script->values) & SQL_GUESSES_START) != 0;
+    for (size_t i = 0; has_later && i < play->statements.count; i++) {
+        if (sql_time_is_read(play->statements.items[i].statement->text)) {
+            text_add(out,
+                     "%sin step %zu, now() is about " SQL_TIME_START
+                     ", and the file has later times. A line `-- now: TIME` sets the clock",
+                     separator, i + 1);
+            return;
+        }
+    }
+}
+
 void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     size_t start = out->length;
     unsigned guesses = sql_values_guesses(&play->script->values);
@@ -264,6 +280,7 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
         text_add(out, "%sthe server may treat the case, the accents or the order of letters beyond ASCII differently",
                  out->length > start ? "; " : "");
     }
+    add_start(play, out->length > start ? "; " : "", out);
     if (leaves_strict_mode(&play->script->steps) || leaves_strict_mode(&play->script->setup)) {
         text_add(out, "%sccsim ignores sql_mode, and stays in strict mode", out->length > start ? "; " : "");
     }

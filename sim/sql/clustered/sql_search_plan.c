@@ -157,7 +157,7 @@ static enum step_locking locking_of(const struct sql_unit *unit, const struct sq
         return LOCKING_UPDATE;
     }
     if (source->strength == SQL_UNLOCKED && !sql_query_changes(top)) {
-        locks = context->level == LEVEL_SER && context->in_transaction;
+        locks = (context->level == LEVEL_SER && context->in_transaction) || top->is_of_command;
     } else if (source->strength == SQL_UNLOCKED) {
         bool is_lenient =
             top->verb == SQL_INSERT ? top->input->verb != SQL_ROWS : top->verb == SQL_UPDATE && !changes_join(top);

@@ -302,6 +302,15 @@ static struct sql_expr *bind_value(const struct sql_scope *scope, const struct s
     return mark;
 }
 
+/* Call it for each column that gets another value than DEFAULT. */
+static void note_given(struct sql_unit *unit, const struct sql_query *change, int number) {
+    const struct sql_column *column = &change->target->relation->columns.items[number];
+    bool is_always = unit->dialect == SQL_POSTGRES && column->sequence != NULL && column->sequence->is_always;
+    if (column->generated != NULL || (is_always && !change->overrides)) {
+        unit->program->computed = column;
+    }
+}
+
 static bool is_assigned(const struct sql_source *source, const struct sql_assignment *assignment) {
     return source->relation != NULL && sql_scope_column(source, assignment->name) >= 0 &&
            (assignment->table == NULL || sql_same_name(assignment->table, source->alias));
@@ -326,13 +335,16 @@ static void bind_assignments(const struct sql_scope *scope, const struct sql_que
         }
         assignment.column = sql_scope_column(owner, assignment.name);
         assignment.expr = bind_value(scope, assignment.expr);
+        if (assignment.expr->op != SQL_DEFAULT) {
+            note_given(scope->unit, query, assignment.column);
+        }
         sql_push(scope->unit->arena, &query->assignments, assignment);
     }
 }
 
-static void map_columns(struct sql_unit *unit, struct sql_query *insert) {
+static void map_columns(struct sql_unit *unit, struct sql_query *insert, size_t given) {
     const struct sql_relation *relation = insert->target->relation;
-    size_t given = insert->input->items.count, named_count = insert->columns.count;
+    size_t named_count = insert->columns.count;
     size_t wanted = named_count > 0 ? named_count : relation->shown.count;
     bool may_lack = named_count == 0 && (given == 0 || sql_has_postgres_values(unit->dialect));
     insert->inserted = sql_arena_new(unit->arena, relation->columns.count, sizeof(int));
@@ -351,7 +363,57 @@ static void map_columns(struct sql_unit *unit, struct sql_query *insert) {
             return;
         }
         insert->inserted[column] = (int)i;
+        bool is_default = insert->input->verb == SQL_ROWS;
+        for (size_t k = 0; is_default && k < insert->input->rows.count && !unit->mistake->found; k++) {
+            is_default = insert->input->rows.items[k].items[i]->op == SQL_DEFAULT;
+        }
+        if (!is_default) {
+            note_given(unit, insert, column);
+        }
     }
+}
+
+/* Appends the columns of the expression that the target of the INSERT lacks. */
+static void add_foreign_columns(const struct sql_scope *scope, struct sql_expr *expr, struct sql_query *input) {
+    const struct sql_source *target = scope->query->target;
+    if (expr->op == SQL_COLUMN &&
+        (expr->table != NULL ? !sql_same_name(expr->table, target->alias) && !sql_same_name(expr->table, "excluded")
+                             : sql_scope_column(target, expr->name) < 0)) {
+        add_item(scope->unit, input, expr, expr->name);
+    }
+    for (size_t i = 0; i < expr->args.count; i++) {
+        add_foreign_columns(scope, expr->args.items[i], input);
+    }
+}
+
+/* MySQL's ON DUPLICATE KEY UPDATE may use the columns of the SELECT's tables. Each becomes a further item of the
+ * SELECT, and a source in a scope around the INSERT. Returns the number of the items as written. */
+static size_t bind_input(struct sql_scope *scope, const struct sql_query *written) {
+    struct sql_unit *unit = scope->unit;
+    struct sql_query input = *written->input;
+    if (sql_is_innodb(unit->dialect) && input.verb == SQL_SELECT && input.group.count == 0 && !input.distinct) {
+        input.items.capacity = input.items.count; /* so the written list stays as it is */
+        for (size_t i = 0; i < written->assignments.count; i++) {
+            add_foreign_columns(scope, written->assignments.items[i].expr, &input);
+        }
+    }
+    struct sql_query *bound = scope->query->input =
+        sql_bind_within(&(struct sql_scope){.unit = unit, .outer = scope->outer, .query = scope->query}, &input);
+    size_t added = unit->mistake->found ? 0 : input.items.count - written->input->items.count;
+    for (size_t i = 1; i <= added; i++) {
+        const char *table = input.items.items[input.items.count - i].expr->table;
+        struct sql_source *source = sql_arena_new(unit->arena, 1, sizeof *source);
+        *source = (struct sql_source){.alias = table != NULL ? table : "",
+                                      .query = sql_arena_new(unit->arena, 1, sizeof *bound),
+                                      .row = bound->row + (int)(bound->items.count - i),
+                                      .width = 1,
+                                      .is_read = sql_arena_new(unit->arena, 1, sizeof(bool))};
+        sql_push(unit->arena, &source->query->items, bound->items.items[bound->items.count - i]);
+        struct sql_scope around = {.unit = unit, .outer = scope->outer, .query = scope->query};
+        sql_push(unit->arena, &around.sources, source);
+        scope->outer = sql_arena_copy(unit->arena, &around, sizeof around);
+    }
+    return bound->items.count - added;
 }
 
 static void bind_insert(struct sql_scope *scope, const struct sql_query *written) {
@@ -359,9 +421,7 @@ static void bind_insert(struct sql_scope *scope, const struct sql_query *written
     struct sql_query *query = scope->query;
     CHECK(query->target != NULL);
     struct sql_relation *relation = query->target->relation;
-    query->input =
-        sql_bind_within(&(struct sql_scope){.unit = unit, .outer = scope->outer, .query = query}, written->input);
-    map_columns(unit, query);
+    map_columns(unit, query, bind_input(scope, written));
     if (query->conflict == SQL_CONFLICT_UPDATES) {
         add_source(scope, &(struct sql_source){.place = query->place, .alias = "excluded", .relation = relation}, true);
         query->sources = scope->sources;
@@ -463,6 +523,8 @@ struct sql_query *sql_bind_within(const struct sql_scope *outer, const struct sq
     *query = (struct sql_query){.verb = written->verb,
                                 .place = written->place,
                                 .distinct = written->distinct,
+                                .is_of_command = written->is_of_command,
+                                .overrides = written->overrides,
                                 .locking = written->locking,
                                 .columns = written->columns,
                                 .conflict = written->conflict,

@@ -1,6 +1,8 @@
 /* sql_row.c - steps and their filters (sql_unit.h), and the work on one row (sql_row.h). */
 #include "sim/sql/compile/sql_row.h"
 
+#include <string.h>
+
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/data/sql_evaluate.h"
@@ -26,7 +28,12 @@ static bool filter_holds(const struct row_test *test, int64_t constant, int64_t 
     const struct sql_filter *filter = (const struct sql_filter *)(const void *)test;
     struct sql_failure before = filter->values->failure;
     enum sql_strictness strictness = filter->values->strictness;
-    const int64_t *others = filter->others.count > 0 ? sql_tuple_of(filter->values, constant, NULL) : NULL;
+    struct sql_clock clock = filter->values->clock;
+    const int64_t *others =
+        filter->others.count > 0 || filter->reads_clock ? sql_tuple_of(filter->values, constant, NULL) : NULL;
+    if (filter->reads_clock) {
+        memcpy(&filter->values->clock, others + filter->others.count, sizeof clock);
+    }
     for (size_t i = 0; i < filter->others.count; i++) {
         filter->scratch[filter->others.items[i]] = others[i];
     }
@@ -39,10 +46,15 @@ static bool filter_holds(const struct row_test *test, int64_t constant, int64_t 
                  filter->values->failure.kind != SQL_NO_FAILURE;
     filter->values->failure = before;
     filter->values->strictness = strictness;
+    filter->values->clock = clock;
     return holds;
 }
 
 static void note_registers(struct sql_unit *unit, struct sql_filter *filter, const struct sql_expr *expr) {
+    filter->reads_clock |= expr->op == SQL_FUNCTION
+                               ? sql_function_reads_clock((int)expr->value)
+                               : expr->op == SQL_VALUE && sql_kind_of(unit->values, expr->value) == SQL_TEXT &&
+                                     sql_same_name(sql_text_of(unit->values, expr->value), "now");
     if (expr->op == SQL_REGISTER &&
         (expr->value < filter->row || expr->value >= filter->row + sql_row_width(filter->relation))) {
         sql_push(unit->arena, &filter->others, (int)expr->value);
@@ -71,8 +83,8 @@ struct sql_filter *sql_filter_new(struct sql_unit *unit, const struct sql_exprs 
                                   .relation = relation,
                                   .row = row};
     note_registers(unit, filter, all);
-    filter->scratch =
-        sql_arena_new(unit->arena, (size_t)unit->program->registers + filter->others.count, sizeof(int64_t));
+    size_t count = (size_t)unit->program->registers + filter->others.count + sizeof(struct sql_clock) / sizeof(int64_t);
+    filter->scratch = sql_arena_new(unit->arena, count, sizeof(int64_t));
     return filter;
 }
 

@@ -129,7 +129,8 @@ static struct sql_expr *bind_column(const struct sql_scope *scope, const struct 
 /* A quoted literal takes the kind of the value that it is compared with. */
 static void adapt_literal(struct sql_values *values, struct sql_expr *literal, struct sql_type other) {
     if (literal->op != SQL_VALUE || literal->type.kind != SQL_UNKNOWN || other.kind == SQL_UNKNOWN ||
-        sql_kind_of(values, literal->value) != SQL_TEXT) {
+        sql_kind_of(values, literal->value) != SQL_TEXT ||
+        (sql_kind_is_moment(other.kind) && sql_same_name(sql_text_of(values, literal->value), "now"))) {
         return;
     }
     struct sql_type type = {.kind = other.kind, .keeps_case = other.keeps_case, .collation = other.collation};

@@ -13,6 +13,7 @@ struct sql_column_definition {
     struct sql_names labels; /* the values that an enum allows */
     bool not_null;
     bool is_serial;       /* serial, identity or AUTO_INCREMENT: the column has a sequence of its own */
+    bool is_always;       /* GENERATED ALWAYS AS IDENTITY */
     bool is_rowid;        /* its type is spelt INTEGER, so in SQLite it numbers itself if it is the primary key */
     int64_t start, step;  /* of that sequence; 1 by default */
     const char *sequence; /* the name from DEFAULT nextval('s') or SEQUENCE NAME s, without its schema; or NULL */
@@ -35,7 +36,8 @@ struct sql_constraint {
     const char *parent_schema, *parent;
     struct sql_names parent_columns; /* none: the parent's primary key */
     enum sql_action on_delete, on_update;
-    bool deferred; /* INITIALLY DEFERRED */
+    bool deferred;   /* INITIALLY DEFERRED */
+    bool skips_rows; /* NOT VALID */
 };
 
 enum sql_alteration_kind {

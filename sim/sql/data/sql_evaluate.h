@@ -27,5 +27,6 @@ struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr 
 
 /* Returns the number of a function without effects that takes `count` arguments, or -1. now() is one of them. */
 int sql_function_find(const char *name, size_t count);
+bool sql_function_reads_clock(int number);
 
 #endif

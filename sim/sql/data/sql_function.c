@@ -429,14 +429,15 @@ static int64_t choose(const struct sql_use *call) {
 
 /* ---- Times ---- */
 
+/* By default, MySQL, MariaDB and SQLite give whole seconds. */
 static int64_t now(const struct sql_use *call) {
-    int64_t scale = call->count > 0 ? call->args[0] : 0;
-    struct sql_type type = {.kind = (enum sql_kind)call->variant, .has_scale = true, .scale = 6};
-    if (scale >= 0 && scale < 6) {
-        type.scale = (uint8_t)scale;
-    }
-    return sql_time_convert(call->values, sql_time_now(call->values), type);
+    enum sql_dialect dialect = call->values->dialect;
+    int64_t scale = call->count > 0 ? call->args[0] : sql_is_innodb(dialect) || dialect == SQL_SQLITE ? 0 : 6;
+    return sql_time_now(call->values, (enum sql_instant)call->variant, SQL_TIMESTAMP,
+                        scale >= 0 && scale < 6 ? (int)scale : 6);
 }
+
+static int64_t today(const struct sql_use *call) { return sql_time_now(call->values, SQL_BY_PRODUCT, SQL_DATE, 6); }
 
 static int64_t to_moment(const struct sql_use *call) {
     return sql_time_convert(call->values, call->args[0], (struct sql_type){.kind = (enum sql_kind)call->variant});
@@ -461,10 +462,12 @@ static const struct sql_function {
     enum sql_kind gives;
     int variant;
 } functions[] = {
-    {"now current_timestamp localtimestamp sysdate systimestamp getdate getutcdate sysdatetime sysutcdatetime "
-     "utc_timestamp clock_timestamp statement_timestamp transaction_timestamp ",
-     0, 1, "i", now, SQL_TIMESTAMP, SQL_TIMESTAMP},
-    {"current_date curdate utc_date ", 0, 0, "i", now, SQL_DATE, SQL_DATE},
+    {"now current_timestamp localtimestamp systimestamp getdate getutcdate sysdatetime sysutcdatetime "
+     "utc_timestamp transaction_timestamp ",
+     0, 1, "i", now, SQL_TIMESTAMP, SQL_BY_PRODUCT},
+    {"statement_timestamp ", 0, 0, "i", now, SQL_TIMESTAMP, SQL_STATEMENT_START},
+    {"clock_timestamp sysdate ", 0, 1, "i", now, SQL_TIMESTAMP, SQL_PRESENT},
+    {"current_date curdate utc_date ", 0, 0, "i", today, SQL_DATE, 0},
     {"date ", 1, 1, "v", to_moment, SQL_DATE, SQL_DATE},
     {"datetime ", 1, 1, "v", to_moment, SQL_TIMESTAMP, SQL_TIMESTAMP},
     {"date_add ", 2, 2, "v", apply, SQL_TIMESTAMP, SQL_ADD},
@@ -531,6 +534,8 @@ int sql_function_find(const char *name, size_t count) {
     }
     return -1;
 }
+
+bool sql_function_reads_clock(int number) { return functions[number].run == now || functions[number].run == today; }
 
 static int64_t argument(struct sql_values *values, int64_t value, char letter) {
     if (letter == 't') {

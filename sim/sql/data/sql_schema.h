@@ -17,7 +17,8 @@ struct sql_numbers {
 struct sql_sequence {
     const char *name;
     int64_t next, step;
-    bool reuses; /* SQLite without AUTOINCREMENT: the next number follows the largest one in the table */
+    bool is_always; /* of an identity that is GENERATED ALWAYS */
+    bool reuses;    /* SQLite without AUTOINCREMENT: the next number follows the largest one in the table */
 };
 
 struct sql_column {

@@ -44,6 +44,7 @@ struct sql_traits {
 struct sql_table_lock {
     struct sql_place place;
     const char *schema, *name;
+    const char *alias;    /* or NULL */
     enum table_mode mode; /* MySQL's READ is TABLE_S, and its WRITE is TABLE_AX */
 };
 
@@ -83,7 +84,12 @@ struct sql_statement {
         SQL_LIST(struct sql_table_lock);
     } tables;
     bool nowait;
+    bool reads_header;                 /* PRAGMA user_version: its query has no table, but reads SQLite's file */
+    bool notifies;                     /* NOTIFY, which is SQL_NOTHING until the commit */
+    const char *rejected;              /* the word at which the product reports a syntax error, or NULL */
     struct sql_definition *definition; /* sql_definition.h */
+    /* CREATE INDEX of a kind that no plan uses. In a session, it becomes the `definition`, because it takes locks. */
+    struct sql_definition *unused_index;
 };
 
 struct sql_statements {

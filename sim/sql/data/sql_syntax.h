@@ -161,6 +161,7 @@ struct sql_query {
     struct sql_orders order;
     struct sql_expr *limit, *offset;
     bool distinct;
+    bool is_of_command;           /* the values of SET @x or DO. InnoDB locks the rows that they read */
     struct sql_exprs distinct_on; /* bound: `order` begins with these keys */
     struct sql_locking locking;
     struct {
@@ -175,6 +176,7 @@ struct sql_query {
     struct sql_query *input; /* DEFAULT VALUES is one empty row */
     enum sql_conflict conflict;
     bool is_lenient;                /* INSERT IGNORE or OR IGNORE: NOT NULL and CHECK skip a row too */
+    bool overrides;                 /* OVERRIDING SYSTEM VALUE */
     struct sql_exprs arbiter;       /* ON CONFLICT (..); not bound */
     struct sql_expr *arbiter_where; /* ON CONFLICT (..) WHERE; not bound */
     const char *arbiter_constraint; /* ON CONFLICT ON CONSTRAINT */

@@ -95,8 +95,44 @@ static int64_t new_interval(struct sql_values *values, struct sql_span span) {
     return is_in_range(span) ? sql_object_intern(values, SQL_INTERVAL, 0, &span, sizeof span) : out_of_range(values);
 }
 
-int64_t sql_time_now(struct sql_values *values) {
-    return new_moment(values, SQL_TIMESTAMP, start_of((struct sql_day){2025, 1, 1}) + 12 * HOUR_US, 0);
+/* ---- The clock ---- */
+
+static int64_t clock_start_us(const struct sql_values *values) {
+    return values->start_us != 0 ? values->start_us : start_of((struct sql_day){2026, 12, 1}) + 12 * HOUR_US;
+}
+
+static int64_t clock_us(const struct sql_values *values, enum sql_instant instant) {
+    bool is_of_transaction = instant == SQL_BY_PRODUCT && sql_has_postgres_values(values->dialect);
+    int64_t passed_ns = instant == SQL_PRESENT ? values->clock.present_ns
+                        : is_of_transaction    ? values->clock.transaction_ns
+                                               : values->clock.statement_ns;
+    return clock_start_us(values) + passed_ns / 1000;
+}
+
+/* PostgreSQL rounds. The other products cut the fraction off. */
+int64_t sql_time_now(struct sql_values *values, enum sql_instant instant, enum sql_kind kind, int scale) {
+    static const int64_t units_us[] = {1000000, 100000, 10000, 1000, 100, 10, 1};
+    int64_t us = clock_us(values, instant) + (sql_has_postgres_values(values->dialect) ? units_us[scale] / 2 : 0);
+    return new_moment(values, kind, us - us % units_us[scale], scale);
+}
+
+bool sql_time_is_read(const char *text) {
+    static const char *const signs[] = {"now(",        "'now'",        "current_date", "current_time",
+                                        "_timestamp(", "utc_",         "localtime",    "curdate",
+                                        "sysdate",     "systimestamp", "getdate",      "getutc"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof signs / sizeof *signs && !found; i++) {
+        found = strcasestr(text, signs[i]) != NULL;
+    }
+    return found;
+}
+
+bool sql_time_set_start(struct sql_values *values, const char *text) {
+    int64_t start =
+        sql_time_convert(values, sql_text(values, text, strlen(text)), (struct sql_type){.kind = SQL_TIMESTAMP});
+    values->failure = (struct sql_failure){0};
+    values->start_us = start != SQL_NULL ? span_of(values, start).us : 0;
+    return values->start_us != 0;
 }
 
 /* ---- Arithmetic ---- */
@@ -365,11 +401,15 @@ int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_ty
     if (sql_kind_is_moment(kind) && type.kind != SQL_INTERVAL) {
         us = span_of(values, value).us;
     } else if (sql_same_name(text, "now")) {
-        us = span_of(values, sql_time_now(values)).us;
+        us = clock_us(values, SQL_BY_PRODUCT);
+        us -= values->dialect == SQL_SQLITE ? us % SECOND_US : 0;
     } else if (sql_same_name(text, "infinity") || sql_same_name(text, "-infinity")) {
         return out_of_range(values);
     } else if (!read_moment(text, type.kind, &us)) {
         return sql_value_fail(values, SQL_FAILS_BAD_VALUE, value);
+    }
+    if (kind == SQL_TEXT && us > clock_start_us(values) && !sql_same_name(text, "now")) {
+        sql_values_guess(values, SQL_GUESSES_START);
     }
     int scale = type.has_scale && type.scale < 6 && type.kind == SQL_TIMESTAMP ? type.scale : 6;
     int64_t unit_us = 1;

@@ -4,8 +4,16 @@
 
 #include "sim/sql/data/sql_syntax.h"
 
-/* The clock stands still at 2025-01-01 12:00:00, so results do not depend on it. */
-int64_t sql_time_now(struct sql_values *values);
+/* The clock starts at a fixed time, so results do not depend on the day of the run. */
+#define SQL_TIME_START "2026-12-01 12:00"
+/* Returns false if the text is no date or timestamp. */
+bool sql_time_set_start(struct sql_values *values, const char *text);
+/* PostgreSQL's now() is the start of the transaction. In the other products, it is the start of the statement. */
+enum sql_instant { SQL_BY_PRODUCT, SQL_STATEMENT_START, SQL_PRESENT };
+/* Reads values->clock. `scale` is the number of digits behind the point, from 0 to 6. */
+int64_t sql_time_now(struct sql_values *values, enum sql_instant instant, enum sql_kind kind, int scale);
+/* Whether a text of SQL may read the clock. */
+bool sql_time_is_read(const char *text);
 /* Converts a text or a moment to a type of the kind SQL_DATE or SQL_TIMESTAMP, or a text to SQL_INTERVAL. */
 int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_type type);
 void sql_time_add(const struct sql_values *values, int64_t value, struct text *out);

@@ -58,10 +58,18 @@ enum sql_strictness {
 /* How long an object stays. A collection frees the unused ones. */
 enum sql_liveness { SQL_UNUSED, SQL_USED, SQL_PERMANENT };
 
+/* The times that a statement sees, in nanoseconds since the start of the clock. */
+struct sql_clock {
+    int64_t transaction_ns, statement_ns; /* when each began */
+    int64_t present_ns;
+};
+
 /* The interned objects. An operation that fails returns SQL_NULL, and sets `failure` unless it is set already. */
 struct sql_values {
     enum sql_dialect dialect;
     enum sql_strictness strictness; /* of the running statement */
+    struct sql_clock clock;         /* of the running statement */
+    int64_t start_us;               /* of the clock, since the year 1. 0: the file does not set it */
     struct sql_failure failure;
     struct sql_objects *objects;
     /* The least that interning gives an object. Trees and programs need SQL_PERMANENT, the default. */
@@ -79,7 +87,7 @@ void sql_value_keep(struct sql_values *values, int64_t value); /* accepts any nu
 void sql_values_sweep(struct sql_values *values);
 
 /* The places where a result may differ from the server's. They add up, and the play names them in a note. */
-enum { SQL_GUESSES_LETTERS = 1, SQL_GUESSES_FLOATS = 2 };
+enum { SQL_GUESSES_LETTERS = 1, SQL_GUESSES_FLOATS = 2, SQL_GUESSES_START = 128 };
 void sql_values_guess(const struct sql_values *values, unsigned guess);
 unsigned sql_values_guesses(const struct sql_values *values);
 

@@ -37,8 +37,11 @@ static struct sql_sequence *own_sequence(struct sql_draft *draft, struct sql_rel
                                          const struct sql_column_definition *definition) {
     const char *name = definition->sequence;
     int64_t counter = sql_draft_of(relation)->counter;
-    return sql_alter_add_sequence(draft, name != NULL ? name : sql_naming_join(draft, relation->name, column, "seq"),
-                                  counter > 0 ? counter : definition->start, definition->step);
+    struct sql_sequence *sequence =
+        sql_alter_add_sequence(draft, name != NULL ? name : sql_naming_join(draft, relation->name, column, "seq"),
+                               counter > 0 ? counter : definition->start, definition->step);
+    sequence->is_always = definition->is_always;
+    return sequence;
 }
 
 /* People paste a table without its CREATE SEQUENCE. */
@@ -250,12 +253,24 @@ static void change_column(struct sql_draft *draft, struct sql_relation *relation
     set_defaults(draft, relation, number, column, alteration->place);
 }
 
+static bool has_parent(const struct sql_relation *relation, const char *foreign_key) {
+    bool found = false;
+    for (size_t i = 0; i < relation->parents.count; i++) {
+        found |= sql_same_name(relation->parents.items[i]->name, foreign_key);
+    }
+    return found;
+}
+
 void sql_alter(struct sql_draft *draft, struct sql_relation *relation, const struct sql_alteration *alteration) {
     switch (alteration->kind) {
     case SQL_ADD_COLUMN: add_column(draft, relation, alteration); break;
     case SQL_ADD_CONSTRAINT: sql_constraint_add(draft, relation, alteration); break;
     case SQL_SET_COUNTER: set_counter(draft, relation, alteration->column.start); break;
-    case SQL_VALIDATE_CONSTRAINT: sql_alter_refuse_in_step(draft, alteration->place, "VALIDATE CONSTRAINT"); break;
+    case SQL_VALIDATE_CONSTRAINT:
+        if (draft->dialect != SQL_POSTGRES || !has_parent(relation, alteration->name)) {
+            sql_alter_refuse_in_step(draft, alteration->place, "VALIDATE CONSTRAINT");
+        }
+        break;
     case SQL_DROP_CONSTRAINT:
         sql_alter_refuse_in_step(draft, alteration->place, "dropping a constraint or an index");
         if (!sql_constraint_drop(draft, relation, alteration->name) && !alteration->is_optional) {

@@ -98,7 +98,9 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
 static void add_reference(struct sql_draft *draft, struct sql_relation *relation,
                           const struct sql_alteration *alteration, const char *name) {
     const struct sql_constraint *constraint = &alteration->constraint;
-    sql_alter_refuse_in_step(draft, alteration->place, "adding a foreign key");
+    if (draft->dialect != SQL_POSTGRES) {
+        sql_alter_refuse_in_step(draft, alteration->place, "adding a foreign key");
+    }
     if (sql_is_innodb(draft->dialect)) {
         const char *index = constraint->name != NULL ? constraint->name : constraint->index_name;
         if (index == NULL) {

@@ -175,6 +175,10 @@ static void reach_statement(struct reach *reach, const struct sql_statement *sta
         return;
     }
     struct sql_relation *target = statement->command == SQL_DEFINE ? sql_define_target(reach->schema, statement) : NULL;
+    if (statement->command == SQL_DEFINE && statement->definition->kind == SQL_CREATE_TABLE) {
+        target = sql_relation_find(reach->schema, statement->definition->schema, statement->definition->name);
+        target = target != NULL && target->parents.count > 0 ? target : NULL;
+    }
     for (size_t k = 0; k < reach->schema->relations.count; k++) {
         struct sql_relation *relation = reach->schema->relations.items[k];
         bool is_named = relation == target;

@@ -41,6 +41,7 @@ struct sql_filter {
     struct sql_numbers others;
     int64_t *scratch;               /* registers */
     enum sql_strictness strictness; /* of its statement */
+    bool reads_clock;               /* the clock of its statement follows the `others` in the condition's tuple */
 };
 
 /* One step on one index.
@@ -138,7 +139,8 @@ struct sql_program {
     const struct sql_query *query; /* the bound statement. NULL for a routine */
     struct {
         SQL_LIST(struct sql_loop *);
-    } loops; /* its searches (sql_plan.h) */
+    } loops;                           /* its searches (sql_plan.h) */
+    const struct sql_column *computed; /* the statement gives this column a value, but only the server may; or NULL */
 };
 
 #endif

@@ -29,6 +29,7 @@ struct sql_parser {
         SQL_LIST(struct sql_plan_hint);
     } hints;
     struct sql_sources *series; /* inside the items of a SELECT: receives generate_series */
+    struct sql_query *head;     /* receives further queries of WITH for the innermost open query, or is NULL */
     const char *new_row;        /* the alias of VALUES (..) AS new */
     bool leaves_collation;      /* a COLLATE belongs to the column or key, not to the expression */
     struct sql_type table_text; /* has the default collation of the table that is being created */
@@ -124,6 +125,13 @@ void sql_read_drop(struct sql_parser *parser);
 void sql_read_tables(struct sql_parser *parser); /* into the statement's `tables` */
 struct sql_definition *sql_definition_begin(struct sql_parser *parser, enum sql_definition_kind kind);
 const char *sql_sequence_in(struct sql_parser *parser, const struct sql_expr *expr); /* from 'public.s', or NULL */
+
+/* sql_rewrite.c */
+struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_expr *row, struct sql_query *query);
+void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with); /* it leaves other queries as they are */
+
+/* sql_reject.c: the word of the statement at which the product reports a syntax error, or NULL. */
+const char *sql_reject_find(const struct sql_parser *parser);
 
 /* sql_parse.c */
 void sql_read_setting(struct sql_parser *parser); /* name [=] value */

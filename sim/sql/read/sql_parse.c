@@ -115,7 +115,8 @@ static bool is_idle(const char *name, const char *setting) {
                           "default_with_oids|escape_string_warning|application_name|datestyle|intervalstyle|timezone|"
                           "time_zone|extra_float_digits|role|authorization|character_set_client|character_set_results|"
                           "collation_connection|sql_notes|sql_log_bin|gtid_purged|nocount|ansi_nulls|ansi_padding|"
-                          "quoted_identifier|serveroutput|sql_mode|sql_auto_is_null|wait_timeout") ||
+                          "quoted_identifier|serveroutput|sql_mode|sql_auto_is_null|wait_timeout|"
+                          "identity_insert|cte_max_recursion_depth|max_recursive_iterations") ||
            (strcmp(setting, "0") == 0 &&
             is_among(name, "statement_timeout|idle_in_transaction_session_timeout|transaction_timeout"));
 }
@@ -209,6 +210,7 @@ static void read_assign(struct sql_parser *parser) {
     }
     statement->command = SQL_ASSIGN;
     statement->query = sql_query_begin(parser, SQL_SELECT);
+    statement->query->is_of_command = true;
     do {
         size_t variable = sql_read_variable(parser);
         sql_push(parser->arena, &statement->stores, variable);
@@ -228,9 +230,13 @@ static void read_set(struct sql_parser *parser) {
         read_assign(parser);
         return;
     }
-    if (sql_accept(parser, "session characteristics as transaction|session transaction")) {
+    /* PostgreSQL ignores the word SESSION before TRANSACTION. MySQL takes LOCAL for SESSION. */
+    bool is_postgres = parser->running == SQL_POSTGRES && !sql_is_innodb(parser->written);
+    if (sql_accept(parser, "session characteristics as transaction") ||
+        (!is_postgres && sql_accept(parser, "session transaction")) ||
+        (sql_is_innodb(parser->written) && sql_accept(parser, "local transaction"))) {
         statement->command = SQL_SET_SESSION;
-    } else if (sql_accept(parser, "transaction|local transaction")) {
+    } else if (sql_accept(parser, "transaction|local transaction|session transaction")) {
         statement->command = SQL_SET_TRANSACTION;
     } else {
         read_settings(parser);
@@ -243,6 +249,21 @@ static void read_set(struct sql_parser *parser) {
 }
 
 static void read_pragma(struct sql_parser *parser) {
+    if (sql_sees(parser, "user_version")) {
+        struct sql_statement *statement = parser->statement;
+        struct sql_item item = {
+            sql_node_value(parser, sql_take(parser)->place, parser->file->user_version, SQL_INTEGER), "user_version"};
+        statement->name = item.name;
+        if (sql_accept(parser, "=")) { /* only the set-up may do this */
+            parser->file->user_version = sql_read_integer(parser);
+            return;
+        }
+        statement->command = SQL_QUERY;
+        statement->reads_header = parser->running == SQL_SQLITE;
+        statement->query = sql_query_begin(parser, SQL_SELECT);
+        sql_push(parser->arena, &statement->query->items, item);
+        return;
+    }
     if (parser->at + 1 == parser->last) {
         sql_unmodelled(parser, "a PRAGMA without a value");
     }
@@ -273,7 +294,10 @@ static void read_lock(struct sql_parser *parser) {
     sql_accept(parser, "table|tables");
     do {
         sql_read_tables(parser);
-        sql_forbid(parser, "as", "aliases in LOCK TABLES");
+        bool has_alias = sql_accept(parser, "as") || !sql_sees(parser, "read|write|low_priority|in|nowait|wait");
+        if (has_alias && sql_sees_name(parser) && sql_phrase_at(sql_peek(parser, 1), "read|write|low_priority") > 0) {
+            statement->tables.items[statement->tables.count - 1].alias = sql_read_name(parser);
+        }
         if (sql_accept(parser, "read local|read")) {
             statement->tables.items[statement->tables.count - 1].mode = TABLE_S;
         } else if (!sql_accept(parser, "write|low_priority write")) {
@@ -336,10 +360,19 @@ static void read_do(struct sql_parser *parser) {
         sql_stop(parser, parser->statement->place, "ccsim does not model DO blocks");
     }
     parser->statement->query = sql_query_begin(parser, SQL_SELECT);
+    parser->statement->query->is_of_command = true;
     sql_read_items(parser, parser->statement->query);
 }
 
 static void skip_rest(struct sql_parser *parser) { parser->at = parser->last; }
+
+static void read_notify(struct sql_parser *parser) {
+    parser->statement->notifies = true;
+    sql_read_name(parser);
+    if (sql_accept(parser, ",")) {
+        sql_read_term(parser);
+    }
+}
 
 /* RESET name means SET name = DEFAULT. */
 static void read_reset(struct sql_parser *parser) {
@@ -370,7 +403,8 @@ static const struct {
                   {"alter", SQL_NOTHING, sql_read_alter},
                   {"drop", SQL_NOTHING, sql_read_drop},
                   {"do", SQL_QUERY, read_do},
-                  {"grant|revoke|comment on|analyze", SQL_NOTHING, skip_rest}};
+                  {"notify", SQL_NOTHING, read_notify},
+                  {"grant|revoke|comment on|analyze|listen|unlisten", SQL_NOTHING, skip_rest}};
 
 static const struct {
     const char *phrase, *what;
@@ -396,7 +430,6 @@ static const struct {
                {"handler", "HANDLER"},
                {"kill", "KILL"},
                {"discard", "DISCARD"},
-               {"listen|notify|unlisten", "LISTEN and NOTIFY"},
                {"waitfor", "WAITFOR; write \\sleep"},
                {"attach|detach", "ATTACH and DETACH"}};
 
@@ -443,6 +476,7 @@ struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_le
     struct sql_parser parser;
     sql_parser_open(&parser, parse, range);
     read_statement(&parser);
+    parser.statement->rejected = sql_reject_find(&parser);
     return sql_parser_close(&parser) ? parser.statement : NULL;
 }
 

@@ -27,6 +27,7 @@ struct sql_parse {
     struct {
         SQL_LIST(struct sql_enum);
     } enums;                       /* from CREATE TYPE, which becomes SQL_NOTHING */
+    int64_t user_version;          /* from SQLite's PRAGMA */
     struct sql_names transactions; /* from BEGIN TRAN name: ROLLBACK TRAN takes any other name for a savepoint */
 };
 

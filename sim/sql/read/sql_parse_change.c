@@ -72,7 +72,8 @@ static void read_input(struct sql_parser *parser, struct sql_query *query) {
     if (!sql_accept(parser, "( )") && sql_sees(parser, "(") && !sql_sees(parser, "( select|( with|( values|( (")) {
         sql_read_names(parser, &query->columns);
     }
-    sql_accept(parser, "overriding system value");
+    query->overrides = sql_accept(parser, "overriding system value");
+    sql_forbid(parser, "overriding user", "OVERRIDING USER VALUE; leave the column out");
     forbid_output(parser);
     if (sql_accept(parser, "default values")) {
         query->input = sql_query_begin(parser, SQL_ROWS);

@@ -327,7 +327,7 @@ static void read_reference(struct sql_parser *parser, struct sql_constraint *key
 static void add_constraint(struct sql_parser *parser, struct sql_definition *table, struct sql_alteration alteration) {
     alteration.kind = SQL_ADD_CONSTRAINT;
     sql_accept(parser, "no inherit");
-    sql_accept(parser, "not valid");
+    alteration.constraint.skips_rows = sql_accept(parser, "not valid");
     sql_accept(parser, "enforced|enable");
     if (!sql_accept(parser, "not enforced")) {
         sql_push(parser->arena, &table->alterations, alteration);
@@ -428,6 +428,7 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
 }
 
 void sql_read_identity(struct sql_parser *parser, struct sql_column_definition *column) {
+    column->is_always = sql_sees(parser, "always");
     sql_expect(parser, "always|by default");
     sql_accept(parser, "on null");
     sql_expect(parser, "as identity");

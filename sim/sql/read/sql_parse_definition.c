@@ -173,6 +173,8 @@ static void read_create_index(struct sql_parser *parser) {
     sql_push(parser->arena, &table->alterations, alteration);
     if (!is_tree) {
         ignore_statement(parser);
+        table->alterations.count = 0;
+        parser->statement->unused_index = table;
     }
 }
 
@@ -364,7 +366,7 @@ void sql_read_alter(struct sql_parser *parser) {
 void sql_read_tables(struct sql_parser *parser) {
     do {
         const struct sql_source *table = sql_read_table(parser);
-        struct sql_table_lock lock = {table->place, table->schema, table->name, TABLE_AX};
+        struct sql_table_lock lock = {table->place, table->schema, table->name, NULL, TABLE_AX};
         sql_push(parser->arena, &parser->statement->tables, lock);
     } while (sql_accept(parser, ","));
 }

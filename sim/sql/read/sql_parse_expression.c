@@ -149,7 +149,7 @@ static struct sql_expr *compare(struct sql_parser *parser, enum sql_operator op,
 
 static struct sql_expr *in_query(struct sql_parser *parser, struct sql_expr *value, struct sql_query *query) {
     if (sql_is_call(value, "row")) {
-        sql_stop(parser, value->place, "ccsim does not model a row IN a subquery; write EXISTS or a join");
+        return sql_rewrite_row_in(parser, value, query);
     }
     struct sql_expr *in = sql_node(parser, SQL_IN_QUERY, value, NULL);
     in->query = query;

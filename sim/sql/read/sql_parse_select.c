@@ -413,7 +413,7 @@ static struct sql_query *read_selection(struct sql_parser *parser) {
 static struct sql_query *read_query(struct sql_parser *parser, bool may_change);
 
 static void read_with(struct sql_parser *parser, struct sql_query *head) {
-    sql_forbid(parser, "recursive", "WITH RECURSIVE");
+    bool is_recursive = sql_accept(parser, "recursive");
     do {
         struct sql_with with = {.name = sql_read_name(parser)};
         if (sql_sees(parser, "(")) {
@@ -424,13 +424,17 @@ static void read_with(struct sql_parser *parser, struct sql_query *head) {
         sql_expect(parser, "(");
         with.query = read_query(parser, parser->queries == 1);
         sql_expect(parser, ")");
+        if (is_recursive) {
+            sql_rewrite_recursion(parser, &with);
+        }
         sql_push(parser->arena, &head->with, with);
     } while (sql_accept(parser, ","));
 }
 
 static struct sql_query *read_query(struct sql_parser *parser, bool may_change) {
     struct sql_sources *series = parser->series;
-    struct sql_query head = {0};
+    struct sql_query head = {0}, *outer_head = parser->head;
+    parser->head = &head;
     parser->series = NULL;
     parser->queries++;
     sql_descend(parser, SQL_QUERY_LEVELS);
@@ -447,6 +451,7 @@ static struct sql_query *read_query(struct sql_parser *parser, bool may_change) 
     parser->depth -= SQL_QUERY_LEVELS;
     parser->queries--;
     parser->series = series;
+    parser->head = outer_head;
     return query;
 }
 

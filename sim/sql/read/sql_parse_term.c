@@ -328,12 +328,14 @@ static struct sql_expr *read_keyword(struct sql_parser *parser) {
         return next_value(parser, place, sql_read_path(parser, NULL));
     }
     if (sql_sees(parser, "current_timestamp|localtimestamp|localtime|sysdate|systimestamp|current_date|current_time")) {
-        const char *name = sql_sees(parser, "current_date|current_time") ? sql_read_word(parser) : NULL;
+        const char *name = sql_sees(parser, "current_date|current_time|sysdate") ? sql_read_word(parser) : NULL;
         parser->at += name == NULL;
-        if (sql_sees(parser, "(")) {
-            sql_skip_brackets(parser);
+        struct sql_expr *call = sql_node_call(parser, place, name != NULL ? name : "now");
+        if (!sql_accept(parser, "( )") && sql_accept(parser, "(")) {
+            sql_read_expressions(parser, &call->args);
+            sql_expect(parser, ")");
         }
-        return sql_node_call(parser, place, name != NULL ? name : "now");
+        return call;
     }
     if (sql_sees(parser, "interval") && (next == SQL_TOKEN_STRING || next == SQL_TOKEN_NUMBER ||
                                          next == SQL_TOKEN_VARIABLE || sql_is_innodb(parser->written))) {

@@ -85,6 +85,26 @@ static enum sql_turn advise(struct sql_session *session) {
     return send(session, request, says(session, "xact") ? PART_LOCKS : PART_LOCKS_FOR_SESSION, after_lock);
 }
 
+static enum sql_turn finish_queue(struct sql_session *session) {
+    sql_metadata_newest(metadata_of(session), session)->state = SQL_TICKET_GRANTED;
+    return sql_send(session, (struct step){.kind = STEP_FINISH}, session->after_deferred);
+}
+
+/* The server locks an object of its own, which has a queue like that of an advisory lock. */
+enum sql_turn sql_advisory_lock_queue(struct sql_session *session, sql_stage *then) {
+    struct sql_ticket request = {.session = session,
+                                 .statement = session->statement,
+                                 .name = sql_text(sql_values_of(session), "NOTIFY", strlen("NOTIFY")),
+                                 .mode = SQL_METADATA_EXCLUSIVE,
+                                 .is_advisory = true,
+                                 .serial = ++metadata_of(session)->serial};
+    vector_push(&metadata_of(session)->tickets, request);
+    session->after_deferred = then;
+    struct step step = {.kind = STEP_LOCK_TABLE, .table = session->server->blank, .operand = TABLE_X};
+    struct part part = {.advisory = PART_LOCKS, .name = request.name, .session = session->number};
+    return sql_send_part(session, step, part, finish_queue);
+}
+
 bool sql_advisory_have(const char *name, size_t count, struct sql_type *type) {
     static const struct {
         const char *name;

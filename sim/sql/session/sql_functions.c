@@ -247,6 +247,11 @@ static enum sql_turn go_to_sleep(struct sql_session *session) {
                                                       : sql_sleep(session, duration_ns, wake_up);
 }
 
+static enum sql_turn notify(struct sql_session *session) {
+    session->transaction.notifies = true;
+    return sql_answer(session, sql_text(sql_values_of(session), "", 0));
+}
+
 static const struct function {
     const char *name;
     size_t count;
@@ -271,6 +276,7 @@ static const struct function {
     {"last_insert_rowid", 0, SQL_INTEGER, last_id},
     {"scope_identity", 0, SQL_INTEGER, last_id},
     {"pg_sleep", 1, SQL_TEXT, go_to_sleep},
+    {"pg_notify", 2, SQL_TEXT, notify},
     {"get_lock", 2, SQL_INTEGER, sql_guard_get_lock},
     {"release_lock", 1, SQL_INTEGER, sql_guard_release_lock},
     {"sleep", 1, SQL_INTEGER, go_to_sleep},

@@ -137,12 +137,12 @@ static const struct sql_ticket *locked(const struct sql_session *session, const 
     return found;
 }
 
-/* The mode in which LOCK TABLES names the table, or TABLE_MODES. */
+/* The strongest mode in which LOCK TABLES names the table, or TABLE_MODES. */
 static enum table_mode named_mode(const struct sql_session *session, const struct sql_ticket *lock) {
     enum table_mode mode = TABLE_MODES;
     for (size_t i = 0; lock != NULL && i < lock->statement->tables.count; i++) {
         const struct sql_table_lock *named = &lock->statement->tables.items[i];
-        if (sql_tables_find(session, named) == lock->relation) {
+        if (sql_tables_find(session, named) == lock->relation && mode != TABLE_AX) {
             mode = named->mode;
         }
     }
@@ -158,6 +158,23 @@ const struct sql_statement *sql_guard_locker(const struct sql_session *session) 
     return lock != NULL ? lock->statement : NULL;
 }
 
+/* The mode in which LOCK TABLES names the table under the alias of the use, or TABLE_MODES. */
+static enum table_mode alias_mode(const struct sql_session *session, struct sql_table_use *use) {
+    const struct sql_statement *locker = sql_guard_locker(session);
+    for (size_t i = 0; i < locker->tables.count; i++) {
+        const struct sql_table_lock *named = &locker->tables.items[i];
+        if (sql_same_name(named->alias != NULL ? named->alias : named->name, use->source->alias) &&
+            sql_tables_find(session, named) == sql_use_relation(session, use)) {
+            return named->mode;
+        }
+    }
+    return TABLE_MODES;
+}
+
+static enum sql_turn fail_read_locked(struct sql_session *session, const char *name) {
+    return sql_raise(session, "1099", "Table '%s' was locked with a READ lock and can't be updated", name);
+}
+
 /* Under LOCK TABLES a session takes no further lock. The statement itself names the first `named` wanted tables. */
 static enum sql_turn use_locked(struct sql_session *session, size_t named, sql_stage *then) {
     const struct sql_ticket *wanted = session->guard.wanted.items;
@@ -168,22 +185,23 @@ static enum sql_turn use_locked(struct sql_session *session, size_t named, sql_s
             return sql_raise(session, "1100", "Table '%s' was not locked with LOCK TABLES", wanted[i].relation->name);
         }
     }
-    for (size_t i = 0; i < session->uses.count; i++) { /* a lock covers one use of its table, without an alias */
-        const struct sql_source *source = session->uses.items[i].source;
-        bool is_covered = sql_same_name(source->alias, source->name);
+    for (size_t i = 0; i < session->uses.count; i++) { /* a lock covers one use of its table, under its alias */
+        struct sql_table_use *use = &session->uses.items[i];
+        enum table_mode mode = alias_mode(session, use);
         for (size_t k = 0; k < i; k++) {
-            is_covered &= sql_use_relation(session, &session->uses.items[k]) !=
-                          sql_use_relation(session, &session->uses.items[i]);
+            mode = sql_same_name(session->uses.items[k].source->alias, use->source->alias) ? TABLE_MODES : mode;
         }
-        if (!is_covered) {
-            return sql_raise(session, "1100", "Table '%s' was not locked with LOCK TABLES", source->alias);
+        if (mode == TABLE_MODES) {
+            return sql_raise(session, "1100", "Table '%s' was not locked with LOCK TABLES", use->source->alias);
+        }
+        if (mode == TABLE_S && (use->mode == TABLE_RX || use->strength == SQL_FOR_UPDATE)) {
+            return fail_read_locked(session, use->source->alias);
         }
     }
     for (size_t i = 0; i < named; i++) {
         if (wanted[i].mode != SQL_METADATA_READ &&
             named_mode(session, locked(session, wanted[i].relation)) == TABLE_S) {
-            return sql_raise(session, "1099", "Table '%s' was locked with a READ lock and can't be updated",
-                             wanted[i].relation->name);
+            return fail_read_locked(session, wanted[i].relation->name);
         }
     }
     return sql_then(session, then);
@@ -192,6 +210,7 @@ static enum sql_turn use_locked(struct sql_session *session, size_t named, sql_s
 static bool locks_rows(const struct sql_session *session, const struct sql_table_use *use) {
     const struct sql_transaction *transaction = &session->transaction;
     return use->mode != TABLE_AS || sql_query_changes(session->statement->query) ||
+           session->statement->query->is_of_command ||
            (transaction->in_block && transaction->traits.level == LEVEL_SER);
 }
 
@@ -391,10 +410,15 @@ static bool adds_index(const struct sql_definition *definition) {
 static enum sql_turn change_table(struct sql_session *session) {
     const struct sql_relation *relation = target_of(session);
     const struct sql_definition *definition = session->statement->definition;
-    if (relation == NULL) {
-        return define(session);
-    }
     open_list(session);
+    if (relation == NULL) { /* in MySQL, a new table changes the definitions of its parents */
+        for (size_t i = 0; is_mysql(session) && definition != NULL && i < definition->alterations.count; i++) {
+            if (sql_tables_parent(session, i) != NULL) {
+                want(session, sql_tables_parent(session, i), SQL_METADATA_EXCLUSIVE);
+            }
+        }
+        return acquire(session, define);
+    }
     want(session, relation, definition != NULL ? SQL_METADATA_ALTER : SQL_METADATA_EXCLUSIVE);
     if (locked(session, NULL) != NULL) {
         return use_locked(session, 1, definition != NULL ? define : empty_table);

@@ -119,6 +119,10 @@ static enum sql_turn run_machine(struct sql_session *session) {
                    "this statement needs more than 5 million accesses");
         return sql_done(session);
     }
+    if (!session->keeps_clock) {
+        session->clock.present_ns = sql_server_now_ns(session->server);
+    }
+    machine->values->clock = session->clock;
     switch (session->number < 0 ? sql_machine_run(machine, session->server->store)
                                 : sql_machine_next(machine, &session->reply, &session->step)) {
     case SQL_STEPS: sql_functions_note_step(session, &session->step); return sql_try(session, run_machine);
@@ -164,6 +168,18 @@ enum sql_turn sql_query_delete_all(struct sql_session *session, struct sql_relat
     }
     session->after_deferred = then;
     session->after_machine = finish_deferred;
+    session->deferred = session->machine.deferred.count;
+    sql_machine_start(&session->machine, program, session->variables);
+    return sql_then(session, run_machine);
+}
+
+enum sql_turn sql_query_run_inner(struct sql_session *session, const struct sql_query *query, sql_stage *then) {
+    const struct sql_program *program =
+        sql_query_compile(session, query, &session->server->schema->arena, session->server->mistake);
+    if (program == NULL) {
+        return sql_done(session);
+    }
+    session->after_machine = then;
     session->deferred = session->machine.deferred.count;
     sql_machine_start(&session->machine, program, session->variables);
     return sql_then(session, run_machine);
@@ -234,6 +250,26 @@ static const char *find_unset(const struct sql_session *session, const struct sq
     return NULL;
 }
 
+static enum sql_turn reject_value(struct sql_session *session, const char *column) {
+    enum sql_dialect dialect = sql_dialect_of(session);
+    bool inserts = session->statement->query->verb == SQL_INSERT;
+    if (sql_is_innodb(dialect)) {
+        return sql_raise(session, dialect == SQL_MYSQL ? "3105" : "1906",
+                         "The value specified for generated column '%s' is not allowed.", column);
+    }
+    if (dialect == SQL_SQLITE) {
+        return sql_raise(session, "SQLITE_ERROR", "cannot %s generated column \"%s\"",
+                         inserts ? "INSERT into" : "UPDATE", column);
+    }
+    return sql_raise(session,
+                     dialect == SQL_SQLSERVER ? "271"
+                     : dialect == SQL_ORACLE  ? (inserts ? "ORA-54013" : "ORA-54017")
+                                              : "428C9",
+                     inserts ? "cannot insert a non-DEFAULT value into column \"%s\""
+                             : "column \"%s\" can only be updated to DEFAULT",
+                     column);
+}
+
 enum sql_turn sql_query_run(struct sql_session *session) {
     struct sql_result *result = &session->result;
     if (result->program == NULL) {
@@ -241,6 +277,9 @@ enum sql_turn sql_query_run(struct sql_session *session) {
     }
     if (result->program == NULL) {
         return sql_done(session);
+    }
+    if (result->program->computed != NULL && session->number >= 0) { /* the set-up may be a dump of all columns */
+        return reject_value(session, result->program->computed->name);
     }
     const char *unset = find_unset(session, result->program);
     if (unset != NULL && is_of_client(session)) {

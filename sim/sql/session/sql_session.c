@@ -299,6 +299,15 @@ static enum sql_turn retry(struct sql_session *session) {
     return sql_end(session, false, sql_done);
 }
 
+static enum sql_turn reject(struct sql_session *session) {
+    const char *word = session->statement->rejected;
+    switch (sql_dialect_of(session)) {
+    case SQL_POSTGRES: return sql_raise(session, "42601", "syntax error at or near \"%s\"", word);
+    case SQL_SQLITE: return sql_raise(session, "SQLITE_ERROR", "near \"%s\": syntax error", word);
+    default: return sql_raise(session, "1064", "You have an error in your SQL syntax near '%s'", word);
+    }
+}
+
 static enum sql_turn dispatch(struct sql_session *session) {
     enum sql_command command = session->statement->command;
     if (command >= SQL_IF) {
@@ -321,8 +330,12 @@ static enum sql_turn dispatch(struct sql_session *session) {
         note_failure(session, (struct sql_failure){.kind = SQL_FAILS_IN_ENGINE, .reason = REASON_EARLIER_ERROR});
         return sql_done(session);
     }
+    /* A timed run compares products, so it takes a locking clause for its nearest match in each. */
+    if (session->statement->rejected != NULL && session->number >= 0 && !session->server->is_timed) {
+        return reject(session);
+    }
     switch (command) {
-    case SQL_NOTHING: return sql_succeed(session);
+    case SQL_NOTHING: session->transaction.notifies |= session->statement->notifies; return sql_succeed(session);
     case SQL_QUERY: return sql_query_start(session);
     case SQL_SETTING:
     case SQL_USE: return change_setting(session);
@@ -334,6 +347,15 @@ static enum sql_turn dispatch(struct sql_session *session) {
     }
 }
 
+static void read_clock(struct sql_session *session) {
+    struct sql_server *server = session->server;
+    if (!session->transaction.has_traits) {
+        server->latest_ns += SQL_TICK_NS;
+        session->clock.transaction_ns = server->latest_ns = sql_server_now_ns(server);
+    }
+    session->clock.statement_ns = sql_server_now_ns(server);
+}
+
 void sql_session_start(struct sql_session *session, const struct sql_statement *statement, bool has_sequel) {
     struct sql_result *result = &session->result;
     CHECK(session->statement == NULL);
@@ -341,6 +363,9 @@ void sql_session_start(struct sql_session *session, const struct sql_statement *
     session->has_sequel = has_sequel;
     session->stage = dispatch;
     session->step_count = 0;
+    if (!session->keeps_clock && (statement->command < SQL_ASSIGN || statement->text[0] != '\\')) {
+        read_clock(session);
+    }
     session->uses.count = result->rows.count = 0;
     text_clear(&result->message);
     text_clear(&result->detail);

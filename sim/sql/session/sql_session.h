@@ -56,6 +56,10 @@ struct sql_server {
     /* The sessions change these. */
     uint64_t shape; /* a digest of the DDL that they have run and undone */
     struct sql_metadata metadata;
+    /* The clock, in nanoseconds since its start. */
+    const int64_t *simulated_ns; /* the host's time. NULL during the set-up */
+    int64_t added_ns;            /* to the host's time. The host may raise it */
+    int64_t latest_ns;           /* the start of the latest transaction */
 };
 
 /* Adds the tables to the store, and runs the set-up. */
@@ -65,6 +69,8 @@ void sql_server_check(struct sql_server *server);
 /* Makes `server` a new server with the set-up of `loaded`, whose rows the caller puts into the store. They share their
  * programs. Of such a server, free only `metadata`. */
 void sql_server_follow(struct sql_server *server, const struct sql_server *loaded, struct store *store);
+/* Lets the clock follow the host's time. Call it after the set-up. */
+void sql_server_start_clock(struct sql_server *server, const int64_t *simulated_ns);
 /* Whether the invariant holds for the committed rows. */
 bool sql_server_holds(struct sql_server *server, const struct sql_invariant *invariant);
 void sql_server_free(struct sql_server *server);
@@ -115,6 +121,7 @@ struct sql_transaction {
     struct sql_settings after_commit, after_rollback;
     bool has_queried; /* PostgreSQL: it has run a query. Elsewhere: a query on a table */
     bool has_locked;  /* it has locked a table */
+    bool notifies;    /* it has run NOTIFY, and does not have the lock for that yet */
     int depth;        /* SQL Server counts nested BEGINs */
     struct sql_traits traits;
 };
@@ -176,6 +183,8 @@ struct sql_session {
     enum level asks; /* by the product's name */
     int64_t sleep_ns;
     struct sql_result result;
+    struct sql_clock clock; /* of the latest statement */
+    bool keeps_clock;       /* the host sets `clock` before each statement */
     /* The transaction. */
     bool is_open; /* the host runs a transaction for it */
     struct sql_transaction transaction;

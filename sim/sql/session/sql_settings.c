@@ -113,7 +113,10 @@ void sql_settings_apply(struct sql_settings *settings, const struct sql_server *
         settings->checks_references = read_switch(statement, mistake);
     } else if (is_named(statement, " xact_abort ")) {
         settings->errors_roll_back = read_switch(statement, mistake);
-
+    } else if (is_named(statement, " user_version application_id ")) {
+        if (statement->session >= 0) {
+            sql_refuse(mistake, statement->place, "ccsim models a change of %s only in the set-up", statement->name);
+        }
     } else if (is_named(statement, unused) || is_named(statement, switched_off)) {
         if (!is_off(statement) && !is_listed(" default ", value_of(statement))) {
             sql_refuse(mistake, statement->place, "ccsim models the setting %s only when it is off", statement->name);

@@ -55,6 +55,13 @@ enum sql_turn sql_raise_for(struct sql_session *session, enum reason reason);
 
 /* ---- sql_server.c ---- */
 
+static inline int64_t sql_server_now_ns(const struct sql_server *server) {
+    int64_t now_ns = server->simulated_ns != NULL ? *server->simulated_ns + server->added_ns : 0;
+    return now_ns > server->latest_ns ? now_ns : server->latest_ns;
+}
+/* No two transactions begin at the same time, because a key or an order may depend on that time. */
+enum { SQL_TICK_NS = 1000 };
+
 /* sql_define_reveal and sql_define_hide for the statement of a session. */
 void sql_server_reveal(struct sql_server *server, const struct sql_statement *statement, uint64_t stamp);
 void sql_server_hide(struct sql_server *server, const struct sql_statement *statement);
@@ -82,6 +89,8 @@ sql_stage sql_query_start;
 enum sql_turn sql_query_run_deferred(struct sql_session *session, sql_stage *then);
 /* Deletes all rows of a table for TRUNCATE, without a look at foreign keys. */
 enum sql_turn sql_query_delete_all(struct sql_session *session, struct sql_relation *relation, sql_stage *then);
+/* Runs a query that the statement needs for itself. `then` finds the rows in machine.result. */
+enum sql_turn sql_query_run_inner(struct sql_session *session, const struct sql_query *query, sql_stage *then);
 /* Continues the query with the value of machine.question. */
 enum sql_turn sql_answer(struct sql_session *session, int64_t value);
 /* Returns NULL after a mistake. */
@@ -116,6 +125,8 @@ bool sql_functions_is_true(struct sql_session *session, int64_t value);
 /* sql_advisory.c: like sql_functions_have and sql_functions_call. */
 bool sql_advisory_have(const char *name, size_t count, struct sql_type *type);
 sql_stage sql_advisory_call;
+/* Takes the lock that PostgreSQL holds during the commit of each transaction that has run NOTIFY. */
+enum sql_turn sql_advisory_lock_queue(struct sql_session *session, sql_stage *then);
 
 /* Sets the code, the message and the detail of the result from its failure. */
 void sql_errors_describe(struct sql_session *session);
@@ -124,6 +135,10 @@ void sql_errors_describe(struct sql_session *session);
 
 /* NULL if there is no such table. */
 struct sql_relation *sql_tables_find(const struct sql_session *session, const struct sql_table_lock *named);
+/* The table to which this alteration of the session's DDL adds a foreign key, or NULL. */
+struct sql_relation *sql_tables_parent(const struct sql_session *session, size_t number);
+/* sql_validate.c: the last stage of ALTER TABLE. It starts at the alteration `next_use`. */
+sql_stage sql_validate;
 /* sql_truncate.c: the stage of PostgreSQL's TRUNCATE behind its locks. */
 sql_stage sql_truncate;
 /* Takes the table locks of session->uses, and refuses a write of a READ ONLY transaction. It continues with

@@ -34,7 +34,7 @@ enum sql_turn sql_tables_lock(struct sql_session *session) {
     if (breaks_read_only(session)) {
         return sql_raise_for(session, REASON_READ_ONLY);
     }
-    if (session->uses.count == 0) {
+    if (session->uses.count == 0 && !session->statement->reads_header) {
         return sql_query_run(session);
     }
     session->transaction.has_queried = true;
@@ -66,6 +66,41 @@ static const char *unmodelled_in_postgres(const struct sql_statement *statement)
     return is_empty ? "an ALTER TABLE that changes no column" : NULL;
 }
 
+/* The first of the statements that creates the table of `creation`, or NULL. */
+static const struct sql_statement *find_creation(const struct sql_statements *statements,
+                                                 const struct sql_definition *creation) {
+    for (size_t i = 0; i < statements->count && creation->kind == SQL_CREATE_TABLE; i++) {
+        const struct sql_definition *other = statements->items[i]->definition;
+        if (other != NULL && other->kind == SQL_CREATE_TABLE && sql_same_name(other->name, creation->name) &&
+            (other->schema == NULL || creation->schema == NULL || sql_same_name(other->schema, creation->schema))) {
+            return statements->items[i];
+        }
+    }
+    return NULL;
+}
+
+struct sql_relation *sql_tables_parent(const struct sql_session *session, size_t number) {
+    const struct sql_definition *definition = session->statement->definition;
+    const struct sql_constraint *key = &definition->alterations.items[number].constraint;
+    bool is_ignored = (key->is_inline && sql_dialect_of(session) == SQL_MYSQL) ||
+                      (definition->is_optional && find_creation(&session->server->script->setup, definition) != NULL);
+    return key->kind == SQL_FOREIGN_KEY && !is_ignored
+               ? sql_relation_find(session->server->schema, key->parent_schema, key->parent)
+               : NULL;
+}
+
+/* In PostgreSQL, the second CREATE TABLE waits for the first at an index of the catalog, which ccsim does not have. */
+static void refuse_race(struct sql_server *server, const struct sql_statement *statement) {
+    const struct sql_statement *first = find_creation(&server->script->steps, statement->definition);
+    if (first != NULL && first->session != statement->session &&
+        find_creation(&server->script->setup, statement->definition) == NULL) {
+        sql_refuse(server->mistake, statement->place,
+                   "ccsim does not model CREATE TABLE %s in two sessions. If they overlap, the second waits for the "
+                   "first and then fails with 23505, even with IF NOT EXISTS",
+                   statement->definition->name);
+    }
+}
+
 void sql_tables_check(struct sql_server *server, const struct sql_statement *statement) {
     enum sql_dialect dialect = server->script->values.dialect;
     const char *refused = statement->command == SQL_DEFINE     ? "DDL"
@@ -75,6 +110,9 @@ void sql_tables_check(struct sql_server *server, const struct sql_statement *sta
         refused = unmodelled_in_postgres(statement);
     } else if (sql_is_innodb(dialect) || (statement->command == SQL_DEFINE && dialect == SQL_SQLITE)) {
         refused = NULL;
+    }
+    if (dialect == SQL_POSTGRES && statement->command == SQL_DEFINE) {
+        refuse_race(server, statement);
     }
     if (refused != NULL) {
         sql_refuse(server->mistake, statement->place, "ccsim does not model %s among the steps for this algorithm",
@@ -102,20 +140,33 @@ static enum sql_turn define(struct sql_session *session) {
     struct sql_defined undo = {.statement = session->statement, .serial = ++session->server->metadata.serial};
     sql_server_reveal(session->server, session->statement, session->server->store->stamp);
     vector_push(&session->defined, undo);
-    return sql_succeed(session);
+    session->next_use = 0;
+    return session->statement->definition->kind == SQL_ALTER_TABLE ? sql_validate(session) : sql_succeed(session);
 }
 
-/* The foreign keys of a new table lock their parents. */
+/* New foreign keys lock their parents. */
 static enum sql_turn lock_parents(struct sql_session *session) {
     const struct sql_definition *definition = session->statement->definition;
     while (session->next_use < definition->alterations.count) {
-        const struct sql_constraint *key = &definition->alterations.items[session->next_use++].constraint;
-        if (key->kind == SQL_FOREIGN_KEY) {
-            return lock(session, sql_relation_find(session->server->schema, key->parent_schema, key->parent), TABLE_SRX,
-                        lock_parents);
+        const struct sql_relation *parent = sql_tables_parent(session, session->next_use++);
+        if (parent != NULL) {
+            return lock(session, parent, TABLE_SRX, lock_parents);
         }
     }
     return define(session);
+}
+
+/* PostgreSQL takes the strongest mode that any alteration needs. */
+static enum table_mode mode_of(const struct sql_definition *definition) {
+    enum table_mode strongest = TABLE_SUX;
+    for (size_t i = 0; i < definition->alterations.count; i++) {
+        const struct sql_alteration *alteration = &definition->alterations.items[i];
+        enum table_mode mode = alteration->kind == SQL_VALIDATE_CONSTRAINT      ? TABLE_SUX
+                               : alteration->constraint.kind == SQL_FOREIGN_KEY ? TABLE_SRX
+                                                                                : TABLE_AX;
+        strongest = mode > strongest ? mode : strongest;
+    }
+    return definition->kind == SQL_CREATE_INDEX ? TABLE_S : strongest;
 }
 
 static enum sql_turn change_table(struct sql_session *session) {
@@ -131,8 +182,8 @@ static enum sql_turn change_table(struct sql_session *session) {
     if (definition == NULL) {
         return lock_named(session);
     }
-    return lock(session, sql_define_target(session->server->schema, session->statement),
-                definition->kind == SQL_CREATE_INDEX ? TABLE_S : TABLE_AX, lock_parents);
+    return lock(session, sql_define_target(session->server->schema, session->statement), mode_of(definition),
+                lock_parents);
 }
 
 enum sql_turn sql_tables_command(struct sql_session *session) {

@@ -82,6 +82,10 @@ static enum sql_turn after_commit(struct sql_session *session) { return leave(se
 static enum sql_turn after_rollback(struct sql_session *session) { return leave(session, false); }
 
 static enum sql_turn commit(struct sql_session *session) {
+    if (session->transaction.notifies && sql_dialect_of(session) == SQL_POSTGRES && session->number >= 0) {
+        session->transaction.notifies = false;
+        return sql_advisory_lock_queue(session, commit);
+    }
     return session->is_open ? sql_send(session, (struct step){.kind = STEP_COMMIT}, after_commit)
                             : after_commit(session);
 }

@@ -196,8 +196,8 @@ static void postgres_logic_and_texts(void **state) {
 static void postgres_times(void **state) {
     (void)state;
     static const struct evaluation cases[] = {
-        {"(now)", "2025-01-01 12:00:00"},
-        {"(- (now) (interval '5 minutes'))", "2025-01-01 11:55:00"},
+        {"(now)", "2026-12-01 12:00:00"},
+        {"(- (now) (interval '5 minutes'))", "2026-12-01 11:55:00"},
         {"(timestamp '2024-03-01T00:30:00.250+01:00')", "2024-02-29 23:30:00.25"},
         {"(day '2023-02-29')", "!value"},
         {"(+ (day '2024-01-31') (interval '1 month'))", "2024-02-29 00:00:00"},

@@ -194,7 +194,7 @@ static const struct example refusals[] = {
     {SQL_MYSQL, "SET foreign_key_checks = 0, autocommit = 0", "several settings"},
     {SQL_POSTGRES, "MERGE INTO t", "MERGE"},
     {SQL_POSTGRES, "SELECT rank() OVER ()", "window functions"},
-    {SQL_POSTGRES, "WITH RECURSIVE a AS (SELECT 1) SELECT 1", "RECURSIVE"},
+    {SQL_POSTGRES, "WITH RECURSIVE a AS (SELECT 1 UNION SELECT 2) SELECT 1", "RECURSIVE"},
     {SQL_POSTGRES, "SELECT 1 FROM a RIGHT JOIN b ON true", "RIGHT JOIN"},
     {SQL_POSTGRES, "SELECT 1 FROM a, LATERAL (SELECT 1) b", "LATERAL"},
     {SQL_POSTGRES, "/*+ SeqScan(u) */ SELECT 1 FROM t", "no such table"},

@@ -1,0 +1,61 @@
+/* sql_reject.c - the statements and clauses that the parser reads, but that a product rejects as a syntax error.
+ *
+ * A file in one dialect may run under another product, which compares their locks. Then a product rejects only the
+ * locking clauses that it lacks. It accepts the file's other forms, as if somebody had translated them. */
+#include "sim/sql/read/sql_grammar.h"
+
+enum {
+    POSTGRES = 1 << SQL_POSTGRES,
+    MYSQL = 1 << SQL_MYSQL,
+    MARIADB = 1 << SQL_MARIADB,
+    SQLITE = 1 << SQL_SQLITE,
+    INNODB = MYSQL | MARIADB
+};
+
+static const struct rejection {
+    unsigned products;
+    bool is_lock;       /* it is also rejected in a file of another dialect */
+    const char *start;  /* of the statement; NULL: any */
+    const char *phrase; /* outside brackets, unless `start` is NULL; NULL: the start is rejected */
+} rejections[] = {
+    {SQLITE, true, NULL, "for update|for share|for no key update|for key share|lock in share mode"},
+    {INNODB, true, NULL, "for no key update|for key share"},
+    {POSTGRES, false, NULL, "lock in share mode|on duplicate key|force index|use index"},
+    {POSTGRES, false, "update|delete", "limit|order by"},
+    {POSTGRES, false, "replace|insert ignore|insert or|begin immediate|begin exclusive|begin deferred", NULL},
+    {POSTGRES | SQLITE, false, "start|begin", "with consistent snapshot"},
+    {INNODB, false, "insert", "on conflict"},
+    {INNODB, false, "begin", "isolation|read|immediate|exclusive|deferred|transaction"},
+    {INNODB, false, "start", "isolation|deferrable"},
+    {INNODB | SQLITE, false, "notify|listen|unlisten", NULL},
+    {MYSQL, false, "insert|replace|update|delete", "returning"},
+    {MARIADB, false, "update", "returning"},
+    {SQLITE, false, "insert", "on duplicate key"},
+};
+
+static const struct sql_token *find(const struct sql_parser *parser, const struct rejection *rejection) {
+    const struct sql_token *token = parser->tokens;
+    if (rejection->start != NULL && sql_phrase_at(token, rejection->start) == 0) {
+        return NULL;
+    }
+    while (rejection->phrase != NULL && token < parser->last && sql_phrase_at(token, rejection->phrase) == 0) {
+        bool skips = rejection->start != NULL && sql_token_is(token, "(");
+        token = skips ? sql_behind_brackets(token) : token + 1 + (sql_token_is(token, ".") && token + 1 < parser->last);
+    }
+    return token < parser->last ? token : NULL;
+}
+
+const char *sql_reject_find(const struct sql_parser *parser) {
+    bool has_rows = sql_phrase_at(parser->tokens, "insert") > 0 && parser->last - parser->tokens > 1000; /* a dump */
+    for (size_t i = 0; i < sizeof rejections / sizeof *rejections && !has_rows; i++) {
+        const struct rejection *rejection = &rejections[i];
+        bool is_own =
+            parser->written == parser->running || (sql_is_innodb(parser->written) && sql_is_innodb(parser->running));
+        bool applies = (rejection->products >> parser->running & 1) != 0 && (rejection->is_lock || is_own);
+        const struct sql_token *token = applies ? find(parser, rejection) : NULL;
+        if (token != NULL) {
+            return sql_arena_string(parser->arena, token->start, token->length);
+        }
+    }
+    return NULL;
+}

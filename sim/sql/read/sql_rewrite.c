@@ -1,0 +1,122 @@
+/* sql_rewrite.c - expresses two forms of queries by others that the compiler knows. */
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/sql/read/sql_grammar.h"
+
+/* SELECT item FROM source */
+static struct sql_query *select_from(struct sql_parser *parser, struct sql_expr *item, struct sql_source *source) {
+    struct sql_query *query = sql_query_begin(parser, SQL_SELECT);
+    query->place = source->place;
+    sql_push(parser->arena, &query->items, ((struct sql_item){item, NULL}));
+    sql_push(parser->arena, &query->sources, source);
+    return query;
+}
+
+/* ---- A row IN a subquery ---- */
+
+/* A name that no file uses. */
+static const char *name_for(struct sql_parser *parser, const char *what, size_t number) {
+    char name[48];
+    snprintf(name, sizeof name, "%s %zu of IN", what, number);
+    return sql_arena_string(parser->arena, name, strlen(name));
+}
+
+/* value IN (SELECT item FROM with) */
+static struct sql_expr *in_with(struct sql_parser *parser, struct sql_expr *value, struct sql_expr *item,
+                                const struct sql_with *with) {
+    struct sql_source source = {.place = with->query->place, .name = with->name, .alias = with->name};
+    struct sql_expr *in = sql_node(parser, SQL_IN_QUERY, value, NULL);
+    in->query = select_from(parser, item, sql_arena_copy(parser->arena, &source, sizeof source));
+    return in;
+}
+
+/* The subquery moves into WITH q(x, y), so it runs once. Then (a, b) IN q becomes
+ *     a IN (SELECT x FROM q) AND b IN (SELECT y FROM q) AND TRUE IN (SELECT a = x AND b = y FROM q).
+ * The first parts let the plan use an index. They find too many keys, which InnoDB would lock. */
+struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_expr *row, struct sql_query *query) {
+    struct sql_expr *all = sql_expr_new(parser->arena, SQL_AND, row->place);
+    struct sql_expr *equal = sql_expr_new(parser->arena, SQL_AND, row->place);
+    bool has_columns = query->items.count == row->args.count && row->args.count > 1;
+    for (size_t i = 0; i < query->items.count; i++) {
+        has_columns &= query->items.items[i].expr->op != SQL_STAR;
+    }
+    if (parser->head == NULL || !has_columns || sql_is_innodb(parser->running)) {
+        sql_stop(parser, row->place, "ccsim does not model a row IN a subquery of this form; write EXISTS or a join");
+        return all;
+    }
+    struct sql_with with = {.name = name_for(parser, "subquery", parser->head->with.count + 1), .query = query};
+    for (size_t i = 0; i < row->args.count; i++) {
+        struct sql_expr *column = sql_expr_new(parser->arena, SQL_COLUMN, row->place);
+        column->name = name_for(parser, "column", i + 1);
+        sql_push(parser->arena, &with.columns, column->name);
+        sql_expr_add(parser->arena, all, in_with(parser, row->args.items[i], column, &with));
+        sql_expr_add(parser->arena, equal, sql_node(parser, SQL_EQ, row->args.items[i], column));
+    }
+    sql_expr_add(parser->arena, all, in_with(parser, sql_node_value(parser, row->place, 1, SQL_BOOLEAN), equal, &with));
+    sql_push(parser->arena, &parser->head->with, with);
+    return all;
+}
+
+/* ---- WITH RECURSIVE ---- */
+
+static bool is_whole(const struct sql_expr *expr) { return expr->op == SQL_VALUE && sql_is_integer(expr->value); }
+
+static bool is_plain(const struct sql_query *query, size_t sources) {
+    return query->verb == SQL_SELECT && query->items.count == 1 && query->sources.count == sources &&
+           query->group.count == 0 && query->having == NULL && query->limit == NULL && query->offset == NULL;
+}
+
+static bool has_counter(const struct sql_expr *expr, const char *name) {
+    return expr != NULL && expr->args.count == 2 && expr->args.items[0]->op == SQL_COLUMN &&
+           sql_same_name(expr->args.items[0]->name, name);
+}
+
+/* The last number of SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 9. NULL if the query has another form. */
+static struct sql_expr *last_of(struct sql_parser *parser, const struct sql_with *with, const char *name) {
+    const struct sql_query *first = with->query->parts.items[0], *rest = with->query->parts.items[1];
+    if (!is_plain(first, 0) || first->where != NULL || !is_whole(first->items.items[0].expr) || !is_plain(rest, 1) ||
+        !sql_same_name(rest->sources.items[0]->name, with->name)) {
+        return NULL;
+    }
+    struct sql_expr *next = rest->items.items[0].expr, *test = rest->where;
+    if (!has_counter(next, name) || next->op != SQL_ADD || !is_whole(next->args.items[1]) ||
+        next->args.items[1]->value != 1 || !has_counter(test, name) || (test->op != SQL_LT && test->op != SQL_LE)) {
+        return NULL;
+    }
+    struct sql_expr *bound = test->args.items[1], *last = sql_node_call(parser, test->place, "greatest");
+    sql_expr_add(parser->arena, last, first->items.items[0].expr);
+    sql_expr_add(parser->arena, last,
+                 test->op == SQL_LT ? bound : sql_node(parser, SQL_ADD, bound, next->args.items[1]));
+    return last;
+}
+
+/* A query that counts becomes generate_series. Under RECURSIVE, only a query with UNION can refer to itself. */
+void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with) {
+    const struct sql_query *query = with->query;
+    while (query->sources.count == 1 && query->sources.items[0]->query != NULL) { /* UNION without ALL, or with LIMIT */
+        query = query->sources.items[0]->query;
+    }
+    if (query->verb != SQL_UNION || parser->file->mistake->found) {
+        return;
+    }
+    const struct sql_query *first = query->parts.items[0];
+    const char *name = with->columns.count == 1  ? with->columns.items[0]
+                       : first->items.count == 1 ? first->items.items[0].name
+                                                 : NULL;
+    struct sql_expr *last =
+        query == with->query && query->parts.count == 2 && name != NULL ? last_of(parser, with, name) : NULL;
+    if (last == NULL) {
+        sql_stop(parser, query->place,
+                 "ccsim does not model WITH RECURSIVE, except SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 9. "
+                 "It accepts generate_series in each dialect");
+        return;
+    }
+    struct sql_expr *call = sql_node_call(parser, query->place, "generate_series");
+    sql_expr_add(parser->arena, call, first->items.items[0].expr);
+    sql_expr_add(parser->arena, call, last);
+    with->query =
+        select_from(parser, sql_expr_new(parser->arena, SQL_STAR, query->place), sql_series_source(parser, call));
+    with->columns = (struct sql_names){0};
+    sql_push(parser->arena, &with->columns, name);
+}
