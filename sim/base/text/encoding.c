@@ -5,6 +5,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "sim/base/text/text.h"
+
 enum { SAMPLE_BYTES = 256 };
 
 size_t encoding_mark_length(const char *bytes, size_t length) {
@@ -30,6 +32,34 @@ const char *encoding_problem(const char *bytes, size_t length) {
     if (marked || has_ascii_pairs(bytes, length, 0) || has_ascii_pairs(bytes, length, 1))
         return "the file is in UTF-16. Save it as UTF-8, or convert it with iconv -f UTF-16 -t UTF-8";
     return NULL;
+}
+
+static void add_utf8(uint32_t code, struct text *out) {
+    static const unsigned char leads[] = {0, 0xc0, 0xe0, 0xf0};
+    int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+    for (int i = more; i >= 0; i--) {
+        char byte = (char)(i == more ? leads[more] | code >> 6 * i : 0x80 | (code >> 6 * i & 0x3f));
+        text_add_bytes(out, &byte, 1);
+    }
+}
+
+bool encoding_add_utf16(const char *bytes, size_t length, struct text *out) {
+    if (length % 2 != 0 || encoding_problem(bytes, length) == NULL) {
+        return false;
+    }
+    const unsigned char *units = (const unsigned char *)bytes;
+    size_t high = units[0] == 0xfe || units[0] == 0 ? 0 : 1;
+    uint32_t before = 0;
+    for (size_t i = 0; i < length; i += 2) {
+        uint32_t code = (uint32_t)units[i + high] << 8 | units[i + 1 - high];
+        if (code >> 10 == 0x37) { /* the second half of a surrogate pair */
+            add_utf8(before >> 10 == 0x36 ? 0x10000 + ((before & 0x3ff) << 10 | (code & 0x3ff)) : 0xfffd, out);
+        } else if (code >> 10 != 0x36 && (i > 0 || code != 0xfeff)) {
+            add_utf8(code, out);
+        }
+        before = code;
+    }
+    return true;
 }
 
 static bool is_continuation(char byte) { return ((unsigned char)byte & 0xc0) == 0x80; }

@@ -11,27 +11,6 @@
 #include "sim/lab/system/jsonout.h"
 #include "sim/lab/system/outfile.h"
 
-/* PowerShell and Notepad save UTF-16, and a lecturer cannot ask each student to save again.
- * Surrogate pairs are dropped, because no answer needs them. */
-static void convert_utf16(struct text *content) {
-    const unsigned char *bytes = (const unsigned char *)content->bytes;
-    size_t high = bytes[0] == 0xfe || bytes[0] == 0 ? 0 : 1;
-    struct text narrow = {0};
-    for (size_t i = 0; i + 1 < content->length; i += 2) {
-        unsigned code = (unsigned)bytes[i + high] << 8 | bytes[i + 1 - high];
-        if (code < 0x80) {
-            text_add_bytes(&narrow, &(char){(char)code}, 1);
-        } else if (code < 0x800) {
-            text_add(&narrow, "%c%c", (int)(0xc0 | code >> 6), (int)(0x80 | (code & 0x3f)));
-        } else if (code < 0xd800 || code > 0xdfff) {
-            text_add(&narrow, "%c%c%c", (int)(0xe0 | code >> 12), (int)(0x80 | (code >> 6 & 0x3f)),
-                     (int)(0x80 | (code & 0x3f)));
-        }
-    }
-    text_free(content);
-    *content = narrow;
-}
-
 /* `advice` follows the message about a folder or a file that is not text. */
 static bool load(const char *path, const char *advice, struct text *content) {
     if (!outfile_load_bytes(strcmp(path, "-") == 0 ? "/dev/stdin" : path, content)) {
@@ -42,8 +21,10 @@ static bool load(const char *path, const char *advice, struct text *content) {
         }
         return false;
     }
-    if (encoding_problem(text_string(content), content->length) != NULL) {
-        convert_utf16(content);
+    struct text narrow = {0};
+    if (encoding_add_utf16(text_string(content), content->length, &narrow)) {
+        text_free(content);
+        *content = narrow;
     }
     const char *text = text_string(content);
     if (strlen(text) < content->length || strncmp(text, "%PDF", 4) == 0 || strncmp(text, "{\\rtf", 5) == 0) {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/text/encoding.h"
 #include "sim/base/text/spelling.h"
 #include "sim/cc/cc.h"
 #include "sim/cli/schedule_input.h"
@@ -194,8 +195,14 @@ bool play_request_open(struct play_request *request, size_t number, struct text 
         shipped_resolve(request->command, play_request_names_sql(request->argument) ? SHIPPED_SQL : SHIPPED_SCHEDULE,
                         request->argument);
     read_source(request, input);
-    return !schedule_input_is_written(request->source) &&
-           sql_script_is_sql(request->source, text_string(input), input->length);
+    bool is_sql = !schedule_input_is_written(request->source) &&
+                  sql_script_is_sql(request->source, text_string(input), input->length);
+    struct text narrow = {0};
+    if (is_sql && encoding_add_utf16(text_string(input), input->length, &narrow)) {
+        text_free(input);
+        *input = narrow;
+    }
+    return is_sql;
 }
 
 const char *play_request_source(const struct play_request *request) {

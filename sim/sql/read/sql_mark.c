@@ -23,8 +23,7 @@ static size_t name_length(const char *at) {
     }
 }
 
-/* Whether the word is in a list whose words each end with a space. */
-static bool is_among(const char *word, size_t length, const char *list) {
+bool sql_mark_is_among(const char *word, size_t length, const char *list) {
     for (const char *at = list; *at != '\0'; at = strchr(at, ' ') + 1) {
         if (strcspn(at, " ") == length && strncasecmp(at, word, length) == 0) {
             return true;
@@ -38,7 +37,7 @@ static bool is_numbered(const char *word, size_t length) {
     size_t stem = strcspn(word, DIGITS "_ \n");
     size_t number = stem + (word[stem] == '_');
     return number < length && number + strspn(word + number, DIGITS) == length &&
-           is_among(word, stem, "t s tx trx txn session transaction conn connection terminal client ");
+           sql_mark_is_among(word, stem, "t s tx trx txn session transaction conn connection terminal client ");
 }
 
 /* Reads `session NAME` or `transaction NAME`, and returns its end or NULL. Session 1 gets the name S1. */
@@ -52,9 +51,10 @@ static const char *read_title(struct sql_reader *reader, const char *at, struct 
     }
     bool is_number = length > 0 && strspn(name, DIGITS) == length;
     if (length == 0 ||
-        !(is_among(at, title, "session transaction ") ||
-          ((is_number || length == 1) && is_among(at, title, "connection terminal client tx trx txn "))) ||
-        (is_among(name, length, "begins starts ends commits committed aborts isolation variables settings table ") &&
+        !(sql_mark_is_among(at, title, "session transaction ") ||
+          ((is_number || length == 1) && sql_mark_is_among(at, title, "connection terminal client tx trx txn "))) ||
+        (sql_mark_is_among(name, length,
+                           "begins starts ends commits committed aborts isolation variables settings table ") &&
          strncmp(name + length, ", weight ", strlen(", weight ")) != 0)) {
         return NULL;
     }
@@ -62,14 +62,14 @@ static const char *read_title(struct sql_reader *reader, const char *at, struct 
     copy[0] = (char)(*at & ~0x20);
     memcpy(copy + is_number, name, length);
     mark->name = copy;
-    mark->is_type = !is_number && is_among(at, title, "transaction ");
+    mark->is_type = !is_number && sql_mark_is_among(at, title, "transaction ");
     return name + length;
 }
 
 static const char *read_weight(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
     const char *word = behind_blanks(at);
     word = behind_blanks(word + (*word == ','));
-    if (!is_among(word, name_length(word), "weight ")) {
+    if (!sql_mark_is_among(word, name_length(word), "weight ")) {
         return at;
     }
     at = behind_blanks(word + strlen("weight"));
@@ -88,7 +88,7 @@ static const char *read_weight(struct sql_reader *reader, const char *at, struct
 
 static const char *read_known_name(struct sql_reader *reader, const char *at, struct sql_mark *mark) {
     size_t length = name_length(at);
-    if (is_among(at, length, "either ")) {
+    if (sql_mark_is_among(at, length, "either ")) {
         mark->name = "either";
     } else if (is_numbered(at, length)) {
         mark->name = sql_arena_string(reader->arena, at, length);
@@ -148,12 +148,12 @@ static size_t psql_prompt(const char *at, const char *states) {
 size_t sql_mark_prompt(struct sql_lexer lexer) {
     const char *at = lexer.at;
     size_t length = name_length(at);
-    if (is_among(at, length, "mariadb mysql ") && strncmp(at + length, " [", 2) == 0) {
+    if (sql_mark_is_among(at, length, "mariadb mysql ") && strncmp(at + length, " [", 2) == 0) {
         length += strcspn(at + length, "]\n");
         return strncmp(at + length, "]>", 2) == 0 ? length + 2 : 0;
     }
     bool is_client =
-        is_among(at, length, "mysql mariadb sqlite sql psql ") || (length > 0 && strspn(at, DIGITS) == length);
+        sql_mark_is_among(at, length, "mysql mariadb sqlite sql psql ") || (length > 0 && strspn(at, DIGITS) == length);
     return is_client && at[length] == '>' ? length + 1 : psql_prompt(at, "=");
 }
 
@@ -188,7 +188,7 @@ size_t sql_mark_prefix(struct sql_reader *reader, struct sql_lexer lexer, struct
     } else {
         rest = rest != NULL ? rest : at + length;
         bool has_sign = length > 0 && (*rest == '>' || (*rest == ':' && rest[1] != ':' && rest[1] != '='));
-        bool is_message = is_among(at, length, "error detail hint context statement notice warning ");
+        bool is_message = sql_mark_is_among(at, length, "error detail hint context statement notice warning ");
         rest = has_sign && !is_message && (is_certain || leads_to_statement(lexer, rest + 1)) ? rest + 1 : NULL;
     }
     if (rest == NULL) {

@@ -4,7 +4,7 @@
 #include <strings.h>
 
 #include "sim/base/text/encoding.h"
-#include "sim/sql/read/sql_script.h"
+#include "sim/sql/read/sql_reader.h"
 
 static void add_lines(const char *at, const char *end, struct text *out) {
     for (const char *stop; (stop = memchr(at, '\r', (size_t)(end - at))) != NULL;) {
@@ -79,19 +79,65 @@ static void add_tokens(const struct text *text, struct text *out) {
     add_unquoted(done, lexer.end, out);
 }
 
+/* ---- Markdown ---- */
+
+/* Whether a line has a command, ends a statement, or begins one in capitals or behind a mark. */
+static bool has_sql(const char *at, const char *end) {
+    struct sql_lexer lexer = {.at = at, .end = end};
+    struct sql_token first = sql_token_next(&lexer), last = first;
+    bool found = first.kind == SQL_TOKEN_COMMAND || (sql_parse_begins(&first) && first.start[1] < 'a');
+    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+        found |=
+            last.start == first.start + first.length && strchr(":>", *last.start) != NULL && sql_parse_begins(&token);
+        last = token.kind == SQL_TOKEN_COMMENT ? last : token;
+    }
+    return found || sql_token_is(&last, ";");
+}
+
+/* Makes comments of the lines outside the fences. A text that has SQL there is no Markdown, and stays as it is. */
+static void comment_prose(struct text *text) {
+    const char *at = text_string(text), *end = at + text->length;
+    struct text out = {0};
+    bool is_markdown = strstr(at, "```") != NULL, is_inside = false, has_fence = false;
+    for (const char *stop; is_markdown && at < end; at = stop + (stop < end)) {
+        stop = sql_line_end(at, end);
+        const char *word = at + strspn(at, " \t");
+        bool is_fence = strncmp(word, "```", 3) == 0;
+        bool is_prose = !is_fence && !is_inside && word < stop && strncmp(word, "--", 2) != 0;
+        is_markdown = !is_prose || !has_sql(word, stop);
+        is_inside ^= is_fence;
+        has_fence |= is_fence;
+        text_add(&out, "%s", is_prose ? "-- " : "");
+        text_add_bytes(&out, at, (size_t)(stop - at) + (stop < end));
+    }
+    if (is_markdown && has_fence && !is_inside) {
+        text_clear(text);
+        text_add_bytes(text, out.bytes, out.length);
+    }
+    text_free(&out);
+}
+
+/* ---- The whole text ---- */
+
 void sql_plain_add(const char *bytes, size_t length, struct text *out) {
+    struct text narrow = {0}, lines = {0};
+    if (encoding_add_utf16(bytes, length, &narrow)) {
+        bytes = text_string(&narrow);
+        length = narrow.length;
+    }
+    add_lines(bytes + encoding_mark_length(bytes, length), bytes + length, &lines);
+    comment_prose(&lines);
     size_t ascii = 0;
-    while (ascii < length && (unsigned char)bytes[ascii] < 0x80) {
+    while (ascii < lines.length && (unsigned char)lines.bytes[ascii] < 0x80) {
         ascii++;
     }
-    if (ascii == length) {
-        add_lines(bytes, bytes + length, out);
-        return;
+    if (ascii == lines.length) {
+        text_add_bytes(out, text_string(&lines), lines.length);
+    } else {
+        add_tokens(&lines, out);
     }
-    struct text lines = {0};
-    add_lines(bytes, bytes + length, &lines);
-    add_tokens(&lines, out);
     text_free(&lines);
+    text_free(&narrow);
 }
 
 const char *sql_plain_problem(const struct sql_token *token) {

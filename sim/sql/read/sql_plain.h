@@ -9,7 +9,8 @@
 #include "sim/sql/read/sql_token.h"
 
 /* Appends the text with \n at each line's end, straight quotes and ASCII blanks, and without invisible characters.
- * Inside quotes and in the data of COPY, only the line ends change. Each line keeps its number. */
+ * Inside quotes and in the data of COPY, only the line ends change. Each line keeps its number. UTF-16 becomes UTF-8,
+ * and the prose around the fences of Markdown becomes comments. */
 void sql_plain_add(const char *bytes, size_t length, struct text *out);
 
 /* Returns a message if the token has a character that a word processor puts in place of ASCII. Otherwise returns NULL.

@@ -1,0 +1,224 @@
+/* sql_near_mark.c - finds the comments that nearly are marks, so that no invariant, weight, cost or pace is dropped
+ * without a message.
+ *
+ * Prose uses the same words. So a comment is near a mark only if it also has the mark's shape: an invariant has a query,
+ * a cost has a time, a weight has a number, and a heading has a short name. */
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/sql/read/sql_plain.h"
+#include "sim/sql/read/sql_reader.h"
+
+#define LETTERS "abcdefghijklmnopqrstuvwxyz"
+#define DIGITS  "0123456789"
+#define SIGNS   " \t\n-=*#:;,./()[]{}<>@~+!\"'`"
+
+enum { LINE_BYTES = 400, WORD_BYTES = 16 };
+
+/* ---- Words. All text is in lower case ---- */
+
+static const char *behind_signs(const char *at) {
+    for (at += strspn(at, SIGNS); strncmp(at, "\xE2\x80", 2) == 0 && at[2] != '\0';) { /* dashes and curly quotes */
+        at += 3 + strspn(at + 3, SIGNS);
+    }
+    return at;
+}
+
+static const char *behind_word(const char *at) { return behind_signs(at + strspn(at, LETTERS)); }
+static const char *behind_name(const char *at) { return at + strcspn(at, " \t\n=*:;,/()[]{}<>@\"'`"); }
+static const char *next_word(const char *at) { return behind_signs(at + strcspn(at, SIGNS)); }
+static bool is_word(const char *at, const char *list) { return sql_mark_is_among(at, strspn(at, LETTERS), list); }
+
+/* Whether the word at `at` is `mark`, or a misspelling of it. */
+static bool resembles(const char *at, const char *mark) {
+    const char *const words[] = {mark,         "section",     "season",        "sessions", "transactions",
+                                 "transition", "translation", "transactional", "transfer", "cast"};
+    char word[WORD_BYTES];
+    snprintf(word, sizeof word, "%.*s", (int)strspn(at, LETTERS), at);
+    return *at == *mark && text_nearest(word, words, sizeof words / sizeof *words) == mark;
+}
+
+/* The last character before `at` that is no blank. At the start of the line, it is a line's end. */
+static char sign_before(const char *line, const char *at) {
+    while (at > line && (at[-1] == ' ' || at[-1] == '\t')) {
+        at--;
+    }
+    return (char)(at > line ? at[-1] : '\n');
+}
+
+/* Whether a number stands at `at`, with at most a unit, and ends its clause. */
+static bool is_last_number(const char *at) {
+    const char *rest = at + strspn(at, DIGITS ".");
+    rest += strspn(rest, LETTERS "%");
+    return isdigit((unsigned char)*at) && strchr(",;)]*", rest[strspn(rest, " \t")]) != NULL;
+}
+
+/* ---- The shapes ---- */
+
+static bool has_query(const char *line, const char *at) {
+    for (; *at != '\0'; at = next_word(at)) {
+        bool follows_sign = strchr(":=->(,;\n", sign_before(line, at)) != NULL;
+        if ((is_word(at, "select ") && (follows_sign || strstr(at, " from ") != NULL || strpbrk(at, "(=<>") != NULL)) ||
+            (is_word(at, "with ") && strstr(at, "(select ") != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `below` is the comment's next line, or empty. */
+static bool is_near_invariant(const char *line, const char *below) {
+    for (const char *at = line; *at != '\0'; at = next_word(at)) {
+        if (resembles(at, "invariant") &&
+            (at == line ? has_query(line, at) || is_word(below, "select ") : strstr(at, ": select ") != NULL)) {
+            return true;
+        }
+    }
+    /* With a name and a condition, only the SELECT is missing. */
+    const char *colon = strchr(line, ':');
+    return resembles(line, "invariant") && colon != NULL && colon > behind_word(line) && strpbrk(colon, "=<>") != NULL;
+}
+
+static bool is_time(const char *at) {
+    const char *unit = at + strspn(at, DIGITS ".,");
+    if (unit == at) { /* a distribution */
+        return at[strspn(at, LETTERS)] == '(' && strpbrk(at, DIGITS) == behind_word(at);
+    }
+    unit += strspn(unit, " ");
+    return is_word(unit, "ns us ms s min sec secs msec second seconds millis milliseconds microseconds ") ||
+           strncmp(unit, "µs", strlen("µs")) == 0;
+}
+
+static bool is_near_cost(const char *line) {
+    for (const char *at = line; *at != '\0'; at = next_word(at)) {
+        const char *value = behind_word(at);
+        if (!resembles(at, "cost")) {
+            continue;
+        }
+        bool has_sign = strchr(":=", sign_before(line, value)) != NULL;
+        bool begins_clause = strchr(",;(-\n", sign_before(line, at)) != NULL;
+        bool is_short = *next_word(value) == '\0' || *next_word(next_word(value)) == '\0';
+        if (is_time(value) ? has_sign || (begins_clause && (is_short || is_word(at, "cost ")))
+                           : at == line && is_word(at, "cost ") && is_last_number(value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_near_pace(const char *line) {
+    const char *first = behind_word(line), *second = next_word(first);
+    return resembles(line, "pace") && (is_word(first, "purge ") || is_word(second, "pauses pause goes "));
+}
+
+static bool is_title(const char *line) { return resembles(line, "transaction") || resembles(line, "session"); }
+
+/* The number of weights in the line. Without a title, a weight must be a clause of its own. */
+static int count_weights(const char *line, bool has_title) {
+    int count = 0;
+    for (const char *at = line; *at != '\0'; at = next_word(at)) {
+        const char *value = behind_word(at);
+        bool is_clause = strchr(",;(\n", sign_before(line, at)) != NULL && is_last_number(value);
+        count += resembles(at, "weight") && isdigit((unsigned char)*value) &&
+                 strchr("<>", sign_before(line, value)) == NULL && (has_title || is_clause);
+    }
+    return count;
+}
+
+/* Whether a clause behind the name of a type is a number, or a word and a number, other than its weight. */
+static bool has_unknown_setting(const char *line, bool has_weight) {
+    for (const char *at = behind_name(behind_word(line)); *at != '\0'; at += strcspn(at, ",;(")) {
+        at = behind_signs(at);
+        bool is_weight = has_weight && is_word(at, "weight ");
+        if (!is_weight && is_last_number(behind_signs(at + strspn(at, LETTERS "_")))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A title and a name of up to three words, none of which is common in prose about transactions. Or T2 in brackets. */
+static bool is_near_heading(const char *line) {
+    static const char prose[] =
+        "is are was has have can may must will should does not no the an of in on for to with and or here now "
+        "begin begins start starts started end ends ended commit commits committed abort aborts aborted rolls rollback "
+        "waits blocks fails done complete finished isolation level variable variables setting settings state timeout "
+        "table tables log logs data rows history id ids lock locks block boundary handling management ";
+    const char *at = behind_word(line);
+    if (is_word(line, "t ") && isdigit((unsigned char)*at)) {
+        return *behind_signs(at + strspn(at, DIGITS)) == '\0';
+    }
+    int words = 0;
+    for (; *at != '\0' && !is_word(at, prose); words++) {
+        at = behind_signs(behind_name(at));
+    }
+    return is_title(line) && *at == '\0' && words >= 1 && words <= (*line == 't' ? 3 : 2);
+}
+
+/* ---- Comments ---- */
+
+/* Copies the line at `at` without its leading signs, and returns its end. */
+static const char *copy_line(const char *at, const char *end, char *line) {
+    const char *stop = sql_line_end(at, end);
+    while (at < stop && strchr(SIGNS, *at) != NULL) {
+        at++;
+    }
+    size_t length = 0;
+    for (; at + length < stop && length < LINE_BYTES - 1; length++) {
+        line[length] = (char)(at[length] >= 'A' && at[length] <= 'Z' ? at[length] | 0x20 : at[length]);
+    }
+    line[length] = '\0';
+    return stop;
+}
+
+/* Returns the accepted form of the mark that the line nearly is, or NULL. */
+static const char *advice_for(const char *line, const char *below, const struct sql_comment *comment) {
+    bool has_cost = !comment->begins_line && sql_plain_after_key(comment->token->start, "cost:") != NULL;
+    bool is_heading = comment->begins_line && comment->mark.form > SQL_MARK_IN_PROSE;
+    bool has_title = is_title(line) || is_word(line, "transactions txn trx tx ");
+    if (is_near_invariant(line, below)) {
+        return "an invariant as `-- invariant NAME: SELECT ...`, on a line of its own";
+    }
+    if (is_near_pace(line)) {
+        return "a pace as `-- pace: T1 goes on`, on a line of its own";
+    }
+    if (comment->is_in_session && !has_cost && is_near_cost(line)) {
+        return "a cost as `-- cost: 20ms`, as the only comment behind its statement";
+    }
+    if (comment->is_nested || (comment->is_pgbench && !has_title)) {
+        return NULL;
+    }
+    if (((has_title || comment->is_in_type) &&
+         count_weights(line, has_title) > (is_heading && comment->mark.has_weight)) ||
+        (is_heading && has_title && comment->mark.is_type && has_unknown_setting(line, comment->mark.has_weight))) {
+        return "a type as `-- transaction NAME, weight 9`, on a line of its own. The name is one word, and the weight is "
+               "the only setting";
+    }
+    return NULL;
+}
+
+bool sql_near_mark_check(struct sql_reader *reader, const struct sql_comment *comment) {
+    const struct sql_token *token = comment->token;
+    const char *end = token->start + token->length;
+    if (*token->start == '`' || strncmp(token->start, "/*!", 3) == 0 || strncmp(token->start, "/*+", 3) == 0) {
+        return false;
+    }
+    int lines = 0;
+    bool is_heading = false;
+    for (const char *at = token->start; at < end; at++) {
+        char line[LINE_BYTES], below[LINE_BYTES] = "";
+        at = copy_line(at, end, line);
+        if (at < end || (*at == '\n' && strncmp(at + 1 + strspn(at + 1, " \t"), "--", 2) == 0)) {
+            copy_line(at + 1, reader->lexer.end, below);
+        }
+        const char *advice = advice_for(line, below, comment);
+        if (advice != NULL) {
+            sql_refuse(reader->mistake, token->place,
+                       "this comment is nearly a mark. Write %s. If it is prose, reword it", advice);
+        }
+        lines += *line != '\0';
+        is_heading |= is_near_heading(line);
+    }
+    return is_heading && lines == 1 && !comment->is_nested && !comment->is_pgbench;
+}
