@@ -264,7 +264,7 @@ SQL
     with() { { head -n 2 seat.sql && printf '%s\n' "$@"; } | ccsim play - --json | jq -r .note; }
     [[ $(with 'T1: DELETE FROM seat WHERE id = :id;') == 'the variable id is never set'* ]]
     [ "$(with '\set id 1' 'T1: DELETE FROM seat WHERE id = :id;')" = null ]
-    [[ $(with 'T1: DELETE a FROM seat a JOIN seat b ON a.num = b.num WHERE b.id = 1;') == *'step 1 scans all of seat'* ]]
+    [[ $(with 'T1: DELETE a FROM seat a JOIN seat b ON a.num = b.num WHERE b.id = 1;') == *'in step 1, '*'scans all of seat'* ]]
     [ "$(with 'T1: DELETE a FROM seat b JOIN seat a ON a.num = b.num WHERE b.id = 1;')" = null ]
 }
 

@@ -170,7 +170,9 @@ static enum cc_status visit(struct cc *cc, struct txn *txn, const struct innodb_
         return status;
     }
     struct innodb_place row;
-    bool is_live = !newest->absent, spares_row = is_beyond && part->tests_entry;
+    bool is_live = !newest->absent,
+         spares_row = part->tests_entry &&
+                      (is_beyond || !current_statement_accepts(&innodb_txn(txn)->statement, place->key, newest));
     if (is_live && part->needs_row && !spares_row && innodb_find_row(cc, place, &row)) {
         status = lock_record(cc, txn, &row, mode_of(txn) | INNODB_RECORD);
         if (status != CC_OK) {

@@ -202,6 +202,7 @@ struct sql_play {
     struct sql_script *script;
     struct sql_ground *ground;
     bool owns_ground;
+    bool is_rehearsal; /* set by `explore`: its notes must hold for every order of the statements */
     /* The members `table` of its indexes are no longer valid. The next play on the ground undoes its DDL. */
     struct sql_schema *schema;
     const struct cc_ops *algorithm;

@@ -147,39 +147,6 @@ static unsigned constructs_of(const struct sql_play *play) {
     return found;
 }
 
-/* Whether a join begins with a scan of a whole table, and only its later tables have a condition. */
-static bool joins_blindly(const struct sql_loop *loop) {
-    const struct sql_query *query = loop->source->home;
-    return loop->way == SQL_BY_ALL && loop->source->relation != NULL && loop->conditions.count == 0 && query != NULL &&
-           query->sources.count > 1 && query->sources.items[0] == loop->source && query->where != NULL &&
-           !query->sources.items[1]->left;
-}
-
-/* Names the first statement that locks, and whose condition may give the server a better plan. */
-static void add_doubt(const struct sql_play *play, struct text *out) {
-    enum sql_dialect dialect = play->script->values.dialect;
-    for (size_t i = 0; i < play->statements.count && dialect != SQL_SQLITE; i++) {
-        const struct sql_play_statement *statement = &play->statements.items[i];
-        for (size_t k = 0; sql_notes_plan_matters(play, statement) && k < statement->program->loops.count; k++) {
-            const struct sql_loop *loop = statement->program->loops.items[k];
-            if (joins_blindly(loop)) {
-                text_add(out,
-                         "%sccsim joins in the written order, so step %zu scans all of %s. If EXPLAIN begins with "
-                         "another table, write that table first",
-                         out->length > 0 ? "; " : "", i + 1, loop->source->relation->name);
-                return;
-            }
-            if (sql_loop_is_doubtful(loop, dialect)) {
-                text_add(
-                    out,
-                    "%sccsim uses no index for an OR, NOT or <> in step %zu. The server may use one, and lock less or in another order",
-                    out->length > 0 ? "; " : "", i + 1);
-                return;
-            }
-        }
-    }
-}
-
 static void add_constructs(const struct sql_play *play, struct text *out) {
     static const char *const names[CONSTRUCTS] = {"secondary indexes",
                                                   "foreign keys",
@@ -210,7 +177,7 @@ static void add_constructs(const struct sql_play *play, struct text *out) {
             text_add(out, "%s%s", names[i], found >> i > 1 ? ", " : "");
         }
     }
-    add_doubt(play, out);
+    sql_doubts_add(play, out);
 }
 
 /* Whether a statement sets an sql_mode that names neither a strict mode nor the mode before it. */

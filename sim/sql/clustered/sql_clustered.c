@@ -92,5 +92,9 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     return next;
 }
 
-const struct sql_executor sql_clustered_executor = {
-    .start = start, .plan = sql_search_plan, .read = sql_search_read, .change = change, .insert = sql_clustered_insert};
+const struct sql_executor sql_clustered_executor = {.start = start,
+                                                    .plan = sql_search_plan,
+                                                    .read = sql_search_read,
+                                                    .skip = sql_search_skip,
+                                                    .change = change,
+                                                    .insert = sql_clustered_insert};

@@ -99,6 +99,40 @@ static struct sql_filter *filter_of(const struct searcher *searcher) {
                : sql_filter_new(searcher->unit, &searcher->loop->filters, source->relation, source->row);
 }
 
+/* Whether an entry is enough to test a condition. An entry may spell a text in another case than its row. */
+static bool fits_entry(const struct searcher *searcher, const struct sql_expr *expr, bool is_compared) {
+    const struct sql_numbers *columns = &searcher->search->index->columns;
+    if (expr->op == SQL_REGISTER && expr->source == searcher->loop->source) {
+        return sql_numbers_have(columns, columns->count, expr->column) && (is_compared || expr->type.kind != SQL_TEXT);
+    }
+    bool fits = !expr->waits, compares = expr->op >= SQL_EQ && expr->op <= SQL_LIKE;
+    for (size_t i = 1; i < expr->args.count; i++) {
+        compares &= !expr->args.items[i]->type.keeps_case || expr->args.items[0]->type.keeps_case;
+    }
+    for (size_t i = 0; i < expr->args.count && fits; i++) {
+        fits = fits_entry(searcher, expr->args.items[i], compares);
+    }
+    return fits;
+}
+
+/* Index condition pushdown: the engine tests these conditions on the entry, and locks the row only if they hold. */
+static struct sql_filter *entry_filter_of(const struct searcher *searcher) {
+    const struct sql_loop *loop = searcher->loop;
+    const struct sql_search *search = searcher->search;
+    struct sql_exprs pushed = {0};
+    bool pushes = search->part.tests_entry && search->locking != LOCKING_NONE && loop->way == SQL_BY_RANGE;
+    for (size_t i = 0; pushes && i < loop->filters.count; i++) {
+        if (fits_entry(searcher, loop->filters.items[i], false)) {
+            sql_push(searcher->unit->arena, &pushed, loop->filters.items[i]);
+        }
+    }
+    struct sql_filter *filter = sql_filter_new(searcher->unit, &pushed, loop->source->relation, loop->source->row);
+    if (filter != NULL) {
+        filter->index = search->index;
+    }
+    return filter;
+}
+
 /* Whether the program must see the committed version in a semi-consistent read, because a test may wait. */
 static bool takes_old(const struct searcher *searcher) {
     const struct sql_loop *loop = searcher->loop;
@@ -128,7 +162,7 @@ static struct sql_access *next_record(const struct searcher *searcher) {
     access->form.patience = search->patience;
     access->answer = search->answer;
     access->covers = uses_entry_alone(searcher);
-    access->filter = sql_holds_rows(search->index) ? filter_of(searcher) : NULL;
+    access->filter = sql_holds_rows(search->index) ? filter_of(searcher) : entry_filter_of(searcher);
     access->loop = loop;
     return access;
 }
@@ -186,6 +220,15 @@ static void release_row(const struct searcher *searcher) {
         sql_place(unit, other);
     }
     sql_place(unit, done);
+}
+
+void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan) {
+    struct sql_loop *loop = plan->loops.count == 1 ? plan->loops.items[0] : NULL;
+    const struct sql_query *query = plan->query;
+    if (unit->dialect == SQL_MYSQL && loop != NULL && loop->source->relation != NULL && loop->way != SQL_BY_KEY &&
+        !plan->sorts && !query->distinct && query->group.count + query->aggregates.count == 0) {
+        release_row(&(struct searcher){.unit = unit, .plan = plan, .loop = loop, .search = loop->own});
+    }
 }
 
 /* The committed version has matched. The inner loops run for it, and lock. Then the search waits for the row. */

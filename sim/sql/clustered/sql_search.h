@@ -45,6 +45,8 @@ void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop);
 /* ---- sql_search.c ---- */
 
 int sql_search_read(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done);
+/* At RU and RC, MySQL releases a row that OFFSET skips, if the search still stands at that row. */
+void sql_search_skip(struct sql_unit *unit, struct sql_plan *plan);
 /* A part that returns the next record at a cursor, whose first `width` columns are fixed. Other bounds: 0. */
 struct sql_access *sql_search_step(struct sql_unit *unit, struct sql_index *index, int cursor, int width, int row,
                                    enum sql_purpose purpose);

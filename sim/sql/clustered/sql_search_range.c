@@ -76,7 +76,7 @@ void sql_search_extend(struct sql_unit *unit, struct sql_loop *loop) {
            (loop->range.items[0].op == SQL_IN || loop->range.items[0].op == SQL_EQ)) {
         size_t position = loop->equal.count + 1;
         struct sql_bounds next = {0};
-        if (position < loop->index->declared) {
+        if (position < sql_searched_width(loop->index, unit->dialect)) {
             next = bounds_on(unit, loop, loop->index->columns.items[position]);
         }
         if (next.count == 0 && loop->range.items[0].op == SQL_IN) {

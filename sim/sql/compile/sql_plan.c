@@ -29,10 +29,12 @@ static int column_of(const struct sql_expr *expr, const struct sql_source *sourc
     return -1;
 }
 
-static bool asks(const struct sql_expr *expr) {
-    bool found = expr->op == SQL_ASK;
-    for (size_t i = 0; i < expr->args.count && expr->waits && !found; i++) {
-        found = asks(expr->args.items[i]);
+/* Whether the value may differ from row to row. */
+static bool is_volatile(const struct sql_expr *expr, enum sql_dialect dialect) {
+    const char *clock = sql_is_innodb(dialect) ? "sysdate" : "clock_timestamp";
+    bool found = expr->op == SQL_ASK || (expr->op == SQL_FUNCTION && sql_same_name(expr->name, clock));
+    for (size_t i = 0; i < expr->args.count && !found; i++) {
+        found = is_volatile(expr->args.items[i], dialect);
     }
     return found;
 }
@@ -42,8 +44,15 @@ static bool converts(const struct sql_expr *column, const struct sql_expr *value
     return column->type.kind == SQL_TEXT && sql_kind_is_number(value->type.kind);
 }
 
-static bool can_bound(const struct sql_expr *column, const struct sql_expr *value, const struct sql_source *source) {
-    return (value->uses & source->bit) == 0 && !converts(column, value) && !asks(value);
+static bool can_bound(const struct sql_unit *unit, const struct sql_expr *column, const struct sql_expr *value,
+                      const struct sql_source *source) {
+    return (value->uses & source->bit) == 0 && !converts(column, value) && !is_volatile(value, unit->dialect);
+}
+
+/* MySQL cannot turn a subquery with aggregates or a UNION into a join, so it tests each row against the result. */
+static bool gives_keys(const struct sql_unit *unit, const struct sql_expr *column, const struct sql_query *query) {
+    bool joins = query->aggregates.count == 0 && query->having == NULL && query->verb != SQL_UNION;
+    return query->outer == 0 && !converts(column, query->items.items[0].expr) && (joins || unit->dialect != SQL_MYSQL);
 }
 
 /* The text before the % of a pattern such as 'abc%', or NULL. */
@@ -61,14 +70,15 @@ static enum sql_operator mirrored(enum sql_operator op) {
     return op == SQL_LT ? SQL_GT : op == SQL_LE ? SQL_GE : op == SQL_GT ? SQL_LT : op == SQL_GE ? SQL_LE : op;
 }
 
-/* `WHERE active` is `active = true`. */
+/* `WHERE active` is `active = true`. MySQL's flags are integers, so it has a value only for `NOT active`. */
 static bool bound_of_flag(struct sql_unit *unit, const struct sql_source *source, struct sql_bound *bound) {
     bool is_negated = bound->condition->op == SQL_NOT;
     const struct sql_expr *flag = is_negated ? bound->condition->args.items[0] : bound->condition;
     bound->op = SQL_EQ;
     bound->column = column_of(flag, source);
     sql_push(unit->arena, &bound->args, sql_constant(unit, !is_negated));
-    return bound->column >= 0 && flag->type.kind == SQL_BOOLEAN;
+    bool is_zero = is_negated && unit->dialect == SQL_MYSQL && flag->type.kind == SQL_INTEGER;
+    return bound->column >= 0 && (flag->type.kind == SQL_BOOLEAN || is_zero);
 }
 
 /* In `name = BINARY 'a'`, an index that ignores case finds too many rows. */
@@ -93,16 +103,14 @@ bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struc
     const struct sql_expr *column = condition->args.items[side];
     bound->op = side == 1 ? mirrored(op) : op;
     bound->column = column_of(column, source);
-    bool fits = bound->column >= 0 &&
-                (op != SQL_IN_QUERY ||
-                 (condition->query->outer == 0 && !converts(column, condition->query->items.items[0].expr))) &&
+    bool fits = bound->column >= 0 && (op != SQL_IN_QUERY || gives_keys(unit, column, condition->query)) &&
                 (op != SQL_LIKE || column->type.kind == SQL_TEXT) &&
                 (op < SQL_LT || op > SQL_GE || column->type.keeps_case || !mixes_cases(unit, condition));
     for (size_t i = 0; i < condition->args.count && fits; i++) {
         if (i != side) {
             struct sql_expr *value =
                 op == SQL_LIKE ? prefix_of(unit, condition->args.items[i]) : condition->args.items[i];
-            fits = value != NULL && can_bound(column, value, source);
+            fits = value != NULL && can_bound(unit, column, value, source);
             sql_push(unit->arena, &bound->args, value);
         }
     }
@@ -136,15 +144,14 @@ static bool bound_of_choices(struct sql_unit *unit, struct sql_expr *choices, co
 
 /* ---- The index of one loop ---- */
 
-/* A partial index serves only if the query repeats each of its conditions. */
+/* A partial index serves only if the query implies each of its conditions. */
 static bool is_implied(struct sql_unit *unit, const struct sql_index *index, const struct sql_loop *loop) {
     struct sql_exprs needed = {0};
     sql_expr_split(unit->arena, index->where, &needed);
     for (size_t i = 0; i < needed.count; i++) {
         bool found = false;
         for (size_t k = 0; k < loop->conditions.count && !found; k++) {
-            const struct sql_expr *condition = loop->conditions.items[k];
-            found = condition->uses == loop->source->bit && sql_expr_equal(needed.items[i], condition);
+            found = sql_rewrite_implies(loop->conditions.items[k], needed.items[i], loop->source, unit->dialect);
         }
         if (!found) {
             return false;
@@ -186,11 +193,21 @@ static void try_choices(struct sql_unit *unit, const struct sql_index *index, st
     }
 }
 
+/* Whether the loop searches a list of whole keys of a unique index. */
+static bool lists_keys(const struct sql_loop *loop) {
+    bool found = loop->range.count > 0 && loop->range.items[0].op == SQL_IN && loop->index->unique &&
+                 loop->equal.count + 1 + loop->listed.count == loop->index->declared;
+    for (size_t i = 0; i < loop->equal.count; i++) {
+        found &= loop->equal.items[i].op != SQL_IS_NULL;
+    }
+    return found;
+}
+
 /* Fills the way, the index and the bounds of `path`, and returns its score. 0: the index is of no use. */
 static size_t try_index(struct sql_unit *unit, struct sql_index *index, const struct sql_bounds *bounds,
                         struct sql_loop *path) {
     bool has_null = false;
-    for (size_t i = 0; i < index->declared && path->equal.count == i; i++) {
+    for (size_t i = 0; i < sql_searched_width(index, unit->dialect) && path->equal.count == i; i++) {
         path->range = (struct sql_bounds){0};
         for (size_t k = 0; k < bounds->count && path->equal.count == i; k++) {
             struct sql_bound bound = bounds->items[k];
@@ -215,6 +232,9 @@ static size_t try_index(struct sql_unit *unit, struct sql_index *index, const st
     }
     size_t score = (path->equal.count + path->listed.count) * 4 + (path->range.count > 0 ? 2 : 0);
     path->way = score > 0 ? SQL_BY_RANGE : SQL_BY_ORDER;
+    if (lists_keys(path) && (unit->dialect == SQL_POSTGRES || sql_is_innodb(unit->dialect))) {
+        return SIZE_MAX / 2 + score + index->primary;
+    }
     return score + (score == 0 && (index->where != NULL || path->source->index_hint != NULL));
 }
 
@@ -225,6 +245,25 @@ static bool answers(const struct sql_bounds *bounds, const struct sql_expr *cond
         }
     }
     return false;
+}
+
+/* Which of two indexes finds fewer rows depends on the data, unless one answers all that the other answers. A range of
+ * the index that holds the rows is so cheap that it always competes. */
+static void find_rival(struct sql_loop *loop, const struct sql_bounds *bounds) {
+    const struct sql_relation *relation = loop->source->relation;
+    if (loop->way != SQL_BY_RANGE || lists_keys(loop) || loop->source->index_hint != NULL) {
+        return;
+    }
+    for (size_t i = 0; i < relation->indexes.count * bounds->count && loop->rival == NULL; i++) {
+        struct sql_index *index = relation->indexes.items[i / bounds->count];
+        const struct sql_bound *bound = &bounds->items[i % bounds->count];
+        bool is_answered = answers(&loop->equal, bound->condition) ||
+                           (answers(&loop->range, bound->condition) && !sql_holds_rows(index));
+        if (index != loop->index && !index->is_pending && index->where == NULL &&
+            index->columns.items[0] == bound->column && !is_answered) {
+            loop->rival = index;
+        }
+    }
 }
 
 static void choose_index(struct sql_unit *unit, struct sql_loop *loop) {
@@ -247,6 +286,7 @@ static void choose_index(struct sql_unit *unit, struct sql_loop *loop) {
             *loop = path;
         }
     }
+    find_rival(loop, &bounds);
     if (best == 0 && source->index_hint != NULL && source->index_hint[0] != 0) {
         sql_refuse(unit->mistake, source->place, "%s has no index %s that this statement can use", source->alias,
                    source->index_hint);
@@ -278,6 +318,9 @@ static bool is_open(const struct sql_loop *loop, int column) {
 
 static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, enum sql_dialect dialect) {
     bool is_logical = test->op == SQL_AND || test->op == SQL_OR || test->op == SQL_NOT;
+    if (test->op == SQL_REGISTER) { /* MySQL reads `WHERE flag` as `flag <> 0` */
+        return is_open(loop, column_of(test, loop->source));
+    }
     bool is_negative = test->op == SQL_NE || (test->op == SQL_NOT && test->args.items[0]->op == SQL_IN);
     if ((is_negative && dialect == SQL_POSTGRES) || (!is_logical && (test->op < SQL_EQ || test->op > SQL_LIKE))) {
         return false;
@@ -285,7 +328,9 @@ static bool may_bound(const struct sql_loop *loop, const struct sql_expr *test, 
     bool all = test->op == SQL_OR && !answers(&loop->range, test), found = all;
     for (size_t i = 0; i < test->args.count && found == all; i++) {
         const struct sql_expr *part = test->args.items[i];
-        found = is_logical ? may_bound(loop, part, dialect) : is_open(loop, column_of(part, loop->source));
+        bool is_parameter = all && part->uses == 0 && !part->waits; /* as in `:id IS NULL OR id = :id` */
+        found =
+            is_logical ? is_parameter || may_bound(loop, part, dialect) : is_open(loop, column_of(part, loop->source));
     }
     return found;
 }
@@ -294,7 +339,9 @@ bool sql_loop_is_doubtful(const struct sql_loop *loop, enum sql_dialect dialect)
     bool found = false;
     for (size_t i = 0; i < loop->conditions.count && loop->source->relation != NULL && loop->way != SQL_BY_KEY; i++) {
         const struct sql_expr *test = loop->conditions.items[i];
-        found |= (test->op == SQL_OR || test->op == SQL_NOT || test->op == SQL_NE) && may_bound(loop, test, dialect);
+        bool is_flag = test->op == SQL_REGISTER && dialect == SQL_MYSQL;
+        found |= (test->op == SQL_OR || test->op == SQL_NOT || test->op == SQL_NE || is_flag) && test->uses != 0 &&
+                 !answers(&loop->equal, test) && may_bound(loop, test, dialect);
     }
     return found;
 }
@@ -358,6 +405,15 @@ static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
     }
     loop->extreme = is_extreme && is_given;
     plan->sorts = !is_extreme && !is_given && order.count > 0;
+    bool may_stop =
+        can_be_given && plan->sorts && query->limit != NULL && loop->way == SQL_BY_RANGE && !lists_keys(loop);
+    for (size_t i = 0; may_stop && loop->rival == NULL && i < relation->indexes.count; i++) {
+        struct sql_index *index = relation->indexes.items[i];
+        struct sql_loop ordered = {.source = loop->source};
+        if (index != loop->index && can_use(unit, index, loop) && take_order(unit, &ordered, index, &order)) {
+            loop->rival = index;
+        }
+    }
 }
 
 /* ---- The whole plan ---- */
@@ -392,11 +448,14 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
             later |= source->bit;
         }
     }
-    sql_push_all(unit->arena, &pending, conditions);
+    for (size_t i = 0; i < conditions->count; i++) {
+        sql_rewrite_fold(unit, conditions->items[i], &pending);
+    }
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
         later &= ~loop->source->bit;
         take_ready(unit, &pending, later, loop->source->left ? &loop->after : &loop->conditions);
+        sql_rewrite_push_down(unit, loop);
         choose_index(unit, loop);
     }
     if (plan->loops.count > 0) {

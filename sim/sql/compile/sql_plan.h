@@ -1,5 +1,5 @@
 /* sql_plan.h - chooses how each source of a query is read. The rule is fixed, as for large tables:
- *  1. the primary key, or else a unique index, if all its columns are bound;
+ *  1. the primary key, or else a unique index, if all its columns are bound, by one key or else by a list of keys;
  *  2. the index with the longest prefix of equalities, plus one range or the keys of an OR;
  *  3. an index that gives the ORDER BY, min or max;
  *  4. the whole table.
@@ -36,6 +36,8 @@ struct sql_loop {
     struct sql_exprs conditions; /* all that can be tested once this source has a row */
     struct sql_exprs filters;    /* the conditions that the index does not answer */
     struct sql_exprs after;      /* tested after the loop's own, also on the missing row of a LEFT JOIN */
+    /* NULL, or an index that a server may prefer, because it answers another condition or gives the order. */
+    struct sql_index *rival;
     bool backwards;
     bool extreme; /* for min or max, the first row that is not NULL is enough */
     void *own;    /* the executor's */
@@ -66,6 +68,23 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
 /* Whether the condition is a bound on a column of the source. */
 bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source,
                   struct sql_bound *bound);
+
+/* How many columns of an index a search can bound. In InnoDB, an index that is not unique ends with the rows' key. */
+static inline size_t sql_searched_width(const struct sql_index *index, enum sql_dialect dialect) {
+    return sql_is_innodb(dialect) && !index->unique ? index->columns.count : index->declared;
+}
+
+/* ---- sql_rewrite.c ---- */
+
+/* Appends what remains of a condition without the constant parts of its OR: `1 IS NULL OR id = 1` is `id = 1`. */
+void sql_rewrite_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out);
+/* If the loop reads a plain query in FROM, that query also gets the loop's conditions on its columns. */
+void sql_rewrite_push_down(struct sql_unit *unit, const struct sql_loop *loop);
+/* Whether a planner proves from a condition that the source's row fulfils `needed`, which is not bound. */
+bool sql_rewrite_implies(const struct sql_expr *condition, const struct sql_expr *needed,
+                         const struct sql_source *source, enum sql_dialect dialect);
+
+/* ---- sql_interval.c ---- */
 
 /* One part of an index that a loop reads. */
 struct sql_interval {

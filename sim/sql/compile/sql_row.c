@@ -37,7 +37,12 @@ static bool filter_holds(const struct row_test *test, int64_t constant, int64_t 
     for (size_t i = 0; i < filter->others.count; i++) {
         filter->scratch[filter->others.items[i]] = others[i];
     }
-    sql_row_unpack_first(filter->values, filter->relation, id, value, filter->scratch + filter->row, filter->columns);
+    if (filter->index != NULL) {
+        sql_key_unpack(filter->values, filter->index, id, filter->scratch + filter->row);
+    } else {
+        sql_row_unpack_first(filter->values, filter->relation, id, value, filter->scratch + filter->row,
+                             filter->columns);
+    }
     filter->scratch[sql_row_key(filter->relation, filter->row)] = id;
     filter->scratch[sql_row_value(filter->relation, filter->row)] = value;
     filter->values->failure.kind = SQL_NO_FAILURE;

@@ -173,7 +173,13 @@ int sql_find(struct sql_unit *unit, struct sql_plan *plan, int done) {
     }
     if (query->offset != NULL) {
         decrement(unit, offset);
-        sql_if(unit, compared(unit, offset, SQL_GE, 0), next);
+        int kept = sql_label(unit);
+        sql_unless(unit, compared(unit, offset, SQL_GE, 0), kept);
+        if (unit->context->executor->skip != NULL) {
+            unit->context->executor->skip(unit, plan);
+        }
+        sql_jump(unit, next);
+        sql_place(unit, kept);
     }
     return limit != 0 ? limit_loop(unit, limit, next, done) : next;
 }

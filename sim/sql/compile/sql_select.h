@@ -15,6 +15,8 @@ struct sql_executor {
     int (*read)(struct sql_unit *unit, struct sql_plan *plan, size_t depth, int done);
     /* Locks a joined row of a SELECT after the sort, or jumps to `skip`. May be NULL. */
     void (*lock)(struct sql_unit *unit, struct sql_plan *plan, int skip);
+    /* Drops the joined row that OFFSET skips. May be NULL. */
+    void (*skip)(struct sql_unit *unit, struct sql_plan *plan);
     /* The rows that an UPDATE or a DELETE, or an INSERT, has written. The target's registers have the row for RETURNING.
      * These functions call sql_count. */
     int (*change)(struct sql_unit *unit, struct sql_query *query, int done);

@@ -36,6 +36,7 @@ struct sql_filter {
     struct sql_values *values;
     const struct sql_expr *expr;
     const struct sql_relation *relation;
+    const struct sql_index *index; /* NULL, or it tests the entries of this index in place of rows */
     int row;
     size_t columns; /* it uses no column from this one on */
     struct sql_numbers others;

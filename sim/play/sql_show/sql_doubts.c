@@ -1,0 +1,250 @@
+/* sql_doubts.c - the notes on other plans that a server may choose, and that would change the locks.
+ *
+ * The plan follows a fixed rule (sql_plan.h), but a server also uses statistics. A statement gets at most one note,
+ * which names the other plan and how to select it. Statements with the same note share it. */
+#include <string.h>
+
+#include "sim/play/sql_show/sql_words.h"
+#include "sim/sql/compile/sql_plan.h"
+#include "sim/store/level.h"
+
+/* One search of a statement. */
+struct doubt {
+    const struct sql_play *play;
+    const struct sql_play_statement *statement;
+    const struct sql_loop *loop;
+    const struct sql_source *source;
+    const struct sql_query *query; /* in which the source was written */
+    enum sql_dialect dialect;
+};
+
+static bool is_locked(const struct doubt *doubt) {
+    return doubt->source->strength != SQL_UNLOCKED || doubt->query->target == doubt->source;
+}
+
+/* Whether the search locks or marks the rows that it passes, and not only those that match. */
+static bool locks_its_way(const struct doubt *doubt) {
+    return doubt->statement->level == LEVEL_SER ||
+           (sql_is_innodb(doubt->dialect) && (is_locked(doubt) || sql_query_changes(doubt->statement->program->query)));
+}
+
+static size_t rows_found(const struct doubt *doubt) {
+    return doubt->statement->has_count ? (size_t)doubt->statement->count : doubt->statement->rows.count;
+}
+
+static bool is_list(const struct sql_loop *loop) { return loop->range.count > 0 && loop->range.items[0].op == SQL_IN; }
+
+/* `index` is NULL for a scan of the table. */
+static void add_hint(const struct doubt *doubt, const struct sql_index *index, struct text *out) {
+    if (sql_is_innodb(doubt->dialect)) {
+        text_add(out, "%s INDEX (%s)", index != NULL ? "FORCE" : "USE",
+                 index == NULL    ? ""
+                 : index->primary ? "PRIMARY"
+                                  : index->name);
+    } else {
+        text_add(out, "/*+ %sScan(%s%s%s) */", index != NULL ? "Index" : "Seq", doubt->source->alias,
+                 index != NULL ? " " : "", index != NULL ? index->name : "");
+    }
+}
+
+/* ---- The kinds of doubt. Each adds its sentence if it applies. ---- */
+
+/* Whether the source has a condition that an index answers without another table. */
+static bool has_own_start(const struct sql_source *source, const struct sql_exprs *conditions) {
+    for (size_t i = 0; source->relation != NULL && !source->left && i < conditions->count; i++) {
+        const struct sql_expr *test = conditions->items[i];
+        for (size_t k = 0; test->uses == source->bit && test->args.count > 0 && k < source->relation->indexes.count;
+             k++) {
+            const struct sql_expr *column = test->args.items[0];
+            if (column->source == source && column->column == source->relation->indexes.items[k]->columns.items[0]) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void add_join_order(const struct doubt *doubt, struct text *out) {
+    const struct sql_query *query = doubt->query;
+    const struct sql_loop *loop = doubt->loop;
+    if (query->sources.count < 2 || query->sources.items[0] != doubt->source || loop->way == SQL_BY_KEY) {
+        return;
+    }
+    bool is_blind = loop->way == SQL_BY_ALL && loop->conditions.count == 0 && query->where != NULL &&
+                    !query->sources.items[1]->left;
+    bool has_choice = false;
+    for (size_t i = 1; i < query->sources.count && locks_its_way(doubt); i++) {
+        has_choice |= has_own_start(query->sources.items[i], &query->conditions);
+    }
+    if (is_blind || has_choice) {
+        text_add(
+            out,
+            "ccsim joins in the written order, so it %s %s. If EXPLAIN begins with another table, write that table first",
+            loop->way == SQL_BY_ALL ? "scans all of" : "begins with", doubt->source->relation->name);
+    }
+}
+
+static void add_subquery_order(const struct doubt *doubt, struct text *out) {
+    for (size_t i = 0; doubt->loop->way == SQL_BY_ALL && locks_its_way(doubt) && i < doubt->query->conditions.count;
+         i++) {
+        const struct sql_expr *test = doubt->query->conditions.items[i];
+        const struct sql_query *inner = test->op == SQL_EXISTS || test->op == SQL_IN_QUERY ? test->query : NULL;
+        if (inner != NULL && (inner->outer & doubt->source->bit) != 0 && inner->sources.count > 0 &&
+            inner->conditions.count > 1 && inner->aggregates.count == 0 && out->length == 0) {
+            text_add(
+                out,
+                "ccsim scans all of %s. The server may begin with the subquery, and lock less. To see that plan, write a join that begins with %s",
+                doubt->source->relation->name, inner->sources.items[0]->alias);
+        }
+    }
+}
+
+static void add_unused_index(const struct doubt *doubt, struct text *out) {
+    if (sql_loop_is_doubtful(doubt->loop, doubt->dialect)) {
+        text_add(out,
+                 "ccsim uses no index for an OR, NOT or <>. The server may use one, and lock less or in another order");
+    }
+}
+
+static void add_rival(const struct doubt *doubt, struct text *out) {
+    if (doubt->loop->rival != NULL && locks_its_way(doubt)) {
+        text_add(out, "ccsim uses ");
+        sql_words_add_index(doubt->loop->index, out);
+        text_add(out, ". The server may prefer ");
+        sql_words_add_index(doubt->loop->rival, out);
+        text_add(out, ", and lock other rows. To see that plan, write ");
+        add_hint(doubt, doubt->loop->rival, out);
+    }
+}
+
+/* Whether the statement has found many rows, and over a quarter of its table. */
+static bool finds_much(const struct doubt *doubt) {
+    enum { MANY_ROWS = 8 };
+    for (size_t i = 0; i < doubt->play->tables.count && rows_found(doubt) >= MANY_ROWS; i++) {
+        const struct sql_play_table *table = &doubt->play->tables.items[i];
+        if (table->relation == doubt->source->relation) {
+            return !table->is_cut && rows_found(doubt) > table->rows.count / 4;
+        }
+    }
+    return false;
+}
+
+static void add_wide_range(const struct doubt *doubt, struct text *out) {
+    const struct sql_loop *loop = doubt->loop;
+    if (!sql_is_innodb(doubt->dialect) || !locks_its_way(doubt) || loop->way != SQL_BY_RANGE ||
+        sql_holds_rows(loop->index) || doubt->source->index_hint != NULL || doubt->query->limit != NULL) {
+        return;
+    }
+    bool is_open = loop->equal.count == 0 && loop->range.count == 1 && loop->range.items[0].op >= SQL_LT &&
+                   loop->range.items[0].op <= SQL_GE;
+    if (is_open || finds_much(doubt)) {
+        text_add(
+            out,
+            "ccsim uses the index %s. If the condition matches much of %s, the server scans the whole table. To see that plan, write ",
+            loop->index->name, doubt->source->relation->name);
+        add_hint(doubt, NULL, out);
+    }
+}
+
+/* Rows are usually stored in the order of an integer primary key. Entries with equal values are in the stored order. */
+static void add_heap_order(const struct doubt *doubt, struct text *out) {
+    const struct sql_loop *loop = doubt->loop;
+    if (doubt->dialect != SQL_POSTGRES || !is_locked(doubt) || loop->way != SQL_BY_RANGE || sql_loop_has_keys(loop) ||
+        doubt->source->index_hint != NULL || doubt->query->order.count > 0 ||
+        loop->equal.count == loop->index->declared) {
+        return;
+    }
+    const struct sql_column *column =
+        &doubt->source->relation->columns.items[loop->index->columns.items[loop->equal.count]];
+    bool has_several = is_list(loop) ? loop->range.items[0].args.count > 1 : rows_found(doubt) > 1;
+    if (has_several && !(loop->index->primary && column->type.kind == SQL_INTEGER)) {
+        text_add(out, "ccsim locks the rows in the order of ");
+        sql_words_add_index(loop->index, out);
+        text_add(
+            out,
+            ". With a bitmap or sequential scan, the server locks them in their stored order. To see that plan, write ");
+        add_hint(doubt, NULL, out);
+    }
+}
+
+/* The model's indexes ascend in all columns. */
+static void add_mixed_order(const struct doubt *doubt, struct text *out) {
+    const struct sql_orders *order = &doubt->query->order;
+    const struct sql_relation *relation = doubt->source->relation;
+    for (size_t i = 1; doubt->query->limit != NULL && locks_its_way(doubt) && i < relation->indexes.count; i++) {
+        const struct sql_index *index = relation->indexes.items[i];
+        bool has_all = true, is_mixed = false;
+        for (size_t k = 0; k < order->count; k++) {
+            const struct sql_order *key = &order->items[k];
+            has_all &= key->expr->source == doubt->source &&
+                       sql_numbers_have(&index->columns, index->declared, key->expr->column);
+            is_mixed |= key->descending != order->items[0].descending || key->nulls_first || key->nulls_last;
+        }
+        if (has_all && is_mixed && doubt->dialect == SQL_POSTGRES && out->length == 0) {
+            text_add(
+                out,
+                "ccsim reads and sorts all matching rows, because it ignores DESC and NULLS in the index %s. If that index gives the order, the server reads fewer rows, and has fewer conflicts",
+                index->name);
+        }
+    }
+}
+
+/* ---- The notes ---- */
+
+/* PostgreSQL locks the same rows under each plan. Their order shows only in a wait, in a failure, or under a LIMIT. */
+static bool may_show(const struct doubt *doubt, bool has_failure) {
+    return doubt->dialect != SQL_POSTGRES || doubt->play->is_rehearsal || doubt->statement->waited || has_failure ||
+           (doubt->query->limit != NULL && doubt->query->order.count == 0);
+}
+
+/* `has_failure`: the engine has failed a statement of the play. */
+static struct text doubt_of(const struct sql_play *play, const struct sql_play_statement *statement, bool has_failure) {
+    static void (*const kinds[])(const struct doubt *, struct text *) = {
+        add_join_order, add_subquery_order, add_unused_index, add_mixed_order,
+        add_rival,      add_wide_range,     add_heap_order};
+    struct text words = {0};
+    size_t count = sql_notes_plan_matters(play, statement) ? statement->program->loops.count : 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct sql_loop *loop = statement->program->loops.items[i];
+        struct doubt doubt = {play, statement, loop, loop->source, loop->source->home, play->script->values.dialect};
+        bool matters = loop->source->relation != NULL && doubt.query != NULL && may_show(&doubt, has_failure);
+        for (size_t k = 0; matters && words.length == 0 && k < sizeof kinds / sizeof kinds[0]; k++) {
+            kinds[k](&doubt, &words);
+        }
+    }
+    return words;
+}
+
+void sql_doubts_add(const struct sql_play *play, struct text *out) {
+    enum { NOTES_MAX = 4, PLACES_MAX = 4 };
+    struct {
+        struct text words, places;
+        size_t count;
+    } notes[NOTES_MAX] = {0};
+    const struct sql_play_statement *statements = play->statements.items;
+    bool has_steps = !play->is_rehearsal, has_failure = false;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        has_failure |= statements[i].failure.kind == SQL_FAILS_IN_ENGINE;
+    }
+    for (size_t i = 0; i < play->statements.count && play->script->values.dialect != SQL_SQLITE; i++) {
+        struct text words = doubt_of(play, &statements[i], has_failure);
+        size_t at = 0;
+        while (at < NOTES_MAX && notes[at].count > 0 &&
+               strcmp(text_string(&notes[at].words), text_string(&words)) != 0) {
+            at++;
+        }
+        if (words.length > 0 && at < NOTES_MAX && notes[at].count < PLACES_MAX) {
+            text_add(&notes[at].words, "%s", notes[at].count == 0 ? text_string(&words) : "");
+            text_add(&notes[at].places, "%s%zu", notes[at].count > 0 ? ", " : "",
+                     has_steps ? i + 1 : (size_t)statements[i].statement->place.line);
+            notes[at].count++;
+        }
+        text_free(&words);
+    }
+    for (size_t i = 0; i < NOTES_MAX && notes[i].count > 0; i++) {
+        text_add(out, "%sin %s%s %s, %s", out->length > 0 ? "; " : "", has_steps ? "step" : "line",
+                 notes[i].count > 1 ? "s" : "", text_string(&notes[i].places), text_string(&notes[i].words));
+        text_free(&notes[i].words);
+        text_free(&notes[i].places);
+    }
+}
