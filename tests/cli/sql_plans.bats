@@ -45,6 +45,7 @@ plan() {
 
 @test "MySQL reads NOT of an integer as an equality with 0" {
     locks mysql "UPDATE t SET v = 1 WHERE NOT done" "1 2"
+    locks mariadb "UPDATE t SET v = 1 WHERE NOT done" "1 2"
 }
 
 @test "the constant parts of an OR do not count" {
@@ -71,7 +72,7 @@ plan() {
 }
 
 @test "a condition moves into a query in FROM, unless that has a LIMIT" {
-    for algorithm in mysql postgres; do
+    for algorithm in mysql mariadb postgres; do
         locks $algorithm "SELECT * FROM (SELECT v, id AS n FROM t FOR UPDATE) p WHERE p.n = 2" "2"
         locks $algorithm "SELECT * FROM (SELECT id FROM t ORDER BY id LIMIT 3 FOR UPDATE) p WHERE p.id + 0 = 2" "1 2 3"
     done
@@ -79,6 +80,7 @@ plan() {
 
 @test "MySQL scans the outer table of an IN subquery with aggregates" {
     locks mysql "UPDATE t SET v = 1 WHERE id IN (SELECT t_id FROM u GROUP BY t_id HAVING sum(cart) = 7)" "1 2 3 4 5"
+    locks mariadb "UPDATE t SET v = 1 WHERE id IN (SELECT max(t_id) FROM u)" "1 2 3 4 5"
 }
 
 @test "PostgreSQL uses a partial index whose condition follows from the query" {

@@ -49,10 +49,13 @@ static bool can_bound(const struct sql_unit *unit, const struct sql_expr *column
     return (value->uses & source->bit) == 0 && !converts(column, value) && !is_volatile(value, unit->dialect);
 }
 
-/* MySQL cannot turn a subquery with aggregates or a UNION into a join, so it tests each row against the result. */
+/* MySQL cannot turn a subquery with aggregates or a UNION into a join, so it tests each row against the result.
+ * MariaDB does the same in a change. */
 static bool gives_keys(const struct sql_unit *unit, const struct sql_expr *column, const struct sql_query *query) {
     bool joins = query->aggregates.count == 0 && query->having == NULL && query->verb != SQL_UNION;
-    return query->outer == 0 && !converts(column, query->items.items[0].expr) && (joins || unit->dialect != SQL_MYSQL);
+    bool is_strict = unit->dialect == SQL_MYSQL ||
+                     (unit->dialect == SQL_MARIADB && unit->top != NULL && sql_query_changes(unit->top));
+    return query->outer == 0 && !converts(column, query->items.items[0].expr) && (joins || !is_strict);
 }
 
 /* The text before the % of a pattern such as 'abc%', or NULL. */
@@ -77,7 +80,7 @@ static bool bound_of_flag(struct sql_unit *unit, const struct sql_source *source
     bound->op = SQL_EQ;
     bound->column = column_of(flag, source);
     sql_push(unit->arena, &bound->args, sql_constant(unit, !is_negated));
-    bool is_zero = is_negated && unit->dialect == SQL_MYSQL && flag->type.kind == SQL_INTEGER;
+    bool is_zero = is_negated && sql_is_innodb(unit->dialect) && flag->type.kind == SQL_INTEGER;
     return bound->column >= 0 && (flag->type.kind == SQL_BOOLEAN || is_zero);
 }
 
@@ -151,7 +154,7 @@ static bool is_implied(struct sql_unit *unit, const struct sql_index *index, con
     for (size_t i = 0; i < needed.count; i++) {
         bool found = false;
         for (size_t k = 0; k < loop->conditions.count && !found; k++) {
-            found = sql_rewrite_implies(loop->conditions.items[k], needed.items[i], loop->source, unit->dialect);
+            found = sql_simplify_implies(loop->conditions.items[k], needed.items[i], loop->source, unit->dialect);
         }
         if (!found) {
             return false;
@@ -449,13 +452,13 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
         }
     }
     for (size_t i = 0; i < conditions->count; i++) {
-        sql_rewrite_fold(unit, conditions->items[i], &pending);
+        sql_simplify_fold(unit, conditions->items[i], &pending);
     }
     for (size_t i = 0; i < plan->loops.count; i++) {
         struct sql_loop *loop = plan->loops.items[i];
         later &= ~loop->source->bit;
         take_ready(unit, &pending, later, loop->source->left ? &loop->after : &loop->conditions);
-        sql_rewrite_push_down(unit, loop);
+        sql_simplify_push_down(unit, loop);
         choose_index(unit, loop);
     }
     if (plan->loops.count > 0) {

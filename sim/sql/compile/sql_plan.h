@@ -74,15 +74,15 @@ static inline size_t sql_searched_width(const struct sql_index *index, enum sql_
     return sql_is_innodb(dialect) && !index->unique ? index->columns.count : index->declared;
 }
 
-/* ---- sql_rewrite.c ---- */
+/* ---- sql_simplify.c ---- */
 
 /* Appends what remains of a condition without the constant parts of its OR: `1 IS NULL OR id = 1` is `id = 1`. */
-void sql_rewrite_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out);
+void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out);
 /* If the loop reads a plain query in FROM, that query also gets the loop's conditions on its columns. */
-void sql_rewrite_push_down(struct sql_unit *unit, const struct sql_loop *loop);
+void sql_simplify_push_down(struct sql_unit *unit, const struct sql_loop *loop);
 /* Whether a planner proves from a condition that the source's row fulfils `needed`, which is not bound. */
-bool sql_rewrite_implies(const struct sql_expr *condition, const struct sql_expr *needed,
-                         const struct sql_source *source, enum sql_dialect dialect);
+bool sql_simplify_implies(const struct sql_expr *condition, const struct sql_expr *needed,
+                          const struct sql_source *source, enum sql_dialect dialect);
 
 /* ---- sql_interval.c ---- */
 

@@ -1,4 +1,4 @@
-/* sql_rewrite.c - what a planner concludes from conditions before it looks at an index (sql_plan.h). */
+/* sql_simplify.c - what a planner concludes from conditions before it looks at an index (sql_plan.h). */
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/data/sql_evaluate.h"
 
@@ -31,7 +31,7 @@ static enum truth truth_of(struct sql_unit *unit, const struct sql_expr *conditi
     return has_failed ? DEPENDS : holds ? ALWAYS : NEVER;
 }
 
-void sql_rewrite_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out) {
+void sql_simplify_fold(struct sql_unit *unit, struct sql_expr *condition, struct sql_exprs *out) {
     struct sql_expr *rest = sql_expr_new(unit->arena, SQL_OR, condition->place);
     rest->type = condition->type;
     bool folds = condition->op == SQL_OR && (unit->dialect == SQL_POSTGRES || sql_is_innodb(unit->dialect));
@@ -52,7 +52,7 @@ void sql_rewrite_fold(struct sql_unit *unit, struct sql_expr *condition, struct 
     struct sql_exprs parts = {0};
     sql_expr_split(unit->arena, rest->args.items[0], &parts);
     for (size_t i = 0; i < parts.count; i++) {
-        sql_rewrite_fold(unit, parts.items[i], out);
+        sql_simplify_fold(unit, parts.items[i], out);
     }
 }
 
@@ -72,12 +72,12 @@ static struct sql_expr *moved_inside(struct sql_unit *unit, struct sql_expr *exp
     return copy;
 }
 
-void sql_rewrite_push_down(struct sql_unit *unit, const struct sql_loop *loop) {
+void sql_simplify_push_down(struct sql_unit *unit, const struct sql_loop *loop) {
     struct sql_query *query = loop->source->query;
     if (query == NULL || query->verb != SQL_SELECT || query->emitted->plan != NULL || query->emitted->readers > 0 ||
         query->limit != NULL || query->offset != NULL || query->distinct || query->having != NULL ||
         query->group.count + query->aggregates.count > 0 ||
-        (unit->dialect != SQL_POSTGRES && unit->dialect != SQL_MYSQL)) {
+        (unit->dialect != SQL_POSTGRES && !sql_is_innodb(unit->dialect))) {
         return;
     }
     for (size_t i = 0; i < loop->conditions.count; i++) {
@@ -116,8 +116,8 @@ static bool test_implies(const struct sql_expr *test, const struct sql_expr *nee
     return found && test->uses == source->bit;
 }
 
-bool sql_rewrite_implies(const struct sql_expr *condition, const struct sql_expr *needed,
-                         const struct sql_source *source, enum sql_dialect dialect) {
+bool sql_simplify_implies(const struct sql_expr *condition, const struct sql_expr *needed,
+                          const struct sql_source *source, enum sql_dialect dialect) {
     bool found = condition->uses == source->bit && sql_expr_equal(needed, condition);
     if (found || dialect != SQL_POSTGRES) {
         return found;
@@ -125,12 +125,12 @@ bool sql_rewrite_implies(const struct sql_expr *condition, const struct sql_expr
     if (condition->op == SQL_OR || condition->op == SQL_AND) {
         bool all = found = condition->op == SQL_OR;
         for (size_t i = 0; i < condition->args.count && found == all; i++) {
-            found = sql_rewrite_implies(condition->args.items[i], needed, source, dialect);
+            found = sql_simplify_implies(condition->args.items[i], needed, source, dialect);
         }
         return found;
     }
     for (size_t i = 0; needed->op == SQL_OR && i < needed->args.count && !found; i++) {
-        found = sql_rewrite_implies(condition, needed->args.items[i], source, dialect);
+        found = sql_simplify_implies(condition, needed->args.items[i], source, dialect);
     }
     return found || test_implies(condition, needed, source);
 }
