@@ -198,8 +198,8 @@ static void try_choices(struct sql_unit *unit, const struct sql_index *index, st
 
 /* Whether the loop searches a list of whole keys of a unique index. */
 static bool lists_keys(const struct sql_loop *loop) {
-    bool found = loop->range.count > 0 && loop->range.items[0].op == SQL_IN && loop->index->unique &&
-                 loop->equal.count + 1 + loop->listed.count == loop->index->declared;
+    bool found = loop->index != NULL && loop->range.count > 0 && loop->range.items[0].op == SQL_IN &&
+                 loop->index->unique && loop->equal.count + 1 + loop->listed.count == loop->index->declared;
     for (size_t i = 0; i < loop->equal.count; i++) {
         found &= loop->equal.items[i].op != SQL_IS_NULL;
     }
@@ -254,7 +254,7 @@ static bool answers(const struct sql_bounds *bounds, const struct sql_expr *cond
  * the index that holds the rows is so cheap that it always competes. */
 static void find_rival(struct sql_loop *loop, const struct sql_bounds *bounds) {
     const struct sql_relation *relation = loop->source->relation;
-    if (loop->way != SQL_BY_RANGE || lists_keys(loop) || loop->source->index_hint != NULL) {
+    if (relation == NULL || loop->way != SQL_BY_RANGE || lists_keys(loop) || loop->source->index_hint != NULL) {
         return;
     }
     for (size_t i = 0; i < relation->indexes.count * bounds->count && loop->rival == NULL; i++) {
