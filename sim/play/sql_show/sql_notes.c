@@ -256,6 +256,16 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
         text_add(out, "%sthe variable %s is never set, so it is NULL. Write its value instead",
                  out->length > start ? "; " : "", unset);
     }
+    if ((guesses & SQL_GUESSES_ZONE) != 0) {
+        text_add(out, "%sccsim ignores the time zone that the file sets, and keeps all times in UTC",
+                 out->length > start ? "; " : "");
+    }
+    if ((guesses & SQL_GUESSES_CACHE) != 0) {
+        text_add(
+            out,
+            "%sccsim ignores the CACHE of a sequence, but on the server each session takes its own block of numbers",
+            out->length > start ? "; " : "");
+    }
     if ((guesses & SQL_GUESSES_FLOATS) != 0) {
         text_add(out, "%sccsim computes floats as exact decimals, but the server rounds them in binary",
                  out->length > start ? "; " : "");

@@ -204,8 +204,9 @@ static void validate(const struct inserter *inserter) {
         enum sql_kind kind = column->type.kind;
         bool has_zero = kind == SQL_TEXT || sql_kind_is_number(kind);
         if (column->not_null && column->sequence == NULL && has_zero) {
-            int64_t zero =
-                kind == SQL_TEXT ? sql_text(unit->values, "", 0) : sql_convert(unit->values, 0, column->type);
+            int64_t zero = column->type.labels != 0 ? sql_enum_find(unit->values, 1, column->type)
+                           : kind == SQL_TEXT       ? sql_text(unit->values, "", 0)
+                                                    : sql_convert(unit->values, 0, column->type);
             int value = inserter->row + (int)i;
             sql_set(unit, value,
                     sql_operation(unit, SQL_COALESCE, sql_register(unit, value), sql_constant(unit, zero)));

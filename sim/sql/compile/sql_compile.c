@@ -4,6 +4,7 @@
 #include "sim/base/assertion.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_select.h"
+#include "sim/sql/compile/sql_typing.h"
 
 struct sql_compiled {
     sql_routine *emit;
@@ -90,6 +91,7 @@ static struct sql_program *compile_query(struct sql_arena *arena, const struct s
         return NULL;
     }
     unit.program->query = unit.top = top;
+    sql_typing_check(&unit, top);
     if (context->executor->start != NULL) {
         context->executor->start(&unit);
     }

@@ -23,6 +23,10 @@ bool sql_group_knows(enum sql_dialect dialect, struct sql_expr *call) {
             (call->args.count == 1 || kind == AGGREGATE_COUNT)) {
             call->value = kind;
             call->type.kind = kind == AGGREGATE_COUNT ? SQL_INTEGER : call->args.items[0]->type.kind;
+            if (kind == AGGREGATE_MIN || kind == AGGREGATE_MAX || kind == AGGREGATE_SUM) {
+                call->type.scale = call->args.items[0]->type.scale;
+                call->type.form = kind != AGGREGATE_SUM ? call->args.items[0]->type.form : SQL_FORM_PLAIN;
+            }
             if (kind == AGGREGATE_SUM && call->type.kind == SQL_BOOLEAN) {
                 call->type.kind = SQL_INTEGER;
             } else if ((kind == AGGREGATE_AVERAGE && dialect != SQL_SQLSERVER) ||

@@ -7,7 +7,8 @@
 
 /* Whether a cast leaves the values and their order as they are. */
 static bool is_neutral(struct sql_type to, struct sql_type from) {
-    return to.kind == from.kind && (to.length == 0 || (from.length > 0 && to.length >= from.length)) &&
+    return to.kind == from.kind && to.labels == from.labels &&
+           (to.length == 0 || (from.length > 0 && to.length >= from.length)) &&
            (!to.has_scale || (from.has_scale && to.scale >= from.scale)) && (!to.keeps_case || from.keeps_case);
 }
 
@@ -107,7 +108,7 @@ bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struc
     bound->op = side == 1 ? mirrored(op) : op;
     bound->column = column_of(column, source);
     bool fits = bound->column >= 0 && (op != SQL_IN_QUERY || gives_keys(unit, column, condition->query)) &&
-                (op != SQL_LIKE || column->type.kind == SQL_TEXT) &&
+                (op != SQL_LIKE || (column->type.kind == SQL_TEXT && column->type.labels == 0)) &&
                 (op < SQL_LT || op > SQL_GE || column->type.keeps_case || !mixes_cases(unit, condition));
     for (size_t i = 0; i < condition->args.count && fits; i++) {
         if (i != side) {

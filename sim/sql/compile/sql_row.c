@@ -183,6 +183,8 @@ static void store_default(struct sql_unit *unit, struct sql_relation *relation, 
         sql_row_draw(unit, column->sequence, row + number);
     } else if (column->sequence == NULL && column->fallback != NULL) {
         store(unit, relation, row, number, sql_bind_to_row(unit, column->fallback, relation, row));
+    } else if (sql_is_innodb(unit->dialect) && column->not_null && column->type.labels != 0) {
+        store(unit, relation, row, number, sql_constant(unit, 1)); /* the first label */
     } else if (sql_is_innodb(unit->dialect) && column->not_null && column->sequence == NULL &&
                column->generated == NULL && sql_numbers_have(&relation->shown, relation->shown.count, number)) {
         sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_NO_DEFAULT, .relation = relation, .name = column->name},

@@ -1,6 +1,7 @@
 #include "sim/sql/compile/sql_scope.h"
 
 #include "sim/sql/compile/sql_select.h"
+#include "sim/sql/compile/sql_typing.h"
 #include "sim/sql/data/sql_evaluate.h"
 
 /* ---- Columns ---- */
@@ -126,25 +127,6 @@ static struct sql_expr *bind_column(const struct sql_scope *scope, const struct 
 
 /* ---- Operators ---- */
 
-/* A quoted literal takes the kind of the value that it is compared with. */
-static void adapt_literal(struct sql_values *values, struct sql_expr *literal, struct sql_type other) {
-    if (literal->op != SQL_VALUE || literal->type.kind != SQL_UNKNOWN || other.kind == SQL_UNKNOWN ||
-        sql_kind_of(values, literal->value) != SQL_TEXT ||
-        (sql_kind_is_moment(other.kind) && sql_same_name(sql_text_of(values, literal->value), "now"))) {
-        return;
-    }
-    struct sql_type type = {.kind = other.kind, .keeps_case = other.keeps_case, .collation = other.collation};
-    if (type.kind == SQL_DATE && values->dialect != SQL_POSTGRES) {
-        type.kind = SQL_TIMESTAMP; /* the time of day counts */
-    }
-    int64_t converted = sql_convert(values, literal->value, type);
-    if (values->failure.kind == SQL_NO_FAILURE) { /* otherwise the comparison fails when it runs */
-        literal->value = converted;
-        literal->type = type;
-    }
-    values->failure = (struct sql_failure){0};
-}
-
 /* Refuses a column that is compared with a number, if the product rejects that or ccsim does not model it. */
 static void refuse_number(struct sql_unit *unit, const struct sql_expr *column, const struct sql_expr *number) {
     enum sql_kind kind = column->type.kind;
@@ -213,6 +195,8 @@ static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) 
     } else if (expr->op == SQL_IN_QUERY && expr->query->limit != NULL && sql_is_innodb(scope->unit->dialect)) {
         sql_refuse(scope->unit->mistake, expr->place,
                    "MySQL and MariaDB allow no LIMIT in a subquery of IN (error 1235)");
+    } else if (expr->op == SQL_IN_QUERY) {
+        sql_typing_match(scope->unit, expr->args.items[0], &expr->query->items.items[0]);
     } else if (expr->op == SQL_SCALAR) {
         expr->type = expr->query->items.items[0].expr->type;
     }
@@ -231,6 +215,7 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
             sql_values_guess(unit->values, SQL_GUESSES_FLOATS);
         }
     }
+    sql_typing_convert(unit, scope->query, expr);
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);
     }
@@ -244,8 +229,8 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
         for (size_t i = 1; i < expr->args.count; i++) {
             refuse_number(unit, expr->args.items[0], expr->args.items[i]);
             refuse_number(unit, expr->args.items[i], expr->args.items[0]);
-            adapt_literal(unit->values, expr->args.items[i], expr->args.items[0]->type);
-            adapt_literal(unit->values, expr->args.items[0], expr->args.items[i]->type);
+            sql_typing_adapt(unit, expr->args.items[i], expr->args.items[0]->type);
+            sql_typing_adapt(unit, expr->args.items[0], expr->args.items[i]->type);
         }
     }
     if (expr->query != NULL) {

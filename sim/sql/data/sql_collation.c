@@ -2,6 +2,8 @@
  *
  * MySQL's utf8mb4_0900_ai_ci and the older utf8mb4_general_ci of MariaDB ignore case and accents. The tables below
  * hold what WEIGHT_STRING returns for Latin-1 and Latin Extended-A. Other letters compare by their code, with a note. */
+#include <string.h>
+
 #include "sim/sql/data/sql_object.h"
 
 enum { FIRST_LETTER = 0xc0, END_OF_LETTERS = 0x180 };
@@ -16,6 +18,21 @@ static const char general[] = "aaaaaa+ceeeeiiii+nooooo.+uuuuy+saaaaaa.ceeeeiiii.
                               ".+.nnnnnn.+.oooooo+.rrrrrrsssssssstttt+.uuuuuuuuuuuuwwyyyzzzzzzs";
 static const char pairs[][3] = {"ae", "ss", "ij", "oe"};
 
+/* Unicode puts all punctuation before the digits. The older collations compare the codes of the capitals. */
+int sql_collation_weigh(enum sql_dialect dialect, int collation, char c) {
+    static const char punctuation[] = "_-,;:!?.'\"()[]{}@*/\\&#%`^+<=>|~$";
+    c = sql_char_lower(c);
+    if (!sql_is_innodb(dialect) || c <= ' ' || c > '~') {
+        return (unsigned char)c;
+    }
+    if ((dialect == SQL_MYSQL) == ((collation & SQL_OTHER_PUNCTUATION) != 0)) {
+        return sql_char_is_letter(c) ? c - 'a' + 'A' : c;
+    }
+    return sql_char_is_letter(c)  ? c
+           : sql_char_is_digit(c) ? c - '0' + 'A'
+                                  : '!' + (int)(strchr(punctuation, c) - punctuation);
+}
+
 struct letter {
     int weight, second; /* `second` is 0 unless the character counts as two letters */
     bool is_guess;
@@ -25,7 +42,7 @@ struct letter {
 static struct letter read_letter(enum sql_dialect dialect, int collation, const char **at) {
     const unsigned char *bytes = (const unsigned char *)*at;
     if (bytes[0] < 0x80) {
-        return (struct letter){.weight = sql_char_lower(*(*at)++)};
+        return (struct letter){.weight = sql_collation_weigh(dialect, collation, *(*at)++)};
     }
     int code = (bytes[0] & 0xe0) == 0xc0 && bytes[1] != 0 ? (bytes[0] & 0x1f) << 6 | (bytes[1] & 0x3f) : 0;
     if (code < FIRST_LETTER || code >= END_OF_LETTERS || !sql_is_innodb(dialect)) {
@@ -37,10 +54,11 @@ static struct letter read_letter(enum sql_dialect dialect, int collation, const 
     const char *letters = is_modern ? modern : general;
     char entry = letters[code - FIRST_LETTER];
     if (sql_char_is_digit(entry)) {
-        return (struct letter){pairs[entry - '0'][0], pairs[entry - '0'][1], false};
+        return (struct letter){sql_collation_weigh(dialect, collation, pairs[entry - '0'][0]),
+                               sql_collation_weigh(dialect, collation, pairs[entry - '0'][1]), false};
     }
     if (sql_char_is_letter(entry)) {
-        return (struct letter){.weight = entry};
+        return (struct letter){.weight = sql_collation_weigh(dialect, collation, entry)};
     }
     return (struct letter){.weight = entry == '.' ? code : code < 0x100 ? code + 0x20 : code + 1};
 }
@@ -100,7 +118,9 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
         if (folds && ((x[i] | y[i]) & 0x80) != 0) {
             break;
         }
-        int order = folds ? sql_char_lower(x[i]) - sql_char_lower(y[i]) : (unsigned char)x[i] - (unsigned char)y[i];
+        int order = folds
+                        ? sql_collation_weigh(dialect, collation, x[i]) - sql_collation_weigh(dialect, collation, y[i])
+                        : (unsigned char)x[i] - (unsigned char)y[i];
         if (order != 0) {
             return order;
         }
@@ -123,7 +143,7 @@ int64_t sql_abbreviate(const struct sql_values *values, int64_t value) {
     int64_t word = text->detail + 1;
     for (size_t i = 0; i < SQL_ABBREVIATED_BITS / 8; i++) {
         const char *byte = i < size ? (const char *)text->bytes + i : "";
-        word = word << 8 | (unsigned char)(folds ? sql_char_lower(*byte) : *byte);
+        word = word << 8 | (unsigned char)(folds ? sql_collation_weigh(values->dialect, text->detail, *byte) : *byte);
     }
     return (word & INT64_C(0x80808080808080)) == 0 ? word : 0;
 }

@@ -7,9 +7,10 @@
 /* A dividend is the longest number. It is shifted by the scales of the divisor and of the quotient. */
 enum { ROOM = 3 * SQL_DIGITS_MAX + 8 };
 
-/* The interned object has the bytes of `negative` and of the digits in use. */
+/* The interned object has the bytes of `negative` and of the digits in use. Its detail is scale + 256 * hidden. */
 struct sql_digits {
     int count, scale; /* zero has no digits */
+    int hidden;       /* MySQL computes with more digits of a quotient than it prints. These are the last of `scale` */
     uint8_t negative;
     uint8_t digit[ROOM]; /* the lowest comes first */
 };
@@ -39,7 +40,10 @@ static struct sql_digits load(const struct sql_values *values, int64_t number) {
     }
     const struct sql_object *object = sql_object_of(values, number);
     const uint8_t *bytes = object->bytes;
-    struct sql_digits n = {.count = (int)object->size - 1, .scale = object->detail, .negative = bytes[0]};
+    struct sql_digits n = {.count = (int)object->size - 1,
+                           .scale = object->detail % 256,
+                           .hidden = object->detail / 256,
+                           .negative = bytes[0]};
     memcpy(n.digit, bytes + 1, object->size - 1);
     return n;
 }
@@ -94,12 +98,14 @@ static void rescale(struct sql_digits *n, int scale, enum sql_rounding rounding)
     }
     shift(n, larger(-scale, 0));
     n->scale = larger(scale, 0);
+    n->hidden = 0;
 }
 
 static void align(struct sql_digits *a, struct sql_digits *b) {
-    int scale = larger(a->scale, b->scale);
+    int scale = larger(a->scale, b->scale), shown = larger(a->scale - a->hidden, b->scale - b->hidden);
     rescale(a, scale, SQL_TOWARDS_ZERO);
     rescale(b, scale, SQL_TOWARDS_ZERO);
+    a->hidden = b->hidden = scale - shown;
 }
 
 static int64_t too_many_digits(struct sql_values *values) {
@@ -131,7 +137,7 @@ static int64_t store(struct sql_values *values, struct sql_digits *n, bool whole
     }
     uint8_t bytes[SQL_DIGITS_MAX + 1] = {n->negative && n->count > 0};
     memcpy(bytes + 1, n->digit, (size_t)n->count);
-    return sql_object_intern(values, SQL_DECIMAL, n->scale, bytes, (size_t)n->count + 1);
+    return sql_object_intern(values, SQL_DECIMAL, n->scale + 256 * n->hidden, bytes, (size_t)n->count + 1);
 }
 
 /* Returns 0 and leaves *at alone if no exponent follows. */
@@ -177,7 +183,10 @@ int64_t sql_decimal_read(struct sql_values *values, const char *text, const char
 
 void sql_decimal_add(const struct sql_values *values, int64_t number, struct text *out) {
     struct sql_digits n = load(values, number);
-    if (n.negative) {
+    if (n.hidden > 0) {
+        rescale(&n, n.scale - n.hidden, SQL_HALF_AWAY);
+    }
+    if (n.negative && n.count > 0) {
         text_add_bytes(out, "-", 1);
     }
     for (int i = larger(n.count - 1, n.scale); i >= 0; i--) {
@@ -200,8 +209,10 @@ int sql_decimal_compare(const struct sql_values *values, int64_t a, int64_t b) {
 }
 
 static struct sql_digits multiply(const struct sql_digits *a, const struct sql_digits *b) {
-    struct sql_digits product = {
-        .count = a->count + b->count, .scale = a->scale + b->scale, .negative = a->negative != b->negative};
+    struct sql_digits product = {.count = a->count + b->count,
+                                 .scale = a->scale + b->scale,
+                                 .hidden = a->hidden + b->hidden,
+                                 .negative = a->negative != b->negative};
     for (int i = 0; i < a->count; i++) {
         int carry = 0;
         for (int j = 0; j <= b->count; j++) {
@@ -216,7 +227,7 @@ static struct sql_digits multiply(const struct sql_digits *a, const struct sql_d
 
 /* Replaces a's digits with the quotient, and returns the remainder with a's sign and scale. */
 static struct sql_digits divide_sizes(struct sql_digits *a, const struct sql_digits *b) {
-    struct sql_digits rest = {.scale = a->scale, .negative = a->negative};
+    struct sql_digits rest = {.scale = a->scale, .hidden = a->hidden, .negative = a->negative};
     for (int i = a->count - 1; i >= 0; i--) {
         shift(&rest, 1);
         rest.digit[0] = a->digit[i];
@@ -241,8 +252,8 @@ static int first_group(const struct sql_digits *n, int *place) {
 
 static int quotient_scale(enum sql_dialect dialect, const struct sql_digits *a, const struct sql_digits *b) {
     int magnitude = (a->count - a->scale) - (b->count - b->scale);
-    if (sql_is_innodb(dialect)) {
-        return a->scale + 4;
+    if (sql_is_innodb(dialect)) { /* it stores groups of nine digits */
+        return 9 * larger((a->scale + 8) / 9 + (b->scale + 8) / 9, (a->scale + b->scale + 4 + 8) / 9);
     }
     if (dialect == SQL_SQLSERVER) {
         return larger(6, a->scale + b->count + 1);
@@ -262,7 +273,8 @@ int64_t sql_decimal_apply(struct sql_values *values, enum sql_operator op, int64
     if (op == SQL_MULTIPLY) {
         x = multiply(&x, &y);
     } else if (op == SQL_DIVIDE) {
-        int scale = quotient_scale(values->dialect, &x, &y);
+        int scale = quotient_scale(values->dialect, &x, &y), shown = x.scale - x.hidden + 4;
+        bool hides = sql_is_innodb(values->dialect);
         if (scale > SQL_DIGITS_MAX) {
             return too_many_digits(values);
         }
@@ -270,7 +282,8 @@ int64_t sql_decimal_apply(struct sql_values *values, enum sql_operator op, int64
         divide_sizes(&x, &y);
         x.scale = scale + 1;
         x.negative = x.negative != y.negative;
-        rescale(&x, scale, SQL_HALF_AWAY);
+        rescale(&x, scale, hides ? SQL_TOWARDS_ZERO : SQL_HALF_AWAY);
+        x.hidden = hides ? scale - shown : 0;
     } else if (op == SQL_REMAINDER) {
         align(&x, &y);
         x = divide_sizes(&x, &y);

@@ -9,8 +9,7 @@
 
 struct sql_column_definition {
     const char *name;
-    struct sql_type type;    /* an enum is a text */
-    struct sql_names labels; /* the values that an enum allows */
+    struct sql_type type;
     bool not_null;
     bool is_serial;       /* serial, identity or AUTO_INCREMENT: the column has a sequence of its own */
     bool is_always;       /* GENERATED ALWAYS AS IDENTITY */
@@ -48,7 +47,7 @@ enum sql_alteration_kind {
     SQL_MODIFY_COLUMN,   /* MySQL's MODIFY and CHANGE: `column` replaces the column `name` */
     SQL_RENAME_COLUMN,   /* `name` becomes column.name */
     /* These change the column `name`. */
-    SQL_SET_TYPE,     /* column.type and column.labels */
+    SQL_SET_TYPE,     /* column.type */
     SQL_SET_DEFAULT,  /* column.fallback or column.sequence; both are NULL for DROP DEFAULT */
     SQL_SET_NOT_NULL, /* column.not_null */
     SQL_SET_IDENTITY, /* column.start, column.step and column.sequence */

@@ -53,7 +53,7 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
     result = sql_decimal_apply(values, op, a, b);
     if (is_whole && dialect != SQL_ORACLE && dialect != SQL_SQLITE &&
         !sql_decimal_fits(values, result, (struct sql_type){.kind = SQL_INTEGER})) {
-        return sql_value_fail(values, SQL_FAILS_OUT_OF_RANGE, result);
+        return sql_value_fail(values, SQL_FAILS_OVERFLOW, result);
     }
     return result;
 }
@@ -214,7 +214,22 @@ static int64_t cast(struct sql_values *values, const struct sql_expr *expr, cons
     const struct sql_expr *argument = expr->args.items[0];
     int64_t value = expr->type.kind == SQL_TEXT ? text_operand(values, argument, registers)
                                                 : sql_evaluate(values, argument, registers);
-    return (expr->value == 1 ? sql_value_cast : sql_convert)(values, value, expr->type);
+    bool had_failed = values->failure.kind != SQL_NO_FAILURE;
+    value = (expr->value == 1 ? sql_value_cast : sql_convert)(values, value, expr->type);
+    if (value == SQL_NULL && !had_failed && values->failure.kind != SQL_NO_FAILURE && values->failure.name == NULL) {
+        values->failure.name = expr->name; /* the column that stores the value */
+    }
+    return value;
+}
+
+/* The lowest integers are decimals (sql_value.h), and must fit their type too. */
+static int64_t fitted(struct sql_values *values, const struct sql_expr *expr, int64_t result) {
+    bool is_bounded = sql_is_integer(result) || (sql_kind_of(values, result) == SQL_DECIMAL &&
+                                                 values->dialect != SQL_SQLITE && values->dialect != SQL_ORACLE);
+    if (expr->type.kind == SQL_INTEGER && is_bounded && !sql_decimal_fits(values, result, expr->type)) {
+        return sql_value_fail(values, SQL_FAILS_OVERFLOW, result);
+    }
+    return result;
 }
 
 static int64_t call(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -228,7 +243,9 @@ static int64_t call(struct sql_values *values, const struct sql_expr *expr, cons
     if (args != few) {
         mem_free(args);
     }
-    return result;
+    return sql_function_negates((int)expr->value) && !sql_is_innodb(values->dialect)
+               ? fitted(values, expr->args.items[0], result)
+               : result;
 }
 
 static int64_t concatenate(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {
@@ -244,11 +261,7 @@ static int64_t binary(struct sql_values *values, const struct sql_expr *expr, co
         values->dialect != SQL_SQLITE) {
         a = sql_convert(values, a, (struct sql_type){.kind = SQL_DECIMAL}); /* as in coalesce(1, 0.5) / 2 */
     }
-    int64_t result = sql_apply(values, expr->op, a, b);
-    if (expr->type.kind == SQL_INTEGER && sql_is_integer(result) && !sql_decimal_fits(values, result, expr->type)) {
-        return sql_value_fail(values, SQL_FAILS_OUT_OF_RANGE, result);
-    }
-    return result;
+    return fitted(values, expr, sql_apply(values, expr->op, a, b));
 }
 
 static int64_t comparison(struct sql_values *values, const struct sql_expr *expr, const int64_t *registers) {

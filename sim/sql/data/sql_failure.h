@@ -42,7 +42,14 @@ enum sql_failure_kind {
     SQL_FAILS_TABLE_CHANGED,
     SQL_FAILS_DIVISION,
     SQL_FAILS_OUT_OF_RANGE,
+    SQL_FAILS_OVERFLOW, /* of integer arithmetic */
     SQL_FAILS_TOO_LONG,
+    SQL_FAILS_WRONG_TYPE, /* of a value for its column */
+    SQL_FAILS_BAD_TIME,   /* a text that spells no date or time */
+    SQL_FAILS_TIME_FIELD, /* a text that spells a date or a time, but with a field out of range */
+    SQL_FAILS_BAD_LABEL,
+    SQL_FAILS_BAD_JSON,
+    SQL_FAILS_TRUNCATED, /* MySQL: a column of numbers gets a text that only begins with a number */
     SQL_FAILS_BAD_VALUE, /* a text that does not spell a value of the type */
     SQL_FAILS_NO_NUMBER, /* in strict mode, MySQL computes with a text that is not a number */
     SQL_FAILS_LIMIT      /* not the server's error: a limit of ccsim. It becomes a mistake */

@@ -536,6 +536,7 @@ int sql_function_find(const char *name, size_t count) {
 }
 
 bool sql_function_reads_clock(int number) { return functions[number].run == now || functions[number].run == today; }
+bool sql_function_negates(int number) { return functions[number].run == absolute; }
 
 static int64_t argument(struct sql_values *values, int64_t value, char letter) {
     if (letter == 't') {

@@ -9,9 +9,11 @@ enum { SQL_TEXT_BYTES_MAX = 1 << 24 };
 struct sql_object {
     _Alignas(8) const void *bytes; /* aligned for int64. Except in a tuple, a zero byte follows them */
     uint32_t size;
-    int16_t detail; /* of a text: its collation. Of a decimal or a timestamp: the digits behind the point */
-    uint8_t kind;   /* enum sql_kind */
-    uint8_t use;    /* enum sql_liveness */
+    /* Of a text or an enum: its collation. Of a decimal or a timestamp: the digits behind the point. Of a time of day:
+     * these digits plus 1. Of an opaque value: its form. */
+    int16_t detail;
+    uint8_t kind; /* enum sql_kind */
+    uint8_t use;  /* enum sql_liveness */
 };
 
 int64_t sql_object_intern(struct sql_values *values, enum sql_kind kind, int detail, const void *bytes, size_t size);
@@ -34,11 +36,33 @@ int64_t sql_value_spell(struct sql_values *values, int64_t value);
 /* An explicit CAST. */
 int64_t sql_value_cast(struct sql_values *values, int64_t value, struct sql_type type);
 
+/* sql_enum.c. Positions count from 1. */
+int64_t sql_enum_position(const struct sql_values *values, int64_t value);
+const char *sql_enum_label(const struct sql_values *values, int64_t value);
+int64_t sql_enum_convert(struct sql_values *values, int64_t value, struct sql_type type);
+/* What `value` counts as in a comparison with `other`. At least one is an enum, and none is NULL. */
+int64_t sql_enum_adapt(struct sql_values *values, int64_t value, int64_t other);
+
+/* sql_document.c. No argument is NULL. */
+int64_t sql_document_convert(struct sql_values *values, int64_t value);
+/* What a value counts as in a comparison with a document. In MySQL, a text is a JSON string. */
+int64_t sql_document_adapt(struct sql_values *values, int64_t value);
+int sql_document_compare(const char *a, const char *b);
+static inline bool sql_is_json(const struct sql_values *values, int64_t value) {
+    return sql_kind_of(values, value) == SQL_OPAQUE && sql_object_of(values, value)->detail == SQL_FORM_JSON;
+}
+
 /* sql_collation.c: the order of two texts, UUIDs or opaque values. */
 int sql_collation_compare(const struct sql_values *values, const struct sql_object *a, const struct sql_object *b);
 /* Whether the next characters are equal without their case, as for LIKE. It moves both pointers on. */
 bool sql_collation_match(const struct sql_values *values, int collation, const char **x, const char **y);
 size_t sql_collation_unpadded(const struct sql_object *text); /* the size without the blanks at the end */
+/* The place of an ASCII character in a collation that ignores case. It is below 128, and 0 only for the zero byte. */
+int sql_collation_weigh(enum sql_dialect dialect, int collation, char c);
+static inline int sql_collation_of(enum sql_dialect dialect, struct sql_type type) {
+    return type.collation |
+           (type.kind == SQL_TEXT && type.keeps_case && sql_ignores_case(dialect) ? SQL_KEEPS_CASE : 0);
+}
 /* Whether a comparison ignores case, and whether it ignores the blanks at the end. */
 static inline bool sql_collation_folds(enum sql_dialect dialect, int kind, int collation) {
     return kind == SQL_TEXT && sql_ignores_case(dialect) && (collation & SQL_KEEPS_CASE) == 0;

@@ -117,9 +117,9 @@ int64_t sql_time_now(struct sql_values *values, enum sql_instant instant, enum s
 }
 
 bool sql_time_is_read(const char *text) {
-    static const char *const signs[] = {"now(",        "'now'",        "current_date", "current_time",
-                                        "_timestamp(", "utc_",         "localtime",    "curdate",
-                                        "sysdate",     "systimestamp", "getdate",      "getutc"};
+    static const char *const signs[] = {"now(",    "'now'",     "current_date", "current_time", "_timestamp(",
+                                        "utc_",    "localtime", "curdate",      "sysdate",      "systimestamp",
+                                        "getdate", "getutc",    "'today'",      "'tomorrow'",   "'yesterday'"};
     bool found = false;
     for (size_t i = 0; i < sizeof signs / sizeof *signs && !found; i++) {
         found = strcasestr(text, signs[i]) != NULL;
@@ -135,7 +135,33 @@ bool sql_time_set_start(struct sql_values *values, const char *text) {
     return values->start_us != 0;
 }
 
+/* PostgreSQL's time of day wraps at midnight. MySQL's is a duration of less than 839 hours. */
+static int64_t new_time(struct sql_values *values, struct sql_span span, int scale) {
+    bool is_mysql = sql_is_innodb(values->dialect);
+    span = (struct sql_span){.us = is_mysql ? span.us + span.days * DAY_US : span.us};
+    if (is_mysql && size_of(span.us) >= 839 * HOUR_US) {
+        return sql_value_limit(values, "ccsim does not model a TIME of 839 hours or more");
+    }
+    return sql_object_intern(values, SQL_INTERVAL, 1 + (is_mysql ? scale : 0), &span, sizeof span);
+}
+
+static int64_t wrapped(int64_t us) { return (us % DAY_US + DAY_US) % DAY_US; }
+
 /* ---- Arithmetic ---- */
+
+static int64_t refuse_operands(struct sql_values *values) {
+    return sql_value_limit(values, "ccsim does not model this operator for these types of dates and times");
+}
+
+/* `a` is an interval or a time, and so is `b`. */
+static int64_t sum_of(struct sql_values *values, int64_t a, int64_t b, struct sql_span sum) {
+    int first = sql_object_of(values, a)->detail, second = sql_object_of(values, b)->detail;
+    if (first > 0 && second > 0 && sql_is_innodb(values->dialect)) {
+        return refuse_operands(values);
+    }
+    sum.us = (first > 0) != (second > 0) && !sql_is_innodb(values->dialect) ? wrapped(sum.us) : sum.us;
+    return (first > 0) != (second > 0) ? new_time(values, sum, first + second - 1) : new_interval(values, sum);
+}
 
 static struct sql_span span_sum(struct sql_span a, struct sql_span b, int64_t sign) {
     return (struct sql_span){a.months + sign * b.months, a.days + sign * b.days, a.us + sign * b.us};
@@ -193,7 +219,7 @@ static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_
         return span_scale(values, &days, SQL_MULTIPLY, b) ? move(values, moment, days, true) : out_of_range(values);
     }
     if (!sql_kind_is_moment(kind) || sign > 0) {
-        return sql_value_fail(values, SQL_FAILS_BAD_VALUE, b);
+        return refuse_operands(values);
     }
     int64_t us = span_of(values, moment).us - span_of(values, b).us;
     if (kind == SQL_DATE && sql_kind_of(values, moment) == SQL_DATE) {
@@ -238,11 +264,8 @@ int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t 
     }
     /* The parser writes -x as 0 - x. */
     if (sign != 0 && (left == SQL_INTERVAL || a == 0) && right == SQL_INTERVAL) {
-        struct sql_span first = {0};
-        if (a != 0) {
-            first = span_of(values, a);
-        }
-        return new_interval(values, span_sum(first, span_of(values, b), sign));
+        return a == 0 ? new_interval(values, span_sum((struct sql_span){0}, span_of(values, b), sign))
+                      : sum_of(values, a, b, span_sum(span_of(values, a), span_of(values, b), sign));
     }
     if ((op == SQL_MULTIPLY || op == SQL_DIVIDE) && left == SQL_INTERVAL && sql_kind_is_number(right)) {
         if (op == SQL_DIVIDE && sql_decimal_compare(values, b, 0) == 0) {
@@ -251,7 +274,7 @@ int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t 
         struct sql_span span = span_of(values, a);
         return span_scale(values, &span, op, b) ? new_interval(values, span) : out_of_range(values);
     }
-    return sql_value_fail(values, SQL_FAILS_BAD_VALUE, b);
+    return refuse_operands(values);
 }
 
 int64_t sql_time_distance_us(const struct sql_values *values, int64_t a, int64_t b) {
@@ -285,7 +308,9 @@ static bool read_digits(const char **at, int most, int64_t *number) {
     return count > 0;
 }
 
-/* hours:minutes[:seconds[.fraction]] */
+#define BAD_CLOCK (INT64_MAX / 2)
+
+/* hours:minutes[:seconds[.fraction]]. A field out of range gives BAD_CLOCK. */
 static bool read_clock(const char **at, int64_t *us) {
     int64_t hours, minutes, seconds = 0, tenths_of_us = 0;
     if (!read_digits(at, 8, &hours) || !accept(at, ":") || !read_digits(at, 2, &minutes) ||
@@ -298,7 +323,8 @@ static bool read_clock(const char **at, int64_t *us) {
         }
     }
     *us = hours * HOUR_US + minutes * MINUTE_US + seconds * SECOND_US + (tenths_of_us + 5) / 10;
-    return minutes < 60 && seconds <= 60;
+    *us = minutes < 60 && seconds <= 60 ? *us : BAD_CLOCK;
+    return true;
 }
 
 static bool read_zone(const char **at, int64_t *us) {
@@ -315,26 +341,95 @@ static bool read_zone(const char **at, int64_t *us) {
     return hours < 16 && minutes < 60;
 }
 
+/* The servers read many more spellings than ccsim, so UNREAD does not mean that a text is wrong. */
+enum reading { READ, UNREAD, BAD_FIELD };
+
+/* A text is an error of the server only if that is sure. Outside a change, MySQL may give NULL or a warning. */
+static int64_t reject(struct sql_values *values, int64_t text, enum reading reading) {
+    const char *at = sql_skip_blanks(sql_text_of(values, text));
+    if (strstr(at, "infinity") != NULL || strstr(at, "Infinity") != NULL) {
+        return sql_value_limit(values, "ccsim does not model the time 'infinity'; write a date such as '9999-12-31'");
+    }
+    if (sql_is_innodb(values->dialect) && (strncmp(at, "0000", 4) == 0 || strstr(at, "-00") != NULL)) {
+        return sql_value_limit(values,
+                               "ccsim does not model zero dates such as '0000-00-00', which depend on sql_mode");
+    }
+    bool is_word = strpbrk(at, "0123456789") == NULL && !sql_same_name(at, "allballs");
+    if (reading == UNREAD && !is_word) {
+        return sql_value_limit(values, "ccsim does not model this spelling of a time, or time zones by name; write "
+                                       "'2024-05-31 10:00:00+02:00', '10:00:00' or '3 days'");
+    }
+    if (!sql_has_postgres_values(values->dialect) && values->strictness != SQL_STRICT) {
+        return sql_value_limit(values, "ccsim does not model what the server makes of this invalid date or time");
+    }
+    return sql_value_fail(values, reading == UNREAD ? SQL_FAILS_BAD_TIME : SQL_FAILS_TIME_FIELD, text);
+}
+
+/* Reads the rest of a text: a clock and a zone. Strict MySQL rejects a zone's name, and MariaDB also an offset. */
+static enum reading read_rest(const struct sql_values *values, const char *at, int64_t *us, int64_t *zone_us) {
+    if ((accept(&at, "t") || sql_char_is_digit(*at)) && !read_clock(&at, us)) {
+        return UNREAD;
+    }
+    const char *zone = at = sql_skip_blanks(at);
+    if (!read_zone(&at, zone_us) || *sql_skip_blanks(at) != 0) {
+        return UNREAD;
+    }
+    bool rejects_zone = values->strictness == SQL_STRICT &&
+                        (sql_char_is_letter(*zone) || (*zone != 0 && values->dialect == SQL_MARIADB));
+    return *us > DAY_US - sql_is_innodb(values->dialect) || rejects_zone ? BAD_FIELD : READ;
+}
+
 /* A date ignores the time and the zone. */
-static bool read_moment(const char *at, enum sql_kind kind, int64_t *us) {
+static enum reading read_moment(const struct sql_values *values, const char *at, struct sql_type type, int64_t *us) {
     struct sql_day day;
-    if (!read_digits(&at, 4, &day.year)) {
-        return false;
+    if (strspn(at, "0123456789") < 4 || !read_digits(&at, 4, &day.year)) {
+        return UNREAD;
     }
     const char *mark = accept(&at, "-") ? "-" : accept(&at, "/") ? "/" : "";
-    if (!read_digits(&at, 2, &day.month) || !accept(&at, mark) || !read_digits(&at, 2, &day.day) || day.year < 1 ||
-        day.month < 1 || day.month > 12 || day.day < 1 || day.day > month_length(day.year, day.month)) {
-        return false;
+    if (!read_digits(&at, 2, &day.month) || !accept(&at, mark) || !read_digits(&at, 2, &day.day) ||
+        sql_char_is_digit(*at)) {
+        return UNREAD;
     }
     int64_t time_us = 0, zone_us = 0;
-    at = sql_skip_blanks(at);
-    if ((accept(&at, "t") || sql_char_is_digit(*at)) && (!read_clock(&at, &time_us) || time_us > DAY_US)) {
-        return false;
+    enum reading reading = read_rest(values, sql_skip_blanks(at), &time_us, &zone_us);
+    if (reading != READ || day.year < 1 || day.month < 1 || day.month > 12 || day.day < 1 ||
+        day.day > month_length(day.year, day.month)) {
+        return reading != READ ? reading : BAD_FIELD;
     }
-    at = sql_skip_blanks(at);
-    bool is_valid = read_zone(&at, &zone_us) && *sql_skip_blanks(at) == 0;
-    *us = start_of(day) + (kind == SQL_DATE ? 0 : time_us - zone_us);
-    return is_valid;
+    *us = start_of(day) + (type.kind == SQL_DATE ? 0 : time_us - (type.form == SQL_FORM_ZONELESS ? 0 : zone_us));
+    return READ;
+}
+
+static enum reading read_time(const struct sql_values *values, const char *at, int64_t *us) {
+    int64_t zone_us;
+    if (!sql_is_innodb(values->dialect)) {
+        return sql_char_is_digit(*at) ? read_rest(values, at, us, &zone_us) : UNREAD;
+    }
+    int64_t sign = accept(&at, "-") ? -1 : 1;
+    if (!read_clock(&at, us) || *at != 0) {
+        return UNREAD;
+    }
+    *us *= sign;
+    return size_of(*us) < 839 * HOUR_US ? READ : BAD_FIELD;
+}
+
+/* PostgreSQL's names of moments. SQLite knows 'now'. */
+static const char *moment_names[] = {"yesterday", "today", "tomorrow", "epoch", "now"};
+
+bool sql_time_is_named(const char *text) { return sql_names_have(&(struct sql_names){moment_names, 5, 5}, text); }
+
+static bool read_name(struct sql_values *values, const char *text, int64_t *us) {
+    for (int i = 0; i < 5 && !sql_is_innodb(values->dialect); i++) {
+        if (sql_same_name(text, moment_names[i])) {
+            int64_t now = clock_us(values, SQL_BY_PRODUCT);
+            now -= values->dialect == SQL_SQLITE ? now % SECOND_US : 0;
+            *us = i == 4   ? now
+                  : i == 3 ? start_of((struct sql_day){1970, 1, 1})
+                           : now - now % DAY_US + (i - 1) * DAY_US;
+            return true;
+        }
+    }
+    return false;
 }
 
 static const struct sql_span *read_unit(const char **at) {
@@ -361,7 +456,7 @@ static bool read_term(struct sql_values *values, const char **at, struct sql_spa
     if (**at == ':') {
         *at = start + (*start == '-' || *start == '+');
         *term = (struct sql_span){0};
-        bool is_valid = read_clock(at, &term->us);
+        bool is_valid = read_clock(at, &term->us) && term->us != BAD_CLOCK;
         term->us *= *start == '-' ? -1 : 1;
         return is_valid;
     }
@@ -380,7 +475,7 @@ static int64_t read_interval(struct sql_values *values, int64_t text) {
     struct sql_span sum = {0}, term;
     do {
         if (!read_term(values, &at, &term) || !is_in_range(sum)) {
-            return sql_value_fail(values, SQL_FAILS_BAD_VALUE, text);
+            return reject(values, text, UNREAD);
         }
         sum = span_sum(sum, term, 1);
         at = sql_skip_blanks(at);
@@ -393,30 +488,40 @@ static int64_t read_interval(struct sql_values *values, int64_t text) {
 
 int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_type type) {
     enum sql_kind kind = sql_kind_of(values, value);
-    if (type.kind == SQL_INTERVAL && (kind == SQL_INTERVAL || kind == SQL_TEXT)) {
-        return kind == SQL_TEXT ? read_interval(values, value) : value;
+    bool is_time = type.form == SQL_FORM_TIME;
+    if (type.kind == SQL_INTERVAL && !is_time && (kind == SQL_INTERVAL || kind == SQL_TEXT)) {
+        return kind == SQL_TEXT ? read_interval(values, value) : new_interval(values, span_of(values, value));
     }
     int64_t us = 0;
-    const char *text = kind == SQL_TEXT ? sql_skip_blanks(sql_text_of(values, value)) : "";
-    if (sql_kind_is_moment(kind) && type.kind != SQL_INTERVAL) {
+    if (kind == SQL_TEXT) {
+        const char *text = sql_skip_blanks(sql_text_of(values, value));
+        bool is_named = read_name(values, text, &us);
+        enum reading reading = is_named  ? READ
+                               : is_time ? read_time(values, text, &us)
+                                         : read_moment(values, text, type, &us);
+        if (reading != READ) {
+            return reject(values, value, reading);
+        }
+        if (!is_named && us > clock_start_us(values)) {
+            sql_values_guess(values, SQL_GUESSES_START);
+        }
+        us = is_named && is_time ? wrapped(us) : us;
+    } else if (is_time ? kind == SQL_INTERVAL || sql_kind_is_moment(kind)
+                       : sql_kind_is_moment(kind) && type.kind != SQL_INTERVAL) {
         us = span_of(values, value).us;
-    } else if (sql_same_name(text, "now")) {
-        us = clock_us(values, SQL_BY_PRODUCT);
-        us -= values->dialect == SQL_SQLITE ? us % SECOND_US : 0;
-    } else if (sql_same_name(text, "infinity") || sql_same_name(text, "-infinity")) {
-        return out_of_range(values);
-    } else if (!read_moment(text, type.kind, &us)) {
-        return sql_value_fail(values, SQL_FAILS_BAD_VALUE, value);
+        us = is_time && (kind != SQL_INTERVAL || sql_object_of(values, value)->detail == 0) ? wrapped(us) : us;
+    } else {
+        return sql_value_limit(values, "ccsim does not model this conversion to a date or a time; write it in quotes");
     }
-    if (kind == SQL_TEXT && us > clock_start_us(values) && !sql_same_name(text, "now")) {
-        sql_values_guess(values, SQL_GUESSES_START);
-    }
-    int scale = type.has_scale && type.scale < 6 && type.kind == SQL_TIMESTAMP ? type.scale : 6;
+    int scale = type.has_scale && type.scale < 6 && type.kind != SQL_DATE ? type.scale : 6;
     int64_t unit_us = 1;
     for (int i = scale; i < 6; i++) {
         unit_us *= 10;
     }
-    us += values->dialect == SQL_MARIADB ? 0 : unit_us / 2;
+    us += values->dialect == SQL_MARIADB ? 0 : us < 0 ? -unit_us / 2 : unit_us / 2;
+    if (is_time) {
+        return new_time(values, (struct sql_span){.us = us - us % unit_us}, type.has_scale ? scale : 0);
+    }
     return new_moment(values, type.kind, us - us % unit_us, type.has_scale ? scale : 0);
 }
 
@@ -449,7 +554,7 @@ static void add_clock(int64_t us, int least_digits, struct text *out) {
     }
 }
 
-static void add_interval(struct sql_span span, struct text *out) {
+static void add_interval(struct sql_span span, int digits, struct text *out) {
     const int64_t counts[] = {span.months / 12, span.months % 12, span.days};
     const char *const names[] = {"year", "mon", "day"};
     const char *blank = "", *plus = "";
@@ -463,7 +568,7 @@ static void add_interval(struct sql_span span, struct text *out) {
     }
     if (span.us != 0 || *blank == 0) {
         text_add(out, "%s%s", blank, span.us < 0 ? "-" : plus);
-        add_clock(size_of(span.us), 0, out);
+        add_clock(size_of(span.us), digits, out);
     }
 }
 
@@ -471,7 +576,7 @@ void sql_time_add(const struct sql_values *values, int64_t value, struct text *o
     const struct sql_object *object = sql_object_of(values, value);
     struct sql_span span = span_of(values, value);
     if (object->kind == SQL_INTERVAL) {
-        add_interval(span, out);
+        add_interval(span, object->detail > 0 ? object->detail - 1 : 0, out);
         return;
     }
     struct sql_day day = day_of(span.us);

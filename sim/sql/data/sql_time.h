@@ -1,4 +1,5 @@
-/* sql_time.h - dates, timestamps and intervals. All times are in UTC. A *moment* is a date or a timestamp. */
+/* sql_time.h - dates, timestamps and intervals. All times are in UTC. A *moment* is a date or a timestamp.
+ * A time of day is an interval since midnight. */
 #ifndef CCSIM_SQL_DATA_SQL_TIME_H
 #define CCSIM_SQL_DATA_SQL_TIME_H
 
@@ -16,6 +17,8 @@ int64_t sql_time_now(struct sql_values *values, enum sql_instant instant, enum s
 bool sql_time_is_read(const char *text);
 /* Converts a text or a moment to a type of the kind SQL_DATE or SQL_TIMESTAMP, or a text to SQL_INTERVAL. */
 int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_type type);
+/* Whether a text names a moment, as 'now' and 'today' do. */
+bool sql_time_is_named(const char *text);
 void sql_time_add(const struct sql_values *values, int64_t value, struct text *out);
 /* Compares two moments or two intervals. A month counts as 30 days. */
 int sql_time_compare(const struct sql_values *values, int64_t a, int64_t b);

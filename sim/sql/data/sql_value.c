@@ -10,8 +10,34 @@
 
 /* ---- Conversion ---- */
 
+/* MySQL reads a binary string as a number, with the highest byte first. The parser spells 0x01 as \x01, and a zero byte
+ * as \0. */
+static bool is_hex(const struct sql_values *values, int64_t text) {
+    const char *at = sql_text_of(values, text);
+    return sql_is_innodb(values->dialect) && strncmp(at, "\\x", 2) == 0 &&
+           at[2 + strspn(at + 2, "0123456789abcdef")] == 0;
+}
+
+static int64_t read_binary(struct sql_values *values, int64_t text) {
+    bool has_digits = is_hex(values, text);
+    int64_t number = 0;
+    for (const char *at = sql_text_of(values, text) + (has_digits ? 2 : 0); *at != 0; at++) {
+        if (number > INT64_MAX >> (has_digits ? 4 : 8)) {
+            return sql_value_limit(values, "ccsim reads a binary string as a number only up to 63 bits");
+        }
+        bool is_zero = at[0] == '\\' && at[1] == '0';
+        number = has_digits ? number * 16 + (*at <= '9' ? *at - '0' : *at - 'a' + 10)
+                            : number * 256 + (is_zero ? 0 : (unsigned char)*at);
+        at += is_zero;
+    }
+    return number;
+}
+
 /* Returns SQL_NULL unless the whole text is a number. */
 static int64_t read_number(struct sql_values *values, int64_t text) {
+    if (is_hex(values, text)) {
+        return read_binary(values, text);
+    }
     const char *start = sql_skip_blanks(sql_text_of(values, text)), *end;
     int64_t number = sql_decimal_read(values, start, &end);
     return end != start && *sql_skip_blanks(end) == 0 ? number : SQL_NULL;
@@ -100,7 +126,8 @@ int64_t sql_value_spell(struct sql_values *values, int64_t value) {
     }
     struct text text = {0};
     sql_value_add(values, value, SQL_UNKNOWN, &text);
-    return sql_object_take(values, &text, 0);
+    return sql_object_take(values, &text,
+                           sql_kind_of(values, value) == SQL_ENUM ? sql_object_of(values, value)->detail : 0);
 }
 
 static int64_t pad_text(struct sql_values *values, const struct sql_object *text, int64_t length) {
@@ -135,9 +162,7 @@ static int64_t to_text(struct sql_values *values, int64_t value, struct sql_type
     if (size == 0 && values->dialect == SQL_ORACLE) {
         return SQL_NULL;
     }
-    int collation =
-        type.collation |
-        (type.kind == SQL_TEXT && type.keeps_case && sql_ignores_case(values->dialect) ? SQL_KEEPS_CASE : 0);
+    int collation = sql_collation_of(values->dialect, type);
     if (type.is_fixed) {
         struct sql_object kept = {.detail = (int16_t)collation, .size = (uint32_t)size, .bytes = text->bytes};
         if (!sql_is_innodb(values->dialect) && type.length > 0) {
@@ -164,19 +189,35 @@ static int64_t to_decimal(struct sql_values *values, int64_t number, struct sql_
     return result;
 }
 
+static int64_t to_bits(struct sql_values *values, int64_t value, struct sql_type type) {
+    bool is_mysql = sql_is_innodb(values->dialect);
+    if (sql_kind_of(values, value) == SQL_TEXT) {
+        value = is_mysql ? read_binary(values, value) : read_number(values, value);
+    }
+    if (!sql_is_integer(value) || (!is_mysql && (type.bits != 1 || value < 0 || value > 1))) {
+        return sql_value_limit(values, "ccsim does not model this value of the type bit(n); write an integer type");
+    }
+    return sql_decimal_fits(values, value, type) ? value : sql_value_fail(values, SQL_FAILS_TOO_LONG, value);
+}
+
 static int64_t to_number(struct sql_values *values, int64_t value, struct sql_type type) {
+    value = sql_kind_of(values, value) == SQL_ENUM ? sql_value_adapt(values, value, type.kind) : value;
     enum sql_kind kind = sql_kind_of(values, value);
+    if (kind != SQL_TEXT && !sql_kind_is_number(kind)) {
+        return sql_value_limit(values, "ccsim does not model the conversion of a time, a UUID or JSON to a number");
+    }
     bool is_strict = sql_has_postgres_values(values->dialect) || values->dialect == SQL_SQLSERVER;
     if (kind == SQL_TEXT && type.kind == SQL_BOOLEAN) {
         return read_boolean(values, value);
     }
-    int64_t number = kind == SQL_TEXT ? read_number(values, value) : sql_kind_is_number(kind) ? value : SQL_NULL;
+    int64_t number = kind == SQL_TEXT ? read_number(values, value) : value;
     if (kind == SQL_TEXT && values->strictness == SQL_ADJUSTS) {
         number = sql_value_adapt(values, value, type.kind);
     }
     if (number == SQL_NULL || (kind == SQL_TEXT && type.kind == SQL_INTEGER && is_strict &&
                                strpbrk(sql_text_of(values, value), ".eE") != NULL)) {
-        return sql_value_fail(values, SQL_FAILS_BAD_VALUE, value);
+        bool is_cut = !is_strict && type.kind == SQL_INTEGER && sql_char_is_digit(*sql_text_of(values, value));
+        return sql_value_fail(values, is_cut ? SQL_FAILS_TRUNCATED : SQL_FAILS_BAD_VALUE, value);
     }
     if (type.kind == SQL_DECIMAL) {
         return to_decimal(values, number, type);
@@ -210,8 +251,17 @@ int64_t sql_convert(struct sql_values *values, int64_t value, struct sql_type ty
     if (value == SQL_NULL || type.kind == SQL_UNKNOWN || type.kind == SQL_TUPLE) {
         return value;
     }
+    if (type.form == SQL_FORM_BIT) {
+        return to_bits(values, value, type);
+    }
     if (type.kind == SQL_INTEGER && sql_is_integer(value) && sql_decimal_fits(values, value, type)) {
         return value;
+    }
+    if (type.labels != 0) {
+        return sql_enum_convert(values, value, type);
+    }
+    if (type.form == SQL_FORM_JSON) {
+        return sql_document_convert(values, value);
     }
     if (values->dialect == SQL_SQLITE) {
         return to_affinity(values, value, type);
@@ -237,6 +287,9 @@ static bool reads_any_number(enum sql_dialect dialect) { return sql_is_innodb(di
 
 /* In strict mode, only MySQL takes the empty text for 0. */
 static int64_t read_leading_number(struct sql_values *values, int64_t text) {
+    if (is_hex(values, text)) {
+        return read_binary(values, text);
+    }
     const char *start = sql_skip_blanks(sql_text_of(values, text)), *end;
     int64_t number = sql_decimal_read(values, start, &end);
     bool is_number = *sql_skip_blanks(end) == 0 && (end != start || values->dialect == SQL_MYSQL);
@@ -244,8 +297,9 @@ static int64_t read_leading_number(struct sql_values *values, int64_t text) {
 }
 
 int64_t sql_value_adapt(struct sql_values *values, int64_t value, enum sql_kind kind) {
-    if (kind == SQL_TEXT || sql_kind_of(values, value) != SQL_TEXT) {
-        return value;
+    enum sql_kind own = sql_kind_of(values, value);
+    if (kind == SQL_TEXT || own != SQL_TEXT) {
+        return own == SQL_ENUM && sql_kind_is_number(kind) ? sql_enum_position(values, value) : value;
     }
     if (sql_kind_is_number(kind)) {
         if (reads_any_number(values->dialect)) {
@@ -266,7 +320,7 @@ int64_t sql_value_adapt(struct sql_values *values, int64_t value, enum sql_kind 
 }
 
 int64_t sql_value_cast(struct sql_values *values, int64_t value, struct sql_type type) {
-    if (value != SQL_NULL && type.kind == SQL_TEXT) {
+    if (value != SQL_NULL && type.kind == SQL_TEXT && type.labels == 0) {
         return to_text(values, value, type, true);
     }
     if (reads_any_number(values->dialect) && sql_kind_is_number(type.kind)) {
@@ -278,7 +332,13 @@ int64_t sql_value_cast(struct sql_values *values, int64_t value, struct sql_type
             value = sql_decimal_round(values, value, 0, SQL_HALF_AWAY);
         }
     }
-    return sql_convert(values, value, type);
+    bool had_failed = values->failure.kind != SQL_NO_FAILURE;
+    value = sql_convert(values, value, type);
+    if (!had_failed && values->failure.kind == SQL_FAILS_OUT_OF_RANGE && sql_is_innodb(values->dialect)) {
+        values->failure.kind = SQL_NO_FAILURE;
+        return sql_value_limit(values, "ccsim does not model how MySQL's CAST adjusts a number that is out of range");
+    }
+    return value;
 }
 
 bool sql_value_holds(struct sql_values *values, int64_t value) {
@@ -320,6 +380,12 @@ int sql_value_order(const struct sql_values *values, int64_t a, int64_t b) {
     case SQL_TIMESTAMP:
     case SQL_INTERVAL: return sql_time_compare(values, a, b);
     case SQL_TUPLE: return compare_tuples(values, a, b);
+    case SQL_ENUM: return (int)(sql_enum_position(values, a) - sql_enum_position(values, b));
+    case SQL_OPAQUE:
+        if (sql_is_json(values, a) && sql_is_json(values, b)) {
+            return sql_document_compare(sql_text_of(values, a), sql_text_of(values, b));
+        }
+        break;
     default: break;
     }
     return sql_collation_compare(values, sql_object_of(values, a), sql_object_of(values, b));
@@ -327,11 +393,20 @@ int sql_value_order(const struct sql_values *values, int64_t a, int64_t b) {
 
 /* In SQLite, a text that is not a number follows all numbers. */
 static int64_t comparable(struct sql_values *values, int64_t value, int64_t other) {
-    enum sql_kind kind = sql_kind_of(values, other);
+    enum sql_kind kind = sql_kind_of(values, other), own = sql_kind_of(values, value);
+    if (value == SQL_NULL || other == SQL_NULL) {
+        return value;
+    }
+    if (kind == SQL_ENUM || own == SQL_ENUM) {
+        return sql_enum_adapt(values, value, other);
+    }
+    if (kind == SQL_OPAQUE && sql_is_json(values, other)) {
+        return sql_document_adapt(values, value);
+    }
     if (values->dialect == SQL_SQLITE && sql_kind_is_number(kind)) {
         return sql_convert(values, value, (struct sql_type){.kind = kind});
     }
-    return sql_value_adapt(values, value, kind);
+    return own == SQL_TEXT && kind != SQL_TEXT ? sql_value_adapt(values, value, kind) : value;
 }
 
 int sql_compare(struct sql_values *values, int64_t a, int64_t b) {
@@ -370,6 +445,7 @@ void sql_value_add(const struct sql_values *values, int64_t value, enum sql_kind
     case SQL_TIMESTAMP:
     case SQL_INTERVAL: sql_time_add(values, value, out); break;
     case SQL_TUPLE: add_tuple(values, value, out); break;
+    case SQL_ENUM: text_add(out, "%s", sql_enum_label(values, value)); break;
     default: text_add_bytes(out, sql_text_of(values, value), sql_object_of(values, value)->size);
     }
 }

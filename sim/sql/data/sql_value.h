@@ -24,14 +24,25 @@ enum sql_kind {
     SQL_INTERVAL,
     SQL_UUID,
     SQL_OPAQUE, /* such as JSON: it can be stored, returned and tested for equality */
-    SQL_TUPLE
+    SQL_TUPLE,
+    SQL_ENUM /* only of a value. Its type is a text with `labels` */
+};
+
+/* Tells apart the types that share a kind. */
+enum sql_type_form {
+    SQL_FORM_PLAIN,
+    SQL_FORM_TIME,     /* an interval that is a time of day */
+    SQL_FORM_ZONELESS, /* a timestamp that ignores the offset in a text */
+    SQL_FORM_JSON,     /* an opaque value that is stored in a normal spelling */
+    SQL_FORM_BIT       /* an integer that is a string of `bits` bits */
 };
 
 /* How the collation of a text differs from the product's default. */
 enum {
-    SQL_KEEPS_CASE = 1,    /* a type says this in `keeps_case` */
-    SQL_OTHER_PADDING = 2, /* the opposite of sql_pads_texts, as for PostgreSQL's char(n) */
-    SQL_OTHER_LETTERS = 4  /* its rules for letters beyond ASCII are not modelled */
+    SQL_KEEPS_CASE = 1,       /* a type says this in `keeps_case` */
+    SQL_OTHER_PADDING = 2,    /* the opposite of sql_pads_texts, as for PostgreSQL's char(n) */
+    SQL_OTHER_LETTERS = 4,    /* its rules for letters beyond ASCII are not modelled */
+    SQL_OTHER_PUNCTUATION = 8 /* Unicode's order of punctuation in MariaDB, or the order of the codes in MySQL */
 };
 
 /* Apart from the kind, 0 means no restriction. */
@@ -40,12 +51,14 @@ struct sql_type {
     uint8_t bits;      /* of an integer */
     bool is_unsigned;  /* of a number */
     bool keeps_case;   /* a binary or case-sensitive collation, where the default ignores case */
-    uint8_t collation; /* SQL_OTHER_PADDING and SQL_OTHER_LETTERS */
+    uint8_t collation; /* the flags from SQL_OTHER_PADDING on */
     bool is_fixed;     /* char(n) */
     bool is_float;     /* the server would store this decimal in binary */
     bool has_scale;    /* a decimal or a timestamp is rounded to `scale` digits behind the point */
     uint8_t scale;
+    uint8_t form;    /* enum sql_type_form */
     uint32_t length; /* the most characters of a text, or digits of a decimal */
+    int64_t labels;  /* of an enum: a permanent tuple of texts */
 };
 
 /* What MySQL and MariaDB do with a division by zero, and with a text that is not a number. */
@@ -87,7 +100,13 @@ void sql_value_keep(struct sql_values *values, int64_t value); /* accepts any nu
 void sql_values_sweep(struct sql_values *values);
 
 /* The places where a result may differ from the server's. They add up, and the play names them in a note. */
-enum { SQL_GUESSES_LETTERS = 1, SQL_GUESSES_FLOATS = 2, SQL_GUESSES_START = 128 };
+enum {
+    SQL_GUESSES_LETTERS = 1,
+    SQL_GUESSES_FLOATS = 2,
+    SQL_GUESSES_CACHE = 32,
+    SQL_GUESSES_ZONE = 64,
+    SQL_GUESSES_START = 128
+};
 void sql_values_guess(const struct sql_values *values, unsigned guess);
 unsigned sql_values_guesses(const struct sql_values *values);
 
@@ -116,6 +135,9 @@ enum { SQL_ABBREVIATED_BITS = 56 };
 int64_t sql_abbreviate(const struct sql_values *values, int64_t value);
 /* Converts a value as a column of this type stores it. */
 int64_t sql_convert(struct sql_values *values, int64_t value, struct sql_type type);
+/* The value of an enum that has this label, or in MySQL this position. Returns SQL_NULL, but does not fail, if there is
+ * none. */
+int64_t sql_enum_find(struct sql_values *values, int64_t value, struct sql_type type);
 /* Adds the value as the product's client prints it. `kind` tells booleans from integers. NULL adds nothing. */
 void sql_value_add(const struct sql_values *values, int64_t value, enum sql_kind kind, struct text *out);
 /* Adds the value as a literal: NULL, 40, 'ada'. */

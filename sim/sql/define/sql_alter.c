@@ -64,27 +64,6 @@ static struct sql_column column_of(struct sql_draft *draft, struct sql_relation 
     };
 }
 
-/* An enum is a text with a CHECK. */
-static void restrict_labels(struct sql_draft *draft, struct sql_relation *relation, const char *column,
-                            const struct sql_alteration *alteration) {
-    const char *name = sql_naming_join(draft, relation->name, column, "enum");
-    sql_constraint_drop(draft, relation, name);
-    const struct sql_names *labels = &alteration->column.labels;
-    if (labels->count == 0) {
-        return;
-    }
-    struct sql_expr *test = sql_expr_new(draft->arena, SQL_IN, alteration->place);
-    sql_expr_add(draft->arena, test, sql_expr_new(draft->arena, SQL_COLUMN, alteration->place));
-    test->args.items[0]->name = column;
-    for (size_t i = 0; i < labels->count; i++) {
-        struct sql_expr *label = sql_expr_new(draft->arena, SQL_VALUE, alteration->place);
-        label->value = sql_text(draft->schema->values, labels->items[i], strlen(labels->items[i]));
-        sql_expr_add(draft->arena, test, label);
-    }
-    sql_reveal_add(draft,
-                   (struct sql_revelation){.kind = SQL_REVEALS_CHECK, .relation = relation, .check = {name, test}});
-}
-
 static size_t position_of(const struct sql_relation *relation, int column) {
     size_t position = 0;
     while (position < relation->shown.count && relation->shown.items[position] != column) {
@@ -138,9 +117,6 @@ static void add_column(struct sql_draft *draft, struct sql_relation *relation,
         sql_push(draft->arena, &sql_draft_of(relation)->integers, number);
     }
     show(draft, relation, number, alteration);
-    if (definition->labels.count > 0) {
-        restrict_labels(draft, relation, definition->name, alteration);
-    }
 }
 
 static void drop_column(struct sql_draft *draft, struct sql_relation *relation, int column, struct sql_place place) {
@@ -176,11 +152,10 @@ static void set_type(struct sql_draft *draft, struct sql_relation *relation, int
     struct sql_type a = column->type, b = alteration->column.type;
     if (a.kind != b.kind || a.bits != b.bits || a.is_unsigned != b.is_unsigned || a.keeps_case != b.keeps_case ||
         a.collation != b.collation || a.is_fixed != b.is_fixed || a.has_scale != b.has_scale || a.scale != b.scale ||
-        a.length != b.length || alteration->column.labels.count > 0) {
+        a.length != b.length || a.form != b.form || a.labels != b.labels) {
         sql_alter_refuse_in_step(draft, alteration->place, "changing the type of a column");
     }
     column->type = b;
-    restrict_labels(draft, relation, column->name, alteration);
 }
 
 static void set_not_null(struct sql_draft *draft, struct sql_relation *relation, int column, bool not_null,

@@ -97,6 +97,20 @@ static bool adapt(struct sql_values *values, struct sql_type type, int64_t *valu
         return true;
     }
     enum sql_kind kind = sql_kind_of(values, *value);
+    if (kind == SQL_ENUM && type.labels == 0 && type.kind == SQL_TEXT) {
+        *value = sql_value_spell(values, *value);
+        kind = SQL_TEXT;
+    }
+    if (kind != SQL_UNKNOWN && type.labels != 0 && sql_is_innodb(values->dialect)) {
+        int64_t found = sql_enum_find(values, *value, type);
+        *value = found != SQL_NULL ? found : 0; /* 0 precedes all labels */
+        return true;
+    }
+    if (type.labels != 0 || (type.form != SQL_FORM_PLAIN && type.form != SQL_FORM_BIT)) {
+        *value =
+            sql_convert(values, *value, (struct sql_type){.kind = type.kind, .form = type.form, .labels = type.labels});
+        return true;
+    }
     if (type.kind != SQL_TEXT || kind == SQL_UNKNOWN) {
         *value = sql_value_adapt(values, *value, type.kind);
         return true;

@@ -262,13 +262,14 @@ static bool spell_integer(struct sql_hint *hint, int64_t integer) {
     return has_room;
 }
 
-/* Only ASCII has the same order in all collations, apart from case and padding. */
+/* Only ASCII has the same order in all collations, apart from case, punctuation and padding. */
 static bool spell_text(struct sql_hint *hint, enum sql_dialect dialect, const struct sql_object *text) {
     const char *bytes = text->bytes;
     bool folds = sql_collation_folds(dialect, text->kind, text->detail), has_room = spell(hint, TAG_TEXT + text->kind);
     size_t size = sql_collation_pads(dialect, text->kind, text->detail) ? sql_collation_unpadded(text) : text->size;
     for (size_t i = 0; has_room && i < size; i++) {
-        has_room = (signed char)bytes[i] > 0 && spell(hint, (uint64_t)(folds ? sql_char_lower(bytes[i]) : bytes[i]));
+        has_room = (signed char)bytes[i] > 0 &&
+                   spell(hint, (uint64_t)(folds ? sql_collation_weigh(dialect, text->detail, bytes[i]) : bytes[i]));
     }
     return has_room && spell(hint, 0);
 }

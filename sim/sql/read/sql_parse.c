@@ -108,6 +108,12 @@ static bool is_among(const char *name, const char *phrase) {
     return sql_phrase_at(&(struct sql_token){SQL_TOKEN_WORD, name, strlen(name), {0, 0}}, phrase) > 0;
 }
 
+/* A dump restores the zone from a variable. */
+static bool is_utc(const char *zone) {
+    return zone[strspn(zone, "+-0:")] == '\0' || strstr(zone, "old_") != NULL || strcmp(zone, "etc/utc") == 0 ||
+           is_among(zone, "utc|gmt|default|local|system");
+}
+
 /* Whether a setting changes no lock and no result that ccsim models. */
 static bool is_idle(const char *name, const char *setting) {
     return is_among(name, "client_encoding|standard_conforming_strings|check_function_bodies|xmloption|search_path|"
@@ -171,6 +177,9 @@ void sql_read_setting(struct sql_parser *parser) {
         sql_expect(parser, ")");
     }
     set_traits(parser, place, is_for_one);
+    if (is_among(statement->name, "timezone|time_zone") && !is_utc(statement->setting)) {
+        sql_values_guess(parser->file->values, SQL_GUESSES_ZONE);
+    }
     if (is_idle(statement->name, statement->setting)) {
         statement->command = SQL_NOTHING;
         while (parser->at != parser->last && !sees_next_setting(parser)) {

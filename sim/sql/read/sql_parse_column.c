@@ -15,7 +15,8 @@ static const struct {
     {"smallint|int2|smallserial|serial2|year", {.kind = SQL_INTEGER, .bits = 16}},
     {"mediumint", {.kind = SQL_INTEGER, .bits = 24}},
     {"tinyint", {.kind = SQL_INTEGER, .bits = 8}},
-    {"bit", {.kind = SQL_INTEGER}},
+    {"bit varying|varbit", {.kind = SQL_INTEGER, .form = SQL_FORM_BIT}},
+    {"bit", {.kind = SQL_INTEGER, .bits = 1, .is_unsigned = true, .form = SQL_FORM_BIT}},
     {"boolean|bool", {.kind = SQL_BOOLEAN}},
     {"decimal|numeric|number|dec", {.kind = SQL_DECIMAL}},
     {"double precision|double|float|float4|float8|real|binary_double", {.kind = SQL_DECIMAL, .is_float = true}},
@@ -28,10 +29,40 @@ static const struct {
     {"date", {.kind = SQL_DATE}},
     {"timestamp|timestamptz|datetime|datetime2|smalldatetime|datetimeoffset", {.kind = SQL_TIMESTAMP}},
     {"interval", {.kind = SQL_INTERVAL}},
+    {"time", {.kind = SQL_INTERVAL, .form = SQL_FORM_TIME}},
+    {"jsonb", {.kind = SQL_OPAQUE, .form = SQL_FORM_JSON}},
     {"uuid|uniqueidentifier", {.kind = SQL_UUID}},
-    {"json|jsonb|xml|time|timetz|inet|inet6|cidr|macaddr|tsvector|hstore|point|polygon|geometry|geography|vector|"
+    {"json|xml|timetz|inet|inet6|cidr|macaddr|tsvector|hstore|point|polygon|geometry|geography|vector|"
      "int4range|int8range|numrange|daterange|tsrange|tstzrange|ltree|image",
      {.kind = SQL_OPAQUE}}};
+
+static struct sql_type enum_type(struct sql_parser *parser, const struct sql_names *labels) {
+    struct sql_values *values = parser->file->values;
+    int64_t *texts = sql_arena_new(parser->arena, labels->count + 1, sizeof *texts);
+    for (size_t i = 0; i < labels->count; i++) {
+        texts[i] = sql_text(values, labels->items[i], strlen(labels->items[i]));
+    }
+    return (struct sql_type){.kind = SQL_TEXT, .labels = sql_tuple(values, texts, labels->count)};
+}
+
+/* SQLite takes any words as a type, and looks for these parts in them. */
+static struct sql_type read_affinity(struct sql_parser *parser, const char *name) {
+    struct text words = {0};
+    text_add(&words, "%s", name);
+    while (sql_sees_name(parser) && !sql_sees(parser, "collate|generated")) {
+        text_add(&words, " %s", sql_read_word(parser));
+    }
+    if (sql_sees(parser, "(")) {
+        sql_skip_brackets(parser);
+    }
+    const char *all = sql_lower_case(sql_arena_string(parser->arena, text_string(&words), words.length));
+    text_free(&words);
+    bool is_text = strstr(all, "char") != NULL || strstr(all, "clob") != NULL || strstr(all, "text") != NULL;
+    return (struct sql_type){.kind = strstr(all, "int") != NULL                               ? SQL_INTEGER
+                                     : is_text                                                ? SQL_TEXT
+                                     : strstr(all, "blob") != NULL || strcmp(all, "any") == 0 ? SQL_OPAQUE
+                                                                                              : SQL_DECIMAL};
+}
 
 static void read_user_type(struct sql_parser *parser, struct sql_column_definition *column) {
     static const char *const common[] = {"integer", "bigint", "smallint", "boolean",   "numeric",  "decimal", "varchar",
@@ -43,11 +74,12 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
     const char *name = sql_read_label(parser);
     for (size_t i = 0; i < parser->file->enums.count; i++) {
         if (sql_same_name(parser->file->enums.items[i].name, name)) {
-            column->type = (struct sql_type){.kind = SQL_TEXT};
-            column->labels = parser->file->enums.items[i].labels;
+            column->type = enum_type(parser, &parser->file->enums.items[i].labels);
         }
     }
-    if (column->type.kind == SQL_UNKNOWN) {
+    if (column->type.kind == SQL_UNKNOWN && (parser->running == SQL_SQLITE || parser->written == SQL_SQLITE)) {
+        column->type = read_affinity(parser, name);
+    } else if (column->type.kind == SQL_UNKNOWN) {
         char hint[64];
         const char *meant = text_suggestion(hint, sizeof hint, name, common, sizeof common / sizeof *common);
         sql_stop(parser, place, "ccsim does not model the type %.40s%s", name,
@@ -70,15 +102,20 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
                                 struct sql_column_definition *column) {
     struct sql_type *type = &column->type;
     if (sql_token_is(name, "enum")) {
+        struct sql_names labels = {0};
         do {
             const char *label = sql_read_label(parser);
-            sql_push(parser->arena, &column->labels, label);
+            sql_push(parser->arena, &labels, label);
         } while (sql_accept(parser, ","));
+        *type = enum_type(parser, &labels);
+    } else if (type->form == SQL_FORM_BIT) {
+        int64_t bits = read_size(parser, INT32_MAX);
+        type->bits = (uint8_t)(bits < 64 ? bits : 64);
     } else if (sql_phrase_at(name, "decimal|numeric|number|dec")) {
         type->length = sql_accept(parser, "*") ? 0 : (uint32_t)read_size(parser, 1000);
         type->has_scale = true;
         type->scale = (uint8_t)(sql_accept(parser, ",") ? read_size(parser, UINT8_MAX) : 0);
-    } else if (type->kind == SQL_TIMESTAMP) {
+    } else if (type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME) {
         type->has_scale = true;
         type->scale = (uint8_t)read_size(parser, 9);
     } else if (type->kind == SQL_TEXT && !type->keeps_case && !sql_token_is(name, "set")) {
@@ -101,8 +138,12 @@ static void set_collation(const struct sql_parser *parser, const char *name, str
         bool pads = !is_binary && strstr(name, "_0900_") == NULL && strstr(name, "_nopad_") == NULL;
         bool is_known = strstr(name, "utf8") == name &&
                         strstr(name, parser->running == SQL_MYSQL && !pads ? "mb4_0900_ai_ci" : "_general_") != NULL;
-        type->collation = (pads != sql_pads_texts(parser->running) ? SQL_OTHER_PADDING : 0) |
-                          (is_known || type->keeps_case ? 0 : SQL_OTHER_LETTERS);
+        bool follows_unicode =
+            strstr(name, "_0900_") != NULL || strstr(name, "_unicode_") != NULL || strstr(name, "_uca") != NULL;
+        type->collation =
+            (!type->keeps_case && follows_unicode != (parser->running == SQL_MYSQL) ? SQL_OTHER_PUNCTUATION : 0) |
+            (pads != sql_pads_texts(parser->running) ? SQL_OTHER_PADDING : 0) |
+            (is_known || type->keeps_case ? 0 : SQL_OTHER_LETTERS);
     }
 }
 
@@ -123,14 +164,22 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     } else if (type->is_fixed && !sql_ignores_case(parser->running)) {
         type->collation = SQL_OTHER_PADDING;
     }
+    if (type->form == SQL_FORM_BIT && !sql_is_innodb(parser->running) && parser->written != SQL_POSTGRES) {
+        *type = (struct sql_type){.kind = SQL_INTEGER};
+    }
     if (parser->running == SQL_SQLITE) {
         *type = (struct sql_type){.kind = type->kind == SQL_BOOLEAN ? SQL_INTEGER : type->kind,
+                                  .labels = type->labels,
                                   .is_float = type->kind == SQL_DECIMAL};
     } else if (sql_is_innodb(parser->running)) {
         if (type->kind == SQL_BOOLEAN) {
             *type = (struct sql_type){.kind = SQL_INTEGER, .bits = 8};
         }
-        type->has_scale |= type->kind == SQL_TIMESTAMP || sql_phrase_at(name, "decimal|numeric|dec");
+        if (type->kind == SQL_OPAQUE && sql_phrase_at(name, "json|jsonb")) { /* MariaDB's JSON is a text */
+            type->form = parser->running == SQL_MYSQL ? SQL_FORM_JSON : SQL_FORM_PLAIN;
+        }
+        type->has_scale |=
+            type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME || sql_phrase_at(name, "decimal|numeric|dec");
         type->bits = sql_token_is(name, "serial") ? 64 : type->bits;
     } else if (parser->written == SQL_SQLSERVER) {
         type->is_unsigned |= sql_token_is(name, "tinyint");
@@ -140,20 +189,33 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     }
 }
 
+/* SQL Server's scripts quote types, and so does pg_dump with --quote-all-identifiers. */
+static bool is_quoted_type(const struct sql_parser *parser, const struct sql_token *name) {
+    if (name->kind != SQL_TOKEN_NAME || *name->start == '[') {
+        return name->kind == SQL_TOKEN_NAME;
+    }
+    const char *text = sql_token_text(parser->arena, name, parser->written);
+    bool is_plain = *text != '\0' && text[strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
+    for (size_t i = 0; i < parser->file->enums.count; i++) {
+        is_plain &= !sql_same_name(parser->file->enums.items[i].name, text);
+    }
+    return is_plain;
+}
+
 void sql_read_type(struct sql_parser *parser, struct sql_column_definition *column) {
     if (sql_token_is(sql_peek(parser, 1), ".")) {
         parser->at += 2; /* its schema */
     }
     const struct sql_token *name = parser->at;
-    if (name->kind == SQL_TOKEN_NAME && *name->start == '[') {
-        /* SQL Server's scripts quote types. */
+    if (is_quoted_type(parser, name)) {
         parser->tokens[name - parser->tokens] =
             (struct sql_token){SQL_TOKEN_WORD, name->start + 1, name->length - 2, name->place};
     }
     column->type = (struct sql_type){0};
     column->is_serial = sql_sees(parser, "serial|bigserial|smallserial|serial2|serial4|serial8");
     column->is_rowid = sql_sees(parser, "integer");
-    for (size_t i = 0; column->type.kind == SQL_UNKNOWN && i < sizeof types / sizeof *types; i++) {
+    bool is_free = sql_sees(parser, "unsigned big|unsigned int") && parser->running == SQL_SQLITE;
+    for (size_t i = 0; !is_free && column->type.kind == SQL_UNKNOWN && i < sizeof types / sizeof *types; i++) {
         column->type = sql_accept(parser, types[i].phrase) ? types[i].type : column->type;
     }
     if (column->type.kind == SQL_UNKNOWN) {
@@ -162,7 +224,13 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
         read_type_arguments(parser, name, column);
     }
     sql_accept(parser, "day to second|hour to second|year to month");
-    sql_accept(parser, "with time zone|without time zone|with local time zone|signed");
+    bool has_zone = sql_accept(parser, "with time zone|with local time zone");
+    sql_accept(parser, "without time zone|signed");
+    if (has_zone && column->type.form == SQL_FORM_TIME) {
+        column->type = (struct sql_type){.kind = SQL_OPAQUE};
+    } else if (!has_zone && sql_token_is(name, "timestamp") && sql_has_postgres_values(parser->running)) {
+        column->type.form = SQL_FORM_ZONELESS;
+    }
     while (sql_accept(parser, "unsigned|zerofill")) {
         column->type.is_unsigned = true;
     }
@@ -173,7 +241,6 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
     }
     while (sql_accept(parser, "[ ]|array")) {
         column->type = (struct sql_type){.kind = SQL_OPAQUE};
-        column->labels = (struct sql_names){0};
     }
     if (sql_accept(parser, "character set|charset")) {
         sql_read_charset(parser, &column->type);
@@ -418,7 +485,10 @@ void sql_read_sequence_options(struct sql_parser *parser, struct sql_column_defi
             column->sequence = sql_read_path(parser, NULL);
         } else if (sql_accept(parser, "owned by")) {
             sql_read_path(parser, NULL);
-        } else if (sql_accept(parser, "as|maxvalue|cache|engine =")) {
+        } else if (sql_accept(parser, "cache")) {
+            bool is_private = sql_read_integer(parser) > 1 && parser->running == SQL_POSTGRES;
+            sql_values_guess(parser->file->values, is_private ? SQL_GUESSES_CACHE : 0);
+        } else if (sql_accept(parser, "as|maxvalue|engine =")) {
             sql_read_word(parser);
         } else if (!sql_accept(parser,
                                "no minvalue|no maxvalue|no cycle|nocycle|nocache|noorder|nominvalue|nomaxvalue")) {

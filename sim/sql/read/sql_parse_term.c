@@ -26,7 +26,7 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
         return bytes_value(parser, place, sql_token_text(parser->arena, token, parser->written) + 2);
     }
     if (negative) {
-        char *text = sql_arena_new(parser->arena, 1, token->length + 1);
+        char *text = sql_arena_new(parser->arena, 1, token->length + 2);
         text[0] = '-';
         memcpy(text + 1, digits, token->length);
         digits = text;
@@ -37,7 +37,9 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
         values->failure = (struct sql_failure){0};
         sql_stop(parser, place, "this number is out of the range that ccsim models");
     }
-    return sql_node_value(parser, place, value, sql_is_integer(value) ? SQL_INTEGER : SQL_DECIMAL);
+    bool is_lowest = negative && token->length == 19 && strspn(digits + 1, "0123456789") == 19 &&
+                     strcmp(digits, "-9223372036854775808") <= 0; /* a bigint, although it is stored as a decimal */
+    return sql_node_value(parser, place, value, sql_is_integer(value) || is_lowest ? SQL_INTEGER : SQL_DECIMAL);
 }
 
 /* pgbench also replaces the variables inside a string, except behind two colons. */

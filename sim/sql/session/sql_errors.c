@@ -5,7 +5,8 @@
  *   {key} {child} {parent}   the foreign key and its tables; {definition} is MySQL's description of it
  *   {columns} {values}       the columns of the index or the foreign key, and their values in the failing row
  *   {qualified} {entry}      those columns with their table, and those values joined by hyphens
- *   {row} {value} {verb}     the failing row, the bad value, and the kind of statement */
+ *   {row} {value} {verb}     the failing row, the bad value, and the kind of statement
+ *   {target}                 MySQL's words for the column and the row that were to store a value, if any */
 #include <string.h>
 
 #include "sim/sql/session/sql_stage.h"
@@ -40,6 +41,11 @@ static const struct error postgres[] = {
     {FAILS(DIVISION), "22012", "division by zero", NULL},
     {FAILS(OUT_OF_RANGE), "22003", "value out of range", NULL},
     {FAILS(TOO_LONG), "22001", "value too long for its type", NULL},
+    {FAILS(WRONG_TYPE), "42804", "column \"{name}\" is of another type than the expression", NULL},
+    {FAILS(BAD_TIME), "22007", "invalid input syntax for a date or time: \"{value}\"", NULL},
+    {FAILS(TIME_FIELD), "22008", "date/time field value out of range: \"{value}\"", NULL},
+    {FAILS(BAD_LABEL), "22P02", "invalid input value for enum: \"{value}\"", NULL},
+    {FAILS(BAD_JSON), "22P02", "invalid input syntax for type json", NULL},
     {FAILS(BAD_VALUE), "22P02", "invalid input syntax: \"{value}\"", NULL},
     {ENGINE(WRITE_CONFLICT), "40001", "could not serialize access due to concurrent update", NULL},
     {ENGINE(SSI_PIVOT), "40001", "could not serialize access due to read/write dependencies among transactions", NULL},
@@ -70,9 +76,14 @@ static const struct error mysql[] = {
     {FAILS(TOO_DEEP), "3008", "Foreign key cascade delete/update exceeds max depth of 15.", NULL},
     {FAILS(TABLE_CHANGED), "1412", "Table definition has changed, please retry transaction", NULL},
     {FAILS(DIVISION), "1365", "Division by 0", NULL},
-    {FAILS(OUT_OF_RANGE), "1264", "Out of range value for column '{name}'", NULL},
-    {FAILS(TOO_LONG), "1406", "Data too long for column '{name}'", NULL},
-    {FAILS(BAD_VALUE), "1366", "Incorrect value: '{value}'", NULL},
+    {FAILS(OUT_OF_RANGE), "1264", "Out of range value{target}", NULL},
+    {FAILS(OVERFLOW), "1690", "BIGINT value is out of range", NULL},
+    {FAILS(TOO_LONG), "1406", "Data too long{target}", NULL},
+    {FAILS(BAD_TIME), "1292", "Incorrect date or time value: '{value}'{target}", NULL},
+    {FAILS(BAD_LABEL), "1265", "Data truncated{target}", NULL},
+    {FAILS(TRUNCATED), "1265", "Data truncated{target}", NULL},
+    {FAILS(BAD_JSON), "3140", "Invalid JSON text{target}", NULL},
+    {FAILS(BAD_VALUE), "1366", "Incorrect value: '{value}'{target}", NULL},
     {FAILS(NO_NUMBER), "1292", "Truncated incorrect DOUBLE value: '{value}'", NULL},
     {ENGINE(DEADLOCK), "1213", "Deadlock found when trying to get lock; try restarting transaction", NULL},
     {ENGINE(TIMEOUT), "1205", "Lock wait timeout exceeded; try restarting transaction", NULL},
@@ -82,6 +93,7 @@ static const struct error mysql[] = {
     {ENGINE(READ_ONLY), "1792", "Cannot execute statement in a READ ONLY transaction.", NULL},
     {0},
 };
+static const struct error mysql_unsigned = {FAILS(OVERFLOW), "1690", "BIGINT UNSIGNED value is out of range", NULL};
 
 /* Only what differs from MySQL. */
 static const struct error mariadb[] = {
@@ -169,9 +181,12 @@ static const struct error *find_error(enum sql_dialect dialect, const struct sql
     static const struct error *const lists[] = {
         [SQL_STANDARD] = postgres, [SQL_POSTGRES] = postgres,   [SQL_MYSQL] = mysql,  [SQL_MARIADB] = mariadb,
         [SQL_SQLITE] = sqlite,     [SQL_SQLSERVER] = sqlserver, [SQL_ORACLE] = oracle};
-    enum sql_failure_kind similar = failure->kind == SQL_FAILS_NO_DEFAULT   ? SQL_FAILS_NOT_NULL
-                                    : failure->kind == SQL_FAILS_RESTRICTED ? SQL_FAILS_HAS_CHILD
-                                                                            : failure->kind;
+    static const enum sql_failure_kind similars[SQL_FAILS_LIMIT + 1] = {[SQL_FAILS_NO_DEFAULT] = SQL_FAILS_NOT_NULL,
+                                                                        [SQL_FAILS_RESTRICTED] = SQL_FAILS_HAS_CHILD,
+                                                                        [SQL_FAILS_OVERFLOW] = SQL_FAILS_OUT_OF_RANGE,
+                                                                        [SQL_FAILS_TRUNCATED] = SQL_FAILS_BAD_VALUE,
+                                                                        [SQL_FAILS_TIME_FIELD] = SQL_FAILS_BAD_TIME};
+    enum sql_failure_kind similar = similars[failure->kind];
     const struct error *order[] = {lists[dialect], sql_is_innodb(dialect) ? mysql : lists[dialect], postgres};
     const struct error *found = NULL;
     for (size_t i = 0; i < 6 && found == NULL; i++) {
@@ -199,6 +214,9 @@ static const struct error *choose_error(const struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
     if (dialect == SQL_SQLITE && failure->kind == SQL_FAILS_DUPLICATE && failure->index->primary) {
         return &sqlite_primary;
+    }
+    if (sql_is_innodb(dialect) && failure->kind == SQL_FAILS_OVERFLOW && sql_is_integer(failure->row)) {
+        return &mysql_unsigned; /* the result would fit a signed type */
     }
     if (sql_is_like_postgres(session) && failure->kind == SQL_FAILS_IN_ENGINE) {
         bool ends_first = settings->lock_timeout_ns < 0 || settings->statement_timeout_ns <= settings->lock_timeout_ns;
@@ -321,6 +339,10 @@ static void add_field(const struct sql_session *session, const char *at, struct 
     }
     if (is_field(at, "{value}")) {
         sql_value_add(sql_values_of(session), failure->row, SQL_UNKNOWN, out);
+    } else if (is_field(at, "{target}")) {
+        if (failure->name != NULL) {
+            text_add(out, " for column '%s' at row %lld", failure->name, (long long)session->machine.count + 1);
+        }
     } else if (relation == NULL) {
         return;
     } else if (is_field(at, "{definition}") && reference != NULL) {

@@ -95,11 +95,10 @@ static struct sql_expr *read_expression(struct case_reader *r) {
 }
 
 static void check_cases(enum sql_dialect dialect, const struct evaluation *cases) {
-    static const char *const failures[SQL_FAILS_LIMIT + 1] = {[SQL_FAILS_DIVISION] = "!division",
-                                                              [SQL_FAILS_OUT_OF_RANGE] = "!range",
-                                                              [SQL_FAILS_TOO_LONG] = "!long",
-                                                              [SQL_FAILS_BAD_VALUE] = "!value",
-                                                              [SQL_FAILS_LIMIT] = "!limit"};
+    static const char *const failures[SQL_FAILS_LIMIT + 1] = {
+        [SQL_FAILS_DIVISION] = "!division", [SQL_FAILS_OUT_OF_RANGE] = "!range", [SQL_FAILS_OVERFLOW] = "!range",
+        [SQL_FAILS_TIME_FIELD] = "!field",  [SQL_FAILS_TOO_LONG] = "!long",      [SQL_FAILS_BAD_VALUE] = "!value",
+        [SQL_FAILS_LIMIT] = "!limit"};
     int wrong = 0;
     for (; cases->expression != NULL; cases++) {
         struct case_reader r = {.at = cases->expression};
@@ -199,7 +198,7 @@ static void postgres_times(void **state) {
         {"(now)", "2026-12-01 12:00:00"},
         {"(- (now) (interval '5 minutes'))", "2026-12-01 11:55:00"},
         {"(timestamp '2024-03-01T00:30:00.250+01:00')", "2024-02-29 23:30:00.25"},
-        {"(day '2023-02-29')", "!value"},
+        {"(day '2023-02-29')", "!field"},
         {"(+ (day '2024-01-31') (interval '1 month'))", "2024-02-29 00:00:00"},
         {"(+ (day '1999-12-31') 1)", "2000-01-01"},
         {"(- (day '2001-01-01') (day '1900-01-01'))", "36890"},
@@ -208,7 +207,7 @@ static void postgres_times(void **state) {
         {"(/ (interval '1 day') 3)", "08:00:00"},
         {"(interval '14 months -1 day 2h')", "1 year 2 mons -1 days +02:00:00"},
         {"(interval '10ms')", "00:00:00.01"},
-        {"(interval '1 fortnight')", "!value"},
+        {"(interval '1 fortnight')", "!limit"},
         {"(= (interval '24:00') '1 day')", "t"},
         {"(< (day '2025-01-01') (timestamp '2025-01-01 00:00:01'))", "t"},
         {"(date_trunc 'week' (timestamp '2025-01-01 12:00'))", "2024-12-30 00:00:00"},
@@ -277,8 +276,8 @@ static void decimals_agree_with_integers(void **state) {
         assert_int_equal(sql_apply(&v, SQL_MULTIPLY, x, y), thousandths(&v, thousandths(&v, a * b)));
         assert_int_equal(sql_apply(&v, SQL_LT, x, y), a < b);
         int64_t twice = a * 20000000 / b, rounded = (twice + (twice < 0 ? -1 : 1)) / 2;
-        assert_int_equal(
-            sql_compare(&v, sql_apply(&v, SQL_MULTIPLY, sql_apply(&v, SQL_DIVIDE, x, y), 10000000), rounded), 0);
+        int64_t scaled = sql_apply(&v, SQL_MULTIPLY, sql_apply(&v, SQL_DIVIDE, x, y), 10000000);
+        assert_int_equal(sql_convert(&v, scaled, (struct sql_type){.kind = SQL_INTEGER}), rounded);
     }
     sql_values_free(&v);
 }

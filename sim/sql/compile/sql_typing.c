@@ -1,0 +1,139 @@
+#include "sim/sql/compile/sql_typing.h"
+
+#include <string.h>
+
+#include "sim/sql/data/sql_time.h"
+
+static bool is_quoted(const struct sql_unit *unit, const struct sql_expr *expr) {
+    return expr->op == SQL_VALUE && expr->type.kind == SQL_UNKNOWN &&
+           sql_kind_of(unit->values, expr->value) == SQL_TEXT;
+}
+
+/* Returns SQL_NULL if the conversion fails. Outside PostgreSQL, it then fails again when the statement runs. */
+static int64_t convert_early(struct sql_unit *unit, int64_t text, struct sql_type type) {
+    int64_t converted = sql_convert(unit->values, text, type);
+    struct sql_failure failure = unit->values->failure;
+    unit->values->failure = (struct sql_failure){0};
+    if (unit->dialect == SQL_POSTGRES && failure.kind >= SQL_FAILS_BAD_TIME && failure.kind <= SQL_FAILS_BAD_JSON) {
+        sql_fail(unit, failure, 0);
+    }
+    return converted;
+}
+
+void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sql_type other) {
+    if (!is_quoted(unit, literal) || other.kind == SQL_UNKNOWN) {
+        return;
+    }
+    if (sql_kind_is_moment(other.kind) && sql_time_is_named(sql_text_of(unit->values, literal->value))) {
+        return; /* it depends on the clock */
+    }
+    bool is_mysql = sql_is_innodb(unit->dialect);
+    struct sql_type type = {.kind = other.kind, .keeps_case = other.keeps_case, .collation = other.collation};
+    type.form = other.form != SQL_FORM_BIT ? other.form : SQL_FORM_PLAIN;
+    type.labels = other.labels;
+    if (type.kind == SQL_DATE && unit->dialect != SQL_POSTGRES) {
+        type.kind = SQL_TIMESTAMP; /* the time of day counts */
+    } else if (is_mysql && type.form == SQL_FORM_JSON) {
+        return; /* the text stands for a JSON string */
+    }
+    int64_t converted = is_mysql && type.labels != 0 ? sql_enum_find(unit->values, literal->value, type)
+                                                     : convert_early(unit, literal->value, type);
+    if (converted != SQL_NULL || (unit->dialect == SQL_ORACLE && *sql_text_of(unit->values, literal->value) == 0)) {
+        literal->value = converted;
+        literal->type = type;
+    }
+}
+
+/* ---- MySQL ---- */
+
+/* Whether min() or max() of the whole table takes the column from an end of an index. */
+static bool reads_index_end(const struct sql_query *query, const struct sql_expr *column) {
+    const struct sql_relation *relation = column->source != NULL ? column->source->relation : NULL;
+    bool found = false;
+    for (size_t i = 0; relation != NULL && i < relation->indexes.count; i++) {
+        found |= relation->indexes.items[i]->columns.items[0] == column->column;
+    }
+    return found && query != NULL && query->where == NULL && query->group.count == 0;
+}
+
+/* An enum counts as its label in ranges and choices, unless it is compared with a number. */
+static bool needs_label(const struct sql_query *query, const struct sql_expr *expr, size_t i) {
+    if (expr->op == SQL_FUNCTION) {
+        bool is_end = strcmp(expr->name, "min") == 0 || strcmp(expr->name, "max") == 0;
+        return is_end ? !reads_index_end(query, expr->args.items[i])
+                      : strcmp(expr->name, "least") == 0 || strcmp(expr->name, "greatest") == 0;
+    }
+    return expr->op >= SQL_LT && expr->op <= SQL_GE ? !sql_kind_is_number(expr->args.items[1 - i]->type.kind)
+                                                    : expr->op == SQL_CASE || expr->op == SQL_COALESCE;
+}
+
+void sql_typing_convert(struct sql_unit *unit, const struct sql_query *query, struct sql_expr *expr) {
+    struct sql_type widest = {.kind = SQL_DECIMAL, .has_scale = true};
+    for (size_t i = 0; i < expr->args.count; i++) {
+        struct sql_type type = expr->args.items[i]->type;
+        widest.scale = type.kind == SQL_DECIMAL && type.scale > widest.scale ? type.scale : widest.scale;
+        if (type.labels != 0 && sql_is_innodb(unit->dialect) && needs_label(query, expr, i)) {
+            type.labels = 0;
+            expr->args.items[i] = sql_cast(unit, expr->args.items[i], type);
+        }
+    }
+    for (size_t i = 0; sql_is_innodb(unit->dialect) && expr->op == SQL_COALESCE && i < expr->args.count; i++) {
+        if (widest.scale > 0 && expr->args.items[i]->type.kind == SQL_INTEGER) {
+            expr->args.items[i] = sql_cast(unit, expr->args.items[i], widest);
+        }
+    }
+}
+
+void sql_typing_match(struct sql_unit *unit, const struct sql_expr *value, struct sql_item *choice) {
+    struct sql_type type = choice->expr->type;
+    if (sql_is_innodb(unit->dialect) && type.labels != 0 && type.labels != value->type.labels &&
+        !sql_kind_is_number(value->type.kind)) {
+        type.labels = 0;
+        choice->expr = sql_cast(unit, choice->expr, type);
+    }
+}
+
+/* ---- PostgreSQL ---- */
+
+/* Only the type of a column, a constant or a cast is sure to be that of the server. */
+static bool is_mismatch(const struct sql_expr *value, struct sql_type to) {
+    struct sql_type from = value->type;
+    if (value->op != SQL_VALUE && value->op != SQL_CAST && (value->source == NULL || value->source->relation == NULL)) {
+        return false;
+    }
+    if (from.kind == SQL_TEXT) {
+        return to.labels != 0 ? from.labels != to.labels : to.kind != SQL_TEXT && to.kind != SQL_UNKNOWN;
+    }
+    return (from.kind == SQL_INTEGER || from.kind == SQL_DECIMAL) &&
+           (to.kind == SQL_BOOLEAN || to.kind == SQL_UUID || sql_kind_is_moment(to.kind) || to.labels != 0);
+}
+
+static void check_value(struct sql_unit *unit, const struct sql_expr *value, const struct sql_column *column) {
+    if (is_quoted(unit, value) && (column->type.kind != SQL_TEXT || column->type.labels != 0)) {
+        convert_early(unit, value->value, column->type);
+    } else if (is_mismatch(value, column->type)) {
+        sql_fail(unit, (struct sql_failure){.kind = SQL_FAILS_WRONG_TYPE, .name = column->name}, 0);
+    }
+}
+
+/* The set-up is spared, so that one file can serve several products. */
+void sql_typing_check(struct sql_unit *unit, const struct sql_query *query) {
+    if (unit->dialect != SQL_POSTGRES || unit->context->is_direct || !sql_query_changes(query)) {
+        return;
+    }
+    const struct sql_relation *relation = query->target->relation;
+    for (size_t i = 0; i < query->assignments.count; i++) {
+        const struct sql_assignment *assignment = &query->assignments.items[i];
+        check_value(unit, assignment->expr, &relation->columns.items[assignment->column]);
+    }
+    for (size_t i = 0; query->verb == SQL_INSERT && i < relation->columns.count; i++) {
+        const struct sql_query *input = query->input;
+        int place = query->inserted[i];
+        if (place >= 0 && input->verb == SQL_SELECT) {
+            check_value(unit, input->items.items[place].expr, &relation->columns.items[i]);
+        }
+        for (size_t k = 0; place >= 0 && input->verb == SQL_ROWS && k < input->rows.count; k++) {
+            check_value(unit, input->rows.items[k].items[place], &relation->columns.items[i]);
+        }
+    }
+}

@@ -1,0 +1,233 @@
+/* sql_document.c - the documents of PostgreSQL's jsonb and MySQL's JSON (sql_object.h).
+ *
+ * A document is an opaque value that holds the spelling which both products print: one blank behind a comma or a colon,
+ * the keys sorted by length and then by bytes, and only the last of equal keys. So two documents are equal if their
+ * spellings differ only in the zeros at the end of fractions. The products' order of documents is not modelled. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/memory.h"
+#include "sim/sql/data/sql_decimal.h"
+#include "sim/sql/data/sql_object.h"
+
+enum { DEPTH_MAX = 100 };
+
+static const char escaped[] = "\"\\\b\f\n\r\t/", escapes[] = "\"\\bfnrt/";
+
+static void add_string(const char *bytes, size_t size, struct text *out) {
+    text_add_bytes(out, "\"", 1);
+    for (size_t i = 0; i < size; i++) {
+        const char *special = bytes[i] != 0 && bytes[i] != '/' ? strchr(escaped, bytes[i]) : NULL;
+        if (special != NULL) {
+            text_add(out, "\\%c", escapes[special - escaped]);
+        } else if ((unsigned char)bytes[i] < ' ') {
+            text_add(out, "\\u%04x", (unsigned)bytes[i]);
+        } else {
+            text_add_bytes(out, bytes + i, 1);
+        }
+    }
+    text_add_bytes(out, "\"", 1);
+}
+
+/* ---- Reading. A function that returns false may have moved *at ---- */
+
+static bool accept(const char **at, const char *word) {
+    *at = sql_skip_blanks(*at);
+    bool found = strncmp(*at, word, strlen(word)) == 0;
+    *at += found ? strlen(word) : 0;
+    return found;
+}
+
+/* Reads \u and four hex digits. Returns -1 if something else follows. */
+static long read_code(const char **at) {
+    if (strncmp(*at, "\\u", 2) != 0 || strspn(*at + 2, "0123456789abcdefABCDEF") < 4) {
+        return -1;
+    }
+    char digits[5] = {0};
+    memcpy(digits, *at + 2, 4);
+    *at += 6;
+    return strtol(digits, NULL, 16);
+}
+
+/* Adds the character of one code, or of a pair of surrogates, in UTF-8. */
+static bool read_unicode(const char **at, struct text *out) {
+    long code = read_code(at);
+    if (code >= 0xd800 && code < 0xe000) {
+        long low = read_code(at);
+        code = code < 0xdc00 && low >= 0xdc00 && low < 0xe000 ? 0x10000 + (code - 0xd800) * 0x400 + low - 0xdc00 : -1;
+    }
+    int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+    for (int i = more; i >= 0 && code >= 0; i--) {
+        char byte = (char)(i < more ? 0x80 | (code >> 6 * i & 0x3f) : "\0\xc0\xe0\xf0"[more] | code >> 6 * i);
+        text_add_bytes(out, &byte, 1);
+    }
+    return code >= 0;
+}
+
+static bool read_string(const char **at, struct text *out) {
+    bool is_valid = accept(at, "\"");
+    while (is_valid && **at != '"') {
+        const char *escape = **at == '\\' && (*at)[1] != 0 ? strchr(escapes, (*at)[1]) : NULL;
+        if (escape != NULL) {
+            text_add_bytes(out, escaped + (escape - escapes), 1);
+            *at += 2;
+        } else if (**at == '\\' || (unsigned char)**at < ' ') {
+            is_valid = read_unicode(at, out);
+        } else {
+            text_add_bytes(out, (*at)++, 1);
+        }
+    }
+    return is_valid && accept(at, "\"");
+}
+
+/* MySQL keeps a number with a point or an exponent as a float, and prints 1.50 as 1.5 and 1e2 as 100.0. */
+static bool read_number(struct sql_values *values, const char **at, struct text *out) {
+    const char *start = *at, *first = start + (*start == '-');
+    size_t whole = strspn(first, "0123456789"), before = out->length;
+    int64_t number = sql_decimal_read(values, start, at);
+    if (whole == 0 || (whole > 1 && *first == '0') || number == SQL_NULL ||
+        (first[whole] == '.' && !sql_char_is_digit(first[whole + 1]))) {
+        return false;
+    }
+    sql_decimal_add(values, number, out);
+    if (sql_is_innodb(values->dialect) && *at != first + whole) {
+        text_add(out, "%s", memchr(out->bytes + before, '.', out->length - before) == NULL ? ".0" : "");
+        while (out->bytes[out->length - 1] == '0' && out->bytes[out->length - 2] != '.') {
+            out->bytes[--out->length] = 0;
+        }
+    }
+    return true;
+}
+
+static bool read_value(struct sql_values *values, const char **at, int depth, struct text *out);
+
+struct json_pair {
+    struct text key, value;
+    size_t position;
+};
+
+static int compare_keys(const struct text *a, const struct text *b) {
+    return a->length != b->length ? (a->length > b->length) - (a->length < b->length)
+                                  : memcmp(text_string(a), text_string(b), a->length);
+}
+
+static int compare_pairs(const void *left, const void *right) {
+    const struct json_pair *a = left, *b = right;
+    int order = compare_keys(&a->key, &b->key);
+    return order != 0 ? order : (a->position > b->position) - (a->position < b->position);
+}
+
+static bool read_object(struct sql_values *values, const char **at, int depth, struct text *out) {
+    VECTOR(struct json_pair) pairs = {0};
+    bool is_valid;
+    do {
+        struct json_pair pair = {.position = pairs.count};
+        is_valid = read_string(at, &pair.key) && accept(at, ":") && read_value(values, at, depth, &pair.value);
+        vector_push(&pairs, pair);
+    } while (is_valid && accept(at, ","));
+    qsort(pairs.items, pairs.count, sizeof *pairs.items, compare_pairs);
+    for (size_t i = 0; i < pairs.count; i++) {
+        struct json_pair *pair = &pairs.items[i];
+        if (i + 1 == pairs.count || compare_keys(&pair->key, &pair[1].key) != 0) {
+            add_string(pair->key.bytes, pair->key.length, out);
+            text_add(out, ": %s%s", text_string(&pair->value), i + 1 < pairs.count ? ", " : "");
+        }
+        text_free(&pair->key);
+        text_free(&pair->value);
+    }
+    vector_free(&pairs);
+    return is_valid;
+}
+
+/* Copies the word if it follows. */
+static bool pass(const char **at, const char *word, struct text *out) {
+    bool found = accept(at, word);
+    if (found) {
+        text_add_bytes(out, word, strlen(word));
+    }
+    return found;
+}
+
+static bool read_value(struct sql_values *values, const char **at, int depth, struct text *out) {
+    if (depth > DEPTH_MAX) {
+        sql_value_limit(values, "ccsim models JSON with at most 100 levels");
+        return false;
+    }
+    if (pass(at, "{", out)) {
+        return pass(at, "}", out) || (read_object(values, at, depth + 1, out) && pass(at, "}", out));
+    }
+    if (pass(at, "[", out)) {
+        bool is_valid = *sql_skip_blanks(*at) == ']' || read_value(values, at, depth + 1, out);
+        while (is_valid && pass(at, ",", out)) {
+            text_add_bytes(out, " ", 1);
+            is_valid = read_value(values, at, depth + 1, out);
+        }
+        return is_valid && pass(at, "]", out);
+    }
+    if (**at != '"') {
+        return pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out) || read_number(values, at, out);
+    }
+    struct text string = {0};
+    bool is_valid = read_string(at, &string);
+    add_string(string.bytes, string.length, out);
+    text_free(&string);
+    return is_valid;
+}
+
+static int64_t take_document(struct sql_values *values, struct text *spelling) {
+    int64_t document = sql_object_intern(values, SQL_OPAQUE, SQL_FORM_JSON, spelling->bytes, spelling->length);
+    text_free(spelling);
+    return document;
+}
+
+int64_t sql_document_convert(struct sql_values *values, int64_t value) {
+    if (sql_is_json(values, value)) {
+        return value;
+    }
+    const char *at = sql_text_of(values, sql_value_spell(values, value));
+    struct text spelling = {0};
+    if (read_value(values, &at, 0, &spelling) && *sql_skip_blanks(at) == 0) {
+        return take_document(values, &spelling);
+    }
+    text_free(&spelling);
+    return sql_value_fail(values, SQL_FAILS_BAD_JSON, value);
+}
+
+int64_t sql_document_adapt(struct sql_values *values, int64_t value) {
+    if (!sql_is_innodb(values->dialect) || sql_kind_of(values, value) != SQL_TEXT) {
+        return sql_document_convert(values, value);
+    }
+    struct text spelling = {0};
+    add_string(sql_text_of(values, value), sql_object_of(values, value)->size, &spelling);
+    return take_document(values, &spelling);
+}
+
+/* ---- Comparison ---- */
+
+struct cursor {
+    const char *at;
+    bool in_string, in_fraction, is_escaped;
+};
+
+/* Takes the next byte, but skips the zeros at the end of a fraction, and its point if no other digit remains. */
+static unsigned char next_byte(struct cursor *cursor) {
+    if (!cursor->in_string && (cursor->in_fraction || *cursor->at == '.')) {
+        const char *end = cursor->at + (*cursor->at == '.');
+        end += strspn(end, "0");
+        cursor->in_fraction = sql_char_is_digit(*end);
+        cursor->at = cursor->in_fraction ? cursor->at : end;
+    }
+    char byte = *cursor->at++;
+    cursor->in_string ^= byte == '"' && !cursor->is_escaped;
+    cursor->is_escaped = byte == '\\' && !cursor->is_escaped;
+    return (unsigned char)byte;
+}
+
+int sql_document_compare(const char *a, const char *b) {
+    for (struct cursor x = {.at = a}, y = {.at = b};;) {
+        int first = next_byte(&x), second = next_byte(&y);
+        if (first != second || first == 0) {
+            return first - second;
+        }
+    }
+}

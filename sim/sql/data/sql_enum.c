@@ -1,0 +1,74 @@
+/* sql_enum.c - the values of enums (sql_object.h).
+ *
+ * The type of an enum is a text with `labels`. Its values have the kind SQL_ENUM, and sort by their position. Each value
+ * knows all labels, so a text that meets it can be converted without the type. */
+#include "sim/sql/data/sql_object.h"
+
+/* The bytes of an object. */
+struct sql_member {
+    int64_t labels, position;
+};
+
+static const struct sql_member *member_of(const struct sql_values *values, int64_t value) {
+    return sql_object_of(values, value)->bytes;
+}
+
+int64_t sql_enum_position(const struct sql_values *values, int64_t value) { return member_of(values, value)->position; }
+
+const char *sql_enum_label(const struct sql_values *values, int64_t value) {
+    const struct sql_member *member = member_of(values, value);
+    return sql_text_of(values, sql_tuple_of(values, member->labels, NULL)[member->position - 1]);
+}
+
+/* MySQL compares by the collation, and ignores blanks at the end. Returns 0 if the text is no label. */
+static int64_t find_label(const struct sql_values *values, int64_t text, int64_t labels, int collation) {
+    size_t count;
+    const int64_t *items = sql_tuple_of(values, labels, &count);
+    struct sql_object wanted = *sql_object_of(values, text);
+    wanted.detail = (int16_t)collation;
+    wanted.size = sql_is_innodb(values->dialect) ? (uint32_t)sql_collation_unpadded(&wanted) : wanted.size;
+    for (size_t i = 0; i < count; i++) {
+        if (items[i] == text || sql_collation_compare(values, &wanted, sql_object_of(values, items[i])) == 0) {
+            return (int64_t)i + 1;
+        }
+    }
+    return 0;
+}
+
+int64_t sql_enum_find(struct sql_values *values, int64_t value, struct sql_type type) {
+    int collation = sql_collation_of(values->dialect, type);
+    bool is_position = sql_is_integer(value) && sql_is_innodb(values->dialect);
+    struct sql_member member = {
+        type.labels, is_position ? value : find_label(values, sql_value_spell(values, value), type.labels, collation)};
+    size_t count;
+    sql_tuple_of(values, type.labels, &count);
+    bool exists = member.position >= 1 && member.position <= (int64_t)count;
+    return exists ? sql_object_intern(values, SQL_ENUM, collation, &member, sizeof member) : SQL_NULL;
+}
+
+int64_t sql_enum_convert(struct sql_values *values, int64_t value, struct sql_type type) {
+    if (sql_kind_of(values, value) == SQL_ENUM && member_of(values, value)->labels == type.labels) {
+        return value;
+    }
+    int64_t found = sql_enum_find(values, value, type), position;
+    if (found == SQL_NULL && sql_kind_of(values, value) == SQL_TEXT &&
+        text_parse_integer(sql_text_of(values, value), &position) && position > 0) {
+        found = sql_enum_find(values, position, type);
+    }
+    return found != SQL_NULL ? found : sql_value_fail(values, SQL_FAILS_BAD_LABEL, value);
+}
+
+int64_t sql_enum_adapt(struct sql_values *values, int64_t value, int64_t other) {
+    enum sql_kind kind = sql_kind_of(values, value), meets = sql_kind_of(values, other);
+    if (kind != SQL_ENUM) {
+        return kind == SQL_TEXT && !sql_is_innodb(values->dialect)
+                   ? sql_enum_convert(values, value,
+                                      (struct sql_type){.kind = SQL_TEXT, .labels = member_of(values, other)->labels})
+                   : value;
+    }
+    bool stays = meets == SQL_ENUM ? member_of(values, value)->labels == member_of(values, other)->labels
+                                   : meets == SQL_TEXT && !sql_is_innodb(values->dialect);
+    return stays                       ? value
+           : sql_kind_is_number(meets) ? sql_enum_position(values, value)
+                                       : sql_value_spell(values, value);
+}
