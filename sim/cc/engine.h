@@ -27,6 +27,7 @@ struct engine_lock {
     int64_t key; /* INT64_MAX: the end of the table */
     const char *mode;
     bool gap, waits;
+    uint64_t owner; /* only for each_kept_lock: the id of the attempt */
 };
 typedef void engine_show(void *context, const struct engine_lock *lock);
 
@@ -83,6 +84,8 @@ struct engine {
     const struct version *(*second_row)(struct cc *cc, struct txn *txn, const struct row *row);
     /* Lists the transaction's locks that are not in the lock table of sim/kit/lock/lock.h. */
     void (*each_lock)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
+    /* Lists the locks that committed transactions still hold. */
+    void (*each_kept_lock)(struct cc *cc, engine_show *show, void *context);
     /* Like each_lock, but it may omit the granted locks. NULL: a transaction waits for the row or table of its step. */
     void (*each_request)(struct cc *cc, const struct txn *txn, engine_show *show, void *context);
 };

@@ -18,6 +18,16 @@ static char *spell_quantity(const char *text) {
     return standard;
 }
 
+/* A bare number means seconds. */
+static char *spell_time(const char *text) {
+    char *standard = spell_quantity(text);
+    struct text time = {0};
+    double seconds;
+    text_add(&time, "%s%s", standard, text_parse_number(standard, &seconds) ? "s" : "");
+    mem_free(standard);
+    return time.bytes;
+}
+
 /* Returns an algorithm's KEY=VALUE setting in the standard spelling. */
 static char *spell_setting(const char *text) {
     char *key = spelling_standard(text), *equals = strchr(key, '=');
@@ -37,18 +47,30 @@ static const struct flag {
     char *(*spell)(const char *text);
     const char *command; /* NULL: in every command */
 } flags[] = {
-    {"algorithm", spell_names, NULL},        {"at", spell_quantity, NULL},
-    {"for", spell_quantity, NULL},           {"format", spell_names, NULL},
-    {"from", spell_quantity, NULL},          {"jobs", spell_quantity, NULL},
-    {"level", spelling_plain, NULL},         {"max-abort-rate", spell_quantity, NULL},
-    {"require", spell_names, NULL},          {"seconds", spell_quantity, NULL},
-    {"seed", spell_quantity, NULL},          {"set", spell_setting, "ccsim play"},
-    {"set", spell_setting, "ccsim storm"},   {"shard", spell_quantity, NULL},
-    {"size", spell_quantity, NULL},          {"slo", spell_quantity, NULL},
-    {"set", spell_setting, "ccsim explore"}, {"switch", spell_names, NULL},
-    {"time-limit", spell_quantity, NULL},    {"to", spell_quantity, NULL},
-    {"vary", spelling_plain, NULL},          {"world", spell_quantity, NULL},
+    {"algorithm", spell_names, NULL},
+    {"at", spell_time, NULL},
+    {"for", spell_time, NULL},
+    {"format", spell_names, NULL},
+    {"from", spell_quantity, NULL},
+    {"jobs", spell_quantity, NULL},
+    {"level", spelling_plain, NULL},
+    {"max-abort-rate", spell_quantity, NULL},
+    {"require", spell_names, NULL},
+    {"seconds", spell_quantity, NULL},
+    {"seed", spell_quantity, NULL},
+    {"set", spell_setting, "ccsim play"},
+    {"set", spell_setting, "ccsim storm"},
+    {"shard", spell_quantity, NULL},
+    {"size", spell_quantity, NULL},
+    {"slo", spell_quantity, NULL},
+    {"set", spell_setting, "ccsim explore"},
+    {"switch", spell_names, NULL},
+    {"time-limit", spell_time, NULL},
+    {"to", spell_quantity, NULL},
+    {"vary", spelling_plain, NULL},
+    {"world", spell_quantity, NULL},
     {"worlds", spell_quantity, NULL},
+    {"from", spell_time, "ccsim trace"},
 };
 
 static void refuse_commas(const char *command, const char *flag, const char *text) {
@@ -72,7 +94,7 @@ char *flags_spelling(const char *command, const char *flag, char *text) {
         if (strcmp(row->name, flag) == 0 && (row->command == NULL || strcmp(row->command, command) == 0)) {
             text = row->spell(text);
             vector_push(&kept, text);
-            if (row->spell == spell_quantity) {
+            if (row->spell == spell_quantity || row->spell == spell_time) {
                 refuse_commas(command, flag, text);
             }
         }

@@ -85,6 +85,9 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     } else if (exercise_is_among(word, length, " or ") && has_evidence(answer)) {
         answer->doubt = "it offers alternatives";
     }
+    answer->is_unordered |= exercise_is_among(word, length, " between among involving involves containing contains ") ||
+                            (reader->in_list && exercise_is_among(word, length, " and "));
+    answer->is_unordered &= !reader->in_list || !exercise_is_among(word, length, " then before to rightarrow waits ");
     reader->in_list &= exercise_is_among(
         word, length, " and then before first followed by finally commits to rightarrow waits for rw wr ww ");
     return true;
@@ -146,6 +149,8 @@ static const char *read_words(const struct exercise *exercise, const char *line,
             length = take_digits(&reader, at);
         } else if (reader.in_list && strncmp(at, "<-", 2) == 0 && at[2] != '>') {
             answer->doubt = "its transactions may be in reverse order";
+        } else if (reader.in_list && at[0] == '>') {
+            answer->is_unordered = false;
         } else if (answer->txns.count > 1 && (at[0] == '(' || (at[0] == '.' && at[1] == ' ')) && at[1] != 't' &&
                    exercise_read_step(at + 1, &step) == 0) {
             remark = at;

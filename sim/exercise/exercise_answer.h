@@ -13,6 +13,7 @@ struct exercise_answer {
     bool says_no_cycle;        /* either "no, a cycle" or "there is no cycle" */
     bool denies_fault;         /* as in "no aborts", which may mean yes */
     struct exercise_txns txns; /* as written, so a cycle may repeat its first transaction */
+    bool is_unordered;         /* "between T1, T2 and T3" names the members of a cycle, and no order */
     bool has_step, has_more_steps;
     struct exercise_step step; /* the first one */
     bool later_yes, later_no;  /* in the remarks and lines after the evidence, which may be the real conclusion */

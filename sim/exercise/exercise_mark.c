@@ -66,6 +66,20 @@ static void check_cycle(const struct exercise_solution *solution, const struct e
     }
 }
 
+/* Whether the transactions from place `fixed` on have an order that completes a cycle. */
+static bool has_cycle_order(const struct exercise_solution *solution, struct exercise_txns txns, int fixed) {
+    int last = txns.items[fixed - 1];
+    for (int i = fixed; i < txns.count; i++) {
+        int next = txns.items[i];
+        txns.items[i] = txns.items[fixed];
+        txns.items[fixed] = next;
+        if (solution->edges[last][next][0] != '\0' && has_cycle_order(solution, txns, fixed + 1)) {
+            return true;
+        }
+    }
+    return fixed == txns.count && solution->edges[last][txns.items[0]][0] != '\0';
+}
+
 static void check_aborted(const struct exercise_solution *solution, const struct exercise_txns *txns,
                           struct text *why) {
     for (int txn = 1; txn <= EXERCISE_TXNS_MOST && why->length == 0; txn++) {
@@ -109,7 +123,11 @@ static void check_evidence(const struct exercise *exercise, const struct exercis
     if (why->length > 0) {
         return;
     }
-    if (solution->evidence == EVIDENCE_CYCLE) {
+    bool is_set = answer->is_unordered && !is_closed(&answer->txns) && answer->txns.count > 2 &&
+                  answer->txns.count <= EXERCISE_TXNS_MOST;
+    if (solution->evidence == EVIDENCE_CYCLE && is_set) {
+        text_add(why, "%s", has_cycle_order(solution, answer->txns, 1) ? "" : "These transactions form no cycle.");
+    } else if (solution->evidence == EVIDENCE_CYCLE) {
         check_cycle(solution, &answer->txns, why);
     } else if (solution->evidence == EVIDENCE_ABORTED) {
         check_aborted(solution, &answer->txns, why);

@@ -97,7 +97,7 @@ static const char *difference(const json_t *wanted, const json_t *got, const str
             return string_at(json_array_get(steps, i), "op");
         }
         if (play->algorithm->engine != NULL && play->steps[i].reason != REASON_NONE &&
-            play_sql_error(play, play->steps[i].reason) == NULL) {
+            play_sql_error(play, PLAY_NONE, play->steps[i].reason) == NULL) {
             return "the list of error codes";
         }
     }

@@ -248,7 +248,7 @@ absent.sql|absent.sql
 doctors.sql doctors.sql|unexpected argument
 doctors.sql --switch rows|not steps or statements
 doctors.sql --require ser|the only requirement
-doctors.sql --time-limit 5|such as 30s
+doctors.sql --time-limit soon|such as 30s
 doctors.sql --time-limit 0s|above 0
 doctors.sql --values 0|from 1 to 64
 doctors.sql -j 0|from 1 to 1024

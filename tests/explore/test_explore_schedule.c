@@ -248,7 +248,7 @@ static bool shows(const struct play *play, const struct explore_finding *finding
     for (size_t i = 0; i < play->step_count + play->killed.count; i++) {
         bool is_step = i < play->step_count;
         unsigned reason = is_step ? play->steps[i].reason : play->killed.items[i - play->step_count].reason;
-        const struct engine_error *error = play_sql_error(play, reason);
+        const struct engine_error *error = play_sql_error(play, PLAY_NONE, reason);
         found |= strcmp(error != NULL ? error->code : reason_texts[reason].name, finding->name) == 0;
         found |= finding->kind == EXPLORE_DEADLOCK && (reason == REASON_DEADLOCK || play->cycles.count > 0);
         found |= finding->kind == EXPLORE_HANG && is_step && play->steps[i].outcome == PLAY_WAIT;

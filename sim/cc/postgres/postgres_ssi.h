@@ -63,5 +63,7 @@ enum cc_status postgres_ssi_insert(struct postgres_ssi *ssi, struct txn *txn, co
 bool postgres_ssi_blockers(struct postgres_ssi *ssi, const struct txn *waiting, struct txn_list *out, size_t most);
 /* Lists the transaction's marks, for engine.each_lock. */
 void postgres_ssi_each_mark(struct postgres_ssi *ssi, const struct txn *txn, engine_show *show, void *context);
+/* The marks of the committed transactions that are still in the graph. */
+void postgres_ssi_each_kept_mark(struct postgres_ssi *ssi, engine_show *show, void *context);
 
 #endif

@@ -60,6 +60,8 @@ static void add_name(const struct verdict *verdict, const struct finding_kind *e
         if (has_cycle) {
             text_add(out, " (%s)", anomaly_texts[entry->cycle].name);
         }
+    } else if (entry->name == ANOMALY_G_SINGLE && cycle->rereads) {
+        text_add(out, "non-repeatable read (%s)", anomaly_texts[entry->name].name);
     } else if (has_cycle) {
         anomaly_add_title(entry->name, out);
         text_add(out, " (%s, %s)", anomaly_texts[entry->name].name, anomaly_texts[entry->cycle].name);

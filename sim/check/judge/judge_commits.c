@@ -116,5 +116,7 @@ static void judge_commit_order(const struct judge_graph *graph, struct verdict *
 
 void judge_commits(const struct judge_graph *graph, struct verdict *verdict) {
     judge_early(graph, verdict);
-    judge_commit_order(graph, verdict);
+    if (verdict->properties[JUDGE_CASCADELESS] != JUDGE_YES) { /* otherwise each writer has committed before the read */
+        judge_commit_order(graph, verdict);
+    }
 }

@@ -266,6 +266,17 @@ static void set_order(const struct judge_graph *graph, struct verdict *verdict) 
     mem_free(order);
 }
 
+static bool rereads(const struct judge_graph *graph, const struct judge_cycle *cycle) {
+    if (cycle->count != 2) {
+        return false;
+    }
+    const struct judge_edge *a = &graph->edges[cycle->items[0]], *b = &graph->edges[cycle->items[1]];
+    const struct operation *ops = graph->history->ops;
+    const struct operation *write = &ops[a->kind == JUDGE_WR ? a->first : b->first];
+    return (a->kind | b->kind) == (JUDGE_RW | JUDGE_WR) && ops[a->first].row == ops[b->first].row &&
+           graph->history->lives[write->life].end < (a->kind == JUDGE_WR ? a->second : b->second);
+}
+
 void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
     static const struct {
         enum anomaly_name name;
@@ -290,6 +301,7 @@ void judge_cycles(const struct judge_graph *graph, struct verdict *verdict) {
             finding->found = true;
             finding->members = members_of(graph, &cycle);
             finding->has_closer_name = has_closer_name(graph, &cycle, kinds[i].name);
+            finding->rereads = rereads(graph, &cycle);
             judge_cycle_text(graph, &cycle, &finding->witness);
         }
         vector_free(&cycle);

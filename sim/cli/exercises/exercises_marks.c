@@ -11,13 +11,26 @@
 #include "sim/lab/system/jsonout.h"
 #include "sim/lab/system/outfile.h"
 
+/* A student chooses the name of a file, so its control characters must not reach the terminal. Free the result. */
+static char *printable(const char *path) {
+    char *name = mem_string(path);
+    for (unsigned char *at = (unsigned char *)name; *at != '\0'; at++) {
+        if (at[0] == 0xc2 && at[1] >= 0x80 && at[1] < 0xa0) {
+            at[0] = at[1] = '?';
+        } else if (*at < ' ' || *at == 0x7f) {
+            *at = '?';
+        }
+    }
+    return name;
+}
+
 /* `advice` follows the message about a folder or a file that is not text. */
-static bool load(const char *path, const char *advice, struct text *content) {
+static bool load(const char *path, const char *name, const char *advice, struct text *content) {
     if (!outfile_load_bytes(strcmp(path, "-") == 0 ? "/dev/stdin" : path, content)) {
         if (errno == EISDIR) {
-            fprintf(stderr, "ccsim: %s is a folder. %s\n", path, advice);
+            fprintf(stderr, "ccsim: %s is a folder. %s\n", name, advice);
         } else {
-            fprintf(stderr, "ccsim: cannot read %s: %s\n", path, strerror(errno));
+            fprintf(stderr, "ccsim: cannot read %s: %s\n", name, strerror(errno));
         }
         return false;
     }
@@ -28,7 +41,7 @@ static bool load(const char *path, const char *advice, struct text *content) {
     }
     const char *text = text_string(content);
     if (strlen(text) < content->length || strncmp(text, "%PDF", 4) == 0 || strncmp(text, "{\\rtf", 5) == 0) {
-        fprintf(stderr, "%s:1: the file is not plain text. %s\n", path, advice);
+        fprintf(stderr, "%s:1: the file is not plain text. %s\n", name, advice);
         return false;
     }
     return true;
@@ -59,7 +72,9 @@ static void report(const struct exercise_sheet *sheet, const struct exercise_sol
     if (marks != NULL) {
         json_array_append(marks, file);
     } else {
-        printf("%s: %d of %zu right", path, totals[MARK_RIGHT], sheet->count);
+        char *name = printable(path);
+        printf("%s: %d of %zu right", name, totals[MARK_RIGHT], sheet->count);
+        mem_free(name);
         for (int mark = MARK_PARTLY; mark < MARK_KINDS; mark++) {
             if (totals[mark] > 0) {
                 printf(", %d %s", totals[mark], exercise_mark_names[mark]);
@@ -77,12 +92,15 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
     struct text content = {0}, notes = {0};
     struct exercise_answer *answers = mem_new(sheet->count, sizeof *answers);
     fflush(stdout);
-    bool is_read = load(path, "Give each student's answers as a text file, not as a document, RTF or PDF", &content) &&
-                   exercise_answers_read(sheet, path, text_string(&content), answers, &notes);
+    char *name = printable(path);
+    bool is_read =
+        load(path, name, "Give each student's answers as a text file, not as a document, RTF or PDF", &content) &&
+        exercise_answers_read(sheet, name, text_string(&content), answers, &notes);
     fputs(text_string(&notes), stderr);
     if (is_read) {
         report(sheet, solutions, path, answers, marks);
     }
+    mem_free(name);
     mem_free(answers);
     text_free(&content);
     text_free(&notes);
@@ -92,7 +110,8 @@ static bool mark_file(const struct exercise_sheet *sheet, const struct exercise_
 enum lab_exit exercises_mark(const char *sheet_path, const char *const *paths, size_t count, bool as_json) {
     struct text content = {0}, error = {0};
     struct exercise_sheet sheet = {0};
-    bool is_read = load(sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md", &content) &&
+    bool is_read = load(sheet_path, sheet_path, "--mark takes the sheet that ccsim wrote: exercises.html, .tex or .md",
+                        &content) &&
                    exercise_sheet_read(&sheet, sheet_path, text_string(&content), &error);
     if (error.length > 0) {
         fprintf(stderr, "%s\n", error.bytes);

@@ -270,7 +270,8 @@ static int play_algorithms(struct play_request *request, const struct text *inpu
     struct played_file *files = mem_new(request->algorithms.count + 1, sizeof *files);
     VECTOR(const struct sql_play *) plays = {0};
     size_t count = 0, refused = 0;
-    bool is_broken = false, prints_text = play_show_is_text(&request->show) && request->html == NULL;
+    bool is_broken = false,
+         prints_text = play_show_is_text(&request->show) && request->html == NULL && !request->exports;
     for (; count < request->algorithms.count && !request->show.quit; count++) {
         struct played_file *file = &files[count];
         file->request = request;

@@ -29,7 +29,7 @@ static void note_events(const struct play *play, struct explore_walk *walk) {
         if (event->kind == PLAY_DEADLOCK) {
             explore_note(walk, EXPLORE_DEADLOCK, "");
         } else if (event->reason != REASON_NONE) {
-            const struct engine_error *error = play_sql_error(play, event->reason);
+            const struct engine_error *error = play_sql_error(play, event->step, event->reason);
             const char *code = error != NULL ? error->code : reason_texts[event->reason].name;
             enum explore_kind kind = kind_of_failure(play, event);
             explore_note(walk, kind, kind == EXPLORE_DEADLOCK ? "" : code);

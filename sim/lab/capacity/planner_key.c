@@ -116,8 +116,12 @@ static bool resolve(const struct site *site, struct axis *key, struct text *erro
 /* Parses --from or --to. Returns 0 if the flag was not given. */
 static double bound_of(const struct option *option, const char *flag, const char *text, struct text *error) {
     struct distribution shape;
-    struct text reason = {0};
-    double value = text != NULL ? read_text(option, text, &shape, &reason) : 0;
+    struct text reason = {0}, typed = {0};
+    double number;
+    bool means_seconds = text != NULL && unit_of(option) == UNIT_MS && text_parse_number(text, &number);
+    text_add(&typed, "%s%s", text != NULL ? text : "", means_seconds ? "s" : "");
+    double value = text != NULL ? read_text(option, text_string(&typed), &shape, &reason) : 0;
+    text_free(&typed);
     if (text != NULL && value <= 0 && error->length == 0) {
         text_add(error, "%s: %s", flag, reason.length > 0 ? reason.bytes : "the search needs a number above 0");
     }

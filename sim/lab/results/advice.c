@@ -240,6 +240,12 @@ void advice_look_for_symptoms(struct advice *advice, const struct experiment *ex
     if (symptom_free_polls(read_mean, &row, &settings.spec)) {
         note(advice, ADVICE_FREE_POLLS, point, read_mean(&row, "throughput_tps"), 0, 0);
     }
+    struct text delays = {0};
+    experiment_add_unequal_delays(experiment, &delays);
+    if (delays.length > 0 && read_mean(&row, "abort_rate") > 0.25) {
+        note(advice, ADVICE_DELAYS, point, read_mean(&row, "abort_rate"), 0, 0);
+    }
+    text_free(&delays);
     int64_t start_ns = last_start_ns(&settings.spec);
     double warmup_s = read_mean(&row, "warmup_s");
     if ((double)(start_ns - settings.spec.duration_ns) / 1e9 >= warmup_s) {
@@ -440,6 +446,10 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
                  ": neighbours have a correlation of %.2f, so the confidence intervals are too narrow. Set a longer "
                  "duration or fewer batches, or use replications instead.",
                  worst);
+        break;
+    case ADVICE_DELAYS:
+        experiment_add_unequal_delays(experiment, out);
+        text_add(out, " Set restart.delay to compare the algorithms with the same delay.");
         break;
     case ADVICE_KINDS: break;
     }

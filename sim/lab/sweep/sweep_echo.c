@@ -181,6 +181,21 @@ static void add_own_defaults(const struct experiment *sweep, const struct candid
     add_own_default(sweep, candidate, AREA_RESTART, "restart.delay", out);
 }
 
+void experiment_add_unequal_delays(const struct experiment *experiment, struct text *out) {
+    const struct option *option = option_find(&restart_options, "delay");
+    const char *names[2] = {0}; /* an algorithm that restarts at once, and one that waits */
+    for (size_t i = experiment->candidates.count; i-- > 0;) {
+        const struct candidate *candidate = &experiment->candidates.items[i];
+        if (!sweep_varies(experiment, candidate, option) &&
+            sweep_setting(experiment, candidate, AREA_RESTART, option) == NULL) {
+            names[sweep_own_default(experiment, candidate, option) != NULL] = candidate->name;
+        }
+    }
+    if (names[0] != NULL && names[1] != NULL) {
+        text_add(out, "the defaults of restart.delay differ: adaptive for %s, 0 for %s.", names[1], names[0]);
+    }
+}
+
 /* A variant with its own cost.round_trip may have another default of cost.wake than its algorithm. */
 static void add_variant_wake(const struct experiment *sweep, const char *section, struct text *out) {
     for (size_t i = 0; i < sweep->candidates.count; i++) {

@@ -280,7 +280,15 @@ static void begin_record(struct live_play *play, struct live_script *live, const
                                 .product = product_name(algorithm, NULL),
                                 .server = text_string(&live->target->version),
                                 .level = (int)live->server.level};
-    text_add(&record->heading, "measured on %s at %s", record->server, level_sql_names[record->level]);
+    bool sets_level = false;
+    for (size_t i = 0; i < live->script.setup.count + live->script.steps.count; i++) {
+        size_t setup = live->script.setup.count;
+        const struct sql_statement *statement =
+            i < setup ? live->script.setup.items[i] : live->script.steps.items[i - setup];
+        sets_level |= statement->text != NULL && strcasestr(statement->text, "isolation") != NULL;
+    }
+    text_add(&record->heading, "measured on %s at %s%s", record->server, level_sql_names[record->level],
+             sets_level ? " by default" : "");
     record->is_open = sql_arena_new(&record->arena, live->script.sessions.count + 1, sizeof *record->is_open);
     play->sent = sql_arena_new(&record->arena, live->script.steps.count + 1, sizeof *play->sent);
 }

@@ -406,7 +406,7 @@ void play_json_add_sql(const struct play *play, json_t *object) {
     json_object_set_new(object, "sql_setup", json_string(text_string(&sql)));
     for (uint32_t i = 0; i < play->written_count; i++) {
         json_t *step = json_array_get(json_object_get(object, "steps"), i);
-        const struct engine_error *error = play_sql_error(play, play->steps[i].reason);
+        const struct engine_error *error = play_sql_error(play, i, play->steps[i].reason);
         text_clear(&sql);
         play_sql_add_step(play, i, &sql);
         json_object_set_new(step, "sql", json_string(text_string(&sql)));

@@ -50,12 +50,41 @@ static bool is_mysql(const struct play *play) {
     return product != NULL && strcmp(product, "MySQL") == 0;
 }
 
-const struct engine_error *play_sql_error(const struct play *play, unsigned reason) {
+/* Whether the latest change of the step's rows by another transaction is a delete. With a predicate, all rows count. */
+static bool meets_deletion(const struct play *play, uint32_t index) {
+    const struct schedule *schedule = play->schedule;
+    const struct schedule_step *step = &schedule->steps[index];
+    bool is_deleted = false;
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct play_event *event = &play->events.items[i];
+        if (event->step == index && event->reason != REASON_NONE) {
+            break;
+        }
+        const struct schedule_step *other = event->step < schedule->step_count ? &schedule->steps[event->step] : step;
+        bool changes = other->txn != step->txn && (other->kind == SCHEDULE_WRITE || other->kind == SCHEDULE_DELETE);
+        for (size_t k = 0; changes && k < event->rows.count; k++) {
+            bool is_met = step->row_count == 0;
+            for (uint32_t n = 0; n < step->row_count; n++) {
+                is_met |= schedule->row_list[step->first_row + n] == event->rows.items[k].row;
+            }
+            is_deleted = is_met ? other->kind == SCHEDULE_DELETE : is_deleted;
+        }
+    }
+    return is_deleted && (step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_DELETE);
+}
+
+const struct engine_error *play_sql_error(const struct play *play, uint32_t index, unsigned reason) {
+    static const struct engine_error postgres_deleted = {REASON_WRITE_CONFLICT, "40001",
+                                                         "could not serialize access due to concurrent delete"};
     static const struct engine_error mysql_nowait = {
         REASON_NOWAIT, "3572",
         "Statement aborted because lock(s) could not be acquired immediately and NOWAIT is set."};
     if (reason == REASON_NOWAIT && is_mysql(play)) {
         return &mysql_nowait;
+    }
+    if (reason == REASON_WRITE_CONFLICT && play->product != NULL && strcmp(play->product, "PostgreSQL") == 0 &&
+        index < play->schedule->step_count && meets_deletion(play, index)) {
+        return &postgres_deleted;
     }
     const struct engine_error *error = play->algorithm->engine != NULL ? play->algorithm->engine->errors : NULL;
     for (; error != NULL && error->reason != REASON_NONE; error++) {

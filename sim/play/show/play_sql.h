@@ -12,7 +12,7 @@ void play_sql_add_setup(const struct play *play, struct text *out);
 void play_sql_add_step(const struct play *play, uint32_t index, struct text *out);
 /* Returns the statement that the client sends as soon as the step has failed, or NULL. */
 const char *play_sql_after(const struct play *play, uint32_t index);
-/* Returns the engine's error for an enum reason, or NULL if there is none. */
-const struct engine_error *play_sql_error(const struct play *play, unsigned reason);
+/* Returns the engine's error for an enum reason at a step, or NULL if there is none. `index` may be PLAY_NONE. */
+const struct engine_error *play_sql_error(const struct play *play, uint32_t index, unsigned reason);
 
 #endif

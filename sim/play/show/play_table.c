@@ -125,7 +125,7 @@ void play_add_sql(const struct play *play, const struct play_event *event, const
     if (event->outcome == PLAY_ABORT && event->step != PLAY_NONE && play_sql_after(play, event->step) != NULL) {
         text_add(out, "%s%s", out->length > 0 ? gap : "", play_sql_after(play, event->step));
     }
-    const struct engine_error *error = play_sql_error(play, event->reason);
+    const struct engine_error *error = play_sql_error(play, event->step, event->reason);
     if (error != NULL) {
         text_add(out, "%s-- %s: %s", out->length > 0 ? gap : "", error->code, error->text);
     }

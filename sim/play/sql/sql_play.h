@@ -92,6 +92,7 @@ struct sql_play_blocker {
      * statement that wrote or read the row. */
     struct sql_play_lock lock;
     bool wrote, inserted, deleted; /* what it has done to the contested key, without a commit */
+    uint32_t writer;               /* with `wrote`: the statement that did it */
 };
 
 struct sql_play_wait {

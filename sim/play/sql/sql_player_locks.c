@@ -202,6 +202,19 @@ static struct sql_play_lock lock_of(struct sql_player *player, const struct sql_
                                   .statement = held->statement};
 }
 
+static void take_kept_lock(void *context, const struct engine_lock *lock) {
+    struct sql_player *player = context;
+    struct listing listing = {.player = player};
+    take_engine_lock(&listing, lock);
+    if (listing.locks.count > 0 && session_of(player, lock->owner) >= 0) {
+        listing.locks.items[0].statement = SQL_PLAY_NONE;
+        struct sql_play_lock kept =
+            lock_of(player, &player->clients[session_of(player, lock->owner)], listing.locks.items);
+        sql_push(&player->play->arena, &player->play->locks, kept);
+    }
+    vector_free(&listing.locks);
+}
+
 void sql_player_note_moment(struct sql_player *player) {
     struct sql_play *play = player->play;
     size_t first = play->locks.count;
@@ -211,6 +224,9 @@ void sql_player_note_moment(struct sql_player *player) {
             struct sql_play_lock lock = lock_of(player, client, &client->locks.items[i]);
             sql_push(&play->arena, &play->locks, lock);
         }
+    }
+    if (player->driver.world.engine.each_kept_lock != NULL) {
+        player->driver.world.engine.each_kept_lock(&player->driver.world.cc, take_kept_lock, player);
     }
     sql_player_list_metadata(player);
     play->moments[player->now] = (struct sql_play_moment){first, play->locks.count - first};
@@ -268,6 +284,7 @@ static void add_blocker(struct sql_player *player, struct sql_play_wait *wait, c
                                                          .statement = user_of(player, &client->actor->txn, row)};
     if (row != NULL && row->own != NULL) {
         blocker.wrote = true;
+        blocker.writer = user_of(player, &client->actor->txn, row);
         blocker.deleted = row->own->absent;
         blocker.inserted =
             !blocker.deleted && store_committed(&player->driver.world.store, row->table, row->key, row->record)->absent;

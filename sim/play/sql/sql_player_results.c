@@ -9,6 +9,7 @@
 #include "sim/play/sql/sql_player.h"
 #include "sim/sql/key/sql_key.h"
 #include "sim/sql/session/sql_audit.h"
+#include "sim/store/level.h"
 
 static const char *copy_text(struct sql_play *play, const struct text *text) {
     return text->length > 0 ? sql_arena_string(&play->arena, text->bytes, text->length) : NULL;
@@ -191,6 +192,36 @@ static void take_verdict(struct sql_player *player) {
     take_witness(player, play->serializable ? "" : text_string(&result->witness));
 }
 
+/* The heading has the default level. Replaces it with the levels at which the statements used tables. */
+static void name_levels(struct sql_play *play) {
+    unsigned levels = 0;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        const struct sql_play_statement *statement = &play->statements.items[i];
+        const struct sql_program *program = statement->program;
+        if (program != NULL && statement->outcome != SQL_PLAY_SKIPPED &&
+            (program->loops.count > 0 || program->query->target != NULL)) {
+            levels |= 1u << statement->level;
+        }
+    }
+    if (levels == 0 || levels == 1u << play->level) {
+        return;
+    }
+    struct text heading = {0};
+    const char *old = text_string(&play->heading), *name = level_sql_names[play->level];
+    const char *at = play->algorithm->product != NULL ? strstr(old, name) : NULL, *separator = "";
+    text_add(&heading, "%.*s%s", (int)(at != NULL ? (size_t)(at - old) : strlen(old)), old,
+             at != NULL ? "" : ". This file runs at ");
+    for (int level = 0; level < LEVEL_COUNT; level++) {
+        if ((levels >> level & 1) != 0) {
+            text_add(&heading, "%s%s", separator, level_sql_names[level]);
+            separator = " and ";
+        }
+    }
+    text_add(&heading, "%s", at != NULL ? at + strlen(name) : "");
+    text_free(&play->heading);
+    play->heading = heading;
+}
+
 void sql_player_conclude(struct sql_player *player) {
     struct sql_play *play = player->play;
     play->is_open = sql_arena_new(&play->arena, player->client_count + 1, sizeof *play->is_open);
@@ -208,4 +239,5 @@ void sql_player_conclude(struct sql_player *player) {
         take_table(player, play->schema->relations.items[i]);
     }
     take_verdict(player);
+    name_levels(play);
 }

@@ -81,34 +81,45 @@ static void add_need(const struct sql_play *play, const struct sql_play_wait *wa
 
 /* ---- The blockers ---- */
 
-/* Names the foreign key for which a change has locked a row of a table that it does not mention. */
-static void add_foreign_key(const struct sql_play *play, const struct sql_play_lock *lock, struct text *out) {
-    if (lock->statement == SQL_PLAY_NONE || lock->target.scope != SQL_PLAY_ON_KEY || lock->target.index == NULL) {
-        return;
+/* Whether the statement names the table. */
+static bool mentions(const struct sql_program *program, const struct sql_relation *relation) {
+    const struct sql_source *target = program->query->target;
+    bool found = (target != NULL && target->relation == relation) || program->query->changes.count > 0;
+    for (size_t i = 0; !found && i < program->loops.count; i++) {
+        found = program->loops.items[i]->source->relation == relation;
     }
-    const struct sql_relation *locked = lock->target.index->relation;
-    const struct sql_program *program = sql_words_statement(play, lock->statement)->program;
-    const struct sql_source *target = program != NULL ? program->query->target : NULL;
-    bool is_mentioned = target == NULL || target->relation == locked || program->query->changes.count > 0;
-    for (size_t i = 0; !is_mentioned && i < program->loops.count; i++) {
-        is_mentioned = program->loops.items[i]->source->relation == locked;
+    return found;
+}
+
+/* Counts the foreign keys by which a change reaches a table that it does not mention. Sets *name to the last one. */
+static size_t count_foreign_keys(const struct sql_program *program, const struct sql_relation *reached,
+                                 const char **name) {
+    if (program == NULL || program->query->target == NULL || mentions(program, reached)) {
+        return 0;
     }
-    if (is_mentioned) {
-        return;
-    }
-    const struct sql_references *sides[] = {&target->relation->parents, &target->relation->children};
-    const char *name = NULL;
+    const struct sql_relation *changed = program->query->target->relation;
+    const struct sql_references *sides[] = {&changed->parents, &changed->children};
     size_t count = 0;
     for (size_t side = 0; side < 2; side++) {
         for (size_t i = 0; i < sides[side]->count; i++) {
             const struct sql_reference *reference = sides[side]->items[i];
-            if (reference->parent == locked || reference->child == locked) {
-                name = reference->name;
+            if (reference->parent == reached || reference->child == reached) {
+                *name = reference->name;
                 count++;
             }
         }
     }
-    text_add(out, " for %s%s", count == 1 ? "the foreign key " : "a foreign key", count == 1 ? name : "");
+    return count;
+}
+
+static void add_foreign_key(const struct sql_play *play, uint32_t statement, const struct sql_relation *reached,
+                            struct text *out) {
+    const struct sql_program *program = sql_words_statement(play, statement)->program;
+    const char *name = NULL;
+    size_t count = count_foreign_keys(program, reached, &name);
+    if (program != NULL && program->query->target != NULL && !mentions(program, reached)) {
+        text_add(out, " for %s%s", count == 1 ? "the foreign key " : "a foreign key", count == 1 ? name : "");
+    }
 }
 
 static void add_blocker(const struct sql_play *play, const struct sql_play_wait *wait,
@@ -125,7 +136,7 @@ static void add_blocker(const struct sql_play *play, const struct sql_play_wait 
         } else {
             text_add(out, "that row");
         }
-        sql_words_add_step(lock->statement, out);
+        sql_words_add_step(blocker->writer, out);
         text_add(out, " is not committed");
     } else if (lock->mode != NULL) {
         text_add(out, "%s %s ", NAME(blocker->session), lock->waits ? "is ahead in the queue for" : "holds");
@@ -136,7 +147,9 @@ static void add_blocker(const struct sql_play *play, const struct sql_play_wait 
             text_add(out, " on ");
             sql_words_add_target(play, &lock->target, lock->gap, out);
         }
-        add_foreign_key(play, lock, out);
+        if (lock->statement != SQL_PLAY_NONE && lock->target.scope == SQL_PLAY_ON_KEY && lock->target.index != NULL) {
+            add_foreign_key(play, lock->statement, lock->target.index->relation, out);
+        }
         sql_words_add_step(lock->statement, out);
     } else if (lock->statement != SQL_PLAY_NONE) {
         text_add(out, "%s has used it", NAME(blocker->session));
@@ -200,6 +213,25 @@ static void add_subject(const struct sql_play *play, const struct sql_play_cause
     }
 }
 
+/* The statement with which the reader of an edge checked a foreign key in the edge's table. Returns SQL_PLAY_NONE if
+ * its transaction may have searched that table itself. */
+static uint32_t find_key_check(const struct sql_play *play, const struct sql_play_cause *edge) {
+    uint32_t found = SQL_PLAY_NONE;
+    for (uint32_t i = edge->target.index != NULL ? edge->statement : SQL_PLAY_NONE; i != SQL_PLAY_NONE;) {
+        const struct sql_play_statement *statement = sql_words_statement(play, i);
+        const struct sql_program *program = statement->program;
+        const char *name;
+        if (program != NULL && mentions(program, edge->target.index->relation) &&
+            (program->query->verb != SQL_INSERT || program->loops.count > 0 ||
+             program->query->conflict != SQL_CONFLICT_FAILS)) {
+            return SQL_PLAY_NONE;
+        }
+        found = count_foreign_keys(program, edge->target.index->relation, &name) > 0 ? i : found;
+        i = sql_words_before(play, i);
+    }
+    return found;
+}
+
 /* Returns false if the algorithm has reported no such edge. */
 static bool add_missed_write(const struct sql_play *play, uint32_t before, int reader, int writer, struct text *out) {
     static const char *const extents[] = {[SCOPE_ROW] = "read a row",
@@ -212,8 +244,14 @@ static bool add_missed_write(const struct sql_play *play, uint32_t before, int r
         const struct sql_play_cause *edge = &play->causes.items[i];
         if (edge->kind == CAUSE_EDGE && (reader < 0 || edge->session == reader) &&
             (writer < 0 || edge->other == writer)) {
-            text_add(out, "%s %s, and did not see %s's write of ", NAME(edge->session), extents[edge->scope],
-                     NAME(edge->other));
+            uint32_t check = find_key_check(play, edge);
+            text_add(out, "%s %s", NAME(edge->session), extents[edge->scope]);
+            if (check != SQL_PLAY_NONE) {
+                text_add(out, " of %s", edge->target.index->relation->name);
+                add_foreign_key(play, check, edge->target.index->relation, out);
+                sql_words_add_step(check, out);
+            }
+            text_add(out, ", and did not see %s's write of ", NAME(edge->other));
             add_subject(play, edge, out);
             sql_words_add_step(edge->other_statement, out);
             text_add(out, "; ");
@@ -259,14 +297,38 @@ static const char *deed_of(enum cause_kind kind) {
 }
 
 /* A write conflict at the end of a wait. */
-static void add_outdated(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
+static void add_outdated(const struct sql_play *play, const struct sql_play_wait *wait,
+                         const struct sql_play_cause *cause, struct text *out) {
+    const struct sql_play_blocker *blocker = wait->blockers.count == 1 ? &wait->blockers.items[0] : NULL;
     text_add(out, "%s has an outdated snapshot: ", NAME(wait->session));
     add_need(play, wait, out);
     text_add(out, ", but ");
     sql_words_add_blockers(play, wait, out);
     text_add(out, " changed it");
-    sql_words_add_step(wait->blockers.count == 1 ? wait->blockers.items[0].lock.statement : SQL_PLAY_NONE, out);
+    if (blocker != NULL && blocker->wrote) {
+        sql_words_add_step(blocker->writer, out);
+    } else if (blocker != NULL && cause != NULL && cause->other == blocker->session) { /* it had only locked the row */
+        sql_words_add_step(cause->other_statement, out);
+    }
     text_add(out, " and committed");
+}
+
+/* SQLite does not wait for the write lock in a transaction that has only read, because that could deadlock. */
+static void add_earlier_read(const struct sql_play *play, const struct sql_play_wait *wait, struct text *out) {
+    uint32_t read = SQL_PLAY_NONE;
+    for (uint32_t i = wait->statement; (i = sql_words_before(play, i)) != SQL_PLAY_NONE;) {
+        const struct sql_play_statement *earlier = sql_words_statement(play, i);
+        if (earlier->has_count) {
+            return;
+        }
+        read =
+            earlier->outcome == SQL_PLAY_OK && earlier->program != NULL && earlier->program->loops.count > 0 ? i : read;
+    }
+    if (read != SQL_PLAY_NONE && sql_words_statement(play, wait->statement)->statement->command != SQL_COMMIT) {
+        text_add(out, ". %s has already read in this transaction", NAME(wait->session));
+        sql_words_add_step(read, out);
+        text_add(out, ", so SQLite skips any busy_timeout");
+    }
 }
 
 static void add_refusal(const struct sql_play *play, const struct sql_play_statement *statement, struct text *out) {
@@ -279,10 +341,13 @@ static void add_refusal(const struct sql_play *play, const struct sql_play_state
     } else if (cause != NULL && cause->kind == CAUSE_PIVOT && reason == REASON_SSI_PIVOT) {
         add_pivot(play, statement->cause, out);
     } else if (statement->wait != SQL_PLAY_NONE && reason == REASON_WRITE_CONFLICT && statement->waited) {
-        add_outdated(play, &play->waits.items[statement->wait], out);
+        add_outdated(play, &play->waits.items[statement->wait], cause, out);
     } else if (statement->wait != SQL_PLAY_NONE) {
         text_add(out, "%s %s: ", name, reason == REASON_TIMEOUT ? "has waited too long" : "may not wait");
         add_conflict(play, &play->waits.items[statement->wait], out);
+        if (reason == REASON_BUSY && !statement->waited) {
+            add_earlier_read(play, &play->waits.items[statement->wait], out);
+        }
     } else if (cause != NULL && cause->kind == CAUSE_OUTDATED) {
         text_add(out, "%s has an outdated snapshot, so it may not write: %s has committed since", name,
                  NAME(cause->other));

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "sim/base/text/encoding.h"
-#include "sim/check/certifier/flaw.h"
 
 /* ---- The user's text ---- */
 
@@ -274,17 +273,12 @@ void sql_words_add_result(const struct sql_play_statement *statement, struct tex
 }
 
 void sql_words_add_verdict(const struct sql_play *play, struct text *out) {
-    static const enum flaw best_known[] = {FLAW_LOST_UPDATE, FLAW_PHANTOM, FLAW_WRITE_SKEW, FLAW_G0,      FLAW_G1A,
-                                           FLAW_G1B,         FLAW_G1C,     FLAW_G_SINGLE,   FLAW_G2_ITEM, FLAW_G2};
     text_add(out, "%s", !play->judged ? "not judged" : play->serializable ? "yes" : "no");
     if (!play->judged || play->serializable) {
         return;
     }
-    for (size_t i = 0; i < sizeof best_known / sizeof best_known[0]; i++) {
-        if ((play->flaws >> best_known[i] & 1) != 0) {
-            text_add(out, ": %s", flaw_texts[best_known[i]].title);
-            break;
-        }
+    if (sql_anomaly_name(play) != NULL) {
+        text_add(out, ": %s", sql_anomaly_name(play));
     }
     for (size_t i = 0; i < play->cycle.count; i++) {
         text_add(out, "%s%s", i == 0 ? " (" : ", ", sql_words_session(play, play->cycle.items[i]));
@@ -296,6 +290,17 @@ uint32_t sql_words_breaker(const struct sql_play *play, size_t invariant) {
     for (uint32_t i = 0; i < play->events.count; i++) {
         if (play->events.items[i].kind == SQL_PLAY_BROKEN && play->events.items[i].first == invariant) {
             return i;
+        }
+    }
+    return SQL_PLAY_NONE;
+}
+
+uint32_t sql_words_before(const struct sql_play *play, uint32_t number) {
+    int session = sql_words_statement(play, number)->statement->session;
+    while (number-- > 0) {
+        const struct sql_play_statement *earlier = sql_words_statement(play, number);
+        if (earlier->statement->session == session) {
+            return earlier->stays_open ? number : SQL_PLAY_NONE;
         }
     }
     return SQL_PLAY_NONE;

@@ -72,5 +72,10 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out);
 /* Names a second session, a row or a BEGIN that the file may lack, because the lack hides conflicts. In `play`, the
  * sessions have run one after the other. */
 void sql_notes_add_omission(const struct sql_play *play, struct text *out);
+/* The previous statement of the same transaction, or SQL_PLAY_NONE. */
+uint32_t sql_words_before(const struct sql_play *play, uint32_t number);
+
+/* sql_anomaly.c: the best-known name of the anomaly of a play that is not serializable, or NULL. */
+const char *sql_anomaly_name(const struct sql_play *play);
 
 #endif
