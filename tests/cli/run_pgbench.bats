@@ -200,7 +200,7 @@ CASES
         [ "$(cell commits)" = 6 ]
     done
     script 'SELECT 1;' '-- cost: 30ms'
-    refused 'script.sql:2:1: a cost stands behind a statement'
+    refused 'script.sql:2:1: this comment is nearly a mark. Write a cost'
 }
 
 @test "a scan of a table stops at its LIMIT, unless an aggregate needs all rows" {
