@@ -122,7 +122,6 @@ CASES
         refused "script.sql:2:"
         [[ "$output" == *"$words"* ]]
     done <<'CASES'
-\set x :t # 5|operator #
 SELECT n FROM c:t;|:t as a part of a name
 SELECT tags[1] FROM c;|elements of arrays
 \set T 2|differ only in case

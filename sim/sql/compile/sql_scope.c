@@ -3,6 +3,7 @@
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/compile/sql_typing.h"
 #include "sim/sql/data/sql_evaluate.h"
+#include "sim/sql/data/sql_function.h"
 
 /* ---- Columns ---- */
 
@@ -174,7 +175,7 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
     } else if (unit->context->answers(call)) {
         call->op = SQL_ASK;
         call->waits = true;
-    } else if (strspn(call->name, "&<>-#@~!*^|") > 0) {
+    } else if (strspn(call->name, "&<>-#@~!*^|") > 0 || (*call->name >= 'A' && *call->name <= 'Z')) {
         sql_refuse(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
         return sql_constant(unit, SQL_NULL);
     } else {
@@ -202,6 +203,32 @@ static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) 
     }
 }
 
+/* In MySQL and SQL Server, 0x1f is a number only in a computation, or beside a number. */
+static void adapt_hex(struct sql_unit *unit, struct sql_expr *expr) {
+    bool wants_numbers = (expr->op >= SQL_ADD && expr->op <= SQL_REMAINDER) ||
+                         (expr->op == SQL_FUNCTION && sql_function_takes_numbers(expr));
+    for (size_t i = 0; expr->op >= SQL_EQ && expr->op <= SQL_IN && i < expr->args.count; i++) {
+        wants_numbers |= sql_kind_is_number(expr->args.items[i]->type.kind);
+    }
+    for (size_t i = 0; wants_numbers && i < expr->args.count; i++) {
+        sql_hex_to_number(unit->values, expr->args.items[i], unit->mistake);
+    }
+}
+
+/* In SQLite, a computed text follows every computed number, even if it spells a number. Only a column or a cast
+ * converts the other side. A letter at the end keeps sql_compare from converting the text. */
+static void keep_text(struct sql_unit *unit, struct sql_expr **text, const struct sql_expr *number) {
+    bool is_text = (*text)->op == SQL_CONCAT || ((*text)->op == SQL_FUNCTION && (*text)->type.kind == SQL_TEXT);
+    if (is_text && sql_kind_is_number(number->type.kind) && number->source == NULL && number->op != SQL_CAST &&
+        number->op != SQL_SCALAR) {
+        struct sql_expr *longer = sql_expr_new(unit->arena, SQL_CONCAT, (*text)->place);
+        sql_expr_add(unit->arena, longer, *text);
+        sql_expr_add(unit->arena, longer, sql_constant(unit, sql_text(unit->values, "x", 1)));
+        longer->type.kind = SQL_TEXT;
+        *text = longer;
+    }
+}
+
 static struct sql_expr *bind_operation(const struct sql_scope *scope, const struct sql_expr *written) {
     struct sql_unit *unit = scope->unit;
     struct sql_expr *expr = sql_arena_copy(unit->arena, written, sizeof *written);
@@ -215,6 +242,7 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
             sql_values_guess(unit->values, SQL_GUESSES_FLOATS);
         }
     }
+    adapt_hex(unit, expr);
     sql_typing_convert(unit, scope->query, expr);
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);
@@ -232,6 +260,9 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
             sql_typing_adapt(unit, expr->args.items[i], expr->args.items[0]->type);
             sql_typing_adapt(unit, expr->args.items[0], expr->args.items[i]->type);
         }
+    }
+    for (size_t i = 0; unit->dialect == SQL_SQLITE && expr->op >= SQL_EQ && expr->op <= SQL_SAME && i < 2; i++) {
+        keep_text(unit, &expr->args.items[i], expr->args.items[1 - i]);
     }
     if (expr->query != NULL) {
         bind_subquery(scope, expr);

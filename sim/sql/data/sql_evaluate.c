@@ -239,7 +239,7 @@ static int64_t call(struct sql_values *values, const struct sql_expr *expr, cons
     for (size_t i = 0; i < count; i++) {
         args[i] = sql_evaluate(values, expr->args.items[i], registers);
     }
-    int64_t result = sql_function_call(values, (int)expr->value, args, count);
+    int64_t result = sql_function_call(values, expr, args);
     if (args != few) {
         mem_free(args);
     }
@@ -301,7 +301,7 @@ int64_t sql_evaluate_operator(struct sql_values *values, const struct sql_expr *
 
 /* ---- Types ---- */
 
-static uint8_t bits_of(const struct sql_expr *expr) {
+uint8_t sql_integer_bits(const struct sql_expr *expr) {
     if (expr->op == SQL_VALUE && expr->value >= INT32_MIN && expr->value <= INT32_MAX) {
         return 32;
     }
@@ -316,7 +316,7 @@ static struct sql_type integer_type(enum sql_dialect dialect, const struct sql_e
         bool negates = expr->op == SQL_SUBTRACT && a->op == SQL_VALUE && a->value == 0;
         type.is_unsigned = !negates && (a->type.is_unsigned || (b->type.is_unsigned && expr->op != SQL_REMAINDER));
     } else if (dialect != SQL_SQLITE && dialect != SQL_ORACLE) {
-        type.bits = bits_of(a) > bits_of(b) ? bits_of(a) : bits_of(b);
+        type.bits = sql_integer_bits(a) > sql_integer_bits(b) ? sql_integer_bits(a) : sql_integer_bits(b);
     }
     return type;
 }
@@ -354,7 +354,7 @@ struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr 
     case SQL_COALESCE: return sql_common_type(&expr->args, 0, 1);
     case SQL_FUNCTION: {
         int number = expr->name != NULL ? sql_function_find(expr->name, expr->args.count) : (int)expr->value;
-        return number < 0 ? expr->type : sql_function_type(number, &expr->args);
+        return number < 0 ? expr->type : sql_function_type(dialect, number, expr);
     }
     default: return expr->type;
     }

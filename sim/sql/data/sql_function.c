@@ -11,13 +11,6 @@
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/data/sql_time.h"
 
-struct sql_use {
-    struct sql_values *values;
-    const int64_t *args;
-    size_t count;
-    int variant;
-};
-
 enum { AT_START = 1, AT_END = 2 };
 
 static const struct sql_object *text_at(const struct sql_use *call, size_t i) {
@@ -180,48 +173,6 @@ static int64_t hash_text(const struct sql_use *call) {
     return (int64_t)(digest_add(digest_add(hash, word), 0) >> 32) + INT32_MIN;
 }
 
-/* RFC 1321, for one block of 16 words. */
-static void add_md5_block(uint32_t *state, const uint32_t *words) {
-    static const uint32_t sines[64] = {
-        0xd76aa478, 0xe8c7b756, 0x242070db, 0xc1bdceee, 0xf57c0faf, 0x4787c62a, 0xa8304613, 0xfd469501,
-        0x698098d8, 0x8b44f7af, 0xffff5bb1, 0x895cd7be, 0x6b901122, 0xfd987193, 0xa679438e, 0x49b40821,
-        0xf61e2562, 0xc040b340, 0x265e5a51, 0xe9b6c7aa, 0xd62f105d, 0x02441453, 0xd8a1e681, 0xe7d3fbc8,
-        0x21e1cde6, 0xc33707d6, 0xf4d50d87, 0x455a14ed, 0xa9e3e905, 0xfcefa3f8, 0x676f02d9, 0x8d2a4c8a,
-        0xfffa3942, 0x8771f681, 0x6d9d6122, 0xfde5380c, 0xa4beea44, 0x4bdecfa9, 0xf6bb4b60, 0xbebfbc70,
-        0x289b7ec6, 0xeaa127fa, 0xd4ef3085, 0x04881d05, 0xd9d4d039, 0xe6db99e5, 0x1fa27cf8, 0xc4ac5665,
-        0xf4292244, 0x432aff97, 0xab9423a7, 0xfc93a039, 0x655b59c3, 0x8f0ccc92, 0xffeff47d, 0x85845dd1,
-        0x6fa87e4f, 0xfe2ce6e0, 0xa3014314, 0x4e0811a1, 0xf7537e82, 0xbd3af235, 0x2ad7d2bb, 0xeb86d391};
-    static const uint8_t turns[4][4] = {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}};
-    uint32_t a = state[0], b = state[1], c = state[2], d = state[3];
-    for (unsigned i = 0; i < 64; i++) {
-        const uint32_t mixes[] = {(b & c) | (~b & d), (d & b) | (~d & c), b ^ c ^ d, c ^ (b | ~d)};
-        const unsigned picks[] = {i, 5 * i + 1, 3 * i + 5, 7 * i}, turn = turns[i / 16][i % 4];
-        uint32_t sum = a + mixes[i / 16] + sines[i] + words[picks[i / 16] % 16];
-        a = d, d = c, c = b;
-        b += sum << turn | sum >> (32 - turn);
-    }
-    state[0] += a, state[1] += b, state[2] += c, state[3] += d;
-}
-
-static int64_t md5(const struct sql_use *call) {
-    const uint8_t *bytes = text_at(call, 0)->bytes;
-    size_t size = text_at(call, 0)->size;
-    uint32_t state[] = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
-    for (size_t start = 0; start <= size + 8; start += 64) {
-        uint32_t words[16] = {0};
-        for (size_t i = start; i <= size && i < start + 64; i++) {
-            words[i / 4 % 16] |= (uint32_t)(i < size ? bytes[i] : 0x80) << (i % 4 * 8);
-        }
-        words[14] |= start + 64 > size + 8 ? (uint32_t)size * 8 : 0;
-        add_md5_block(state, words);
-    }
-    char digits[32];
-    for (unsigned i = 0; i < sizeof digits; i++) {
-        digits[i] = "0123456789abcdef"[state[i / 8] >> ((i % 8 ^ 1) * 4) & 15];
-    }
-    return sql_text(call->values, digits, sizeof digits);
-}
-
 /* An array is kept as its text, such as {1,"a,b"}. Its first element has the number 1. */
 static int64_t slice_array(const struct sql_use *call) {
     const char *at = sql_skip_blanks(text_at(call, 0)->bytes);
@@ -280,26 +231,6 @@ static int64_t divide_whole(const struct sql_use *call) {
     int64_t rest = sql_apply(values, SQL_REMAINDER, call->args[0], call->args[1]);
     int64_t exact = sql_apply(values, SQL_DIVIDE, sql_apply(values, SQL_SUBTRACT, call->args[0], rest), call->args[1]);
     return exact == SQL_NULL ? exact : sql_decimal_whole(values, exact, SQL_TOWARDS_ZERO);
-}
-
-/* The lowest numbers are decimals (sql_value.h). */
-static int64_t from_bits(const struct sql_use *call, uint64_t unsigned_bits) {
-    int64_t bits = (int64_t)unsigned_bits;
-    return sql_is_integer(bits) ? bits : sql_apply(call->values, SQL_ADD, bits / 2, bits - bits / 2);
-}
-
-static int64_t combine_bits(const struct sql_use *call) {
-    uint64_t a = (uint64_t)call->args[0], b = (uint64_t)call->args[1];
-    return from_bits(call, call->variant == '&' ? a & b : a | b);
-}
-
-/* The products differ in the cases that are refused. */
-static int64_t shift_bits(const struct sql_use *call) {
-    int64_t number = call->args[0], count = call->args[1];
-    if (number < 0 || count < 0 || count > 62 || (call->variant == '<' && number > INT64_MAX >> count)) {
-        return sql_value_limit(call->values, "ccsim does not model a shift that overflows, or has a negative operand");
-    }
-    return call->variant == '<' ? number << count : number >> count;
 }
 
 static double float_at(const struct sql_use *call, size_t i) {
@@ -377,12 +308,12 @@ static int64_t hash_number(const struct sql_use *call) {
         for (int i = 0; i < 64; i += 8) {
             hash = (hash ^ (number >> i & 0xff)) * UINT64_C(0x100000001b3);
         }
-        return from_bits(call, hash);
+        return sql_bits_value(call->values, hash, false);
     }
     number *= factor;
     hash = (hash ^ 8 * factor ^ (number ^ number >> 47) * factor) * factor;
     hash = (hash ^ hash >> 47) * factor;
-    return from_bits(call, hash ^ hash >> 47);
+    return sql_bits_value(call->values, hash ^ hash >> 47, false);
 }
 
 /* A permutation of 0 .. size - 1, but not the one of pgbench. A Feistel network permutes a range of 4^k numbers, and is
@@ -420,6 +351,16 @@ static int64_t extreme(const struct sql_use *call) {
         }
     }
     return best;
+}
+
+/* field(x, a, b) is 1 if x equals a, 2 if it equals b, and otherwise 0. */
+static int64_t position_among(const struct sql_use *call) {
+    for (size_t i = 1; i < call->count; i++) {
+        if (sql_is_true(sql_apply(call->values, SQL_EQ, call->args[0], call->args[i]))) {
+            return (int64_t)i;
+        }
+    }
+    return 0;
 }
 
 static int64_t null_if(const struct sql_use *call) { return sql_is_true(apply(call)) ? SQL_NULL : call->args[0]; }
@@ -491,7 +432,10 @@ static const struct sql_function {
     {"lpad ", 2, 3, "tit", pad, SQL_TEXT, AT_START},
     {"rpad ", 2, 3, "tit", pad, SQL_TEXT, AT_END},
     {"hashtext ", 1, 1, "t", hash_text, SQL_INTEGER, 0},
-    {"md5 ", 1, 1, "t", md5, SQL_TEXT, 0},
+    {"md5 ", 1, 1, "t", sql_md5, SQL_TEXT, 0},
+    {"~ ", 2, 2, "vt", sql_regex_match, SQL_BOOLEAN, 0},
+    {"~* ", 2, 2, "vt", sql_regex_match, SQL_BOOLEAN, 'i'},
+    {"regexp_like ", 2, 2, "vt", sql_regex_match, SQL_BOOLEAN, 'c'},
     {"[:] ", 3, 3, "ti", slice_array, SQL_OPAQUE, 0},
     {"abs ", 1, 1, "n", absolute, SQL_UNKNOWN, 0},
     {"sign ", 1, 1, "n", sign, SQL_INTEGER, 0},
@@ -501,10 +445,12 @@ static const struct sql_function {
     {"trunc truncate ", 1, 2, "ni", round_number, SQL_DECIMAL, SQL_TOWARDS_ZERO},
     {"floor ", 1, 1, "n", round_number, SQL_UNKNOWN, SQL_FLOOR},
     {"ceil ceiling ", 1, 1, "n", round_number, SQL_UNKNOWN, SQL_CEILING},
-    {"bitand ", 2, 2, "l", combine_bits, SQL_INTEGER, '&'},
-    {"bitor ", 2, 2, "l", combine_bits, SQL_INTEGER, '|'},
-    {"<< ", 2, 2, "l", shift_bits, SQL_INTEGER, '<'},
-    {">> ", 2, 2, "l", shift_bits, SQL_INTEGER, '>'},
+    {"bitand ", 2, 2, "n", sql_bits_apply, SQL_INTEGER, '&'},
+    {"bitor ", 2, 2, "n", sql_bits_apply, SQL_INTEGER, '|'},
+    {"bitxor ", 2, 2, "n", sql_bits_apply, SQL_INTEGER, '^'},
+    {"bitnot ", 1, 1, "n", sql_bits_apply, SQL_INTEGER, '~'},
+    {"<< ", 2, 2, "n", sql_bits_apply, SQL_INTEGER, '<'},
+    {">> ", 2, 2, "n", sql_bits_apply, SQL_INTEGER, '>'},
     {"sqrt ", 1, 1, "n", compute_float, SQL_DECIMAL, 's'},
     {"exp ", 1, 1, "n", compute_float, SQL_DECIMAL, 'e'},
     {"ln ", 1, 1, "n", compute_float, SQL_DECIMAL, 'l'},
@@ -519,6 +465,7 @@ static const struct sql_function {
     {"permute ", 2, 3, "l", permute, SQL_INTEGER, 0},
     {"least ", 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, -1},
     {"greatest ", 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, 1},
+    {"field ", 2, SIZE_MAX, "?", position_among, SQL_INTEGER, 0},
     {"nullif ", 2, 2, "?", null_if, SQL_UNKNOWN, SQL_EQ},
     {"if iif ", 3, 3, "?", choose, SQL_UNKNOWN, 0},
 };
@@ -560,8 +507,9 @@ static int64_t argument(struct sql_values *values, int64_t value, char letter) {
     return fits ? whole : sql_value_fail(values, SQL_FAILS_OUT_OF_RANGE, value);
 }
 
-int64_t sql_function_call(struct sql_values *values, int number, int64_t *args, size_t count) {
-    const struct sql_function *function = &functions[number];
+int64_t sql_function_call(struct sql_values *values, const struct sql_expr *call, int64_t *args) {
+    const struct sql_function *function = &functions[call->value];
+    size_t count = call->args.count;
     const char *letter = function->takes;
     for (size_t i = 0; i < count && *letter != '?'; i++) {
         args[i] = argument(values, args[i], *letter);
@@ -570,7 +518,7 @@ int64_t sql_function_call(struct sql_values *values, int number, int64_t *args, 
         }
         letter += letter[1] != 0;
     }
-    return function->run(&(struct sql_use){values, args, count, function->variant});
+    return function->run(&(struct sql_use){values, call, args, count, function->variant});
 }
 
 struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, size_t step) {
@@ -586,9 +534,22 @@ struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, siz
     return common;
 }
 
-struct sql_type sql_function_type(int number, const struct sql_exprs *args) {
+bool sql_function_takes_bits(const struct sql_expr *call) {
+    int number = sql_function_find(call->name, call->args.count);
+    return number >= 0 && functions[number].run == sql_bits_apply;
+}
+
+bool sql_function_takes_numbers(const struct sql_expr *call) {
+    int number = sql_function_find(call->name, call->args.count);
+    return number >= 0 && *functions[number].takes == 'n';
+}
+
+struct sql_type sql_function_type(enum sql_dialect dialect, int number, const struct sql_expr *call) {
     const struct sql_function *function = &functions[number];
-    struct sql_type type = sql_common_type(args, function->run == choose, 1);
+    if (function->run == sql_bits_apply) {
+        return sql_bits_type(dialect, call, function->variant);
+    }
+    struct sql_type type = sql_common_type(&call->args, function->run == choose, 1);
     if (function->gives == SQL_UNKNOWN) {
         return type;
     }

@@ -4,12 +4,38 @@
 
 #include "sim/sql/data/sql_syntax.h"
 
-/* It may change the arguments. */
-int64_t sql_function_call(struct sql_values *values, int number, int64_t *args, size_t count);
-struct sql_type sql_function_type(int number, const struct sql_exprs *args);
+/* One call. The arguments are converted as the table of functions says. */
+struct sql_use {
+    struct sql_values *values;
+    const struct sql_expr *expr;
+    const int64_t *args;
+    size_t count;
+    int variant;
+};
+
+/* `args` has the values of the bound call's arguments. The function may change them. */
+int64_t sql_function_call(struct sql_values *values, const struct sql_expr *call, int64_t *args);
+struct sql_type sql_function_type(enum sql_dialect dialect, int number, const struct sql_expr *call);
+bool sql_function_takes_bits(const struct sql_expr *call);
+bool sql_function_takes_numbers(const struct sql_expr *call);
+/* The width of an integer expression in PostgreSQL and SQL Server. */
+uint8_t sql_integer_bits(const struct sql_expr *expr);
 /* The type that holds each of the expressions `first`, `first` + `step` and so on, and the last one. */
 struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, size_t step);
 /* Whether the function is abs(), whose result may not fit the type of its argument. */
 bool sql_function_negates(int number);
+
+/* sql_bits.c. The variant is the operator's sign in C. */
+int64_t sql_bits_apply(const struct sql_use *call);
+struct sql_type sql_bits_type(enum sql_dialect dialect, const struct sql_expr *call, int variant);
+int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigned);
+/* Turns a literal such as 0x1f from a binary string into a number. Any other expression stays. */
+void sql_hex_to_number(struct sql_values *values, struct sql_expr *literal, struct sql_mistake *mistake);
+
+/* sql_regex.c. The variant is `i` to ignore case, or `c` to follow the collation. */
+int64_t sql_regex_match(const struct sql_use *call);
+
+/* sql_md5.c */
+int64_t sql_md5(const struct sql_use *call);
 
 #endif

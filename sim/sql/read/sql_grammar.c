@@ -166,6 +166,8 @@ void sql_expected(struct sql_parser *parser, const char *what) {
         sql_stop(parser, token->place, "unexpected '%.*s'; did you mean %s?", shown_length(token), token->start, meant);
     } else if (token->kind == SQL_TOKEN_END) {
         sql_stop(parser, token->place, "expected %s, but the statement ends", what);
+    } else if (*token->start == '#') {
+        sql_stop(parser, token->place, "expected %s, but found '#'; inside a statement, begin a comment with --", what);
     } else if (shown_length(token) == 0) {
         sql_stop(parser, token->place, "expected %s, but found the control character %d", what, *token->start);
     } else if ((meant = meant_keyword(parser, token)) != NULL) {
@@ -408,6 +410,7 @@ static void refuse_splice(struct sql_parse *file, const struct sql_token *token)
 static void read_tokens(struct sql_parser *parser, struct sql_lexer lexer, struct tokens *tokens, bool in_comment) {
     struct sql_mistake *mistake = parser->file->mistake;
     for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
+        sql_token_find_hash(&token, &lexer);
         if (token.kind == SQL_TOKEN_UNCLOSED) {
             sql_refuse(mistake, token.place, "this %s is never closed", *token.start == '/' ? "comment" : "quote");
         } else if (token.kind != SQL_TOKEN_COMMENT) {

@@ -31,6 +31,7 @@ struct sql_parser {
     struct sql_sources *series; /* inside the items of a SELECT: receives generate_series */
     struct sql_query *head;     /* receives further queries of WITH for the innermost open query, or is NULL */
     const char *new_row;        /* the alias of VALUES (..) AS new */
+    bool is_client;             /* it reads the value of a command such as \set */
     bool leaves_collation;      /* a COLLATE belongs to the column or key, not to the expression */
     struct sql_type table_text; /* has the default collation of the table that is being created */
 };

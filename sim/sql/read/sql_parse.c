@@ -492,6 +492,7 @@ struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_le
 struct sql_query *sql_parse_value(struct sql_parse *parse, struct sql_lexer range) {
     struct sql_parser parser;
     sql_parser_open(&parser, parse, range);
+    parser.is_client = true;
     struct sql_query *query = sql_query_begin(&parser, SQL_SELECT);
     struct sql_item item = {sql_read_expression(&parser), NULL};
     sql_push(parser.arena, &query->items, item);

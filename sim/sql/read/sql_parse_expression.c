@@ -4,9 +4,9 @@
  * only if a statement needs it, so a dump may use it on other tables. */
 #include <string.h>
 
-#include "sim/sql/read/sql_grammar.h"
+#include "sim/sql/read/sql_precedence.h"
 
-enum precedence { AT_OR = 1, AT_AND, AT_NOT, AT_COMPARISON, AT_OTHER, AT_SUM, AT_PRODUCT, AT_SIGN };
+static struct sql_expr *read_from(struct sql_parser *parser, int least);
 
 /* ---- Nodes ---- */
 
@@ -234,91 +234,86 @@ static struct sql_expr *read_quantified(struct sql_parser *parser, enum sql_oper
     return compare_each(parser, op, all ? SQL_AND : SQL_OR, value, &choices);
 }
 
-static struct sql_expr *read_compared(struct sql_parser *parser, enum sql_operator op, struct sql_expr *left) {
+/* Starts behind ESCAPE. Returns the pattern with the backslash as its escape. */
+static struct sql_expr *read_escape(struct sql_parser *parser, struct sql_expr *written) {
+    struct sql_place place = parser->at->place;
+    const char *escape = sql_text_in(parser, sql_read_operand(parser)), *pattern = sql_text_in(parser, written);
+    bool has_escapes = sql_has_postgres_values(parser->running) || sql_is_innodb(parser->running);
+    bool is_known = escape != NULL && pattern != NULL && strlen(escape) <= 1;
+    if (has_escapes ? sql_same_name(escape, "\\") : is_known && strpbrk(pattern, escape) == NULL) {
+        return written;
+    }
+    if (!is_known || !has_escapes) {
+        sql_stop(parser, place, "ccsim does not model ESCAPE with this pattern");
+        return written;
+    }
+    char *plain = sql_arena_new(parser->arena, 2, strlen(pattern) + 1), *out = plain;
+    for (const char *at = pattern; *at != '\0'; at++) {
+        if (*at == *escape || *at == '\\') {
+            *out++ = '\\';
+        }
+        at += *at == *escape && at[1] != '\0';
+        *out++ = *at;
+    }
+    return sql_node_text(parser, written->place, plain);
+}
+
+/* Reads the last operand of a comparison. PostgreSQL rejects a chain such as a < b < c. */
+static struct sql_expr *read_right(struct sql_parser *parser, int level) {
+    struct sql_expr *right = read_from(parser, level + 1);
+    if (sql_precedence_dialect(parser) == SQL_POSTGRES && level < SQL_AT_OPERAND && !sql_sees(parser, ",|)") &&
+        sql_precedence_find(parser).level == level) {
+        sql_stop(parser, parser->at->place, "PostgreSQL needs brackets in a chain of comparisons (error 42601)");
+    }
+    return right;
+}
+
+static struct sql_expr *read_compared(struct sql_parser *parser, struct sql_infix infix, struct sql_expr *left) {
     if (sql_sees(parser, "any (|some (|all (")) {
-        return read_quantified(parser, op, left);
+        return read_quantified(parser, infix.op, left);
     }
-    struct sql_expr *right = sql_read_operand(parser);
-    if ((op == SQL_LIKE || op == SQL_ILIKE) && sql_accept(parser, "escape")) {
-        struct sql_place place = parser->at->place;
-        const char *escape = sql_text_in(parser, sql_read_operand(parser)), *pattern = sql_text_in(parser, right);
-        bool is_idle = escape != NULL && pattern != NULL && !strpbrk(pattern, escape) && !strchr(pattern, '\\');
-        if (!is_idle && !sql_same_name(escape, "\\")) {
-            sql_stop(parser, place, "ccsim does not model an ESCAPE other than the backslash");
-        }
+    struct sql_expr *right = read_right(parser, infix.level);
+    if ((infix.op == SQL_LIKE || infix.op == SQL_ILIKE) && sql_accept(parser, "escape")) {
+        right = read_escape(parser, right);
     }
-    return compare(parser, op, left, right);
+    return compare(parser, infix.op, left, right);
 }
 
-static struct sql_expr *read_is(struct sql_parser *parser, struct sql_expr *left) {
-    bool negated = sql_accept(parser, "not");
-    struct sql_expr *test = NULL;
-    if (sql_accept(parser, "null|unknown")) {
-        test = sql_node(parser, SQL_IS_NULL, left, NULL);
-    } else if (sql_sees(parser, "true|false")) {
-        /* NOT turns MySQL's numbers into truth values. */
-        struct sql_expr *opposite =
-            sql_node_value(parser, left->place, sql_token_is(sql_take(parser), "false"), SQL_BOOLEAN);
-        test = sql_node(parser, SQL_SAME, negate_if(parser, true, left), opposite);
-    } else {
-        if (sql_accept(parser, "distinct from")) {
-            negated = !negated;
-        } else if (parser->written != SQL_SQLITE) {
-            sql_expected(parser, "NULL, TRUE, FALSE or DISTINCT FROM");
-        }
-        test = compare(parser, SQL_SAME, left, sql_read_operand(parser));
-    }
-    return negate_if(parser, negated, test);
-}
-
-static struct sql_expr *read_between(struct sql_parser *parser, struct sql_expr *value) {
-    sql_forbid(parser, "symmetric", "BETWEEN SYMMETRIC");
-    struct sql_expr *low = compare(parser, SQL_GE, value, sql_read_operand(parser));
-    sql_expect(parser, "and");
-    return join(parser, SQL_AND, low, compare(parser, SQL_LE, value, sql_read_operand(parser)));
-}
-
-/* Returns NULL if no comparison follows. */
-static struct sql_expr *read_comparison(struct sql_parser *parser, struct sql_expr *left) {
-    static const struct {
-        const char *phrase;
-        enum sql_operator op;
-        bool negated;
-    } comparisons[] = {{"=|==", SQL_EQ, false},
-                       {"<>|!=", SQL_NE, false},
-                       {"<", SQL_LT, false},
-                       {"<=", SQL_LE, false},
-                       {">", SQL_GT, false},
-                       {">=", SQL_GE, false},
-                       {"<=>", SQL_SAME, false},
-                       {"like|~~", SQL_LIKE, false},
-                       {"not like|!~~", SQL_LIKE, true},
-                       {"ilike|~~*", SQL_ILIKE, false},
-                       {"not ilike|!~~*", SQL_ILIKE, true}};
-    for (size_t i = 0; i < sizeof comparisons / sizeof *comparisons; i++) {
-        if (sql_accept(parser, comparisons[i].phrase)) {
-            return negate_if(parser, comparisons[i].negated, read_compared(parser, comparisons[i].op, left));
-        }
-    }
-    bool negated = sql_sees(parser, "not|notnull");
-    if (sql_accept(parser, "in|not in")) {
-        return negate_if(parser, negated, read_in(parser, left));
-    }
-    if (sql_accept(parser, "between|not between")) {
-        return negate_if(parser, negated, read_between(parser, left));
-    }
-    if (sql_accept(parser, "isnull|notnull")) {
+/* In SQLite, any operand may follow IS, so x IS NULL + 1 compares x with a sum. */
+static struct sql_expr *read_is(struct sql_parser *parser, int level, struct sql_expr *left) {
+    bool negated = sql_accept(parser, "not"), is_sqlite = sql_precedence_dialect(parser) == SQL_SQLITE;
+    if (sql_accept(parser, "unknown")) {
         return negate_if(parser, negated, sql_node(parser, SQL_IS_NULL, left, NULL));
     }
-    sql_forbid(parser, "not regexp|not rlike|similar to|not similar to", "regular expressions");
-    sql_forbid(parser, "overlaps (", "OVERLAPS");
-    sql_forbid(parser, ":=", "an assignment inside an expression; write SELECT ... INTO @name");
-    return sql_accept(parser, "is") ? read_is(parser, left) : NULL;
+    if (sql_sees(parser, "distinct from") && sql_is_innodb(sql_precedence_dialect(parser))) {
+        sql_stop(parser, parser->at->place, "MySQL and MariaDB have no IS DISTINCT FROM (error 1064); write <=>");
+    }
+    bool is_distinct = sql_accept(parser, "distinct from");
+    if (!is_distinct && !is_sqlite && !sql_sees(parser, "null|true|false")) {
+        sql_expected(parser, "NULL, TRUE, FALSE or DISTINCT FROM");
+    }
+    struct sql_expr *right = is_distinct || is_sqlite ? read_right(parser, level) : sql_read_term(parser), *test;
+    if (right->op == SQL_VALUE && right->value == SQL_NULL) {
+        test = sql_node(parser, SQL_IS_NULL, left, NULL);
+    } else if (right->op == SQL_VALUE && right->type.kind == SQL_BOOLEAN && (is_sqlite || !is_distinct)) {
+        right->value = !right->value; /* NOT turns MySQL's numbers into truth values */
+        test = sql_node(parser, SQL_SAME, negate_if(parser, true, left), right);
+    } else {
+        test = compare(parser, SQL_SAME, left, right);
+    }
+    return negate_if(parser, negated != is_distinct, test);
+}
+
+/* In MySQL, a second BETWEEN belongs to the upper bound. */
+static struct sql_expr *read_between(struct sql_parser *parser, int level, struct sql_expr *value) {
+    sql_forbid(parser, "symmetric", "BETWEEN SYMMETRIC");
+    struct sql_expr *low = compare(parser, SQL_GE, value, read_from(parser, SQL_AT_NOT));
+    sql_expect(parser, "and");
+    struct sql_expr *high = read_right(parser, level - sql_is_innodb(sql_precedence_dialect(parser)));
+    return join(parser, SQL_AND, low, compare(parser, SQL_LE, value, high));
 }
 
 /* ---- Precedence ---- */
-
-static struct sql_expr *read_from(struct sql_parser *parser, enum precedence least);
 
 /* Starts behind the [ of array[first:last]. */
 static struct sql_expr *read_slice(struct sql_parser *parser, struct sql_expr *array) {
@@ -363,95 +358,83 @@ static struct sql_expr *read_postfix(struct sql_parser *parser) {
 
 static struct sql_expr *read_prefix(struct sql_parser *parser) {
     struct sql_place place = parser->at->place;
+    enum sql_dialect dialect = sql_precedence_dialect(parser);
     if (parser->at->kind == SQL_TOKEN_NUMBER || parser->at->kind == SQL_TOKEN_STRING ||
         (sql_sees(parser, "-") && parser->at[1].kind == SQL_TOKEN_NUMBER)) {
         return read_postfix(parser);
     }
     if (sql_accept(parser, "not")) {
-        return negate_if(parser, true, read_from(parser, AT_NOT));
+        return negate_if(parser, true, read_from(parser, SQL_AT_NOT));
+    }
+    if (sql_sees(parser, "!") && dialect != SQL_STANDARD && !sql_is_innodb(dialect)) {
+        sql_precedence_refuse(parser, 1);
     }
     if (sql_accept(parser, "!")) {
-        return negate_if(parser, true, read_from(parser, AT_SIGN));
+        return negate_if(parser, true, read_from(parser, SQL_AT_SIGN));
+    }
+    if (sql_accept(parser, "~")) { /* in PostgreSQL and pgbench, ~1 + 2 is ~3 */
+        struct sql_expr *call = sql_node_call(parser, place, "bitnot");
+        int least = sql_has_postgres_values(dialect) ? SQL_AT_OPERAND + 1 : SQL_AT_SIGN;
+        sql_expr_add(parser->arena, call, read_from(parser, least));
+        return call;
     }
     if (sql_accept(parser, "-")) {
         struct sql_expr *zero = sql_node_value(parser, place, 0, SQL_INTEGER);
-        return sql_node(parser, SQL_SUBTRACT, zero, read_from(parser, AT_SIGN));
+        return sql_node(parser, SQL_SUBTRACT, zero, read_from(parser, SQL_AT_SIGN));
     }
     if (sql_is_innodb(parser->written) && sql_accept(parser, "binary")) {
         struct sql_type binary = {
             .kind = SQL_TEXT, .keeps_case = true, .collation = parser->running == SQL_MARIADB ? SQL_OTHER_PADDING : 0};
-        return sql_node_cast(parser, read_from(parser, AT_SIGN), binary);
+        return sql_node_cast(parser, read_from(parser, SQL_AT_SIGN), binary);
     }
-    return sql_accept(parser, "+") ? read_from(parser, AT_SIGN) : read_postfix(parser);
+    return sql_accept(parser, "+") ? read_from(parser, SQL_AT_SIGN) : read_postfix(parser);
 }
 
-/* Returns NULL if no operator follows that binds at least as tightly as `least`. */
-static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_expr *left, enum precedence least) {
-    static const struct {
-        const char *phrase;
-        enum sql_operator op;
-        enum precedence precedence;
-    } operators[] = {{"and", SQL_AND, AT_AND},
-                     {"or", SQL_OR, AT_OR},
-                     {"+", SQL_ADD, AT_SUM},
-                     {"-", SQL_SUBTRACT, AT_SUM},
-                     {"*", SQL_MULTIPLY, AT_PRODUCT},
-                     {"/", SQL_DIVIDE, AT_PRODUCT},
-                     {"%|mod", SQL_REMAINDER, AT_PRODUCT},
-                     {"div|^", SQL_FUNCTION, AT_PRODUCT},
-                     {"xor", SQL_FUNCTION, AT_OR},
-                     {"&|&&|<<|>>|->|->>|#>|#>>|@>|<@|~|~*|!~|!~*|regexp|rlike||", SQL_FUNCTION, AT_OTHER}};
-    bool mysql = sql_is_innodb(parser->written);
-    enum sql_operator op = SQL_VALUE;
-    enum precedence precedence = AT_OR;
-    if (sql_token_is(parser->at, "||")) {
-        op = mysql ? SQL_OR : SQL_CONCAT;
-        precedence = mysql ? AT_OR : AT_OTHER;
-    } else if (mysql && sql_sees(parser, "&&")) {
-        op = SQL_AND;
-        precedence = AT_AND;
+/* Starts behind the operator. */
+static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix infix, struct sql_expr *left) {
+    switch (infix.form) {
+    case SQL_FORM_COMPARISON: return read_compared(parser, infix, left);
+    case SQL_FORM_IS: return read_is(parser, infix.level, left);
+    case SQL_FORM_NULL_TEST: return sql_node(parser, SQL_IS_NULL, left, NULL);
+    case SQL_FORM_IN: return read_in(parser, left);
+    case SQL_FORM_BETWEEN: return read_between(parser, infix.level, left);
+    default: break;
     }
-    for (size_t i = 0; op == SQL_VALUE && i < sizeof operators / sizeof *operators; i++) {
-        if (sql_sees(parser, operators[i].phrase)) {
-            op = operators[i].op;
-            precedence = operators[i].precedence;
-        }
+    const struct sql_token *symbol = parser->at - infix.tokens;
+    struct sql_expr *right = read_from(parser, infix.level + 1);
+    if (infix.form == SQL_FORM_XOR) {
+        struct sql_expr *first = negate_if(parser, true, left);
+        return sql_node(parser, SQL_NE, first, negate_if(parser, true, right));
     }
-    if (op == SQL_VALUE) {
-        return least <= AT_COMPARISON ? read_comparison(parser, left) : NULL;
+    if (infix.op == SQL_AND || infix.op == SQL_OR) {
+        return join(parser, infix.op, left, right);
     }
-    if (precedence < least) {
-        return NULL;
-    }
-    const struct sql_token *symbol = sql_take(parser);
-    struct sql_expr *right = read_from(parser, precedence + 1);
-    if (op == SQL_AND || op == SQL_OR) {
-        return join(parser, op, left, right);
-    }
-    struct sql_expr *expr = sql_node(parser, op, left, right);
-    if (op == SQL_FUNCTION) {
-        expr->name = sql_lower_case(sql_token_text(parser->arena, symbol, parser->written));
-        expr->name = *expr->name == '|' ? "bitor" : sql_token_is(symbol, "&") ? "bitand" : expr->name;
+    struct sql_expr *expr = sql_node(parser, infix.op, left, right);
+    if (infix.op == SQL_FUNCTION) {
+        expr->name = infix.function != NULL ? infix.function
+                                            : sql_lower_case(sql_token_text(parser->arena, symbol, parser->written));
         expr->place = symbol->place;
     }
     return expr;
 }
 
-static struct sql_expr *read_from(struct sql_parser *parser, enum precedence least) {
+/* Reads an operand, and the operators behind it that have at least this level. */
+static struct sql_expr *read_from(struct sql_parser *parser, int least) {
     struct sql_expr *expr = sql_descend(parser, 1) ? read_prefix(parser) : sql_read_term(parser);
-    for (struct sql_expr *longer; !sql_sees(parser, ",|)") && (longer = read_infix(parser, expr, least)) != NULL;) {
-        expr = longer;
+    for (struct sql_infix infix; !sql_sees(parser, ",|)") && (infix = sql_precedence_find(parser)).level >= least;) {
+        parser->at += infix.tokens;
+        expr = negate_if(parser, infix.is_negated, read_infix(parser, infix, expr));
     }
     parser->depth--;
     return merge_choices(parser, expr);
 }
 
 struct sql_expr *sql_read_expression(struct sql_parser *parser) {
-    return read_from(parser, AT_OR);
+    return read_from(parser, SQL_AT_OR);
 }
 
 struct sql_expr *sql_read_operand(struct sql_parser *parser) {
-    return read_from(parser, AT_OTHER);
+    return read_from(parser, SQL_AT_OPERAND);
 }
 
 void sql_read_expressions(struct sql_parser *parser, struct sql_exprs *list) {

@@ -1,6 +1,7 @@
 /* sql_parse_term.c - the operands of expressions: literals, columns, calls, CASE and brackets. */
 #include <string.h>
 
+#include "sim/sql/data/sql_function.h"
 #include "sim/sql/read/sql_grammar.h"
 
 static const char units[] = "microsecond|second|minute|hour|day|week|month|quarter|year";
@@ -23,7 +24,16 @@ static struct sql_expr *read_number(struct sql_parser *parser) {
     const struct sql_token *token = sql_take(parser);
     const char *digits = token->start;
     if (token->length > 1 && (digits[1] == 'x' || digits[1] == 'X') && !negative) {
-        return bytes_value(parser, place, sql_token_text(parser->arena, token, parser->written) + 2);
+        struct sql_expr *bytes = bytes_value(parser, place, sql_token_text(parser->arena, token, parser->written) + 2);
+        bytes->name = "0x";
+        if (parser->written == SQL_POSTGRES || parser->written == SQL_SQLITE) {
+            sql_hex_to_number(parser->file->values, bytes, parser->file->mistake);
+        }
+        return bytes;
+    }
+    if (parser->at->start == digits + token->length && parser->at->kind == SQL_TOKEN_WORD &&
+        (*parser->at->start == '_' || (*digits == '0' && strchr("bBoO", *parser->at->start) != NULL))) {
+        sql_stop(parser, place, "ccsim does not model this spelling of a number; write only its decimal digits");
     }
     if (negative) {
         char *text = sql_arena_new(parser->arena, 1, token->length + 2);
@@ -67,6 +77,11 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
     const char *text = sql_token_text(parser->arena, token, parser->written);
     if (*token->start == 'x' || *token->start == 'X') {
         return bytes_value(parser, token->place, text);
+    }
+    if ((*token->start | 0x20) == 'e' && strchr(text, 0xff) != NULL) {
+        sql_stop(
+            parser, token->place,
+            "ccsim does not model an escape for a zero byte, a surrogate or a byte above 127; write a code such as \\u00e9");
     }
     if (*token->start != 'b' && *token->start != 'B') {
         return (parser->file->splices ? splice_variables : sql_node_text)(parser, token->place, text);

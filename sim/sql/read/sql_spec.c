@@ -60,6 +60,9 @@ static void split_block(struct sql_reader *reader, struct sql_lexer block, int s
     const char *end = NULL;
     while (!reader->mistake->found) {
         struct sql_token token = sql_token_next(&block);
+        if (end != NULL) {
+            sql_token_find_hash(&token, &block);
+        }
         if (token.kind != SQL_TOKEN_END && !sql_token_is(&token, ";")) {
             if (token.kind != SQL_TOKEN_COMMENT && end == NULL) {
                 sql_lexer_skip(&start, token.start);

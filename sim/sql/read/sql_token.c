@@ -62,7 +62,7 @@ static const char *digits_end(const char *at, const char *end) {
 struct quote {
     const char *body;
     char closer;
-    bool is_curly, escapes;
+    bool is_curly, escapes, has_codes; /* E'..' has the codes of characters, such as \x1b */
 };
 
 /* Reads the opening quote, with a prefix such as E or _utf8. `body` is NULL if there is none. */
@@ -81,19 +81,47 @@ static struct quote quote_open(const char *at, const char *end, enum sql_dialect
     quote.closer = (char)(quote.is_curly ? sql_token_curly(mark, end) : *mark == '[' ? ']' : *mark);
     if (quote.closer == '\'' || (mark == at && (quote.closer == '"' || *at == '`' || *at == '['))) {
         quote.body = mark + (quote.is_curly ? 3 : 1);
-        quote.escapes = lower(*at) == 'e' || (sql_is_innodb(dialect) && *at != '`' && *at != '[');
+        quote.has_codes = lower(*at) == 'e';
+        quote.escapes = quote.has_codes || (sql_is_innodb(dialect) && *at != '`' && *at != '[');
     }
     return quote;
 }
 
 static char *unescape(char c, char *out) {
-    static const char letters[] = "ntrb", meanings[] = "\n\t\r\b";
+    static const char letters[] = "ntrbZ", meanings[] = "\n\t\r\b\x1a";
     const char *letter = c == '\0' ? NULL : strchr(letters, c);
     /* LIKE needs the first two, and a text cannot hold the third. */
     if (c == '%' || c == '_' || c == '0') {
         *out++ = '\\';
     }
     *out++ = (char)(letter != NULL ? meanings[letter - letters] : c);
+    return out;
+}
+
+/* Decodes what follows a backslash in E'..', and moves *at to its last character. A code that is no whole character
+ * becomes the byte 0xff, which UTF-8 lacks. */
+static char *decode(const char **at, const char *end, char *out) {
+    static const char letters[] = "ntrbfv", meanings[] = "\n\t\r\b\f\v", digits[] = "0123456789abcdef";
+    char kind = **at;
+    size_t most = kind == 'x' ? 2 : kind == 'u' ? 4 : kind == 'U' ? 8 : 3, count = 0;
+    uint32_t code = 0, base = most == 3 ? 8 : 16;
+    const char *next = *at + (base == 16), *digit;
+    for (; count < most && next < end && (digit = memchr(digits, lower(*next), base)) != NULL; count++, next++) {
+        code = code * base + (uint32_t)(digit - digits);
+    }
+    if (count == 0 && most <= 3) {
+        const char *letter = memchr(letters, kind, sizeof letters - 1);
+        *out++ = (char)(letter != NULL ? meanings[letter - letters] : kind);
+        return out;
+    }
+    *at = next - 1;
+    bool is_wrong =
+        code == 0 || code > (most > 3 ? 0x10ffff : 0x7f) || (most > 3 && count < most) || code >> 11 == 0x1b;
+    int more = is_wrong ? 0 : (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+    *out++ = (char)(is_wrong ? 0xff : more == 0 ? code : 0xff80U >> more | code >> 6 * more);
+    while (more-- > 0) {
+        *out++ = (char)(0x80 | (code >> 6 * more & 0x3f));
+    }
     return out;
 }
 
@@ -105,7 +133,7 @@ static const char *quote_close(const struct quote *quote, const char *end, char 
         }
         if (*at == '\\' && quote->escapes && at + 1 < end) {
             at++;
-            out = out == NULL ? NULL : unescape(*at, out);
+            out = out == NULL ? NULL : quote->has_codes ? decode(&at, end, out) : unescape(*at, out);
             continue;
         }
         if (*at == quote->closer && (++at == end || *at != quote->closer)) {
@@ -293,6 +321,16 @@ struct sql_token sql_token_next(struct sql_lexer *lexer) {
         sql_lexer_skip(lexer, end);
     }
     return token;
+}
+
+void sql_token_find_hash(struct sql_token *token, struct sql_lexer *lexer) {
+    if (token->kind == SQL_TOKEN_COMMENT && *token->start == '#' && !sql_is_innodb(lexer->dialect)) {
+        token->kind = SQL_TOKEN_SYMBOL;
+        token->length = 1;
+        lexer->at = token->start;
+        lexer->place = token->place;
+        sql_lexer_skip(lexer, token->start + 1);
+    }
 }
 
 bool sql_token_spells(const struct sql_token *token, const char *text, size_t length) {

@@ -1,7 +1,7 @@
 /* sql_token.h - the tokens of SQL in all dialects. A token is a range of the file; the lexer allocates nothing.
  *
  * The dialect matters in few places. MySQL has backslash escapes in strings, and its comments do not nest. A # begins
- * a comment in MySQL, and in other dialects if a space follows. Curly quotes count as straight ones, and no-break spaces
+ * a comment in MySQL, and in other dialects between statements if a space follows. Curly quotes count as straight ones, and no-break spaces
  * as spaces, because web pages print SQL with them. */
 #ifndef CCSIM_SQL_READ_SQL_TOKEN_H
 #define CCSIM_SQL_READ_SQL_TOKEN_H
@@ -42,6 +42,8 @@ struct sql_lexer {
 
 /* Skips spaces and returns the next token. It accepts any bytes, and advances unless it returns SQL_TOKEN_END. */
 struct sql_token sql_token_next(struct sql_lexer *lexer);
+/* For the latest token of `lexer` inside a statement: outside MySQL, turns a comment that begins with # into a symbol. */
+void sql_token_find_hash(struct sql_token *token, struct sql_lexer *lexer);
 /* Moves forward to `to`, and keeps `place` right. */
 void sql_lexer_skip(struct sql_lexer *lexer, const char *to);
 /* Whether the token is this word, symbol or command. `text` is in lower case; the token may be in any case. */

@@ -279,8 +279,8 @@ static void random_tree(uint64_t *seed, int depth, int least, struct text *bare,
     static const struct {
         enum sql_operator op;
         int precedence;
-    } operators[] = {{SQL_LT, 1},       {SQL_NE, 1},       {SQL_LIKE, 1},   {SQL_CONCAT, 2},   {SQL_ADD, 3},
-                     {SQL_SUBTRACT, 3}, {SQL_MULTIPLY, 4}, {SQL_DIVIDE, 4}, {SQL_REMAINDER, 4}};
+    } operators[] = {{SQL_LT, 1},       {SQL_NE, 1},       {SQL_LIKE, 2},   {SQL_CONCAT, 3},   {SQL_ADD, 4},
+                     {SQL_SUBTRACT, 4}, {SQL_MULTIPLY, 5}, {SQL_DIVIDE, 5}, {SQL_REMAINDER, 5}};
     if (depth == 0 || draw(seed, 5) == 0) {
         const char *leaf = leaves[draw(seed, COUNT(leaves))];
         text_add(bare, "%s", leaf);
@@ -291,7 +291,7 @@ static void random_tree(uint64_t *seed, int depth, int least, struct text *bare,
     int precedence = operators[chosen].precedence;
     text_add(bare, "%s", precedence < least ? "(" : "");
     text_add(full, "(");
-    random_tree(seed, depth - 1, precedence, bare, full);
+    random_tree(seed, depth - 1, precedence + (precedence <= 2), bare, full); /* comparisons form no chains */
     text_add(bare, "%s", symbols[operators[chosen].op]);
     text_add(full, "%s", symbols[operators[chosen].op]);
     random_tree(seed, depth - 1, precedence + 1, bare, full);
