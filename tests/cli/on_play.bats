@@ -83,11 +83,11 @@ UPDATE account SET owner = 'bob' WHERE id = 2; -- T1
 INSERT INTO account VALUES (1, 'twin', 0); -- T2
 SQL
     run -0 "$ccsim" play trigger.sql --on sqlite
-    [[ ${lines[1]} == "no prediction: trigger.sql:3:"* ]]
+    [[ ${lines[1]} == "no prediction: trigger.sql:4:"* ]]
     has 'SQLITE_CONSTRAINT_PRIMARYKEY'
     [ "${lines[-1]}" = "final rows:    account (id, owner, balance): (1, 'ada', 100) (2, 'bob', 99)" ]
     run -0 "$ccsim" play trigger.sql --on sqlite --json
-    holds '.differences == null and (.note | startswith("trigger.sql:3:"))'
+    holds '.differences == null and (.note | startswith("trigger.sql:4:"))'
 }
 
 @test "an invariant is tested after each commit, unless a lock blocks its query" {

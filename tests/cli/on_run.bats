@@ -120,7 +120,7 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     app "CREATE TRIGGER full BEFORE UPDATE ON c WHEN NEW.n > 2 BEGIN SELECT RAISE(ABORT, 'sold out'); END;" "${add[@]}"
     run measure --set system.terminals=5 "${burst[@]}"
     [ "$status" -eq 0 ]
-    [[ "$output" == *"no prediction: app.sql:3:"* ]]
+    [[ "$output" == *"no prediction: app.sql:5:"* ]]
     [ ! -e out/measured/prediction.csv ]
     holds measured/runs '$commits == 2 && $rollbacks == 3'
     grep -q 'rollback,app.sql:5,.*sold out,3,' out/measured/waits.csv

@@ -64,7 +64,7 @@ INSERT INTO line VALUES (1); -- T2
 COMMIT; -- T1
 SQL
     run -0 "$ccsim" play trigger.sql --on "$url"
-    has '^no prediction: trigger.sql:4:'
+    has '^no prediction: trigger.sql:7:'
     has 'ERROR 40P01'
     has 'job \(id, queue, done\): \(1, 10, 1\) \(2, 20, 1\) \(3, 30, 0\)'
 }
@@ -163,7 +163,7 @@ SQL
     run -1 "$ccsim" play gap_deadlock.sql trigger.sql plan.sql hang.sql --on "$1"
     has '^ +5  T1  INSERT INTO cart .* waits for T2$'
     has '^ +6  T2  INSERT INTO cart .* ERROR 1213$'
-    has '^no prediction: trigger.sql:4:'
+    has '^no prediction: trigger.sql:5:'
     has '^ +3  T2  INSERT INTO line .* waits for T1$'
     has 'plan: the server reads job through by_queue, but ccsim scans the table'
     has '!  predicted: waits for T1'

@@ -87,7 +87,12 @@ void play_sessions_add_mistake(const struct play_request *request, const struct 
     if (mistake->place.line > 0) {
         text_add(out, ":%" PRIu32 ":%" PRIu32, mistake->place.line, mistake->place.column);
     }
-    text_add(out, ": %s", text_string(&mistake->message));
+    const char *message = text_string(&mistake->message), *file = strstr(message, "FILE --on ");
+    if (file != NULL) {
+        text_add(out, ": %.*s%s%s", (int)(file - message), message, request->argument, file + strlen("FILE"));
+    } else {
+        text_add(out, ": %s", message);
+    }
 }
 
 void play_sessions_report(const struct play_request *request, const struct cc_ops *algorithm,

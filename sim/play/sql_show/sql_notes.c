@@ -5,6 +5,7 @@
 #include "sim/play/sql_show/sql_words.h"
 #include "sim/sql/compile/sql_plan.h"
 #include "sim/sql/data/sql_time.h"
+#include "sim/sql/define/sql_define.h"
 #include "sim/store/level.h"
 
 /* ---- The plan ---- */
@@ -265,6 +266,10 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
             out,
             "%sccsim ignores the CACHE of a sequence, but on the server each session takes its own block of numbers",
             out->length > start ? "; " : "");
+    }
+    if (play->schema != NULL && play->schema->skips.count > 0) {
+        text_add(out, "%s", out->length > start ? "; " : "");
+        sql_define_add_note(play->schema, out);
     }
     if ((guesses & SQL_GUESSES_FLOATS) != 0) {
         text_add(out, "%sccsim computes floats as exact decimals, but the server rounds them in binary",

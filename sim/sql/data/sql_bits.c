@@ -20,7 +20,7 @@ int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigne
     return sql_decimal_apply(values, SQL_ADD, upper, (int64_t)(bits % HALF));
 }
 
-static uint64_t operand(const struct sql_use *call, size_t i) {
+static uint64_t operand(const struct sql_invocation *call, size_t i) {
     struct sql_values *values = call->values;
     int64_t number = call->args[i];
     if (!sql_is_integer(number)) {
@@ -39,7 +39,7 @@ static uint64_t operand(const struct sql_use *call, size_t i) {
            (uint64_t)sql_decimal_whole(values, low, SQL_HALF_AWAY);
 }
 
-static uint64_t shift(const struct sql_use *call, uint64_t bits, uint64_t count) {
+static uint64_t shift(const struct sql_invocation *call, uint64_t bits, uint64_t count) {
     struct sql_type type = call->expr->type;
     bool goes_left = call->variant == '<';
     if (sql_has_postgres_values(call->values->dialect)) {
@@ -56,7 +56,7 @@ static uint64_t shift(const struct sql_use *call, uint64_t bits, uint64_t count)
     return count < 64 ? ((bits ^ sign) >> count) ^ sign : sign;
 }
 
-int64_t sql_bits_apply(const struct sql_use *call) {
+int64_t sql_bits_apply(const struct sql_invocation *call) {
     uint64_t a = operand(call, 0), b = call->count > 1 ? operand(call, 1) : 0, result;
     switch (call->variant) {
     case '&': result = a & b; break;

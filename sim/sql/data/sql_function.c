@@ -13,19 +13,19 @@
 
 enum { AT_START = 1, AT_END = 2 };
 
-static const struct sql_object *text_at(const struct sql_use *call, size_t i) {
+static const struct sql_object *text_at(const struct sql_invocation *call, size_t i) {
     return sql_object_of(call->values, call->args[i]);
 }
 
 /* The bytes from .. to - 1 of the first argument. */
-static int64_t slice(const struct sql_use *call, size_t from, size_t to) {
+static int64_t slice(const struct sql_invocation *call, size_t from, size_t to) {
     const struct sql_object *text = text_at(call, 0);
     return sql_object_intern(call->values, SQL_TEXT, text->detail, (const char *)text->bytes + from, to - from);
 }
 
 /* ---- Texts ---- */
 
-static int64_t change_case(const struct sql_use *call) {
+static int64_t change_case(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0);
     struct text out = {0};
     text_add_bytes(&out, text->bytes, text->size);
@@ -40,7 +40,7 @@ static int64_t change_case(const struct sql_use *call) {
 }
 
 /* MySQL's length() counts bytes. SQL Server's len() leaves out the blanks at the end. */
-static int64_t length(const struct sql_use *call) {
+static int64_t length(const struct sql_invocation *call) {
     bool counts_bytes = call->variant == 'b' || (call->variant == 'l' && sql_is_innodb(call->values->dialect));
     const struct sql_object *text =
         sql_object_of(call->values, call->variant == 'b' && sql_kind_of(call->values, call->args[0]) == SQL_TEXT
@@ -50,7 +50,7 @@ static int64_t length(const struct sql_use *call) {
     return counts_bytes ? (int64_t)text->size : sql_object_characters(text) - (int64_t)blanks;
 }
 
-static int64_t concat(const struct sql_use *call) {
+static int64_t concat(const struct sql_invocation *call) {
     struct text out = {0};
     int collation = 0;
     for (size_t i = 0; i < call->count && out.length <= SQL_TEXT_BYTES_MAX; i++) {
@@ -65,7 +65,7 @@ static int64_t concat(const struct sql_use *call) {
 }
 
 /* Outside PostgreSQL and SQL Server, a negative start counts from the end. */
-static int64_t substring(const struct sql_use *call) {
+static int64_t substring(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0);
     enum sql_dialect dialect = call->values->dialect;
     int64_t start = call->args[1], count = call->count > 2 ? call->args[2] : INT64_MAX / 2;
@@ -86,7 +86,7 @@ static int64_t substring(const struct sql_use *call) {
 }
 
 /* left() and right(). In PostgreSQL, a negative count says how many characters to leave out. */
-static int64_t end_of(const struct sql_use *call) {
+static int64_t end_of(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0);
     int64_t all = sql_object_characters(text), count = call->args[1];
     if (count < 0 && sql_has_postgres_values(call->values->dialect)) {
@@ -96,7 +96,7 @@ static int64_t end_of(const struct sql_use *call) {
                                      : slice(call, sql_object_skip(text, 0, all - count), text->size);
 }
 
-static bool is_trimmed(const struct sql_use *call, size_t from, size_t to) {
+static bool is_trimmed(const struct sql_invocation *call, size_t from, size_t to) {
     const char *character = (const char *)text_at(call, 0)->bytes + from;
     if (call->count == 1) {
         return *character == ' ';
@@ -110,7 +110,7 @@ static bool is_trimmed(const struct sql_use *call, size_t from, size_t to) {
     return false;
 }
 
-static int64_t trim(const struct sql_use *call) {
+static int64_t trim(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0);
     size_t from = text->size, to = 0;
     for (size_t at = 0, next; at < text->size; at = next) {
@@ -126,7 +126,7 @@ static int64_t trim(const struct sql_use *call) {
     return slice(call, call->variant & AT_START ? from : 0, call->variant & AT_END ? to : text->size);
 }
 
-static int64_t replace(const struct sql_use *call) {
+static int64_t replace(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0), *old = text_at(call, 1), *fresh = text_at(call, 2);
     struct text out = {0};
     for (size_t at = 0; at < text->size && out.length <= SQL_TEXT_BYTES_MAX;) {
@@ -146,13 +146,13 @@ static void add_filling(const struct sql_object *fill, int64_t count, struct tex
     }
 }
 
-static int64_t repeat(const struct sql_use *call) {
+static int64_t repeat(const struct sql_invocation *call) {
     struct text out = {0};
     add_filling(text_at(call, 0), call->args[1] * sql_object_characters(text_at(call, 0)), &out);
     return sql_object_take(call->values, &out, text_at(call, 0)->detail);
 }
 
-static int64_t pad(const struct sql_use *call) {
+static int64_t pad(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0), blank = {.size = 1, .bytes = " "};
     const struct sql_object *fill = call->count > 2 ? text_at(call, 2) : &blank;
     int64_t missing = call->args[1] - sql_object_characters(text);
@@ -163,7 +163,7 @@ static int64_t pad(const struct sql_use *call) {
     return sql_object_take(call->values, &out, text->detail);
 }
 
-static int64_t hash_text(const struct sql_use *call) {
+static int64_t hash_text(const struct sql_invocation *call) {
     const struct sql_object *text = text_at(call, 0);
     uint64_t hash = text->size, word = 0;
     for (size_t i = 0; i < text->size; i++) {
@@ -174,7 +174,7 @@ static int64_t hash_text(const struct sql_use *call) {
 }
 
 /* An array is kept as its text, such as {1,"a,b"}. Its first element has the number 1. */
-static int64_t slice_array(const struct sql_use *call) {
+static int64_t slice_array(const struct sql_invocation *call) {
     const char *at = sql_skip_blanks(text_at(call, 0)->bytes);
     struct text out = {0};
     bool is_plain = *at == '{';
@@ -200,21 +200,21 @@ static int64_t slice_array(const struct sql_use *call) {
 
 /* ---- Numbers ---- */
 
-static int64_t apply(const struct sql_use *call) {
+static int64_t apply(const struct sql_invocation *call) {
     return sql_apply(call->values, (enum sql_operator)call->variant, call->args[0], call->args[1]);
 }
 
-static int64_t absolute(const struct sql_use *call) {
+static int64_t absolute(const struct sql_invocation *call) {
     int64_t number = call->args[0];
     return sql_compare(call->values, number, 0) < 0 ? sql_apply(call->values, SQL_SUBTRACT, 0, number) : number;
 }
 
-static int64_t sign(const struct sql_use *call) {
+static int64_t sign(const struct sql_invocation *call) {
     int order = sql_compare(call->values, call->args[0], 0);
     return (order > 0) - (order < 0);
 }
 
-static int64_t round_number(const struct sql_use *call) {
+static int64_t round_number(const struct sql_invocation *call) {
     struct sql_values *values = call->values;
     enum sql_rounding rounding = (enum sql_rounding)call->variant;
     int64_t number = call->args[0], scale = call->count > 1 ? call->args[1] : 0;
@@ -223,7 +223,7 @@ static int64_t round_number(const struct sql_use *call) {
     return is_whole && number != SQL_NULL ? sql_decimal_whole(values, number, rounding) : number;
 }
 
-static int64_t divide_whole(const struct sql_use *call) {
+static int64_t divide_whole(const struct sql_invocation *call) {
     struct sql_values *values = call->values;
     if (sql_is_integer(call->args[0]) && call->args[1] > 0) {
         return call->args[0] / call->args[1];
@@ -233,7 +233,7 @@ static int64_t divide_whole(const struct sql_use *call) {
     return exact == SQL_NULL ? exact : sql_decimal_whole(values, exact, SQL_TOWARDS_ZERO);
 }
 
-static double float_at(const struct sql_use *call, size_t i) {
+static double float_at(const struct sql_invocation *call, size_t i) {
     struct text digits = {0};
     double number = 0;
     sql_decimal_add(call->values, call->args[i], &digits);
@@ -254,7 +254,7 @@ static double power(double base, double exponent) {
 }
 
 /* The result has 15 digits. */
-static int64_t compute_float(const struct sql_use *call) {
+static int64_t compute_float(const struct sql_invocation *call) {
     double x = call->count > 0 ? float_at(call, 0) : 0, result;
     switch (call->variant) {
     case 's':
@@ -277,10 +277,10 @@ static int64_t compute_float(const struct sql_use *call) {
 
 /* ---- pgbench ---- */
 
-static int64_t first_argument(const struct sql_use *call) { return call->args[0]; }
+static int64_t first_argument(const struct sql_invocation *call) { return call->args[0]; }
 
 /* A half rounds to the even number. */
-static int64_t to_int(const struct sql_use *call) {
+static int64_t to_int(const struct sql_invocation *call) {
     if (sql_is_integer(call->args[0])) {
         return call->args[0];
     }
@@ -288,11 +288,11 @@ static int64_t to_int(const struct sql_use *call) {
     return fabs(whole) < 9e18 ? (int64_t)whole : sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[0]);
 }
 
-static int64_t to_double(const struct sql_use *call) {
+static int64_t to_double(const struct sql_invocation *call) {
     return sql_convert(call->values, call->args[0], (struct sql_type){.kind = SQL_DECIMAL});
 }
 
-static int64_t divide_as_client(const struct sql_use *call) {
+static int64_t divide_as_client(const struct sql_invocation *call) {
     if (call->args[1] == 0) {
         return sql_value_fail(call->values, SQL_FAILS_DIVISION, 0);
     }
@@ -300,7 +300,7 @@ static int64_t divide_as_client(const struct sql_use *call) {
 }
 
 /* MurmurHash2 and FNV-1a of the 8 bytes of a number. The default seed is 0. */
-static int64_t hash_number(const struct sql_use *call) {
+static int64_t hash_number(const struct sql_invocation *call) {
     const uint64_t factor = UINT64_C(0xc6a4a7935bd1e995);
     uint64_t number = (uint64_t)call->args[0], hash = call->count > 1 ? (uint64_t)call->args[1] : 0;
     if (call->variant == 'f') {
@@ -318,7 +318,7 @@ static int64_t hash_number(const struct sql_use *call) {
 
 /* A permutation of 0 .. size - 1, but not the one of pgbench. A Feistel network permutes a range of 4^k numbers, and is
  * repeated until its result is below the size. */
-static int64_t permute(const struct sql_use *call) {
+static int64_t permute(const struct sql_invocation *call) {
     if (call->args[1] <= 0) {
         return sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[1]);
     }
@@ -338,7 +338,7 @@ static int64_t permute(const struct sql_use *call) {
 /* ---- Choices ---- */
 
 /* least() and greatest(). PostgreSQL and SQL Server ignore NULL. */
-static int64_t extreme(const struct sql_use *call) {
+static int64_t extreme(const struct sql_invocation *call) {
     int64_t best = SQL_NULL;
     for (size_t i = 0; i < call->count; i++) {
         int64_t value = call->args[i];
@@ -354,7 +354,7 @@ static int64_t extreme(const struct sql_use *call) {
 }
 
 /* field(x, a, b) is 1 if x equals a, 2 if it equals b, and otherwise 0. */
-static int64_t position_among(const struct sql_use *call) {
+static int64_t position_among(const struct sql_invocation *call) {
     for (size_t i = 1; i < call->count; i++) {
         if (sql_is_true(sql_apply(call->values, SQL_EQ, call->args[0], call->args[i]))) {
             return (int64_t)i;
@@ -363,28 +363,32 @@ static int64_t position_among(const struct sql_use *call) {
     return 0;
 }
 
-static int64_t null_if(const struct sql_use *call) { return sql_is_true(apply(call)) ? SQL_NULL : call->args[0]; }
-static int64_t choose(const struct sql_use *call) {
+static int64_t null_if(const struct sql_invocation *call) {
+    return sql_is_true(apply(call)) ? SQL_NULL : call->args[0];
+}
+static int64_t choose(const struct sql_invocation *call) {
     return call->args[sql_value_holds(call->values, call->args[0]) ? 1 : 2];
 }
 
 /* ---- Times ---- */
 
 /* By default, MySQL, MariaDB and SQLite give whole seconds. */
-static int64_t now(const struct sql_use *call) {
+static int64_t now(const struct sql_invocation *call) {
     enum sql_dialect dialect = call->values->dialect;
     int64_t scale = call->count > 0 ? call->args[0] : sql_is_innodb(dialect) || dialect == SQL_SQLITE ? 0 : 6;
     return sql_time_now(call->values, (enum sql_instant)call->variant, SQL_TIMESTAMP,
                         scale >= 0 && scale < 6 ? (int)scale : 6);
 }
 
-static int64_t today(const struct sql_use *call) { return sql_time_now(call->values, SQL_BY_PRODUCT, SQL_DATE, 6); }
+static int64_t today(const struct sql_invocation *call) {
+    return sql_time_now(call->values, SQL_BY_PRODUCT, SQL_DATE, 6);
+}
 
-static int64_t to_moment(const struct sql_use *call) {
+static int64_t to_moment(const struct sql_invocation *call) {
     return sql_time_convert(call->values, call->args[0], (struct sql_type){.kind = (enum sql_kind)call->variant});
 }
 
-static int64_t truncate_moment(const struct sql_use *call) {
+static int64_t truncate_moment(const struct sql_invocation *call) {
     return sql_time_truncate(call->values, call->args[0], call->args[1]);
 }
 
@@ -399,7 +403,7 @@ static const struct sql_function {
     const char *names; /* each is followed by a blank */
     size_t least, most;
     const char *takes;
-    int64_t (*run)(const struct sql_use *call);
+    int64_t (*run)(const struct sql_invocation *call);
     enum sql_kind gives;
     int variant;
 } functions[] = {
@@ -518,7 +522,7 @@ int64_t sql_function_call(struct sql_values *values, const struct sql_expr *call
         }
         letter += letter[1] != 0;
     }
-    return function->run(&(struct sql_use){values, call, args, count, function->variant});
+    return function->run(&(struct sql_invocation){values, call, args, count, function->variant});
 }
 
 struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, size_t step) {

@@ -5,7 +5,7 @@
 #include "sim/sql/data/sql_syntax.h"
 
 /* One call. The arguments are converted as the table of functions says. */
-struct sql_use {
+struct sql_invocation {
     struct sql_values *values;
     const struct sql_expr *expr;
     const int64_t *args;
@@ -26,16 +26,16 @@ struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, siz
 bool sql_function_negates(int number);
 
 /* sql_bits.c. The variant is the operator's sign in C. */
-int64_t sql_bits_apply(const struct sql_use *call);
+int64_t sql_bits_apply(const struct sql_invocation *call);
 struct sql_type sql_bits_type(enum sql_dialect dialect, const struct sql_expr *call, int variant);
 int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigned);
 /* Turns a literal such as 0x1f from a binary string into a number. Any other expression stays. */
 void sql_hex_to_number(struct sql_values *values, struct sql_expr *literal, struct sql_mistake *mistake);
 
 /* sql_regex.c. The variant is `i` to ignore case, or `c` to follow the collation. */
-int64_t sql_regex_match(const struct sql_use *call);
+int64_t sql_regex_match(const struct sql_invocation *call);
 
 /* sql_md5.c */
-int64_t sql_md5(const struct sql_use *call);
+int64_t sql_md5(const struct sql_invocation *call);
 
 #endif

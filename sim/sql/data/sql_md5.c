@@ -25,7 +25,7 @@ static void add_md5_block(uint32_t *state, const uint32_t *words) {
     state[0] += a, state[1] += b, state[2] += c, state[3] += d;
 }
 
-int64_t sql_md5(const struct sql_use *call) {
+int64_t sql_md5(const struct sql_invocation *call) {
     const uint8_t *bytes = sql_object_of(call->values, call->args[0])->bytes;
     size_t size = sql_object_of(call->values, call->args[0])->size;
     uint32_t state[] = {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};

@@ -98,7 +98,7 @@ static bool is_plain(const struct sql_object *text, enum sql_dialect dialect) {
     return true;
 }
 
-int64_t sql_regex_match(const struct sql_use *call) {
+int64_t sql_regex_match(const struct sql_invocation *call) {
     struct sql_values *values = call->values;
     int64_t subject = sql_kind_of(values, call->args[0]) == SQL_TEXT ? call->args[0] /* char(n) keeps its blanks */
                                                                      : sql_value_spell(values, call->args[0]);

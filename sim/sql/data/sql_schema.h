@@ -5,7 +5,7 @@
 #ifndef CCSIM_SQL_DATA_SQL_SCHEMA_H
 #define CCSIM_SQL_DATA_SQL_SCHEMA_H
 
-#include "sim/sql/data/sql_syntax.h"
+#include "sim/sql/data/sql_skipped.h"
 
 enum { SQL_COLUMNS_MAX = 250, SQL_KEY_COLUMNS_MAX = 32 };
 
@@ -100,6 +100,7 @@ struct sql_schema {
     struct {
         SQL_LIST(struct sql_revelation);
     } revelations; /* private to sql_define.h */
+    struct sql_skips skips;
 };
 
 static inline struct sql_index *sql_rows_of(const struct sql_relation *relation) { return relation->indexes.items[0]; }

@@ -3,7 +3,7 @@
 #define CCSIM_SQL_DATA_SQL_STATEMENT_H
 
 #include "sim/base/table_mode.h"
-#include "sim/sql/data/sql_syntax.h"
+#include "sim/sql/data/sql_skipped.h"
 
 enum sql_command {
     SQL_NOTHING, /* it changes nothing that ccsim models: GRANT, COMMENT ON, SET client_encoding */
@@ -88,6 +88,7 @@ struct sql_statement {
     bool notifies;                     /* NOTIFY, which is SQL_NOTHING until the commit */
     const char *rejected;              /* the word at which the product reports a syntax error, or NULL */
     struct sql_definition *definition; /* sql_definition.h */
+    struct sql_skips skips;            /* the parts of its DDL that ccsim does not model */
     /* CREATE INDEX of a kind that no plan uses. In a session, it becomes the `definition`, because it takes locks. */
     struct sql_definition *unused_index;
 };

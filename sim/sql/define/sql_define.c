@@ -24,7 +24,14 @@ static void alter_all(struct sql_draft *draft, struct sql_relation *relation, co
         for (size_t i = 0; i < definition->alterations.count && !draft->mistake->found; i++) {
             const struct sql_alteration *alteration = &definition->alterations.items[i];
             if (!creates || (alteration->kind == SQL_ADD_COLUMN) == (pass == 0)) {
+                size_t indexes = relation->indexes.count, parents = relation->parents.count;
                 sql_alter(draft, relation, alteration);
+                if (!draft->is_step &&
+                    sql_obstacle_excuse(draft, (struct sql_skipped){"table", relation->name, relation->schema,
+                                                                    relation->name, .uses = SQL_USE_TABLE})) {
+                    relation->indexes.count = relation->indexes.count < indexes ? relation->indexes.count : indexes;
+                    relation->parents.count = relation->parents.count < parents ? relation->parents.count : parents;
+                }
             }
         }
     }
@@ -57,7 +64,8 @@ static void alter_table(struct sql_draft *draft, const struct sql_definition *de
     struct sql_relation *relation = sql_relation_find(draft->schema, definition->schema, definition->name);
     if (relation != NULL) {
         alter_all(draft, relation, definition);
-    } else if (!definition->is_optional || definition->kind == SQL_CREATE_INDEX) {
+    } else if ((!definition->is_optional || definition->kind == SQL_CREATE_INDEX) &&
+               !sql_define_skips(draft->schema, draft->statement)) {
         sql_refuse(draft->mistake, definition->place, "there is no table %s", definition->name);
     }
 }
@@ -152,6 +160,9 @@ static void apply_all(struct sql_draft *draft, const struct sql_statements *stat
         } else if (statement->command == SQL_QUERY && !draft->is_step) {
             sql_reach_queries(statement->query, note_rows, draft->schema);
         }
+        for (size_t k = 0; k < statement->skips.count; k++) {
+            sql_obstacle_add(draft, statement->skips.items[k]);
+        }
     }
 }
 
@@ -159,6 +170,7 @@ bool sql_define(struct sql_schema *schema, struct sql_script *script, struct sql
     *schema = (struct sql_schema){.values = &script->values};
     struct sql_draft draft = {
         .schema = schema, .arena = &schema->arena, .dialect = script->values.dialect, .mistake = mistake};
+    draft.may_skip = script->steps.count > 0 && !script->is_spec;
     apply_all(&draft, &script->setup);
     draft.is_step = true;
     for (size_t i = 0; i < script->sessions.count; i++) {
@@ -167,6 +179,9 @@ bool sql_define(struct sql_schema *schema, struct sql_script *script, struct sql
     apply_all(&draft, &script->steps);
     if (!mistake->found) {
         sql_shape(&draft);
+    }
+    if (!mistake->found) {
+        sql_obstacle_check(&draft, script);
     }
     for (size_t i = schema->revelations.count; i-- > 0;) {
         sql_reveal_set(schema, &schema->revelations.items[i], false);

@@ -169,6 +169,9 @@ static void reach_query(void *context, const struct sql_query *query) {
 
 /* DDL and locks on whole tables also lock the parents and the children. */
 static void reach_statement(struct reach *reach, const struct sql_statement *statement) {
+    if (sql_define_skips(reach->schema, statement)) {
+        return;
+    }
     reach->place = statement->place;
     sql_reach_queries(statement->query, reach_query, reach);
     if (statement->session < 0 && statement->command != SQL_TRUNCATE) {

@@ -34,6 +34,8 @@ struct sql_parser {
     bool is_client;             /* it reads the value of a command such as \set */
     bool leaves_collation;      /* a COLLATE belongs to the column or key, not to the expression */
     struct sql_type table_text; /* has the default collation of the table that is being created */
+    bool may_skip;              /* sql_parse_skip.c may take back a mistake */
+    size_t checked_nodes;       /* bounds its walks */
 };
 
 /* Reads the tokens of the range. */
@@ -133,6 +135,17 @@ void sql_rewrite_recursion(struct sql_parser *parser, struct sql_with *with); /*
 
 /* sql_reject.c: the word of the statement at which the product reports a syntax error, or NULL. */
 const char *sql_reject_find(const struct sql_parser *parser);
+
+/* sql_parse_skip.c. Call each behind the part that it names. After a mistake, it skips that part and clears the mistake. */
+struct sql_part {
+    const struct sql_token *start;
+    size_t alterations; /* the number of the table's alterations before the part */
+};
+/* The type or one property of a column. Returns whether it was skipped. */
+bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, struct sql_part part,
+                       struct sql_column_definition *column, bool is_type);
+void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, struct sql_part part);
+void sql_skip_statement(struct sql_parser *parser);
 
 /* sql_parse.c */
 void sql_read_setting(struct sql_parser *parser); /* name [=] value */

@@ -484,7 +484,9 @@ static void read_statement(struct sql_parser *parser) {
 struct sql_statement *sql_parse_statement(struct sql_parse *parse, struct sql_lexer range) {
     struct sql_parser parser;
     sql_parser_open(&parser, parse, range);
+    parser.may_skip = parse->skips && !parse->mistake->found;
     read_statement(&parser);
+    sql_skip_statement(&parser);
     parser.statement->rejected = sql_reject_find(&parser);
     return sql_parser_close(&parser) ? parser.statement : NULL;
 }

@@ -330,7 +330,11 @@ static void read_index_options(struct sql_parser *parser) {
 }
 
 bool sql_read_index(struct sql_parser *parser, struct sql_constraint *index) {
-    bool is_tree = read_method(parser);
+    if (!read_method(parser)) {
+        sql_skip_brackets(parser);
+        read_index_options(parser);
+        return false;
+    }
     sql_forbid(parser, "using index", "a constraint that takes over an index");
     sql_forbid(parser, "nulls not distinct", "NULLS NOT DISTINCT");
     sql_expect(parser, "(");
@@ -349,7 +353,7 @@ bool sql_read_index(struct sql_parser *parser, struct sql_constraint *index) {
     } while (sql_accept(parser, ","));
     sql_expect(parser, ")");
     read_index_options(parser);
-    return is_tree;
+    return true;
 }
 
 static enum sql_action read_action(struct sql_parser *parser) {
@@ -580,13 +584,17 @@ void sql_read_column(struct sql_parser *parser, struct sql_definition *table, st
     bool is_bpchar = sql_sees(parser, "bpchar"); /* without a length, `char` holds one character */
     bool may_lack_type = parser->running == SQL_SQLITE || parser->written == SQL_SQLITE || sql_sees(parser, "as (");
     if (!may_lack_type || (sql_sees_name(parser) && !sql_sees(parser, "collate|generated"))) {
+        struct sql_part part = {parser->at, table->alterations.count};
         sql_read_type(parser, &column);
+        sql_skip_property(parser, table, part, &column, true);
     }
     column.not_null = column.is_serial;
     column.type.length += column.type.is_fixed && column.type.length == 0 && !is_bpchar;
     for (bool more = true; more;) {
+        struct sql_part part = {parser->at, table->alterations.count};
         const char *name = sql_accept(parser, "constraint") ? sql_read_name(parser) : NULL;
         more = read_property(parser, &column) || read_inline_constraint(parser, table, column.name, name);
+        more |= sql_skip_property(parser, table, part, &column, false);
     }
     table->alterations.items[position].column = column;
 }

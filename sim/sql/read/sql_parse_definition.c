@@ -117,7 +117,9 @@ static void find_table_collation(struct sql_parser *parser) {
 static void read_element(struct sql_parser *parser, struct sql_definition *table) {
     struct sql_alteration column = {.kind = SQL_ADD_COLUMN, .place = parser->at->place};
     if (sql_sees_constraint(parser)) {
+        struct sql_part part = {parser->at, table->alterations.count};
         sql_read_constraint(parser, table);
+        sql_skip_element(parser, table, part);
         return;
     }
     sql_forbid(parser, "like", "CREATE TABLE with LIKE; list the columns");
@@ -169,7 +171,7 @@ static void read_create_index(struct sql_parser *parser) {
     sql_accept(parser, "only");
     table->name = sql_read_path(parser, &table->schema);
     is_tree &= sql_read_index(parser, index);
-    index->expr = sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
+    index->expr = is_tree && sql_accept(parser, "where") ? sql_read_expression(parser) : NULL;
     sql_push(parser->arena, &table->alterations, alteration);
     if (!is_tree) {
         ignore_statement(parser);
@@ -317,13 +319,21 @@ static void read_alter_table(struct sql_parser *parser) {
     table->is_optional = sql_accept(parser, "if exists");
     sql_accept(parser, "only");
     table->name = sql_read_path(parser, &table->schema);
-    if (sql_sees(parser, "disable keys|enable keys")) {
+    /* A skipped trigger counts even while it is disabled. */
+    bool switches = parser->may_skip && sql_sees(parser, "enable trigger|disable trigger|enable always|enable replica");
+    if (switches) {
+        sql_push(parser->arena, &parser->statement->skips,
+                 ((struct sql_skipped){.place = parser->at->place, .reason = "ccsim does not model triggers"}));
+    }
+    if (switches || sql_sees(parser, "disable keys|enable keys")) {
         ignore_statement(parser);
         return;
     }
     parser->statement->nowait = sql_accept(parser, "nowait");
     do {
+        struct sql_part part = {parser->at, table->alterations.count};
         read_alteration(parser, table);
+        sql_skip_element(parser, table, part);
     } while (sql_accept(parser, ","));
 }
 
@@ -392,8 +402,9 @@ void sql_read_drop(struct sql_parser *parser) {
     } else if (sql_accept(parser, "index")) {
         read_drop_index(parser);
     } else if (sql_sees(parser, idle_objects) || sql_sees(parser, "sequence|type") ||
-               sql_phrase_at(sql_peek(parser, 1), "if exists")) {
-        ignore_statement(parser); /* no view or function can exist, so IF EXISTS finds none */
+               (sql_phrase_at(sql_peek(parser, 1), "if exists") &&
+                !(parser->may_skip && sql_sees(parser, "trigger|view|rule|policy")))) {
+        ignore_statement(parser); /* these lock no table */
     } else {
         refuse_object(parser, "TABLE or INDEX");
     }

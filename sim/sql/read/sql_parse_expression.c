@@ -393,16 +393,16 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
 /* Starts behind the operator. */
 static struct sql_expr *read_infix(struct sql_parser *parser, struct sql_infix infix, struct sql_expr *left) {
     switch (infix.form) {
-    case SQL_FORM_COMPARISON: return read_compared(parser, infix, left);
-    case SQL_FORM_IS: return read_is(parser, infix.level, left);
-    case SQL_FORM_NULL_TEST: return sql_node(parser, SQL_IS_NULL, left, NULL);
-    case SQL_FORM_IN: return read_in(parser, left);
-    case SQL_FORM_BETWEEN: return read_between(parser, infix.level, left);
+    case SQL_INFIX_COMPARISON: return read_compared(parser, infix, left);
+    case SQL_INFIX_IS: return read_is(parser, infix.level, left);
+    case SQL_INFIX_NULL_TEST: return sql_node(parser, SQL_IS_NULL, left, NULL);
+    case SQL_INFIX_IN: return read_in(parser, left);
+    case SQL_INFIX_BETWEEN: return read_between(parser, infix.level, left);
     default: break;
     }
     const struct sql_token *symbol = parser->at - infix.tokens;
     struct sql_expr *right = read_from(parser, infix.level + 1);
-    if (infix.form == SQL_FORM_XOR) {
+    if (infix.form == SQL_INFIX_XOR) {
         struct sql_expr *first = negate_if(parser, true, left);
         return sql_node(parser, SQL_NE, first, negate_if(parser, true, right));
     }

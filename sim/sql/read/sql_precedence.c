@@ -14,55 +14,55 @@ static const struct precedence_product {
 static const struct precedence_row {
     const char *phrase;
     uint8_t levels[6];
-    enum sql_form form;
+    enum sql_infix_form form;
     enum sql_operator op;
     const char *function;
 } rows[] = {
     /* clang-format off */
     /*                           any  PG  My  Lite MS  Ora */
-    {"or",                       { 1,  1,  1,  1,  1,  1}, SQL_FORM_PLAIN, SQL_OR, NULL},
-    {"||",                       { 0,  0,  1,  0,  0,  0}, SQL_FORM_PLAIN, SQL_OR, NULL},
-    {"xor",                      { 2,  0,  2,  0,  0,  0}, SQL_FORM_XOR, SQL_NE, NULL},
-    {"and",                      { 3,  3,  3,  3,  3,  3}, SQL_FORM_PLAIN, SQL_AND, NULL},
-    {"&&",                       { 0,  0,  3,  0,  0,  0}, SQL_FORM_PLAIN, SQL_AND, NULL},
-    {"is",                       { 5,  5,  6,  6,  6,  6}, SQL_FORM_IS, SQL_SAME, NULL},
-    {"isnull|notnull",           { 5,  5,  0,  6,  0,  0}, SQL_FORM_NULL_TEST, SQL_IS_NULL, NULL},
-    {"=",                        { 6,  6,  6,  6,  6,  6}, SQL_FORM_COMPARISON, SQL_EQ, NULL},
-    {"==",                       { 6,  0,  0,  6,  0,  0}, SQL_FORM_COMPARISON, SQL_EQ, NULL},
-    {"<>|!=",                    { 6,  6,  6,  6,  6,  6}, SQL_FORM_COMPARISON, SQL_NE, NULL},
-    {"<=>",                      { 6,  0,  6,  0,  0,  0}, SQL_FORM_COMPARISON, SQL_SAME, NULL},
-    {"<",                        { 6,  6,  6,  8,  6,  6}, SQL_FORM_COMPARISON, SQL_LT, NULL},
-    {"<=",                       { 6,  6,  6,  8,  6,  6}, SQL_FORM_COMPARISON, SQL_LE, NULL},
-    {">",                        { 6,  6,  6,  8,  6,  6}, SQL_FORM_COMPARISON, SQL_GT, NULL},
-    {">=",                       { 6,  6,  6,  8,  6,  6}, SQL_FORM_COMPARISON, SQL_GE, NULL},
-    {"between|not between",      { 8,  8,  7,  6,  6,  6}, SQL_FORM_BETWEEN, SQL_AND, NULL},
-    {"in|not in",                { 8,  8,  8,  6,  6,  6}, SQL_FORM_IN, SQL_IN, NULL},
-    {"like|not like",            { 8,  8,  8,  6,  6,  6}, SQL_FORM_COMPARISON, SQL_LIKE, NULL},
-    {"ilike|not ilike",          { 8,  8,  0,  0,  0,  0}, SQL_FORM_COMPARISON, SQL_ILIKE, NULL},
-    {"regexp|not regexp",        { 8,  0,  8,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "regexp_like"},
-    {"rlike|not rlike",          { 8,  0,  8,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "regexp_like"},
-    {"similar to|not similar to",{ 8,  8,  0,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "SIMILAR TO"},
-    {"glob|not glob",            { 0,  0,  0,  6,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "GLOB"},
-    {"~~|!~~",                   { 9,  9,  0,  0,  0,  0}, SQL_FORM_COMPARISON, SQL_LIKE, NULL},
-    {"~~*|!~~*",                 { 9,  9,  0,  0,  0,  0}, SQL_FORM_COMPARISON, SQL_ILIKE, NULL},
-    {"~|!~",                     { 9,  9,  0,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "~"},
-    {"~*|!~*",                   { 9,  9,  0,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "~*"},
-    {"&&|#>|#>>|@>|<@",          { 9,  9,  0,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, NULL},
-    {"->|->>",                   { 9,  9, 15, 14,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, NULL},
-    {"||",                       { 9,  9,  0, 14, 12, 12}, SQL_FORM_PLAIN, SQL_CONCAT, NULL},
-    {"|",                        { 9,  9,  9,  9, 12,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "bitor"},
-    {"&",                        { 9,  9, 10,  9, 12,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "bitand"},
-    {"<<|>>",                    { 9,  9, 11,  9, 12,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, NULL},
-    {"#",                        { 9,  9,  0,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "bitxor"},
-    {"^",                        { 0,  0, 14,  0, 12,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "bitxor"},
-    {"+",                        {12, 12, 12, 12, 12, 12}, SQL_FORM_PLAIN, SQL_ADD, NULL},
-    {"-",                        {12, 12, 12, 12, 12, 12}, SQL_FORM_PLAIN, SQL_SUBTRACT, NULL},
-    {"*",                        {13, 13, 13, 13, 13, 13}, SQL_FORM_PLAIN, SQL_MULTIPLY, NULL},
-    {"/",                        {13, 13, 13, 13, 13, 13}, SQL_FORM_PLAIN, SQL_DIVIDE, NULL},
-    {"%",                        {13, 13, 13, 13, 13, 13}, SQL_FORM_PLAIN, SQL_REMAINDER, NULL},
-    {"mod",                      {13,  0, 13,  0,  0,  0}, SQL_FORM_PLAIN, SQL_REMAINDER, NULL},
-    {"div",                      {13,  0, 13,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, NULL},
-    {"^",                        {14, 14,  0,  0,  0,  0}, SQL_FORM_PLAIN, SQL_FUNCTION, "power"},
+    {"or",                       { 1,  1,  1,  1,  1,  1}, SQL_INFIX_PLAIN, SQL_OR, NULL},
+    {"||",                       { 0,  0,  1,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_OR, NULL},
+    {"xor",                      { 2,  0,  2,  0,  0,  0}, SQL_INFIX_XOR, SQL_NE, NULL},
+    {"and",                      { 3,  3,  3,  3,  3,  3}, SQL_INFIX_PLAIN, SQL_AND, NULL},
+    {"&&",                       { 0,  0,  3,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_AND, NULL},
+    {"is",                       { 5,  5,  6,  6,  6,  6}, SQL_INFIX_IS, SQL_SAME, NULL},
+    {"isnull|notnull",           { 5,  5,  0,  6,  0,  0}, SQL_INFIX_NULL_TEST, SQL_IS_NULL, NULL},
+    {"=",                        { 6,  6,  6,  6,  6,  6}, SQL_INFIX_COMPARISON, SQL_EQ, NULL},
+    {"==",                       { 6,  0,  0,  6,  0,  0}, SQL_INFIX_COMPARISON, SQL_EQ, NULL},
+    {"<>|!=",                    { 6,  6,  6,  6,  6,  6}, SQL_INFIX_COMPARISON, SQL_NE, NULL},
+    {"<=>",                      { 6,  0,  6,  0,  0,  0}, SQL_INFIX_COMPARISON, SQL_SAME, NULL},
+    {"<",                        { 6,  6,  6,  8,  6,  6}, SQL_INFIX_COMPARISON, SQL_LT, NULL},
+    {"<=",                       { 6,  6,  6,  8,  6,  6}, SQL_INFIX_COMPARISON, SQL_LE, NULL},
+    {">",                        { 6,  6,  6,  8,  6,  6}, SQL_INFIX_COMPARISON, SQL_GT, NULL},
+    {">=",                       { 6,  6,  6,  8,  6,  6}, SQL_INFIX_COMPARISON, SQL_GE, NULL},
+    {"between|not between",      { 8,  8,  7,  6,  6,  6}, SQL_INFIX_BETWEEN, SQL_AND, NULL},
+    {"in|not in",                { 8,  8,  8,  6,  6,  6}, SQL_INFIX_IN, SQL_IN, NULL},
+    {"like|not like",            { 8,  8,  8,  6,  6,  6}, SQL_INFIX_COMPARISON, SQL_LIKE, NULL},
+    {"ilike|not ilike",          { 8,  8,  0,  0,  0,  0}, SQL_INFIX_COMPARISON, SQL_ILIKE, NULL},
+    {"regexp|not regexp",        { 8,  0,  8,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "regexp_like"},
+    {"rlike|not rlike",          { 8,  0,  8,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "regexp_like"},
+    {"similar to|not similar to",{ 8,  8,  0,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "SIMILAR TO"},
+    {"glob|not glob",            { 0,  0,  0,  6,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "GLOB"},
+    {"~~|!~~",                   { 9,  9,  0,  0,  0,  0}, SQL_INFIX_COMPARISON, SQL_LIKE, NULL},
+    {"~~*|!~~*",                 { 9,  9,  0,  0,  0,  0}, SQL_INFIX_COMPARISON, SQL_ILIKE, NULL},
+    {"~|!~",                     { 9,  9,  0,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "~"},
+    {"~*|!~*",                   { 9,  9,  0,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "~*"},
+    {"&&|#>|#>>|@>|<@",          { 9,  9,  0,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, NULL},
+    {"->|->>",                   { 9,  9, 15, 14,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, NULL},
+    {"||",                       { 9,  9,  0, 14, 12, 12}, SQL_INFIX_PLAIN, SQL_CONCAT, NULL},
+    {"|",                        { 9,  9,  9,  9, 12,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "bitor"},
+    {"&",                        { 9,  9, 10,  9, 12,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "bitand"},
+    {"<<|>>",                    { 9,  9, 11,  9, 12,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, NULL},
+    {"#",                        { 9,  9,  0,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "bitxor"},
+    {"^",                        { 0,  0, 14,  0, 12,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "bitxor"},
+    {"+",                        {12, 12, 12, 12, 12, 12}, SQL_INFIX_PLAIN, SQL_ADD, NULL},
+    {"-",                        {12, 12, 12, 12, 12, 12}, SQL_INFIX_PLAIN, SQL_SUBTRACT, NULL},
+    {"*",                        {13, 13, 13, 13, 13, 13}, SQL_INFIX_PLAIN, SQL_MULTIPLY, NULL},
+    {"/",                        {13, 13, 13, 13, 13, 13}, SQL_INFIX_PLAIN, SQL_DIVIDE, NULL},
+    {"%",                        {13, 13, 13, 13, 13, 13}, SQL_INFIX_PLAIN, SQL_REMAINDER, NULL},
+    {"mod",                      {13,  0, 13,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_REMAINDER, NULL},
+    {"div",                      {13,  0, 13,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, NULL},
+    {"^",                        {14, 14,  0,  0,  0,  0}, SQL_INFIX_PLAIN, SQL_FUNCTION, "power"},
     /* clang-format on */
 };
 
@@ -86,7 +86,7 @@ struct sql_infix sql_precedence_find(struct sql_parser *parser) {
     enum sql_dialect dialect = sql_precedence_dialect(parser);
     const struct sql_token *token = parser->at;
     if (dialect == SQL_SQLITE && sql_sees(parser, "not null")) {
-        return (struct sql_infix){SQL_FORM_NULL_TEST, SQL_IS_NULL, NULL, 6, 2, true};
+        return (struct sql_infix){SQL_INFIX_NULL_TEST, SQL_IS_NULL, NULL, 6, 2, true};
     }
     if (parser->is_client && sql_is_innodb(parser->written) && sql_token_is(token, "||")) {
         sql_stop(parser, token->place, "pgbench has no operator ||; write OR or concat()");

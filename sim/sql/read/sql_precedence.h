@@ -8,18 +8,18 @@
 enum { SQL_AT_OR = 1, SQL_AT_NOT = 4, SQL_AT_OPERAND = 9, SQL_AT_SIGN = 15 };
 
 /* What follows the operator. */
-enum sql_form {
-    SQL_FORM_PLAIN,
-    SQL_FORM_COMPARISON,
-    SQL_FORM_IS,
-    SQL_FORM_NULL_TEST,
-    SQL_FORM_IN,
-    SQL_FORM_BETWEEN,
-    SQL_FORM_XOR
+enum sql_infix_form {
+    SQL_INFIX_PLAIN,
+    SQL_INFIX_COMPARISON,
+    SQL_INFIX_IS,
+    SQL_INFIX_NULL_TEST,
+    SQL_INFIX_IN,
+    SQL_INFIX_BETWEEN,
+    SQL_INFIX_XOR
 };
 
 struct sql_infix {
-    enum sql_form form;
+    enum sql_infix_form form;
     enum sql_operator op;
     const char *function; /* for SQL_FUNCTION. NULL stands for the operator's own spelling */
     int level;            /* 0: there is no operator */

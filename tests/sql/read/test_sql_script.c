@@ -124,7 +124,7 @@ static void unclear_input_is_refused_with_its_place(void **state) {
         {"-- pace: T1 pauses\nbegin; -- T1", "1:1: write `-- pace:`"},
         {"-- pace:", "1:1: write `-- pace:`"},
         {"begin; -- pace: T1 goes on", "1:8: `-- pace:` needs a line of its own"},
-        {"DELIMITER //\n", "1:1: DELIMITER"},
+        {"DELIMITER '\n", "1:1: DELIMITER"},
         {"-- transaction a, weight 0.5\nbegin;", "1:1: a weight is"},
         {"-- invariant a SELECT 1", "write an invariant as"},
         {"-- invariant a: WITH w AS (DELETE FROM t RETURNING a) SELECT 1", "1:17: an invariant cannot insert"},

@@ -1,0 +1,46 @@
+/* sql_skipped.h - an object of the set-up that ccsim does not model, such as a trigger, a view or an unreadable CHECK.
+ * It is skipped, and a statement that uses it is refused (sim/sql/define/sql_obstacle.c). */
+#ifndef CCSIM_SQL_DATA_SQL_SKIPPED_H
+#define CCSIM_SQL_DATA_SQL_SKIPPED_H
+
+#include "sim/sql/data/sql_failure.h"
+#include "sim/sql/data/sql_syntax.h"
+
+/* The ways in which a statement can use the object. All but a call concern its table. */
+enum sql_use {
+    SQL_USE_READ = 1, /* or a lock. An object with this use has all others too: the whole table is skipped */
+    SQL_USE_INSERT = 2,
+    SQL_USE_UPDATE = 4, /* of one of `columns`, or of any column if the list is empty */
+    SQL_USE_DELETE = 8,
+    SQL_USE_TRUNCATE = 16,
+    SQL_USE_TABLE = 31,
+    SQL_USE_NAME = 32,    /* the statement names `column` */
+    SQL_USE_DEFAULT = 64, /* the statement needs the default of `column` */
+    SQL_USE_CALL = 128
+};
+
+struct sql_skipped {
+    const char *kind, *name;    /* "trigger" and its name. The name may be NULL. ALTER and DROP have no kind */
+    const char *schema, *table; /* may be NULL. A view is its own table */
+    unsigned uses;
+    bool changes_rows; /* a trigger or a rule. The set-up cannot do without it, unlike without a constraint */
+    const char *column;
+    struct sql_names columns;
+    struct sql_place place;
+    const char *reason;            /* the message of the mistake */
+    struct sql_relation *relation; /* in the schema's copy: the table, or NULL */
+};
+
+struct sql_skips {
+    SQL_LIST(struct sql_skipped);
+};
+
+/* Moves the message and the place of the mistake into the object, and clears the mistake. */
+static inline void sql_skipped_take(struct sql_skipped *object, struct sql_arena *arena, struct sql_mistake *mistake) {
+    object->place = mistake->place;
+    object->reason = sql_arena_string(arena, text_string(&mistake->message), mistake->message.length);
+    text_free(&mistake->message);
+    *mistake = (struct sql_mistake){0};
+}
+
+#endif
