@@ -313,7 +313,8 @@ static struct sql_type integer_type(enum sql_dialect dialect, const struct sql_e
     const struct sql_expr *a = expr->args.items[0], *b = expr->args.items[1];
     struct sql_type type = {.kind = SQL_INTEGER};
     if (sql_is_innodb(dialect)) {
-        bool negates = expr->op == SQL_SUBTRACT && a->op == SQL_VALUE && a->value == 0;
+        bool negates = expr->op == SQL_SUBTRACT && expr->value == 1;
+        type.kind = negates && b->type.is_unsigned && b->uses == 0 ? SQL_DECIMAL : SQL_INTEGER;
         type.is_unsigned = !negates && (a->type.is_unsigned || (b->type.is_unsigned && expr->op != SQL_REMAINDER));
     } else if (dialect != SQL_SQLITE && dialect != SQL_ORACLE) {
         type.bits = sql_integer_bits(a) > sql_integer_bits(b) ? sql_integer_bits(a) : sql_integer_bits(b);

@@ -32,7 +32,7 @@ enum sql_operator {
     SQL_LIKE,
     SQL_ILIKE,
     SQL_ADD,
-    SQL_SUBTRACT,
+    SQL_SUBTRACT, /* -x is 0 - x, with the `value` 1 */
     SQL_MULTIPLY,
     SQL_DIVIDE,
     SQL_REMAINDER,

@@ -380,7 +380,9 @@ static struct sql_expr *read_prefix(struct sql_parser *parser) {
     }
     if (sql_accept(parser, "-")) {
         struct sql_expr *zero = sql_node_value(parser, place, 0, SQL_INTEGER);
-        return sql_node(parser, SQL_SUBTRACT, zero, read_from(parser, SQL_AT_SIGN));
+        struct sql_expr *negation = sql_node(parser, SQL_SUBTRACT, zero, read_from(parser, SQL_AT_SIGN));
+        negation->value = 1;
+        return negation;
     }
     if (sql_is_innodb(parser->written) && sql_accept(parser, "binary")) {
         struct sql_type binary = {
