@@ -214,6 +214,8 @@ static const struct correction corrections[] = {
     {"partial_savepoint", 1, resumes_after_savepoints},
     /* A type of SQL that returns to a savepoint before its first access, and then commits, counts as a commit. */
     {"early_savepoint", 1, has_sql_savepoints_in_innodb},
+    /* Operators, types, the clock and plans of SQL follow each product. */
+    {"sql_meaning", 1, revision_sql_is_corrected},
     {0},
 };
 

@@ -34,4 +34,7 @@ extern const struct revisions revisions_now;
  * instead of a number. */
 void revisions_add(const struct revisions *revisions, const struct run_spec *spec, struct text *out);
 
+/* revision_sql.c: whether the run has SQL that the correction `sql_meaning` can concern. */
+bool revision_sql_is_corrected(const struct run_spec *spec);
+
 #endif
