@@ -59,6 +59,7 @@ void store_free(struct store *store) {
     for (int i = 0; i < store->table_count; i++) {
         table_free(&store->tables[i]);
     }
+    mem_free(store->tables);
     pool_free(&store->versions);
     mem_free(store->dead.items);
     version_index_free(store->version_index);
@@ -68,6 +69,7 @@ void store_free(struct store *store) {
 struct table *store_add_table(struct store *store, const char *name, int64_t first_key, int64_t rows,
                               int64_t initial_value, bool absent) {
     CHECK(store->table_count < STORE_TABLES_MAX);
+    store->tables = store->tables != NULL ? store->tables : mem_resize(NULL, STORE_TABLES_MAX, sizeof *store->tables);
     struct table *table = &store->tables[store->table_count];
     table_init(store, table, first_key, rows);
     table->name = name;

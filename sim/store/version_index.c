@@ -19,15 +19,14 @@ struct indexed_row {
 /* A position is the number of entries that store->dead has had before an entry. */
 struct version_index {
     struct key_order *rows[2 * STORE_TABLES_MAX]; /* each table may have a hidden index */
+    VECTOR(int) used;                             /* the items of `rows` that are not NULL */
     uint64_t first, end;                          /* the index covers the positions first .. end - 1 */
     uint64_t credit;                              /* hops of long walks; each pays for adding one entry */
 };
 
 static void empty(struct version_index *index) {
-    for (int i = 0; i < 2 * STORE_TABLES_MAX; i++) {
-        if (index->rows[i] == NULL) {
-            continue;
-        }
+    while (index->used.count > 0) {
+        int i = index->used.items[--index->used.count];
         for (struct key_node *node = key_order_from(index->rows[i], INT64_MIN); node != NULL; node = node->links.next) {
             struct indexed_row *row = key_node_record(node);
             vector_free(&row->commits);
@@ -40,6 +39,7 @@ static void empty(struct version_index *index) {
 void version_index_free(struct version_index *index) {
     if (index != NULL) {
         empty(index);
+        vector_free(&index->used);
         mem_free(index);
     }
 }
@@ -48,6 +48,7 @@ static void add(struct version_index *index, const struct dead *entry) {
     struct key_order **rows = &index->rows[entry->table->index];
     if (*rows == NULL) {
         *rows = key_order_new(sizeof(struct indexed_row));
+        vector_push(&index->used, entry->table->index);
     }
     struct key_node *node = key_order_find(*rows, entry->key);
     struct indexed_row *row = key_node_record(node != NULL ? node : key_order_insert(*rows, entry->key));

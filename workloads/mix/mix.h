@@ -18,6 +18,7 @@
 #include "workloads/program.h"
 
 enum {
+    MIX_TABLES_MAX = 64,
     MIX_TYPES_MAX = 256,
     MIX_VALUES_MAX = 4096, /* drawn values per transaction; each element of a set counts */
     MIX_HELD_MAX = 16,

@@ -227,8 +227,8 @@ static void read_table(struct mix_reading *reading, size_t header, const char *n
     if (!name_is_good(reading, header, name)) {
         return;
     }
-    if (mix->tables.count == STORE_TABLES_MAX) {
-        mix_fail(open_entry(reading, header), NULL, "a mix has at most %d tables", STORE_TABLES_MAX);
+    if (mix->tables.count == MIX_TABLES_MAX) {
+        mix_fail(open_entry(reading, header), NULL, "a mix has at most %d tables", MIX_TABLES_MAX);
         return;
     }
     size_t value = find_key(reading, header, "value");

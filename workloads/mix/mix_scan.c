@@ -161,7 +161,7 @@ int mix_find_table(const struct mix *mix, const char *name) {
 
 bool mix_table_name(struct mix_reader *reader, int *table) {
     char name[MIX_NAME_MAX + 1], suggestion[SUGGESTION_BYTES];
-    const char *names[STORE_TABLES_MAX];
+    const char *names[MIX_TABLES_MAX];
     mix_blanks(reader);
     const char *at = reader->at;
     if (!mix_name(reader, "a table", name)) {

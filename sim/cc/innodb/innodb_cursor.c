@@ -48,8 +48,8 @@ static bool wrote_row_of(struct cc *cc, const struct txn *txn, const struct inno
 
 /* MariaDB takes each entry of a row that the transaction wrote for its own, if the index has uncommitted changes. */
 static bool owns_entry(struct cc *cc, const struct txn *txn, const struct innodb_place *place) {
-    return !innodb_is_mysql(cc) && innodb_of(cc)->changed_entries[place->table->index] > 0 &&
-           wrote_row_of(cc, txn, place);
+    return !innodb_is_mysql(cc) && place->table->owner != NULL &&
+           innodb_table_of(cc, place->table)->changed_entries > 0 && wrote_row_of(cc, txn, place);
 }
 
 /* A transaction that wrote a row sees its newest version, so it must also see the newest entries of that row. */

@@ -46,7 +46,7 @@ void innodb_part_start(struct cc *cc, struct txn *txn) {
 static enum cc_status lock_counter(struct cc *cc, struct txn *txn) {
     struct table *table = txn->current.table;
     struct innodb_place place = {
-        .head = &innodb_of(cc)->counters[table->index], .table = table, .key = INT64_MIN, .is_counter = true};
+        .head = &innodb_table_of(cc, table)->counter, .table = table, .key = INT64_MIN, .is_counter = true};
     if (innodb_is_mysql(cc) || (txn->current.part->numbers == PART_KNOWN_NUMBERS && place.head->granted == NULL)) {
         return CC_OK;
     }
@@ -135,7 +135,9 @@ static bool resizes(struct cc *cc, const struct txn *txn, const struct innodb_pl
 
 static void note_write(struct cc *cc, struct txn *txn, const struct innodb_place *place) {
     struct innodb_txn *own = innodb_txn(txn);
-    innodb_of(cc)->changed_entries[place->table->index] += place->table->owner != NULL;
+    if (place->table->owner != NULL) {
+        innodb_table_of(cc, place->table)->changed_entries++;
+    }
     if (resizes(cc, txn, place)) {
         struct innodb_resize *resize = pool_get(&innodb_of(cc)->resizes);
         *resize = (struct innodb_resize){.next = own->resizes, .head = place->head, .statement = txn->statement};
@@ -156,7 +158,9 @@ void innodb_parts_forget(struct cc *cc, struct txn *txn, uint32_t mark, bool und
     }
     for (size_t i = txn->writes.count; i-- > 0 && txn->writes.items[i].statement >= mark;) {
         const struct table *table = txn->rows.items[txn->writes.items[i].row].table;
-        innodb_of(cc)->changed_entries[table->index] -= table->owner != NULL;
+        if (table->owner != NULL) {
+            innodb_table_of(cc, table)->changed_entries--;
+        }
     }
 }
 

@@ -25,8 +25,9 @@ static void show_lock(const struct innodb_lock *lock, bool waits, engine_show *s
 void innodb_each_lock(struct cc *cc, const struct txn *txn, engine_show *show, void *context) {
     const struct innodb_owner *owner = innodb_owner(txn);
     for (int i = 0; i < cc->store->table_count; i++) {
-        if (((owner->tables[INNODB_S] | owner->tables[INNODB_X]) >> i & 1) != 0) {
-            const char *mode = (owner->tables[INNODB_X] >> i & 1) != 0 ? "IX" : "IS";
+        const uint8_t *held = by_table_find(&txn->tables, i, 1);
+        if (held != NULL && *held != 0) {
+            const char *mode = *held == 1 + INNODB_X ? "IX" : "IS";
             show(context, &(struct engine_lock){.table = &cc->store->tables[i], .whole_table = true, .mode = mode});
         }
     }

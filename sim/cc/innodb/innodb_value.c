@@ -18,15 +18,7 @@ struct innodb_match {
 
 void innodb_values_start(struct innodb *innodb) { pool_init(&innodb->matches, sizeof(struct innodb_match)); }
 
-void innodb_values_stop(struct innodb *innodb) {
-    pool_free(&innodb->matches);
-    for (int i = 0; i < STORE_TABLES_MAX; i++) {
-        if (innodb->indexes[i] != NULL) {
-            table_free(innodb->indexes[i]);
-            mem_free(innodb->indexes[i]);
-        }
-    }
-}
+void innodb_values_stop(struct innodb *innodb) { pool_free(&innodb->matches); }
 
 /* ---- The keys of entries ---- */
 
@@ -102,7 +94,7 @@ static void swap_part(struct cc *cc, struct txn *txn, struct part *part, struct 
     own->statement = *other;
     *other = statement;
     own->has_parts = true;
-    txn->current.table = part != NULL ? innodb_of(cc)->indexes[table->index] : table->owner;
+    txn->current.table = part != NULL ? innodb_table_of(cc, table)->index : table->owner;
     txn->current.part = part;
 }
 
@@ -115,7 +107,7 @@ static bool has_id_range(const struct current_statement *statement, const struct
 }
 
 void innodb_value_open(struct cc *cc, struct txn *txn) {
-    struct table *table = txn->current.table, **index = &innodb_of(cc)->indexes[table->index];
+    struct table *table = txn->current.table, **index = &innodb_table_of(cc, table)->index;
     *index = *index != NULL ? *index : build_index(cc, table);
     struct innodb_scan *scan = &innodb_txn(txn)->scan;
     const struct current_statement *statement = &innodb_txn(txn)->statement;

@@ -64,12 +64,14 @@ struct mgl {
     struct locking locking;
     struct granules *granules; /* one hierarchy for each site */
 };
+/* An item of txn->tables. */
+struct mgl_table {
+    uint32_t count;    /* row or page locks held */
+    uint32_t next_try; /* the count at which to retry a failed escalation. If 0, the option `escalation` applies */
+};
 struct mgl_txn {
     enum granule goal;
-    uint32_t pending;                 /* while waiting for a new lock: 1 + its index in txn->rows; else 0 */
-    uint32_t count[STORE_TABLES_MAX]; /* row or page locks held, by table */
-    /* For each table: the lock count at which to retry a failed escalation. If 0, the option `escalation` applies. */
-    uint32_t next_try[STORE_TABLES_MAX];
+    uint32_t pending; /* while waiting for a new lock: 1 + its index in txn->rows; else 0 */
     /* The statement number of the latest scan, and the key after the last key that this scan visited. */
     uint32_t statement;
     int64_t upto;
@@ -98,7 +100,7 @@ static void start(struct cc *cc) {
 
 static void stop(struct cc *cc) {
     for (uint32_t site = 0; site < cc->sites; site++) {
-        granules_stop(granules_of(cc, site));
+        granules_stop(cc, granules_of(cc, site));
     }
     mem_free(granules_of(cc, 0));
     locking_stop(cc);
@@ -129,7 +131,8 @@ static bool is_whole(const struct mgl_txn *tail) { return tail->goal >= GRANULE_
 /* Counts a new row or page lock, and tries to escalate if the count has reached the threshold. */
 static inline void count_lock(struct cc *cc, struct txn *txn, const struct table *of) {
     const struct mgl_options *chosen = options_of(cc);
-    uint32_t *count = &tail_of(txn)->count[of->index], *next = &tail_of(txn)->next_try[of->index];
+    struct mgl_table *own = by_table_at(&txn->tables, of->index, sizeof *own);
+    uint32_t *count = &own->count, *next = &own->next_try;
     ++*count;
     if (chosen->escalation == 0 || *count < (*next != 0 ? *next : (uint64_t)chosen->escalation)) {
         return;
@@ -144,16 +147,17 @@ static inline void count_lock(struct cc *cc, struct txn *txn, const struct table
 
 /* Recounts the transaction's row or page locks after a rollback. */
 static void count_again(const struct cc *cc, struct txn *txn) {
-    struct mgl_txn *tail = tail_of(txn);
-    for (int i = 0; i < STORE_TABLES_MAX; i++) {
-        tail->count[i] = 0;
+    struct mgl_table *own;
+    for (int i = 0; (own = by_table_find(&txn->tables, i, sizeof *own)) != NULL; i++) {
+        own->count = 0;
     }
     for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         const struct row *row = lock_row(lock);
-        tail->count[row->table->index] += granule_level(row) == tail->goal && !lock->gap ? 1 : 0;
+        own = by_table_at(&txn->tables, row->table->index, sizeof *own);
+        own->count += granule_level(row) == tail_of(txn)->goal && !lock->gap ? 1 : 0;
     }
-    for (int i = 0; i < STORE_TABLES_MAX; i++) {
-        tail->next_try[i] = (int64_t)tail->count[i] < options_of(cc)->escalation ? 0 : tail->next_try[i];
+    for (int i = 0; (own = by_table_find(&txn->tables, i, sizeof *own)) != NULL; i++) {
+        own->next_try = (int64_t)own->count < options_of(cc)->escalation ? 0 : own->next_try;
     }
 }
 
@@ -225,8 +229,8 @@ static bool page_covers(struct cc *cc, struct txn *txn, const struct range *rang
     if (low > high) {
         return true; /* the gap contains no key of the range */
     }
-    struct table *pages = &granules_of(cc, txn->site)->pages[range->table->index];
-    struct row *page = pages->end != NULL ? txn_find_row(txn, pages, granule_page(cc, high)) : NULL;
+    struct table *pages = granules_of(cc, txn->site)->pages[range->table->index];
+    struct row *page = pages != NULL ? txn_find_row(txn, pages, granule_page(cc, high)) : NULL;
     if (page == NULL || !granule_grants(page, MODE_S)) {
         return false;
     }

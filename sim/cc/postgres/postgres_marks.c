@@ -22,6 +22,11 @@ static inline struct mark_bucket *bucket_of(const struct mark_table *table, cons
     return &table->buckets[(number * UINT64_C(0x9e3779b97f4a7c15) >> 32) & (table->bucket_count - 1)];
 }
 
+/* The relation must be written. */
+static inline uint32_t *counts_of(const struct mark_table *table, int relation) {
+    return (uint32_t *)(void *)table->counts.items + (size_t)relation * (MARK_RELATION + 1);
+}
+
 static inline void enter_bucket(struct mark_table *table, struct mark *mark) {
     struct mark_bucket *bucket = bucket_of(table, &mark->target, mark->target.size);
     mark->link = mark->owner->committed == UINT64_MAX ? &bucket->active : &bucket->committed;
@@ -30,7 +35,7 @@ static inline void enter_bucket(struct mark_table *table, struct mark *mark) {
     if (mark->next != NULL) {
         mark->next->link = &mark->next;
     }
-    table->counts[mark->target.relation][mark->target.size]++;
+    counts_of(table, mark->target.relation)[mark->target.size]++;
     table->hashed++;
 }
 
@@ -39,7 +44,7 @@ static inline void leave_bucket(struct mark_table *table, const struct mark *mar
     if (mark->next != NULL) {
         mark->next->link = mark->link;
     }
-    table->counts[mark->target.relation][mark->target.size]--;
+    counts_of(table, mark->target.relation)[mark->target.size]--;
     table->hashed--;
 }
 
@@ -48,7 +53,7 @@ static void rehash(struct mark_table *table, size_t bucket_count) {
     table->buckets = mem_new(bucket_count, sizeof *table->buckets);
     table->bucket_count = bucket_count;
     table->hashed = 0;
-    memset(table->counts, 0, sizeof table->counts);
+    by_table_zero(&table->counts);
     for (struct mark_owner *owner = table->owners.next; owner != &table->owners; owner = owner->next) {
         for (int list = 0; list < 2; list++) {
             for (struct mark *mark = owner->marks[list]; mark != NULL; mark = mark->own_next) {
@@ -84,10 +89,11 @@ void marks_find(struct mark_table *table, const struct mark_target *target, cons
             marks_flush(table, owner);
         }
         table->written[target->relation] = true;
+        by_table_at(&table->counts, target->relation, sizeof(uint32_t[MARK_RELATION + 1]));
         rehash(table, table->bucket_count);
     }
     table->found.count = 0;
-    const uint32_t *counts = table->counts[target->relation];
+    const uint32_t *counts = counts_of(table, target->relation);
     if ((counts[MARK_ROW] | counts[MARK_PAGE] | counts[MARK_SPAN] | counts[MARK_RELATION]) == 0) {
         return;
     }
@@ -246,6 +252,7 @@ void marks_start(struct mark_table *table, const struct postgres_ssi_options *li
 }
 
 void marks_stop(struct mark_table *table) {
+    mem_free(table->counts.items);
     pool_free(&table->pool);
     mem_free(table->buckets);
     vector_free(&table->found);

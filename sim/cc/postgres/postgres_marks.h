@@ -61,7 +61,7 @@ struct mark_table {
     struct mark_bucket *buckets;
     size_t bucket_count, hashed;
     uint64_t created;
-    uint32_t counts[RELATIONS_MAX][MARK_RELATION + 1]; /* marks in the hash table, by size */
+    struct by_table counts; /* for each relation: its marks in the hash table, by size */
     bool written[RELATIONS_MAX];
     VECTOR(const struct mark *) found;
 };

@@ -96,7 +96,8 @@ struct postgres_txn {
     uint64_t xid;                      /* 0: no row lock since the begin or the last savepoint */
     struct postgres_holder *holders;   /* newest first */
     struct postgres_request *requests; /* newest first; a request for a row is always the first */
-    uint64_t tables[TABLE_RX + 1];     /* for each mode of statements, a bit set of tables known to be locked */
+    uint64_t
+        tables[TABLE_RX + 1]; /* for each mode of statements, which of the first 64 tables are known to be locked */
     struct postgres_claim claim;
     bool has_reinserted; /* it inserted a key that was deleted after its snapshot */
     /* The current statement of SQL: the number of its first part, and the latest commit at that time. */
@@ -125,6 +126,11 @@ struct postgres_dead {
     int thinned;
 };
 
+struct postgres_table {
+    struct postgres_dead dead;
+    struct postgres_queue queue;
+};
+
 enum { POSTGRES_BUCKETS = 1021 };
 
 struct postgres {
@@ -138,8 +144,7 @@ struct postgres {
     int64_t vacuum_round;          /* number of the period in which autovacuum last checked the tables */
     struct postgres_queue *names;  /* the queues of advisory locks */
     struct postgres_request *kept; /* the advisory locks that outlive transactions */
-    struct postgres_dead dead[STORE_TABLES_MAX];
-    struct postgres_queue tables[STORE_TABLES_MAX];
+    struct postgres_table *tables[STORE_TABLES_MAX];  /* NULL until the first use */
     struct postgres_queue *buckets[POSTGRES_BUCKETS]; /* the queues of versions, hashed by key */
 };
 
@@ -147,6 +152,14 @@ static inline struct postgres *postgres_of(const struct cc *cc) { return cc->sta
 static inline struct postgres_txn *postgres_txn_of(const struct txn *txn) { return txn->tail; }
 static inline struct postgres_record *postgres_record_of(struct record *record) { return record_tail(record); }
 static inline struct postgres_version *postgres_version_of(struct version *version) { return version_tail(version); }
+
+static inline struct postgres_table *postgres_table_of(const struct cc *cc, const struct table *table) {
+    struct postgres_table **own = &postgres_of(cc)->tables[table->index];
+    if (*own == NULL) {
+        *own = mem_new(1, sizeof **own);
+    }
+    return *own;
+}
 
 /* ---- Queues: postgres_queue.c ---- */
 

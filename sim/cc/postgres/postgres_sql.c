@@ -138,7 +138,7 @@ static bool check_read(struct cc *cc, struct txn *txn, const struct row *row, co
 static bool check_search(struct cc *cc, struct txn *txn) {
     struct current_statement search = current_statement(cc, txn);
     const struct table *table = txn->current.table;
-    const struct postgres_dead *dead = &postgres_of(cc)->dead[table->index];
+    const struct postgres_dead *dead = &postgres_table_of(cc, table)->dead;
     postgres_ssi_mark_search(ssi_of(cc), txn, table, search.first, search.last);
     bool passes_dead = dead->count > 0 && dead->low <= search.last && dead->high >= search.first;
     return !passes_dead || postgres_ssi_pass(ssi_of(cc), txn, table, search.first, NULL);

@@ -84,7 +84,7 @@ static void start(struct cc *cc) {
 }
 
 static void stop(struct cc *cc) {
-    granules_stop(&sqlserver_of(cc)->granules);
+    granules_stop(cc, &sqlserver_of(cc)->granules);
     lock_table_stop(cc);
 }
 
@@ -245,8 +245,9 @@ static __attribute__((noinline)) enum cc_status read_any(struct cc *cc, struct t
 static enum cc_status read_row(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
+    const struct sqlserver_sets *sets = sqlserver_sets_of(txn, row->table);
     bool is_usual = intent == SEE_WRITE && txn->current.plain && txn->state != TXN_WAITING &&
-                    own->until_escalation > 1 && (own->with_ix & ~own->with_x & sqlserver_bit(row->table)) != 0;
+                    own->until_escalation > 1 && (sets->with_ix & ~sets->with_x & sqlserver_bit(row->table)) != 0;
     if (!is_usual) {
         return read_any(cc, txn, row, intent, patience, seen);
     }

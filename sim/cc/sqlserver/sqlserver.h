@@ -31,23 +31,28 @@ struct sqlserver {
     struct granules granules;
 };
 
-struct sqlserver_txn {
-    /* Sets of tables, one bit for each. */
+/* An item of txn->tables: sets of 64 tables, with one bit for each. */
+struct sqlserver_sets {
     uint64_t with_is, with_ix, with_s, with_x; /* the transaction's lock on the table covers this mode */
     uint64_t lasting;                          /* that lock is held to the end of the transaction */
     uint64_t requested;                        /* the transaction is counted in table_lockers */
+};
+
+struct sqlserver_txn {
     struct txn *next, *previous;
     /* The current statement. */
     uint64_t stamp;           /* its snapshot under RCSI */
     int64_t until_escalation; /* further row locks until it tries to lock the table */
     bool inserts, holds_range, uses_index, timed_out;
 };
-_Static_assert(STORE_TABLES_MAX <= 64, "a set of tables is one word");
 
 static inline const struct sqlserver_options *sqlserver_options_of(const struct cc *cc) { return cc->options; }
 static inline struct sqlserver *sqlserver_of(const struct cc *cc) { return cc->state; }
 static inline struct sqlserver_txn *sqlserver_txn_of(const struct txn *txn) { return txn->tail; }
-static inline uint64_t sqlserver_bit(const struct table *table) { return UINT64_C(1) << table->index; }
+static inline uint64_t sqlserver_bit(const struct table *table) { return UINT64_C(1) << (table->index & 63); }
+static inline struct sqlserver_sets *sqlserver_sets_of(struct txn *txn, const struct table *table) {
+    return by_table_at(&txn->tables, table->index >> 6, sizeof(struct sqlserver_sets));
+}
 
 /* ---- sqlserver_keys.c ---- */
 

@@ -88,8 +88,8 @@ enum cc_status sqlserver_request(struct cc *cc, struct txn *txn, uint32_t number
 
 /* ---- Keys and ranges ---- */
 
-static bool table_covers(const struct txn *txn, uint32_t number, enum lock_mode mode) {
-    const struct sqlserver_txn *own = sqlserver_txn_of(txn);
+static bool table_covers(struct txn *txn, uint32_t number, enum lock_mode mode) {
+    const struct sqlserver_sets *own = sqlserver_sets_of(txn, txn->rows.items[number].table);
     return ((mode == MODE_S ? own->with_s : own->with_x) & sqlserver_bit(txn->rows.items[number].table)) != 0;
 }
 

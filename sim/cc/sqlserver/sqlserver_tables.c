@@ -22,15 +22,23 @@ static struct row *entry_of(struct cc *cc, struct txn *txn, const struct table *
     return &txn->rows.items[number];
 }
 
+/* The sets with the table `index`, or NULL if the transaction has used none of the tables from there on. */
+static struct sqlserver_sets *find_sets(const struct txn *txn, int index) {
+    return by_table_find(&txn->tables, index >> 6, sizeof(struct sqlserver_sets));
+}
+
 static enum lock_mode held_mode(const struct txn *txn, const struct table *table) {
-    const struct sqlserver_txn *own = sqlserver_txn_of(txn);
+    const struct sqlserver_sets *own = find_sets(txn, table->index);
+    if (own == NULL) {
+        return MODE_NONE;
+    }
     uint64_t bit = sqlserver_bit(table);
     enum lock_mode intention = (own->with_ix & bit) != 0 ? MODE_IX : (own->with_is & bit) != 0 ? MODE_IS : MODE_NONE;
     return lock_join(intention, (own->with_x & bit) != 0 ? MODE_X : (own->with_s & bit) != 0 ? MODE_S : MODE_NONE);
 }
 
 static void note_mode(struct txn *txn, const struct table *table, enum lock_mode mode) {
-    struct sqlserver_txn *own = sqlserver_txn_of(txn);
+    struct sqlserver_sets *own = sqlserver_sets_of(txn, table);
     uint64_t bit = sqlserver_bit(table);
     own->with_is |= bit;
     own->with_ix |= lock_covers(mode, MODE_IX) ? bit : 0;
@@ -56,7 +64,7 @@ static enum cc_status take(struct cc *cc, struct txn *txn, const struct table *t
 /* READPAST does not skip a locked table. */
 enum cc_status sqlserver_announce(struct cc *cc, struct txn *txn, const struct table *table, enum lock_mode mode,
                                   enum patience patience) {
-    const struct sqlserver_txn *own = sqlserver_txn_of(txn);
+    const struct sqlserver_sets *own = sqlserver_sets_of(txn, table);
     bool is_held = ((mode == MODE_S ? own->with_is : own->with_ix) & sqlserver_bit(table)) != 0;
     return is_held ? CC_OK : take(cc, txn, table, lock_intention(mode), patience == NOWAIT ? NOWAIT : BLOCK);
 }
@@ -64,7 +72,7 @@ enum cc_status sqlserver_announce(struct cc *cc, struct txn *txn, const struct t
 /* Must precede a request for the whole table. */
 static void enter_intentions(struct cc *cc, struct txn *txn, const struct table *table) {
     struct sqlserver *server = sqlserver_of(cc);
-    struct sqlserver_txn *own = sqlserver_txn_of(txn);
+    struct sqlserver_sets *own = sqlserver_sets_of(txn, table);
     bool is_first = server->table_lockers[table->index] == 0;
     server->table_lockers[table->index] += (own->requested & sqlserver_bit(table)) == 0;
     own->requested |= sqlserver_bit(table);
@@ -99,31 +107,37 @@ enum cc_status sqlserver_lock_table(struct cc *cc, struct txn *txn, struct table
         [TABLE_S] = MODE_S,   [TABLE_SRX] = MODE_SIX, [TABLE_X] = MODE_X,   [TABLE_AX] = MODE_X};
     enter_intentions(cc, txn, table);
     enum cc_status status = take(cc, txn, table, nearest[mode], BLOCK);
-    sqlserver_txn_of(txn)->lasting |= status == CC_OK ? sqlserver_bit(table) : 0;
+    sqlserver_sets_of(txn, table)->lasting |= status == CC_OK ? sqlserver_bit(table) : 0;
     return status;
 }
 
 void sqlserver_statement_end(struct cc *cc, struct txn *txn, bool failed) {
     (void)failed;
-    struct sqlserver_txn *own = sqlserver_txn_of(txn);
-    if (txn->level != LEVEL_RC || txn->intent == SEE_SHARE || own->holds_range) {
-        own->lasting = own->with_is;
-    }
-    for (uint64_t rest = own->with_is & ~own->lasting; rest != 0 && txn->locks.granule_count > 0; rest &= rest - 1) {
-        struct row *entry = txn_find_row(txn, &sqlserver_of(cc)->granules.tables, __builtin_ctzll(rest));
-        if (entry != NULL && entry->lock != NULL) {
-            lock_weaken(cc, entry->lock, MODE_NONE);
+    bool keeps = txn->level != LEVEL_RC || txn->intent == SEE_SHARE || sqlserver_txn_of(txn)->holds_range;
+    struct sqlserver_sets *own;
+    for (int first = 0; (own = find_sets(txn, first)) != NULL; first += 64) {
+        if (keeps) {
+            own->lasting = own->with_is;
         }
+        for (uint64_t rest = own->with_is & ~own->lasting; rest != 0 && txn->locks.granule_count > 0;
+             rest &= rest - 1) {
+            struct row *entry = txn_find_row(txn, &sqlserver_of(cc)->granules.tables, first + __builtin_ctzll(rest));
+            if (entry != NULL && entry->lock != NULL) {
+                lock_weaken(cc, entry->lock, MODE_NONE);
+            }
+        }
+        own->with_is = own->lasting;
     }
-    own->with_is = own->lasting;
 }
 
 void sqlserver_release(struct cc *cc, struct txn *txn) {
     struct sqlserver *server = sqlserver_of(cc);
     const struct sqlserver_txn *own = sqlserver_txn_of(txn);
     lock_release_all(cc, txn);
-    for (uint64_t rest = own->requested; rest != 0; rest &= rest - 1) {
-        server->table_lockers[__builtin_ctzll(rest)]--;
+    for (int first = 0; find_sets(txn, first) != NULL; first += 64) {
+        for (uint64_t rest = find_sets(txn, first)->requested; rest != 0; rest &= rest - 1) {
+            server->table_lockers[first + __builtin_ctzll(rest)]--;
+        }
     }
     *(own->previous != NULL ? &sqlserver_txn_of(own->previous)->next : &server->live) = own->next;
     if (own->next != NULL) {

@@ -45,6 +45,7 @@ void certifier_free(struct certifier *certifier) {
         mem_free(certifier->tables.items[i]);
     }
     vector_free(&certifier->tables);
+    vector_free(&certifier->labelled);
     text_free(&certifier->witness.text);
     text_free(&certifier->real_time_witness.text);
     mem_free(certifier);
@@ -53,6 +54,7 @@ void certifier_free(struct certifier *certifier) {
 void certifier_table(struct certifier *certifier, int table, const char *name) {
     while (certifier->tables.count <= (size_t)table) {
         vector_push(&certifier->tables, NULL);
+        vector_push(&certifier->labelled, false);
     }
     mem_free(certifier->tables.items[table]);
     certifier->tables.items[table] = mem_string(name);

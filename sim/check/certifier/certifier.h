@@ -112,7 +112,7 @@ void certifier_free(struct certifier *certifier);
 
 /* Copies a table's name for use in messages. Table numbers range from 0 to 65,535. */
 void certifier_table(struct certifier *certifier, int table, const char *name);
-/* Reports that the keys of one of the first 64 tables mean nothing to a user. A witness then leaves them out. */
+/* Reports that the keys of a named table mean nothing to a user. A witness then leaves them out. */
 void certifier_hide_keys(struct certifier *certifier, int table);
 /* Writes all reported events to a history file (docs/reference/history-format.md). NULL turns this off. The caller closes the
  * file. */

@@ -33,7 +33,7 @@ struct certifier {
     struct cycle cycle;
     VECTOR(struct read) strays; /* for sorting the reads of a scan */
     VECTOR(char *) tables;
-    uint64_t labelled; /* bit set of tables */
+    VECTOR(bool) labelled; /* for each table: certifier_hide_keys */
     FILE *record;
     int64_t recorded_ns;
     char recorded_name[32];

@@ -18,11 +18,11 @@ static bool is_wanted(struct witness *witness, bool breaks) {
     return true;
 }
 
-void certifier_hide_keys(struct certifier *certifier, int table) { certifier->labelled |= UINT64_C(1) << table; }
+void certifier_hide_keys(struct certifier *certifier, int table) { certifier->labelled.items[table] = true; }
 
 static void add_row(const struct certifier *certifier, struct text *text, unsigned table, int64_t key) {
     const char *name = table < certifier->tables.count ? certifier->tables.items[table] : NULL;
-    if (name != NULL && table < 64 && (certifier->labelled >> table & 1) != 0) {
+    if (name != NULL && certifier->labelled.items[table]) {
         text_add(text, "a key of %s", name);
     } else if (name != NULL) {
         text_add(text, "%s %" PRId64, name, key);

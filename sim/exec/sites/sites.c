@@ -94,6 +94,7 @@ static void inherit(struct world *world, struct actor *branch, const struct acto
     txn->work = (struct work){0};
     world_set_level(world, txn, (enum level)parent->asked);
     memset(txn->tail, 0, world->ops->txn_size);
+    by_table_zero(&txn->tables);
     branch->terminal = coordinator->terminal;
     branch->number = coordinator->number;
     branch->attempts = coordinator->attempts;

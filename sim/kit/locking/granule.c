@@ -6,18 +6,20 @@
 /* Temporary flags in a granule's row->note during a rollback. NEEDS_*: the intention that the remaining locks inside
  * the granule need. WAS_*: a row inside, without a lock of its own, was read or was a duplicate key. */
 enum { NEEDS_IS = 4, NEEDS_IX = 8, WAS_READ = 16, WAS_KEPT = 32, SCRATCH = NEEDS_IS | NEEDS_IX | WAS_READ | WAS_KEPT };
+enum { DENSE_TABLES = 64 }; /* the later tables get their records on demand */
 
 void granules_start(struct cc *cc, struct granules *granules) {
     table_init(cc->store, &granules->database, 0, 1);
-    table_init(cc->store, &granules->tables, 0, STORE_TABLES_MAX);
+    table_init(cc->store, &granules->tables, 0, DENSE_TABLES);
 }
 
-void granules_stop(struct granules *granules) {
+void granules_stop(const struct cc *cc, struct granules *granules) {
     table_free(&granules->database);
     table_free(&granules->tables);
-    for (int i = 0; i < STORE_TABLES_MAX; i++) {
-        if (granules->pages[i].end != NULL) {
-            table_free(&granules->pages[i]);
+    for (int i = 0; i < cc->store->table_count; i++) {
+        if (granules->pages[i] != NULL) {
+            table_free(granules->pages[i]);
+            mem_free(granules->pages[i]);
         }
     }
 }
@@ -30,9 +32,10 @@ int64_t granule_page(const struct cc *cc, int64_t key) {
 }
 
 static inline struct table *pages_of(struct cc *cc, struct granules *granules, const struct table *table) {
-    struct table *pages = &granules->pages[table->index];
-    if (pages->end == NULL) {
+    struct table *pages = granules->pages[table->index];
+    if (pages == NULL) {
         int64_t first = granule_page(cc, table->first_key), end = table->first_key + table->rows;
+        pages = granules->pages[table->index] = mem_new(1, sizeof *pages);
         table_init(cc->store, pages, first, table->rows > 0 ? granule_page(cc, end - 1) - first + 1 : 0);
         pages->index = table->index;
     }
@@ -69,7 +72,7 @@ uint32_t granule_meet_above(struct cc *cc, struct granules *granules, struct txn
 
 const struct record *granule_record(struct cc *cc, struct granules *granules, const struct table *table, int64_t key,
                                     enum granule level, int64_t *page) {
-    struct table *pages = &granules->pages[table->index];
+    struct table *pages = granules->pages[table->index];
     *page = granule_page(cc, key);
     if (level == GRANULE_DATABASE) {
         return store_record(cc->store, &granules->database, 0);
@@ -77,7 +80,7 @@ const struct record *granule_record(struct cc *cc, struct granules *granules, co
     if (level == GRANULE_TABLE) {
         return store_record(cc->store, &granules->tables, table->index);
     }
-    if (pages->end == NULL) {
+    if (pages == NULL) {
         return NULL;
     }
     if (table_is_dense(pages, *page)) {

@@ -25,11 +25,12 @@
 enum granule { GRANULE_ROW, GRANULE_PAGE, GRANULE_TABLE, GRANULE_DATABASE, GRANULE_COUNT };
 
 struct granules {
-    struct table database, tables, pages[STORE_TABLES_MAX]; /* pages[i] is created when table i first needs it */
+    struct table database, tables;
+    struct table *pages[STORE_TABLES_MAX]; /* NULL until the table first needs them */
 };
 
 void granules_start(struct cc *cc, struct granules *granules);
-void granules_stop(struct granules *granules);
+void granules_stop(const struct cc *cc, struct granules *granules);
 
 /* These functions return an index in txn->rows: that of the table's granule, or that of the granule directly above
  * entry `number`. */

@@ -302,4 +302,5 @@ void txn_free(struct txn *txn) {
     }
     vector_free(&txn->scans);
     mem_free(txn->row_index);
+    mem_free(txn->tables.items);
 }
