@@ -106,3 +106,77 @@ refuses() {
     run -2 play mysql 'CREATE VIEW v AS SELECT 1'
     [[ $output == *'does not model views'* ]]
 }
+
+# below STATEMENT...: appends the statements to the schema of PostgreSQL.
+below() { printf '%s;\n' "$@" >>postgres.sql; }
+
+@test "a DO block that only avoids duplicates is run, and one that only grants is ignored" {
+    local key='ALTER TABLE page ADD CONSTRAINT in_room FOREIGN KEY (n) REFERENCES room'
+    below 'INSERT INTO room VALUES (0, 0, 0)' \
+        "DO \$\$ BEGIN CREATE TYPE mood AS ENUM ('sad'); EXCEPTION WHEN duplicate_object THEN NULL; END \$\$" \
+        "DO \$\$ BEGIN CREATE TYPE mood AS ENUM ('glad'); EXCEPTION WHEN duplicate_object THEN NULL; END \$\$" \
+        "DO \$x\$ BEGIN IF NOT EXISTS (SELECT FROM pg_constraint WHERE conname = 'in_room') THEN $key; END IF; END \$x\$" \
+        "DO \$\$ BEGIN $key ON DELETE CASCADE; EXCEPTION WHEN others THEN NULL; END \$\$" \
+        "DO \$\$ DECLARE r text; BEGIN IF true THEN GRANT ALL ON page TO PUBLIC; END IF; END \$\$" \
+        'CREATE TABLE day (mood mood)'
+    run -0 play postgres 'UPDATE page SET n = 5' "INSERT INTO day VALUES ('sad')"
+    [[ $output == *in_room* && $output == *sad* && $output != *22P02* ]]
+}
+
+@test "any other program of the set-up makes ccsim skip the tables that it may change" {
+    below "CREATE FUNCTION fill() RETURNS void LANGUAGE sql AS 'INSERT INTO room VALUES (7)'" 'DO $$ BEGIN PERFORM fill(); END $$' \
+        "DO \$\$ BEGIN IF now() > '2000-01-01' THEN ALTER TABLE page ADD CHECK (n < 5); END IF; END \$\$"
+    refuses postgres 'SELECT * FROM room' 'table room'
+    refuses postgres 'UPDATE page SET n = 5' 'table page'
+    run -0 play postgres 'UPDATE shop SET n = 5'
+    below "DO \$\$ BEGIN EXECUTE 'TRUNCATE sh' || 'op'; END \$\$"
+    run -2 play postgres 'UPDATE shop SET n = 5'
+    [[ $output == *'DO blocks, and this one may change any table'*'--on postgres' ]]
+}
+
+@test "an enum has its added labels in their order" {
+    below "CREATE TYPE size AS ENUM ('s', 'l')" "CREATE TYPE other AS ENUM ('s', 'l')" \
+        "CREATE TABLE box (a size DEFAULT 's'::size, b other)" "ALTER TYPE size RENAME TO volume" \
+        "ALTER TYPE volume ADD VALUE 'm' BEFORE 'l'" "INSERT INTO box (a) VALUES ('l'), ('m'), (DEFAULT)"
+    run -0 play postgres "SELECT count(*) + 40 FROM box WHERE a < 'l'" "INSERT INTO box (b) VALUES ('m')"
+    [[ $output == *42* && $output == *22P02* ]]
+    below "ALTER TYPE volume RENAME VALUE 's' TO 'xs'"
+    refuses postgres 'SELECT * FROM box' 'table box'
+}
+
+@test "a dropped or disabled trigger does not count" {
+    below 'DROP TRIGGER noted ON shop' 'ALTER TABLE item DISABLE TRIGGER ALL' 'DELETE FROM item'
+    run -0 play postgres "UPDATE shop SET note = 'c'"
+    refuses postgres 'SELECT * FROM item' 'disabled foreign keys of item'
+    below 'ALTER TABLE item ENABLE TRIGGER ALL'
+    run -0 play postgres 'SELECT * FROM item'
+    refuses postgres 'DELETE FROM item' 'trigger gone of item'
+    echo 'DROP TRIGGER IF EXISTS gone;' >>mysql.sql
+    run -0 play mysql 'DELETE FROM item'
+}
+
+@test "temporary tables and sequences with CYCLE are skipped, and # in a body begins no comment" {
+    below 'CREATE TEMPORARY TABLE draft (n int)' 'INSERT INTO draft VALUES (1)' 'CREATE SEQUENCE ring MAXVALUE 2 CYCLE' \
+        "CREATE TABLE turn (n int DEFAULT nextval('ring'))" "SELECT setval('ring', 2)" \
+        'CREATE FUNCTION flip(int) RETURNS int LANGUAGE sql BEGIN ATOMIC SELECT ($1 # 3); END'
+    run -0 play postgres 'INSERT INTO turn VALUES (1)'
+    refuses postgres 'INSERT INTO turn DEFAULT VALUES' 'sequence ring'
+    refuses postgres "SELECT nextval('ring')" 'sequence ring'
+    refuses postgres 'SELECT * FROM draft' 'temporary table draft'
+}
+
+@test "each refusal at the border gives a command with --on that fits the subcommand" {
+    local statement
+    for statement in "SELECT note::jsonb ->> 'a' FROM shop" 'SELECT pair[1] FROM item' 'SELECT unknown(1)' 'CALL tidy()' \
+        'CREATE VIEW v AS SELECT 1' 'SELECT * FROM unnest(ARRAY[1])' 'SELECT * FROM totals'; do
+        { cat postgres.sql && printf -- '-- transaction a\n%s;\n' "$statement"; } >a.sql
+        run -2 "$ccsim" play a.sql
+        [[ $output == *': ccsim play a.sql --on postgres' ]]
+        run -2 "$ccsim" explore a.sql
+        [[ $output == *': ccsim play a.sql --on postgres'* ]]
+        run -2 "$ccsim" run a.sql
+        [[ $output == *': ccsim run a.sql --on postgres'* ]]
+    done
+    run -2 play postgres 'SELECT absent FROM shop'
+    [[ $output != *--on* ]]
+}

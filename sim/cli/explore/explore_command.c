@@ -137,6 +137,8 @@ static void add_mistake(const struct explore_command *command, const struct expl
     if (command->main_count > 1 || result != command->results.items) {
         text_add(out, " (under %s)", result->label);
     }
+    struct sql_mistake mistake = {.message = subject->mistake, .server = subject->server};
+    sql_mistake_add_offer(&mistake, "play", command->arguments.play.argument, out);
 }
 
 static void report_problems(struct explore_command *command, const struct explore_result *result) {

@@ -87,12 +87,7 @@ void play_sessions_add_mistake(const struct play_request *request, const struct 
     if (mistake->place.line > 0) {
         text_add(out, ":%" PRIu32 ":%" PRIu32, mistake->place.line, mistake->place.column);
     }
-    const char *message = text_string(&mistake->message), *file = strstr(message, "FILE --on ");
-    if (file != NULL) {
-        text_add(out, ": %.*s%s%s", (int)(file - message), message, request->argument, file + strlen("FILE"));
-    } else {
-        text_add(out, ": %s", message);
-    }
+    text_add(out, ": %s", text_string(&mistake->message));
 }
 
 void play_sessions_report(const struct play_request *request, const struct cc_ops *algorithm,
@@ -102,6 +97,7 @@ void play_sessions_report(const struct play_request *request, const struct cc_op
     if (request->algorithms.count > 1) {
         text_add(&line, " (under %s)", algorithm->name);
     }
+    sql_mistake_add_offer(mistake, "play", request->argument, &line);
     if (request->show.json) {
         print_json(request,
                    json_pack("{ss so}", "algorithm", algorithm->name, "error", sql_show_string(text_string(&line))));

@@ -267,9 +267,8 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
             "%sccsim ignores the CACHE of a sequence, but on the server each session takes its own block of numbers",
             out->length > start ? "; " : "");
     }
-    if (play->schema != NULL && play->schema->skips.count > 0) {
-        text_add(out, "%s", out->length > start ? "; " : "");
-        sql_define_add_note(play->schema, out);
+    if (play->schema != NULL) {
+        sql_define_add_note(play->schema, out->length > start ? "; " : "", out);
     }
     if ((guesses & SQL_GUESSES_FLOATS) != 0) {
         text_add(out, "%sccsim computes floats as exact decimals, but the server rounds them in binary",

@@ -2,6 +2,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 void sql_refuse(struct sql_mistake *mistake, struct sql_place place, const char *format, ...) {
     if (mistake->found) {
@@ -15,4 +16,17 @@ void sql_refuse(struct sql_mistake *mistake, struct sql_place place, const char 
     mistake->found = true;
     mistake->place = place;
     text_add(&mistake->message, "%s", message);
+}
+
+void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files,
+                           struct text *out) {
+    static const char *const things[] = {"statement uses", "function",  "procedur", "trigger",  "rules",
+                                         "view",           "partition", "array",    "operator", "DO block"};
+    const char *message = text_string(&mistake->message);
+    for (size_t i = 0; mistake->server != NULL && i < sizeof things / sizeof *things; i++) {
+        if (strstr(message, things[i]) != NULL && strstr(message, "not model") != NULL) {
+            text_add(out, ". A real server can run it: ccsim %s %s --on %s", command, files, mistake->server);
+            return;
+        }
+    }
 }

@@ -20,11 +20,15 @@ struct sql_mistake {
     bool found;
     struct sql_place place;
     struct text message;
+    const char *server; /* the value of --on for the file, or NULL if no server can run it */
 };
 
 /* Records the first mistake and ignores later ones, so a caller may go on until it is convenient to stop. */
 void sql_refuse(struct sql_mistake *mistake, struct sql_place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* If the mistake names a thing beyond the border of the model, adds the command that runs it on a real server. */
+void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files, struct text *out);
 
 enum sql_failure_kind {
     SQL_NO_FAILURE,

@@ -6,7 +6,7 @@
 #include "sim/sql/data/sql_failure.h"
 #include "sim/sql/data/sql_syntax.h"
 
-/* The ways in which a statement can use the object. All but a call concern its table. */
+/* The ways in which a statement can use the object. All but the last two concern its table. */
 enum sql_use {
     SQL_USE_READ = 1, /* or a lock. An object with this use has all others too: the whole table is skipped */
     SQL_USE_INSERT = 2,
@@ -16,17 +16,23 @@ enum sql_use {
     SQL_USE_TABLE = 31,
     SQL_USE_NAME = 32,    /* the statement names `column` */
     SQL_USE_DEFAULT = 64, /* the statement needs the default of `column` */
-    SQL_USE_CALL = 128
+    SQL_USE_CALL = 128,
+    SQL_USE_SEQUENCE = 256 /* the statement names it, or needs a default that draws from it */
 };
 
+/* What the skipped statement does. */
+enum sql_skip_action { SQL_SKIP_CREATES, SQL_SKIP_ALTERS, SQL_SKIP_ENDS, SQL_SKIP_RESUMES, SQL_SKIP_RUNS };
+
 struct sql_skipped {
-    const char *kind, *name;    /* "trigger" and its name. The name may be NULL. ALTER and DROP have no kind */
+    const char *kind, *name;    /* "trigger" and its name. The name may be NULL */
     const char *schema, *table; /* may be NULL. A view is its own table */
     unsigned uses;
     bool changes_rows; /* a trigger or a rule. The set-up cannot do without it, unlike without a constraint */
     const char *column;
     struct sql_names columns;
-    struct sql_place place;
+    enum sql_skip_action action;
+    struct sql_place place, end;   /* `end` is the place of its DROP or DISABLE, or line 0 */
+    const char *program;           /* in the schema's copy: the text of its statement */
     const char *reason;            /* the message of the mistake */
     struct sql_relation *relation; /* in the schema's copy: the table, or NULL */
 };
@@ -40,7 +46,7 @@ static inline void sql_skipped_take(struct sql_skipped *object, struct sql_arena
     object->place = mistake->place;
     object->reason = sql_arena_string(arena, text_string(&mistake->message), mistake->message.length);
     text_free(&mistake->message);
-    *mistake = (struct sql_mistake){0};
+    *mistake = (struct sql_mistake){.server = mistake->server};
 }
 
 #endif

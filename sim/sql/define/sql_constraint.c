@@ -138,7 +138,15 @@ static bool has_index(const struct sql_relation *relation, const char *name) {
 void sql_constraint_add(struct sql_draft *draft, struct sql_relation *relation,
                         const struct sql_alteration *alteration) {
     const struct sql_constraint *constraint = &alteration->constraint;
-    if (constraint->kind == SQL_FOREIGN_KEY && constraint->is_inline && draft->dialect == SQL_MYSQL) {
+    bool is_known = has_index(relation, constraint->name);
+    for (size_t i = 0; i < relation->parents.count; i++) {
+        is_known |= sql_same_name(relation->parents.items[i]->name, constraint->name);
+    }
+    for (size_t i = 0; i < relation->checks.count; i++) {
+        is_known |= sql_same_name(relation->checks.items[i].name, constraint->name);
+    }
+    if ((is_known && draft->statement->definition->is_guarded) ||
+        (constraint->kind == SQL_FOREIGN_KEY && constraint->is_inline && draft->dialect == SQL_MYSQL)) {
         return;
     }
     if (relation->indexes.count + relation->checks.count + relation->parents.count >= CONSTRAINTS_MAX) {

@@ -111,7 +111,6 @@ static void restart_sequence(struct sql_draft *draft, const struct sql_definitio
 
 static void apply(struct sql_draft *draft, const struct sql_statement *statement) {
     const struct sql_definition *definition = statement->definition;
-    draft->statement = statement;
     switch (definition->kind) {
     case SQL_CREATE_TABLE: create_table(draft, definition); break;
     case SQL_ALTER_TABLE:
@@ -155,6 +154,7 @@ static void note_rows(void *context, const struct sql_query *query) {
 static void apply_all(struct sql_draft *draft, const struct sql_statements *statements) {
     for (size_t i = 0; i < statements->count && !draft->mistake->found; i++) {
         const struct sql_statement *statement = statements->items[i];
+        draft->statement = statement;
         if (statement->command == SQL_DEFINE) {
             apply(draft, statement);
         } else if (statement->command == SQL_QUERY && !draft->is_step) {

@@ -24,7 +24,7 @@ bool sql_define_tables(struct sql_schema *schema, const struct sql_script *scrip
 /* Whether a statement of the set-up is left out, because it changes a skipped table (sql_skipped.h). */
 bool sql_define_skips(const struct sql_schema *schema, const struct sql_statement *statement);
 /* Adds a sentence that counts the skipped objects. There must be at least one. */
-void sql_define_add_note(const struct sql_schema *schema, struct text *out);
+void sql_define_add_note(const struct sql_schema *schema, const char *separator, struct text *out);
 
 /* The relation that an SQL_DEFINE statement changes and therefore locks, or NULL. */
 struct sql_relation *sql_define_target(const struct sql_schema *schema, const struct sql_statement *statement);

@@ -1,14 +1,16 @@
 /* sql_obstacle.c - refuses the statements that use a skipped object (sql_skipped.h), directly or through a foreign key.
  *
  * The set-up may do without a skipped constraint, because its rows are taken to be valid. Its changes of a skipped table
- * are left out, because no other statement can see them. */
+ * are left out, because no other statement can see them. So is a program that it runs, such as a DO block. That
+ * program *spoils* the tables that it may change, and those are skipped. */
+#include <ctype.h>
 #include <string.h>
 
 #include "sim/base/memory.h"
 #include "sim/sql/define/sql_draft.h"
 #include "sim/sql/read/sql_token.h"
 
-enum { OBSTACLES_SHOWN = 5 };
+enum { OBSTACLES_SHOWN = 5, CALLS_FOLLOWED = 4 };
 
 /* ---- The list ---- */
 
@@ -17,7 +19,7 @@ static const struct sql_skipped *hiding(const struct sql_schema *schema, const c
     const struct sql_relation *relation = schema->skips.count > 0 ? sql_relation_find(schema, qualifier, name) : NULL;
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
-        if ((object->uses & SQL_USE_READ) != 0 && sql_same_name(object->table, name) &&
+        if ((object->uses & SQL_USE_READ) != 0 && object->end.line == 0 && sql_same_name(object->table, name) &&
             (relation == NULL || object->relation == relation ||
              (object->relation == NULL &&
               (object->schema == relation->schema || sql_same_name(object->schema, qualifier))))) {
@@ -31,14 +33,76 @@ const struct sql_skipped *sql_obstacle_hiding(const struct sql_schema *schema, c
     return hiding(schema, relation->schema, relation->name);
 }
 
-void sql_obstacle_add(struct sql_draft *draft, struct sql_skipped object) {
-    if (object.kind == NULL) {
-        return;
+/* Whether the text has the word, also in a string or a comment. */
+static bool mentions(const char *text, const char *word) {
+    for (const char *at = text; word != NULL && *word != '\0' && (at = strcasestr(at, word)) != NULL; at++) {
+        int before = at > text ? (unsigned char)at[-1] : ' ', behind = (unsigned char)at[strlen(word)];
+        if (!isalnum(before) && before != '_' && !isalnum(behind) && behind != '_') {
+            return true;
+        }
     }
+    return false;
+}
+
+/* A program may change each table that it names, and by a cascade each child with rows. */
+static void spoil(struct sql_draft *draft, const struct sql_skipped *cause, const char *text, int depth) {
+    static const char *const boundless[] = {"execute",     "alter type", "alter database", "alter sequence",
+                                            "alter index", "drop index", "setval"};
+    for (size_t i = 0; i < sizeof boundless / sizeof *boundless; i++) {
+        if (depth > CALLS_FOLLOWED || mentions(text, boundless[i])) {
+            sql_refuse(draft->mistake, cause->place, "%s, and this one may change any table", cause->reason);
+        }
+    }
+    for (size_t i = 0; i < draft->schema->relations.count; i++) {
+        struct sql_relation *table = draft->schema->relations.items[i];
+        bool is_child = table->parents.count > 0 && sql_draft_of(table)->has_rows;
+        if (mentions(text, table->name) || (is_child && (mentions(text, "delete") || mentions(text, "update")))) {
+            sql_obstacle_add(draft,
+                             (struct sql_skipped){"table", table->name, table->schema, table->name, SQL_USE_TABLE,
+                                                  .place = cause->place, .reason = cause->reason});
+        }
+    }
+    for (size_t i = 0; i < draft->schema->skips.count && !draft->mistake->found; i++) {
+        const struct sql_skipped *other = &draft->schema->skips.items[i];
+        bool is_program = other->changes_rows || other->uses == SQL_USE_CALL || strcmp(other->kind, "view") == 0;
+        if (is_program && other->program != text && mentions(text, other->table != NULL ? other->table : other->name)) {
+            spoil(draft, cause, other->program, depth + 1);
+        }
+    }
+}
+
+/* Applies DROP, DISABLE or ENABLE. An object without a name stands for all of its kind on its table. */
+static void switch_objects(struct sql_draft *draft, const struct sql_skipped *change) {
+    struct sql_skips *skips = &draft->schema->skips;
+    for (size_t i = skips->count; i-- > 0;) {
+        struct sql_skipped *known = &skips->items[i], again = *known;
+        bool is_meant = strcmp(known->kind, change->kind) == 0 &&
+                        (change->name == NULL || sql_same_name(known->name, change->name)) &&
+                        (change->table == NULL || known->relation == change->relation);
+        if (is_meant && change->action == SQL_SKIP_ENDS && known->end.line == 0) {
+            known->end = change->place;
+        } else if (is_meant && change->action == SQL_SKIP_RESUMES && known->end.line > 0) {
+            known->kind = "disabled trigger";
+            again.place = change->place;
+            again.end.line = 0;
+            sql_push(draft->arena, skips, again);
+        }
+    }
+}
+
+void sql_obstacle_add(struct sql_draft *draft, struct sql_skipped object) {
+    object.program = draft->statement->text;
     if (object.table != NULL && strcmp(object.kind, "view") != 0) {
         object.relation = sql_relation_find(draft->schema, object.schema, object.table);
     }
-    sql_push(draft->arena, &draft->schema->skips, object);
+    if (object.action == SQL_SKIP_ENDS || object.action == SQL_SKIP_RESUMES) {
+        switch_objects(draft, &object);
+    } else if (object.action != SQL_SKIP_ALTERS) {
+        sql_push(draft->arena, &draft->schema->skips, object);
+    }
+    if (object.action == SQL_SKIP_RUNS) {
+        spoil(draft, &object, object.program, 0);
+    }
 }
 
 bool sql_obstacle_excuse(struct sql_draft *draft, struct sql_skipped object) {
@@ -57,7 +121,7 @@ bool sql_define_skips(const struct sql_schema *schema, const struct sql_statemen
         return hiding(schema, definition->schema, definition->name) != NULL;
     }
     const struct sql_skipped *object = target != NULL ? hiding(schema, target->schema, target->name) : NULL;
-    return object != NULL && object->relation != NULL; /* a change of a view reaches its tables */
+    return object != NULL && strcmp(object->kind, "view") != 0; /* a change of a view reaches its tables */
 }
 
 /* ---- Uses ---- */
@@ -171,9 +235,13 @@ static bool is_used(const struct obstacle_search *search, const struct sql_skipp
     if ((object->uses & SQL_USE_DEFAULT) != 0) {
         return (access->uses & (SQL_USE_INSERT | SQL_USE_UPDATE)) != 0 && needs_default(search, query, object->column);
     }
+    uint32_t line = search->statement->place.line;
+    if (object->end.line > 0 && (object->end.line < line || !object->changes_rows)) {
+        return false;
+    }
     if (object->changes_rows) { /* InnoDB's cascades fire no triggers */
         return uses != 0 && (query != NULL || !sql_is_innodb(search->schema->values->dialect)) &&
-               object->place.line <= search->statement->place.line;
+               object->place.line <= line;
     }
     if (search->is_setup) {
         return (uses & SQL_USE_READ) != 0;
@@ -199,6 +267,13 @@ static void visit(struct obstacle_search *search, struct access access) {
         const struct sql_skipped *object = &search->schema->skips.items[i];
         if (object->relation == access.relation && is_used(search, object, &access)) {
             report(search, object);
+        }
+        for (size_t k = 0; object->uses == SQL_USE_SEQUENCE && k < access.relation->columns.count; k++) {
+            const struct sql_column *column = &access.relation->columns.items[k];
+            if (column->sequence != NULL && sql_same_name(column->sequence->name, object->name) &&
+                needs_default(search, access.query, column->name)) {
+                report(search, object);
+            }
         }
     }
     for (size_t i = 0; i < access.relation->children.count; i++) {
@@ -254,9 +329,11 @@ static void visit_statement(struct obstacle_search *search, const struct sql_sta
     if (definition != NULL) {
         visit_named(search, definition->schema, definition->name, access);
     }
-    for (size_t i = 0; !search->is_setup && i < search->schema->skips.count; i++) {
+    for (size_t i = 0; i < search->schema->skips.count; i++) {
         const struct sql_skipped *object = &search->schema->skips.items[i];
-        if ((object->uses & SQL_USE_CALL) != 0 && has_word(search, object->name, true)) {
+        if (object->uses == SQL_USE_CALL
+                ? !search->is_setup && has_word(search, object->name, true)
+                : object->uses == SQL_USE_SEQUENCE && mentions(statement->text, object->name)) {
             report(search, object);
         }
     }
@@ -267,15 +344,7 @@ static bool is_error(const struct sql_skipped *object) {
     return strstr(object->reason, "model") == NULL || strstr(object->reason, "did you mean") != NULL;
 }
 
-static void refuse(struct obstacle_search *search, const struct sql_script *script, struct sql_mistake *mistake) {
-    static const char *const servers[SQL_ORACLE + 1] = {[SQL_STANDARD] = "postgres",
-                                                        [SQL_POSTGRES] = "postgres",
-                                                        [SQL_MYSQL] = "mysql",
-                                                        [SQL_MARIADB] = "mariadb",
-                                                        [SQL_SQLITE] = "sqlite"};
-    const char *server =
-        servers[script->shown != SQL_STANDARD && !sql_is_innodb(script->values.dialect) ? script->shown
-                                                                                        : script->values.dialect];
+static void refuse(struct obstacle_search *search, struct sql_mistake *mistake) {
     if (is_error(search->found.items[0])) {
         sql_refuse(mistake, search->found.items[0]->place, "%s", search->found.items[0]->reason);
         return;
@@ -285,10 +354,6 @@ static void refuse(struct obstacle_search *search, const struct sql_script *scri
     }
     sql_refuse(mistake, search->place, "%s", "");
     text_add(&mistake->message, "%s", text_string(&search->message));
-    if (server != NULL) {
-        text_add(&mistake->message, ". A real server can run the file: ccsim %s FILE --on %s",
-                 script->sessions.items[0].is_type ? "run" : "play", server);
-    }
 }
 
 void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script) {
@@ -307,7 +372,7 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
         visit_statement(&search, script->setup.items[i]);
     }
     if (search.found.count > 0) {
-        refuse(&search, script, draft->mistake);
+        refuse(&search, draft->mistake);
     }
     vector_free(&search.found);
     vector_free(&search.followed[0]);
@@ -315,18 +380,21 @@ void sql_obstacle_check(struct sql_draft *draft, const struct sql_script *script
     text_free(&search.message);
 }
 
-void sql_define_add_note(const struct sql_schema *schema, struct text *out) {
+void sql_define_add_note(const struct sql_schema *schema, const char *separator, struct text *out) {
     size_t count = 0;
     struct text names = {0};
     for (size_t i = 0; i < schema->skips.count; i++) {
         const struct sql_skipped *object = &schema->skips.items[i];
-        if ((i == 0 || object->reason != object[-1].reason) && ++count <= 3) { /* a foreign key has two entries */
+        if (object->end.line == 0 && (i == 0 || object->reason != object[-1].reason) &&
+            ++count <= 3) { /* a foreign key has two entries */
             text_add(&names, "%s", count > 1 ? ", " : "");
             add_name(object, &names);
         }
     }
-    text_add(out, "ccsim skipped %zu object%s that it does not model and no statement uses: %s", count,
-             count == 1 ? "" : "s", text_string(&names));
+    if (count > 0) {
+        text_add(out, "%sccsim skipped %zu object%s that it does not model and no statement uses: %s", separator, count,
+                 count == 1 ? "" : "s", text_string(&names));
+    }
     if (count > 3) {
         text_add(out, " and %zu more", count - 3);
     }

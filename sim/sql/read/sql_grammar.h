@@ -128,6 +128,10 @@ void sql_read_drop(struct sql_parser *parser);
 void sql_read_tables(struct sql_parser *parser); /* into the statement's `tables` */
 struct sql_definition *sql_definition_begin(struct sql_parser *parser, enum sql_definition_kind kind);
 const char *sql_sequence_in(struct sql_parser *parser, const struct sql_expr *expr); /* from 'public.s', or NULL */
+struct sql_type sql_enum_type(struct sql_parser *parser, const struct sql_names *labels);
+struct sql_enum *sql_enum_named(const struct sql_parse *file, const char *name);
+/* Gives the column the type, if it is an enum. */
+void sql_enum_use(struct sql_parser *parser, const char *name, struct sql_column_definition *column);
 
 /* sql_rewrite.c */
 struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_expr *row, struct sql_query *query);
@@ -146,6 +150,8 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
                        struct sql_column_definition *column, bool is_type);
 void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, struct sql_part part);
 void sql_skip_statement(struct sql_parser *parser);
+/* The next token outside brackets that matches the phrase, or the end. Another token must precede `token`. */
+const struct sql_token *sql_phrase_find(const struct sql_token *token, const char *phrase);
 
 /* sql_parse.c */
 void sql_read_setting(struct sql_parser *parser); /* name [=] value */

@@ -122,7 +122,7 @@ static bool is_idle(const char *name, const char *setting) {
                           "time_zone|extra_float_digits|role|authorization|character_set_client|character_set_results|"
                           "collation_connection|sql_notes|sql_log_bin|gtid_purged|nocount|ansi_nulls|ansi_padding|"
                           "quoted_identifier|serveroutput|sql_mode|sql_auto_is_null|wait_timeout|"
-                          "identity_insert|cte_max_recursion_depth|max_recursive_iterations") ||
+                          "innodb_strict_mode|identity_insert|cte_max_recursion_depth|max_recursive_iterations") ||
            (strcmp(setting, "0") == 0 &&
             is_among(name, "statement_timeout|idle_in_transaction_session_timeout|transaction_timeout"));
 }

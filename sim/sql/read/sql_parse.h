@@ -11,9 +11,17 @@ enum { SQL_DEPTH_MAX = 200, SQL_QUERY_LEVELS = 4 /* the levels that a query coun
 
 enum { SQL_VARIABLES_MAX = 1000 };
 
+struct sql_enum_use {
+    struct sql_definition *table;
+    const char *column;
+};
+
 struct sql_enum {
     const char *name;
     struct sql_names labels;
+    struct {
+        SQL_LIST(struct sql_enum_use);
+    } uses;
 };
 
 /* What the statements of one file share. The caller sets the pointers, and zeroes the rest. */
@@ -23,8 +31,9 @@ struct sql_parse {
     struct sql_names *variables;
     struct sql_mistake *mistake;
     const struct sql_pgbench *pgbench; /* may be NULL (sql_script.h) */
-    bool skips;   /* DDL that ccsim does not model is no mistake, but goes into the statement's `skips` */
-    bool splices; /* as in pgbench, a variable is also replaced inside quotes */
+    bool skips;      /* DDL that ccsim does not model is no mistake, but goes into the statement's `skips` */
+    bool is_guarded; /* in a DO block, DDL may meet an object that exists already */
+    bool splices;    /* as in pgbench, a variable is also replaced inside quotes */
     struct {
         SQL_LIST(struct sql_enum);
     } enums;                       /* from CREATE TYPE, which becomes SQL_NOTHING */

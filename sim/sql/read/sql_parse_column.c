@@ -36,15 +36,6 @@ static const struct {
      "int4range|int8range|numrange|daterange|tsrange|tstzrange|ltree|image",
      {.kind = SQL_OPAQUE}}};
 
-static struct sql_type enum_type(struct sql_parser *parser, const struct sql_names *labels) {
-    struct sql_values *values = parser->file->values;
-    int64_t *texts = sql_arena_new(parser->arena, labels->count + 1, sizeof *texts);
-    for (size_t i = 0; i < labels->count; i++) {
-        texts[i] = sql_text(values, labels->items[i], strlen(labels->items[i]));
-    }
-    return (struct sql_type){.kind = SQL_TEXT, .labels = sql_tuple(values, texts, labels->count)};
-}
-
 /* SQLite takes any words as a type, and looks for these parts in them. */
 static struct sql_type read_affinity(struct sql_parser *parser, const char *name) {
     struct text words = {0};
@@ -72,11 +63,7 @@ static void read_user_type(struct sql_parser *parser, struct sql_column_definiti
         sql_expected(parser, "a type");
     }
     const char *name = sql_read_label(parser);
-    for (size_t i = 0; i < parser->file->enums.count; i++) {
-        if (sql_same_name(parser->file->enums.items[i].name, name)) {
-            column->type = enum_type(parser, &parser->file->enums.items[i].labels);
-        }
-    }
+    sql_enum_use(parser, name, column);
     if (column->type.kind == SQL_UNKNOWN && (parser->running == SQL_SQLITE || parser->written == SQL_SQLITE)) {
         column->type = read_affinity(parser, name);
     } else if (column->type.kind == SQL_UNKNOWN) {
@@ -107,7 +94,7 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
             const char *label = sql_read_label(parser);
             sql_push(parser->arena, &labels, label);
         } while (sql_accept(parser, ","));
-        *type = enum_type(parser, &labels);
+        *type = sql_enum_type(parser, &labels);
     } else if (type->form == SQL_FORM_BIT) {
         int64_t bits = read_size(parser, INT32_MAX);
         type->bits = (uint8_t)(bits < 64 ? bits : 64);
@@ -196,10 +183,7 @@ static bool is_quoted_type(const struct sql_parser *parser, const struct sql_tok
     }
     const char *text = sql_token_text(parser->arena, name, parser->written);
     bool is_plain = *text != '\0' && text[strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0';
-    for (size_t i = 0; i < parser->file->enums.count; i++) {
-        is_plain &= !sql_same_name(parser->file->enums.items[i].name, text);
-    }
-    return is_plain;
+    return is_plain && sql_enum_named(parser->file, text) == NULL;
 }
 
 void sql_read_type(struct sql_parser *parser, struct sql_column_definition *column) {

@@ -13,6 +13,7 @@ struct sql_definition *sql_definition_begin(struct sql_parser *parser, enum sql_
     statement->definition =
         sql_arena_copy(parser->arena, &(struct sql_definition){.kind = kind, .place = statement->place},
                        sizeof(struct sql_definition));
+    statement->definition->is_guarded = parser->file->is_guarded;
     return statement->definition;
 }
 
@@ -49,7 +50,8 @@ static void refuse_object(struct sql_parser *parser, const char *expected) {
                    {"type", "types other than CREATE TYPE ... AS ENUM"},
                    {"collation", "collations of your own"},
                    {"foreign table|virtual table|server", "foreign and virtual tables"},
-                   {"attach partition", partitions}};
+                   {"attach partition", partitions},
+                   {"index", "ALTER INDEX"}};
     for (size_t ahead = 0; ahead < 16; ahead++) {
         for (size_t i = 0; i < sizeof objects / sizeof *objects; i++) {
             if (sql_phrase_at(sql_peek(parser, ahead), objects[i].phrase)) {
@@ -61,6 +63,94 @@ static void refuse_object(struct sql_parser *parser, const char *expected) {
         }
     }
     sql_expected(parser, expected);
+}
+
+/* ---- Enums. The last labels of a type hold from the start. ---- */
+
+struct sql_type sql_enum_type(struct sql_parser *parser, const struct sql_names *labels) {
+    struct sql_values *values = parser->file->values;
+    int64_t *texts = sql_arena_new(parser->arena, labels->count + 1, sizeof *texts);
+    for (size_t i = 0; i < labels->count; i++) {
+        texts[i] = sql_text(values, labels->items[i], strlen(labels->items[i]));
+    }
+    return (struct sql_type){.kind = SQL_TEXT, .labels = sql_tuple(values, texts, labels->count)};
+}
+
+struct sql_enum *sql_enum_named(const struct sql_parse *file, const char *name) {
+    for (size_t i = file->enums.count; i-- > 0;) {
+        if (sql_same_name(file->enums.items[i].name, name)) {
+            return &file->enums.items[i];
+        }
+    }
+    return NULL;
+}
+
+void sql_enum_use(struct sql_parser *parser, const char *name, struct sql_column_definition *column) {
+    struct sql_enum *type = sql_enum_named(parser->file, name);
+    if (type != NULL) {
+        column->type = sql_enum_type(parser, &type->labels);
+        sql_push(parser->arena, &type->uses, ((struct sql_enum_use){parser->statement->definition, column->name}));
+    }
+}
+
+static void read_create_type(struct sql_parser *parser) {
+    struct sql_enum type = {.name = sql_read_path(parser, NULL)};
+    if (!sql_accept(parser, "as enum (")) {
+        sql_unmodelled(parser, "types other than CREATE TYPE ... AS ENUM");
+    }
+    do {
+        const char *label = sql_read_label(parser);
+        sql_push(parser->arena, &type.labels, label);
+    } while (sql_accept(parser, ","));
+    sql_expect(parser, ")");
+    if (!parser->file->is_guarded || sql_enum_named(parser->file, type.name) == NULL) {
+        sql_push(parser->arena, &parser->file->enums, type);
+    }
+}
+
+static void add_label(struct sql_parser *parser, struct sql_names *labels) {
+    const char *label = sql_read_label(parser);
+    bool is_after = sql_sees(parser, "after");
+    const char *neighbour = sql_accept(parser, "before|after") ? sql_read_label(parser) : NULL;
+    size_t at = labels->count;
+    for (size_t i = 0; i < labels->count; i++) {
+        if (strcmp(labels->items[i], label) == 0) {
+            return;
+        }
+        at = neighbour != NULL && strcmp(labels->items[i], neighbour) == 0 ? i + is_after : at;
+    }
+    sql_push(parser->arena, labels, label);
+    memmove(&labels->items[at + 1], &labels->items[at], (labels->count - 1 - at) * sizeof *labels->items);
+    labels->items[at] = label;
+}
+
+static void read_alter_type(struct sql_parser *parser) {
+    struct sql_enum *type = sql_enum_named(parser->file, sql_read_path(parser, NULL));
+    struct sql_skipped change = {"type", .action = SQL_SKIP_ALTERS, .place = parser->statement->place,
+                                 .reason = "ccsim does not model this change of a type"};
+    sql_push(parser->arena, &parser->statement->skips, change); /* it refuses the statement in a session */
+    if (type != NULL && sql_accept(parser, "rename to")) {
+        type->name = sql_read_name(parser);
+    } else if (type != NULL && sql_accept(parser, "add value if not exists|add value")) {
+        add_label(parser, &type->labels);
+    } else if (type != NULL && sql_sees(parser, "rename value")) {
+        type->name = ""; /* a later column has an unknown type */
+    }
+    for (size_t i = 0; type != NULL && i < type->uses.count; i++) {
+        struct sql_definition *table = type->uses.items[i].table;
+        for (size_t k = 0; table != NULL && k < table->alterations.count; k++) {
+            struct sql_column_definition *column = &table->alterations.items[k].column;
+            if (column->type.labels != 0 && sql_same_name(column->name, type->uses.items[i].column)) {
+                column->type = sql_enum_type(parser, &type->labels);
+            }
+        }
+        if (table != NULL && sql_sees(parser, "rename value")) { /* its rows, defaults and checks have the old label */
+            sql_push(parser->arena, &parser->statement->skips,
+                     ((struct sql_skipped){"table", table->name, table->schema, table->name, SQL_USE_TABLE,
+                                           .place = change.place, .reason = change.reason}));
+        }
+    }
+    parser->at = parser->last;
 }
 
 /* ---- CREATE ---- */
@@ -190,19 +280,6 @@ static void read_create_sequence(struct sql_parser *parser) {
     sequence->step = options.step;
 }
 
-static void read_create_type(struct sql_parser *parser) {
-    struct sql_enum type = {.name = sql_read_path(parser, NULL)};
-    if (!sql_accept(parser, "as enum (")) {
-        sql_unmodelled(parser, "types other than CREATE TYPE ... AS ENUM");
-    }
-    do {
-        const char *label = sql_read_label(parser);
-        sql_push(parser->arena, &type.labels, label);
-    } while (sql_accept(parser, ","));
-    sql_expect(parser, ")");
-    sql_push(parser->arena, &parser->file->enums, type);
-}
-
 void sql_read_create(struct sql_parser *parser) {
     sql_accept(parser, "or replace|or alter|unlogged");
     sql_forbid(parser, "temporary|temp|global temporary|local temporary|table #", "temporary tables");
@@ -278,7 +355,7 @@ static void read_alteration(struct sql_parser *parser, struct sql_definition *ta
     sql_forbid(parser, "rename to|rename as|rename index|rename key|rename constraint|set schema",
                "the renaming of tables, indexes and constraints");
     sql_forbid(parser, "enable row level|force row level", "row security");
-    sql_forbid(parser, "enable trigger|disable trigger", "triggers");
+    sql_forbid(parser, "enable trigger|disable trigger|enable always|enable replica", "triggers");
     sql_forbid(parser, "convert to", "CONVERT TO CHARACTER SET");
     if (sql_accept(parser, "add|with check add")) {
         if (sql_sees(parser, "(") || (sql_sees(parser, "column (") && sql_accept(parser, "column"))) {
@@ -319,13 +396,7 @@ static void read_alter_table(struct sql_parser *parser) {
     table->is_optional = sql_accept(parser, "if exists");
     sql_accept(parser, "only");
     table->name = sql_read_path(parser, &table->schema);
-    /* A skipped trigger counts even while it is disabled. */
-    bool switches = parser->may_skip && sql_sees(parser, "enable trigger|disable trigger|enable always|enable replica");
-    if (switches) {
-        sql_push(parser->arena, &parser->statement->skips,
-                 ((struct sql_skipped){.place = parser->at->place, .reason = "ccsim does not model triggers"}));
-    }
-    if (switches || sql_sees(parser, "disable keys|enable keys")) {
+    if (sql_sees(parser, "disable keys|enable keys")) {
         ignore_statement(parser);
         return;
     }
@@ -359,6 +430,8 @@ void sql_read_alter(struct sql_parser *parser) {
         read_alter_table(parser);
     } else if (sql_accept(parser, "sequence")) {
         read_alter_sequence(parser);
+    } else if (parser->may_skip && sql_accept(parser, "type")) {
+        read_alter_type(parser);
     } else if (sql_accept(parser, "database")) {
         parser->statement->scope = sql_read_label(parser);
         sql_expect(parser, "set");

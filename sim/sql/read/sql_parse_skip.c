@@ -18,8 +18,7 @@ static void keep(struct sql_parser *parser, struct sql_skipped object) {
 
 /* ---- Tokens ---- */
 
-/* The next token outside brackets that matches the phrase, or that ends the element. */
-static const struct sql_token *find(const struct sql_token *token, const char *phrase) {
+const struct sql_token *sql_phrase_find(const struct sql_token *token, const char *phrase) {
     for (int depth = 0; token->kind != SQL_TOKEN_END; token++) {
         if (depth == 0 && sql_phrase_at(token, phrase) && !sql_phrase_at(token - 1, "set|by")) {
             break;
@@ -44,7 +43,7 @@ static const char *path_at(struct sql_parser *parser, const struct sql_token *to
 }
 
 static const struct sql_token *behind(const struct sql_token *token, const char *phrase) {
-    token = find(token, phrase);
+    token = sql_phrase_find(token, phrase);
     return token + sql_phrase_at(token, phrase);
 }
 
@@ -119,7 +118,7 @@ static void keep_constraint(struct sql_parser *parser, const struct sql_definiti
     if (sql_phrase_at(start, "check")) {
         object.kind = "check";
     } else if (sql_phrase_at(start, "key|index|unique|exclude")) {
-        const struct sql_token *keys = find(start, "(");
+        const struct sql_token *keys = sql_phrase_find(start, "(");
         struct sql_names first = names_in(parser, keys, parser->at);
         object.kind = "index";
         if (table->kind == SQL_CREATE_INDEX || sql_phrase_at(start, "key|index")) {
@@ -138,7 +137,7 @@ static void keep_constraint(struct sql_parser *parser, const struct sql_definiti
     keep(parser, object);
     if (strcmp(object.kind, "foreign key") == 0) { /* the parent's side */
         object = parser->statement->skips.items[parser->statement->skips.count - 1];
-        const struct sql_token *parent = behind(start, "references"), *keys = find(parent, "(|on|match|,|)");
+        const struct sql_token *parent = behind(start, "references"), *keys = sql_phrase_find(parent, "(|on|match|,|)");
         object.table = path_at(parser, parent, &object.schema);
         object.columns = names_in(parser, keys, sql_token_is(keys, "(") ? sql_behind_brackets(keys) : keys);
         object.uses = SQL_USE_UPDATE | SQL_USE_DELETE | SQL_USE_TRUNCATE;
@@ -160,8 +159,9 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
         part.start + (sql_token_is(part.start, "constraint") && is_name(part.start + 1) ? 2 : 0);
     struct sql_skipped object = {"column", column->name, table->schema, table->name, .column = column->name};
     table->alterations.count = part.alterations;
-    parser->at = find(word + (word != parser->last), ",|)|not null|default|constraint|check|references|primary key|"
-                                                     "unique|comment|generated");
+    parser->at =
+        sql_phrase_find(word + (word != parser->last), ",|)|not null|default|constraint|check|references|primary key|"
+                                                       "unique|comment|generated");
     if (is_type || sql_phrase_at(word, "collate")) {
         column->type = (struct sql_type){.kind = SQL_OPAQUE};
         object.uses = SQL_USE_NAME;
@@ -172,7 +172,8 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
     } else if (sql_phrase_at(word, "generated always as (|as (")) {
         column->generated = NULL;
         column->not_null = false;
-        parser->at = find(parser->at, ",|)|constraint|check|references|primary key|unique"); /* behind NOT NULL */
+        parser->at =
+            sql_phrase_find(parser->at, ",|)|constraint|check|references|primary key|unique"); /* behind NOT NULL */
         object.kind = "generated column";
         object.uses = SQL_USE_NAME | SQL_USE_INSERT | SQL_USE_UPDATE;
         object.columns = names_in(parser, word, parser->at);
@@ -184,18 +185,35 @@ bool sql_skip_property(struct sql_parser *parser, struct sql_definition *table, 
     return true;
 }
 
+/* DISABLE TRIGGER ALL also disables the foreign keys, so the table is skipped until ENABLE TRIGGER ALL. */
+static void keep_switch(struct sql_parser *parser, const struct sql_definition *table, const struct sql_token *start) {
+    const struct sql_token *name = behind(start, "trigger");
+    const char *schema;
+    bool enables = sql_token_is(start, "enable");
+    struct sql_skipped object = {"trigger", sql_phrase_at(name, "all|user") ? NULL : path_at(parser, name, &schema),
+                                 table->schema, table->name, .action = enables ? SQL_SKIP_RESUMES : SQL_SKIP_ENDS};
+    keep(parser, object);
+    if (sql_token_is(name, "all")) {
+        keep(parser, (struct sql_skipped){"disabled foreign keys", NULL, table->schema, table->name, SQL_USE_TABLE,
+                                          .action = enables ? SQL_SKIP_ENDS : SQL_SKIP_CREATES, .place = start->place,
+                                          .reason = "ccsim does not model DISABLE TRIGGER ALL"});
+    }
+}
+
 void sql_skip_element(struct sql_parser *parser, struct sql_definition *table, struct sql_part part) {
     check_part(parser, table, part.alterations);
     if (!must_skip(parser) || part.start == parser->last) {
         return;
     }
     table->alterations.count = part.alterations;
-    parser->at = find(part.start, ",|)");
+    parser->at = sql_phrase_find(part.start, ",|)");
     const struct sql_token *name = part.start + sql_phrase_at(part.start, "alter column|alter");
     if (name != part.start && is_name(name) && sql_phrase_at(name + 1, "set default")) {
         const char *column = sql_token_text(parser->arena, name, parser->written);
         keep(parser,
              (struct sql_skipped){"default", column, table->schema, table->name, SQL_USE_DEFAULT, .column = column});
+    } else if (sql_phrase_at(part.start, "enable trigger|disable trigger|enable always trigger")) {
+        keep_switch(parser, table, part.start);
     } else {
         keep_constraint(parser, table, part.start, NULL);
     }
@@ -227,16 +245,16 @@ static void read_events(struct sql_parser *parser, const struct sql_token *token
 }
 
 static const char kinds[] =
-    "event trigger|trigger|rule|policy|view|foreign table|virtual table|function|aggregate|"
+    "event trigger|trigger|rule|policy|view|foreign table|virtual table|temporary table|temp table|function|aggregate|"
     "procedure|proc|domain|type|event|package|collation|server|operator|cast|text search|"
     "attach partition|language|subscription|foreign data wrapper|access method|conversion|transform";
 
 static void skip_object(struct sql_parser *parser) {
-    const struct sql_token *kind = find(parser->tokens + 1, kinds), *name = kind + sql_phrase_at(kind, kinds);
+    const struct sql_token *kind = sql_phrase_find(parser->tokens + 1, kinds),
+                           *name = kind + sql_phrase_at(kind, kinds);
     bool creates = sql_token_is(parser->tokens, "create");
-    if (name == kind || kind > parser->tokens + 20 ||
-        (!creates && sql_token_is(kind, "type") && find(name, "value") != parser->last)) {
-        return; /* ALTER TYPE with VALUE changes an enum */
+    if (name == kind || kind > parser->tokens + 20) {
+        return;
     }
     struct sql_skipped object = {
         .kind = sql_lower_case(
@@ -247,18 +265,18 @@ static void skip_object(struct sql_parser *parser) {
     } else if (sql_token_is(kind, "policy")) {
         object.table = path_at(parser, behind(name, "on"), &object.schema);
         object.uses = SQL_USE_TABLE;
-    } else if (sql_phrase_at(kind, "view|foreign table|virtual table")) {
+    } else if (sql_phrase_at(kind, "view|foreign table|virtual table|temporary table|temp table")) {
         object.table = object.name;
         object.uses = SQL_USE_TABLE;
-    } else if (sql_phrase_at(kind, "function|aggregate")) {
+    } else if (sql_phrase_at(kind, "function|aggregate|procedure|proc")) {
         object.uses = SQL_USE_CALL;
     }
     if (strstr(text_string(&parser->file->mistake->message), "does not model") == NULL) {
         text_clear(&parser->file->mistake->message);
         text_add(&parser->file->mistake->message, "ccsim does not model this %s", object.kind);
     }
-    object.uses = creates ? object.uses : 0;
-    object.kind = creates ? object.kind : NULL;
+    bool ends = sql_token_is(parser->tokens, "drop") && object.uses != SQL_USE_CALL; /* a function may have namesakes */
+    object.action = creates ? SQL_SKIP_CREATES : ends ? SQL_SKIP_ENDS : SQL_SKIP_ALTERS;
     keep(parser, object);
 }
 
@@ -272,15 +290,25 @@ void sql_skip_statement(struct sql_parser *parser) {
     if (parser->may_skip && table != NULL && parser->at != parser->last && !sql_parse_begins(parser->at)) {
         sql_expected(parser, "the end of the statement");
     }
+    if (must_skip(parser) && sql_phrase_at(parser->tokens, sql_is_innodb(parser->written) ? "call" : "call|do")) {
+        keep(parser, (struct sql_skipped){"statement", .action = SQL_SKIP_RUNS});
+        statement->command = SQL_NOTHING;
+        statement->query = NULL;
+    }
     if (!must_skip(parser) || !sql_phrase_at(parser->tokens, "create|alter|drop|refresh")) {
         return;
     }
     if (is_index && table->name != NULL) {
-        keep_constraint(parser, table, find(parser->tokens + 1, "unique|clustered|index"), NULL);
+        keep_constraint(parser, table, sql_phrase_find(parser->tokens + 1, "unique|clustered|index"), NULL);
         table->alterations.count = 0;
     } else if (table != NULL && table->name != NULL && table->kind <= SQL_ALTER_TABLE && *table->name != '\0') {
         keep(parser, whole(table));
         keep_other_table(parser, behind(parser->tokens + 1, "partition of|inherits (")); /* its foreign keys stay */
+    } else if (table != NULL && table->kind >= SQL_CREATE_SEQUENCE && *table->name != '\0') {
+        keep(parser, (struct sql_skipped){"sequence", table->name, .uses = SQL_USE_SEQUENCE});
+        table->kind = SQL_CREATE_SEQUENCE;
+        table->is_optional = true;
+        table->step = 1;
     } else if (table == NULL) {
         skip_object(parser);
     }
