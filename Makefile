@@ -182,10 +182,11 @@ determinism: ## one SHA-256 for both compilers, -O0 and -O3, any number of worke
 	@scripts/determinism.sh
 
 .PHONY: docs install install-check uninstall libraries clean help
-docs: all ## print docs/reference/options.md and docs/reference/metrics.md from the program's own tables
+docs: all ## print options.md, metrics.md and functions.md of docs/reference from the program's own tables
 	$(BUILD)/ccsim help --options-markdown > $(BUILD)/options.md
 	awk -f scripts/merge_options.awk $(BUILD)/options.md > docs/reference/options.md
 	$(BUILD)/ccsim help --metrics-markdown > $(BUILD)/metrics.md && cp $(BUILD)/metrics.md docs/reference/metrics.md
+	$(BUILD)/ccsim help --functions-markdown > $(BUILD)/functions.md && cp $(BUILD)/functions.md docs/reference/functions.md
 install: install-check all ## install program, experiments, manual and web page (if it is built) under PREFIX=/usr/local
 	@scripts/install.sh add "$(DESTDIR)$(PREFIX)" $(BUILD)/ccsim
 install-check:

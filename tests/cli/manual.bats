@@ -21,6 +21,10 @@ load common
     diff -u "$root/docs/reference/metrics.md" <("$ccsim" help --metrics-markdown)
 }
 
+@test "docs/reference/functions.md is what the program prints (else: make docs)" {
+    diff -u "$root/docs/reference/functions.md" <("$ccsim" help --functions-markdown)
+}
+
 @test "every name that is listed has an entry" {
     for kind in algorithms workloads metrics options reasons; do
         "$ccsim" list "$kind"

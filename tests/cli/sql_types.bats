@@ -112,3 +112,52 @@ refuses() {
     expect '01,1' sqlite "CREATE TABLE t (a LONGVARCHAR, b UNSIGNED BIG INT NOT NULL); INSERT INTO t VALUES ('01', '01')" \
         "SELECT a, b FROM t"
 }
+
+@test "JSON constructors give the product's spelling" {
+    local table="CREATE TABLE t (d decimal(9, 2), s varchar(9), at timestamp, j json);
+        INSERT INTO t VALUES (12.5, 'a\"b', '2024-02-29 13:45:10', '{\"b\":1}')"
+    expect '{"a": [true, null], "d": 12.50, "at": "2024-02-29T13:45:10"} | {"s" : "a\"b", "j" : {"b":1}} | [1, 2],"a\"b",null' \
+        postgres "$table" "SELECT jsonb_build_object('at', at, 'd', d, 'a', jsonb_build_array(d > 1, NULL)) FROM t" \
+        "SELECT json_build_object('s', s, 'j', j) FROM t" "SELECT json_array(1, NULL, 2), to_jsonb(s), to_json(NULL::int) FROM t"
+    local object="SELECT json_object('j', j, 'd', d, 'a', json_array(at, NULL)) FROM t"
+    expect '{"a": ["2024-02-29 13:45:10.000000", null], "d": 12.50, "j": {"b": 1}}' mysql "$table" "$object"
+    expect '{"j": {"b":1}, "d": 12.50, "a": ["2024-02-29 13:45:10", null]}' mariadb "$table" "$object"
+    expect '{"j":"{\"b\":1}","d":12.5,"a":["2024-02-29 13:45:10",null]}' sqlite "$table" "$object"
+    refuses 'pairs of a key and a value' postgres jsonb "jsonb_build_object('a')"
+    refuses 'key of a JSON object' mysql json 'json_object(NULL, 1)'
+}
+
+@test "the fields and distances of times" {
+    local table="CREATE TABLE t (a timestamp(2), d date); INSERT INTO t VALUES ('2024-02-29 13:45:10.25', '2024-01-31')"
+    expect '1709214310.250000,1706659200,2024,45,10.25 | 34149600.000000,50 | 2024-03-02 13:45:11.75,2023-11-14 22:13:20.5' postgres "$table" \
+        "SELECT extract(epoch FROM a), extract(epoch FROM d), extract(year FROM a), extract(minute FROM a), date_part('second', a) FROM t" \
+        "SELECT extract(epoch FROM interval '1 year 1 month'), extract(hour FROM interval '50 hours')" \
+        "SELECT a + make_interval(days => 2, secs => 1.5), to_timestamp(1700000000.5)::timestamp FROM t"
+    expect '1709214310.25,2023-11-14 22:13:20,-709,29,2,10' mysql "$table" \
+        "SELECT unix_timestamp(a), from_unixtime(1700000000), timestampdiff(HOUR, a, d), datediff(a, d), month(a), second(a) FROM t"
+    refuses 'unit or range of time' postgres int "extract(week FROM now())"
+    refuses 'unit or range of time' mysql int "timestampdiff(MONTH, now(), now())"
+    refuses 'functions.md lists' postgres text "to_char(now(), 'YYYY')"
+}
+
+@test "a comparison or a value that would differ from the server's is refused" {
+    refuses 'order of JSON' postgres boolean "'9'::jsonb < '10'"
+    refuses 'order of JSON' mysql int "(SELECT 1 FROM t ORDER BY CAST('1' AS json))"
+    refuses 'error 42883' postgres boolean "'{}'::json = '{}'"
+    refuses 'error 42883' postgres json '(SELECT DISTINCT v FROM t)'
+    refuses 'operator - is not modelled for JSON' postgres jsonb "'{}'::jsonb - 'a'"
+    refuses 'timetz' postgres timetz "'10:00+02'"
+    refuses 'NaN' postgres numeric "'NaN'"
+    refuses 'substring with a pattern' postgres text "substring('abc' FROM 'b.')"
+    refuses 'declared order' mysql "set('a', 'b')" "'b,a'"
+    refuses 'SET as a number' mysql "set('a', 'b')" '(SELECT v & 1 FROM t)'
+    refuses 'UNION of texts' mysql 'varchar(9) COLLATE utf8mb4_bin' "(SELECT v FROM t UNION SELECT lower('a'))"
+    expect '1 | a,c' mysql "CREATE TABLE t (v set('a', 'b', 'c'))" "INSERT INTO t VALUES ('a,c')" 'SELECT v FROM t'
+    expect '22P02 | 42804 | 42804 | t' postgres 'CREATE TABLE t (j json, n int)' "INSERT INTO t VALUES ('{bad')" \
+        'UPDATE t SET j = 5' 'UPDATE t SET n = true' 'SELECT concat(true)'
+}
+
+@test "MariaDB rejects FOR SHARE and OF" {
+    expect '1064 | 1064 | 1' mariadb 'CREATE TABLE t (id int); INSERT INTO t VALUES (1)' 'SELECT id FROM t FOR SHARE' \
+        'SELECT id FROM t FOR UPDATE OF t' 'SELECT id FROM t LOCK IN SHARE MODE'
+}

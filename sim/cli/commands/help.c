@@ -12,7 +12,7 @@
 #include "sim/lab/run/lab.h"
 #include "sim/lab/system/jsonout.h"
 
-enum { SUGGESTION_BYTES = 160, KEY_OPTIONS = 256, KEY_METRICS, KEY_JSON, KEY_MAN, KEY_COMPLETE };
+enum { SUGGESTION_BYTES = 160, KEY_OPTIONS = 256, KEY_METRICS, KEY_FUNCTIONS, KEY_JSON, KEY_MAN, KEY_COMPLETE };
 
 struct help {
     struct text words;
@@ -24,6 +24,7 @@ struct help {
 static const struct argp_option help_options[] = {
     {.name = "options-markdown", .key = KEY_OPTIONS, .doc = "print all options as Markdown"},
     {.name = "metrics-markdown", .key = KEY_METRICS, .doc = "print all metrics as Markdown"},
+    {.name = "functions-markdown", .key = KEY_FUNCTIONS, .doc = "print all SQL functions as Markdown"},
     {.name = "json", .key = KEY_JSON, .doc = "print the entry as one JSON object"},
     {.name = "man", .key = KEY_MAN, .doc = "print the source of the man page of ccsim, or of the command WORD"},
     {.name = "complete",
@@ -38,6 +39,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     switch (key) {
     case KEY_OPTIONS: help->page = manual_options_markdown; return 0;
     case KEY_METRICS: help->page = manual_metrics_markdown; return 0;
+    case KEY_FUNCTIONS: help->page = manual_functions_markdown; return 0;
     case KEY_JSON: help->as_json = true; return 0;
     case KEY_MAN: help->as_man = true; return 0;
     case KEY_COMPLETE: help->line = argument; return 0;

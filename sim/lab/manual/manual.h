@@ -1,5 +1,5 @@
 /* manual.h - the reference manual, made from the tables that the program itself runs on, so that it cannot be stale:
- * entries for `ccsim help`, and the pages docs/reference/options.md and docs/reference/metrics.md. */
+ * entries for `ccsim help`, and the pages options.md, metrics.md and functions.md of docs/reference. */
 #ifndef CCSIM_LAB_MANUAL_MANUAL_H
 #define CCSIM_LAB_MANUAL_MANUAL_H
 
@@ -58,5 +58,6 @@ void manual_names(struct catalog_names *names);
 
 void manual_options_markdown(struct text *out);
 void manual_metrics_markdown(struct text *out);
+void manual_functions_markdown(struct text *out);
 
 #endif

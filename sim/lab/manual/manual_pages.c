@@ -1,11 +1,15 @@
-/* manual_pages.c - prints all options and all metrics as Markdown, for the pages in docs/reference.
+/* manual_pages.c - prints all options, metrics and SQL functions as Markdown, for the pages in docs/reference.
  * Every section lists all its options. For the page, scripts/merge_options.awk merges the repeated rows. */
 #include <string.h>
 
 #include "sim/base/text/terminal.h"
 #include "sim/lab/manual/manual.h"
 #include "sim/lab/stats/metrics.h"
+#include "sim/sql/data/sql_evaluate.h"
+#include "sim/sql/session/sql_session.h"
 #include "sim/store/level.h"
+
+enum { LINE_WIDTH = 120 };
 
 /* A cell of a Markdown table: its bars must be escaped. */
 static void add_cell(const char *cell, struct text *out) {
@@ -110,7 +114,6 @@ void manual_options_markdown(struct text *out) {
 }
 
 static void add_by_type(const struct metric *metrics, size_t count, struct text *out) {
-    enum { LINE_WIDTH = 120 };
     struct text words = {0};
     text_add(&words,
              "If a workload has several transaction types, types.csv has one row for each type of each run. It has "
@@ -155,4 +158,26 @@ void manual_metrics_markdown(struct text *out) {
     for (size_t i = 0; i < manual_anomaly_count; i++) {
         text_add(out, "| `%s` | %s |\n", manual_anomalies[i].name, manual_anomalies[i].sentence);
     }
+}
+
+static void add_functions(const char *title, void (*add_names)(struct text *), struct text *out) {
+    struct text part = {0};
+    text_add(&part, "\n## %s\n\n```text\n", title);
+    add_names(&part);
+    part.bytes[part.length - 1] = '\n'; /* the last blank */
+    terminal_add_wrapped(out, text_string(&part), 0, LINE_WIDTH);
+    text_add(out, "```\n");
+    text_free(&part);
+}
+
+void manual_functions_markdown(struct text *out) {
+    text_add(
+        out,
+        "# SQL functions\n\nPrinted by `ccsim help --functions-markdown`. Every product's [SQL](sql.md) may call these, and also\n"
+        "`cast`, `convert`, `coalesce`, `ifnull`, `isnull`, `nvl`, `if`, `iif` and `generate_series`. The aggregates are\n"
+        "`count`, `sum`, `avg`, `min`, `max`, `bool_and`, `bool_or` and `every`. All other functions are refused.\n\n"
+        "`extract` and `date_part` know `epoch`, `year`, `month`, `day`, `hour`, `minute` and `second`. `timestampdiff`\n"
+        "counts units up to a week. Unix times are from 1970 to 2105. `make_interval` needs names, as in `secs => 30`.\n");
+    add_functions("Values", sql_function_add_names, out);
+    add_functions("Random values, sequences, sleeps and locks", sql_functions_add_names, out);
 }

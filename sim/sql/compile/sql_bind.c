@@ -7,6 +7,7 @@
 #include "sim/sql/compile/sql_row.h"
 #include "sim/sql/compile/sql_scope.h"
 #include "sim/sql/compile/sql_select.h"
+#include "sim/sql/compile/sql_typing.h"
 
 /* ---- Sources ---- */
 
@@ -282,6 +283,7 @@ static void bind_clauses(struct sql_scope *scope, const struct sql_query *writte
         order.expr = bind_key(scope, order.expr, true);
         sql_push(arena, &query->order, order);
     }
+    sql_typing_check_keys(scope->unit, query);
     bind_distinct_on(scope, &written->distinct_on);
     query->limit = bind_count(scope, written->limit);
     query->offset = bind_count(scope, written->offset);
@@ -488,8 +490,13 @@ static void bind_union(const struct sql_scope *scope, const struct sql_query *wr
         }
         for (size_t k = 0; k < part->items.count; k++) {
             struct sql_type *type = &query->items.items[k].expr->type;
-            if (type->kind == SQL_INTEGER && part->items.items[k].expr->type.kind == SQL_DECIMAL) {
+            struct sql_type own = part->items.items[k].expr->type;
+            if (type->kind == SQL_INTEGER && own.kind == SQL_DECIMAL) {
                 *type = (struct sql_type){.kind = SQL_DECIMAL};
+            } else if (type->kind == SQL_TEXT && own.kind == SQL_TEXT && type->keeps_case != own.keeps_case &&
+                       sql_ignores_case(scope->unit->dialect)) {
+                sql_refuse(scope->unit->mistake, part->place,
+                           "ccsim does not model a UNION of texts of which only some ignore case; write COLLATE");
             }
         }
     }

@@ -179,7 +179,9 @@ static struct sql_expr *bind_function(const struct sql_scope *scope, struct sql_
         sql_refuse(unit->mistake, call->place, "the operator %s is not modelled; " INSTEAD, call->name);
         return sql_constant(unit, SQL_NULL);
     } else {
-        sql_refuse(unit->mistake, call->place, "the function %s with %zu argument%s is not modelled; " INSTEAD,
+        sql_refuse(unit->mistake, call->place,
+                   "the function %s with %zu argument%s is not modelled; " INSTEAD
+                   ". docs/reference/functions.md lists the known functions",
                    call->name, call->args.count, call->args.count == 1 ? "" : "s");
         return sql_constant(unit, SQL_NULL);
     }
@@ -203,8 +205,8 @@ static void bind_subquery(const struct sql_scope *scope, struct sql_expr *expr) 
     }
 }
 
-/* In MySQL and SQL Server, 0x1f is a number only in a computation, or beside a number. */
-static void adapt_hex(struct sql_unit *unit, struct sql_expr *expr) {
+/* In MySQL and SQL Server, 0x1f is a number only in a computation, or beside a number. So is a SET. */
+static void adapt_to_numbers(struct sql_unit *unit, struct sql_expr *expr) {
     bool wants_numbers = (expr->op >= SQL_ADD && expr->op <= SQL_REMAINDER) ||
                          (expr->op == SQL_FUNCTION && sql_function_takes_numbers(expr));
     for (size_t i = 0; expr->op >= SQL_EQ && expr->op <= SQL_IN && i < expr->args.count; i++) {
@@ -212,6 +214,9 @@ static void adapt_hex(struct sql_unit *unit, struct sql_expr *expr) {
     }
     for (size_t i = 0; wants_numbers && i < expr->args.count; i++) {
         sql_hex_to_number(unit->values, expr->args.items[i], unit->mistake);
+        if (expr->args.items[i]->type.members != 0) {
+            sql_refuse(unit->mistake, expr->place, "ccsim does not model a SET as a number");
+        }
     }
 }
 
@@ -230,6 +235,7 @@ static void keep_text(struct sql_unit *unit, struct sql_expr **text, const struc
 }
 
 static struct sql_expr *bind_operation(const struct sql_scope *scope, const struct sql_expr *written) {
+    static const char *const signs[] = {"+", "-", "*", "/", "%", "||"};
     struct sql_unit *unit = scope->unit;
     struct sql_expr *expr = sql_arena_copy(unit->arena, written, sizeof *written);
     struct sql_scope inner = *scope;
@@ -242,15 +248,18 @@ static struct sql_expr *bind_operation(const struct sql_scope *scope, const stru
             sql_values_guess(unit->values, SQL_GUESSES_FLOATS);
         }
     }
-    adapt_hex(unit, expr);
+    adapt_to_numbers(unit, expr);
+    sql_typing_check_operands(unit, expr);
     sql_typing_convert(unit, scope->query, expr);
     if (expr->op == SQL_FUNCTION) {
         return bind_function(scope, expr);
     }
-    for (size_t i = 0; expr->op == SQL_CONCAT && unit->dialect == SQL_POSTGRES && i < expr->args.count; i++) {
+    for (size_t i = 0;
+         expr->op >= SQL_ADD && expr->op <= SQL_CONCAT && unit->dialect == SQL_POSTGRES && i < expr->args.count; i++) {
         if (expr->args.items[i]->type.kind == SQL_OPAQUE) {
             sql_refuse(unit->mistake, expr->place,
-                       "the operator || is not modelled for JSON, arrays and similar types; " INSTEAD);
+                       "the operator %s is not modelled for JSON, arrays and similar types; " INSTEAD,
+                       signs[expr->op - SQL_ADD]);
         }
     }
     if ((expr->op >= SQL_EQ && expr->op <= SQL_SAME) || expr->op == SQL_IN) {

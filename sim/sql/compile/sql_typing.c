@@ -44,6 +44,37 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
     }
 }
 
+/* In SQLite and MariaDB, JSON is a text. */
+static void check_compared(struct sql_unit *unit, struct sql_type type, bool sorts, struct sql_place place) {
+    if (type.form == SQL_FORM_JSON_TEXT && unit->dialect == SQL_POSTGRES) {
+        sql_refuse(unit->mistake, place, "PostgreSQL cannot compare values of the type json (error 42883); use jsonb");
+    } else if (sorts && (type.members != 0 ||
+                         (type.kind == SQL_OPAQUE && unit->dialect != SQL_SQLITE && unit->dialect != SQL_MARIADB))) {
+        sql_refuse(unit->mistake, place,
+                   "ccsim does not model the order of JSON, SET, timetz, arrays and similar types");
+    }
+}
+
+void sql_typing_check_operands(struct sql_unit *unit, const struct sql_expr *expr) {
+    static const char *extremes[] = {"min", "max", "least", "greatest"};
+    bool sorts = expr->op == SQL_FUNCTION ? sql_names_have(&(struct sql_names){extremes, 4, 4}, expr->name)
+                                          : expr->op >= SQL_LT && expr->op <= SQL_GE;
+    bool compares = (expr->op >= SQL_EQ && expr->op <= SQL_SAME) || expr->op == SQL_IN || expr->op == SQL_IN_QUERY ||
+                    expr->distinct;
+    for (size_t i = 0; (sorts || compares) && i < expr->args.count; i++) {
+        check_compared(unit, expr->args.items[i]->type, sorts, expr->place);
+    }
+}
+
+void sql_typing_check_keys(struct sql_unit *unit, const struct sql_query *query) {
+    for (size_t i = 0; i < query->order.count; i++) {
+        check_compared(unit, query->order.items[i].expr->type, true, query->place);
+    }
+    for (size_t i = 0; query->distinct && i < query->items.count; i++) {
+        check_compared(unit, query->items.items[i].expr->type, false, query->place);
+    }
+}
+
 /* ---- MySQL ---- */
 
 /* Whether min() or max() of the whole table takes the column from an end of an index. */
@@ -104,8 +135,9 @@ static bool is_mismatch(const struct sql_expr *value, struct sql_type to) {
     if (from.kind == SQL_TEXT) {
         return to.labels != 0 ? from.labels != to.labels : to.kind != SQL_TEXT && to.kind != SQL_UNKNOWN;
     }
-    return (from.kind == SQL_INTEGER || from.kind == SQL_DECIMAL) &&
-           (to.kind == SQL_BOOLEAN || to.kind == SQL_UUID || sql_kind_is_moment(to.kind) || to.labels != 0);
+    bool takes_any = to.kind == SQL_UNKNOWN || (to.kind == SQL_TEXT && to.labels == 0);
+    return sql_kind_is_number(from.kind) && !takes_any &&
+           (!sql_kind_is_number(to.kind) || (from.kind == SQL_BOOLEAN) != (to.kind == SQL_BOOLEAN));
 }
 
 static void check_value(struct sql_unit *unit, const struct sql_expr *value, const struct sql_column *column) {

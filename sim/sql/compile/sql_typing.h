@@ -11,6 +11,9 @@ void sql_typing_adapt(struct sql_unit *unit, struct sql_expr *literal, struct sq
 void sql_typing_convert(struct sql_unit *unit, const struct sql_query *query, struct sql_expr *expr);
 /* In MySQL's `value IN (SELECT choice ...)`, an enum counts as its label unless `value` has the same type. */
 void sql_typing_match(struct sql_unit *unit, const struct sql_expr *value, struct sql_item *choice);
+/* Both refuse the bound values that ccsim cannot compare or sort as the server does. */
+void sql_typing_check_operands(struct sql_unit *unit, const struct sql_expr *expr);
+void sql_typing_check_keys(struct sql_unit *unit, const struct sql_query *query);
 /* Fails a change at its start if PostgreSQL rejects a value for its column. */
 void sql_typing_check(struct sql_unit *unit, const struct sql_query *query);
 

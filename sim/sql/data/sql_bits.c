@@ -2,7 +2,6 @@
  *
  * MySQL and MariaDB compute with 64 bits without a sign. PostgreSQL computes in the type of the operands, and takes the
  * count of a shift modulo the width. SQLite has 64 bits with a sign, and a negative count reverses a shift. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/sql/data/sql_decimal.h"
@@ -80,16 +79,36 @@ struct sql_type sql_bits_type(enum sql_dialect dialect, const struct sql_expr *c
     return type;
 }
 
+bool sql_bits_is_hex(const char *text) {
+    return strncmp(text, "\\x", 2) == 0 && text[2 + strspn(text + 2, "0123456789abcdef")] == 0;
+}
+
+int64_t sql_bits_read(struct sql_values *values, int64_t text) {
+    const char *at = sql_text_of(values, text);
+    bool has_digits = sql_bits_is_hex(at);
+    uint64_t number = 0;
+    for (at += has_digits ? 2 : 0; *at != 0; at++) {
+        if (number > UINT64_MAX >> (has_digits ? 4 : 8)) {
+            return sql_value_limit(values, "ccsim reads a binary string as a number only up to 64 bits");
+        }
+        bool is_zero = at[0] == '\\' && at[1] == '0';
+        number = has_digits ? number * 16 + (uint64_t)(*at <= '9' ? *at - '0' : *at - 'a' + 10)
+                            : number * 256 + (is_zero ? 0 : (unsigned char)*at);
+        at += is_zero;
+    }
+    return sql_bits_value(values, number, values->dialect != SQL_SQLITE);
+}
+
 void sql_hex_to_number(struct sql_values *values, struct sql_expr *literal, struct sql_mistake *mistake) {
     if (literal->op != SQL_VALUE || !sql_same_name(literal->name, "0x")) {
         return;
     }
-    const char *digits = sql_text_of(values, literal->value) + 2;
-    size_t count = strspn(digits, "0123456789abcdef");
-    if (count == 0 || count > 16 || digits[count] != '\0') {
+    const char *text = sql_text_of(values, literal->value);
+    if (!sql_bits_is_hex(text) || strlen(text) == 2 || strlen(text) > 2 + 16) {
         sql_refuse(mistake, literal->place, "a hexadecimal number has 1 to 16 digits from 0 to f");
+        return;
     }
-    literal->value = sql_bits_value(values, strtoull(digits, NULL, 16), values->dialect != SQL_SQLITE);
+    literal->value = sql_bits_read(values, literal->value);
     literal->type = (struct sql_type){.kind = SQL_INTEGER, .is_unsigned = sql_is_innodb(values->dialect)};
     literal->name = NULL;
 }

@@ -33,6 +33,10 @@ int sql_collation_weigh(enum sql_dialect dialect, int collation, char c) {
                                   : '!' + (int)(strchr(punctuation, c) - punctuation);
 }
 
+static int weigh(const struct sql_values *values, int collation, char c) {
+    return values->weights[(collation & SQL_OTHER_PUNCTUATION) != 0][(unsigned char)c];
+}
+
 struct letter {
     int weight, second; /* `second` is 0 unless the character counts as two letters */
     bool is_guess;
@@ -118,9 +122,8 @@ int sql_collation_compare(const struct sql_values *values, const struct sql_obje
         if (folds && ((x[i] | y[i]) & 0x80) != 0) {
             break;
         }
-        int order = folds
-                        ? sql_collation_weigh(dialect, collation, x[i]) - sql_collation_weigh(dialect, collation, y[i])
-                        : (unsigned char)x[i] - (unsigned char)y[i];
+        int order = folds ? weigh(values, collation, x[i]) - weigh(values, collation, y[i])
+                          : (unsigned char)x[i] - (unsigned char)y[i];
         if (order != 0) {
             return order;
         }
@@ -143,7 +146,7 @@ int64_t sql_abbreviate(const struct sql_values *values, int64_t value) {
     int64_t word = text->detail + 1;
     for (size_t i = 0; i < SQL_ABBREVIATED_BITS / 8; i++) {
         const char *byte = i < size ? (const char *)text->bytes + i : "";
-        word = word << 8 | (unsigned char)(folds ? sql_collation_weigh(values->dialect, text->detail, *byte) : *byte);
+        word = word << 8 | (unsigned char)(folds ? weigh(values, text->detail, *byte) : *byte);
     }
     return (word & INT64_C(0x80808080808080)) == 0 ? word : 0;
 }

@@ -2,13 +2,15 @@
  *
  * A document is an opaque value that holds the spelling which both products print: one blank behind a comma or a colon,
  * the keys sorted by length and then by bytes, and only the last of equal keys. So two documents are equal if their
- * spellings differ only in the zeros at the end of fractions. The products' order of documents is not modelled. */
+ * spellings differ only in the zeros at the end of fractions. The compiler refuses to sort documents. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/memory.h"
 #include "sim/sql/data/sql_decimal.h"
+#include "sim/sql/data/sql_function.h"
 #include "sim/sql/data/sql_object.h"
+#include "sim/sql/data/sql_time.h"
 
 enum { DEPTH_MAX = 100 };
 
@@ -80,17 +82,21 @@ static bool read_string(const char **at, struct text *out) {
     return is_valid && accept(at, "\"");
 }
 
-/* MySQL keeps a number with a point or an exponent as a float, and prints 1.50 as 1.5 and 1e2 as 100.0. */
-static bool read_number(struct sql_values *values, const char **at, struct text *out) {
+struct json_reader {
+    struct sql_values *values;
+    bool has_floats; /* MySQL prints 1.50 as 1.5 and 1e2 as 100.0, unless a constructor got the number */
+};
+
+static bool read_number(struct json_reader reader, const char **at, struct text *out) {
     const char *start = *at, *first = start + (*start == '-');
     size_t whole = strspn(first, "0123456789"), before = out->length;
-    int64_t number = sql_decimal_read(values, start, at);
+    int64_t number = sql_decimal_read(reader.values, start, at);
     if (whole == 0 || (whole > 1 && *first == '0') || number == SQL_NULL ||
         (first[whole] == '.' && !sql_char_is_digit(first[whole + 1]))) {
         return false;
     }
-    sql_decimal_add(values, number, out);
-    if (sql_is_innodb(values->dialect) && *at != first + whole) {
+    sql_decimal_add(reader.values, number, out);
+    if (reader.has_floats && *at != first + whole) {
         text_add(out, "%s", memchr(out->bytes + before, '.', out->length - before) == NULL ? ".0" : "");
         while (out->bytes[out->length - 1] == '0' && out->bytes[out->length - 2] != '.') {
             out->bytes[--out->length] = 0;
@@ -99,7 +105,7 @@ static bool read_number(struct sql_values *values, const char **at, struct text 
     return true;
 }
 
-static bool read_value(struct sql_values *values, const char **at, int depth, struct text *out);
+static bool read_value(struct json_reader reader, const char **at, int depth, struct text *out);
 
 struct json_pair {
     struct text key, value;
@@ -117,12 +123,12 @@ static int compare_pairs(const void *left, const void *right) {
     return order != 0 ? order : (a->position > b->position) - (a->position < b->position);
 }
 
-static bool read_object(struct sql_values *values, const char **at, int depth, struct text *out) {
+static bool read_object(struct json_reader reader, const char **at, int depth, struct text *out) {
     VECTOR(struct json_pair) pairs = {0};
     bool is_valid;
     do {
         struct json_pair pair = {.position = pairs.count};
-        is_valid = read_string(at, &pair.key) && accept(at, ":") && read_value(values, at, depth, &pair.value);
+        is_valid = read_string(at, &pair.key) && accept(at, ":") && read_value(reader, at, depth, &pair.value);
         vector_push(&pairs, pair);
     } while (is_valid && accept(at, ","));
     qsort(pairs.items, pairs.count, sizeof *pairs.items, compare_pairs);
@@ -148,24 +154,24 @@ static bool pass(const char **at, const char *word, struct text *out) {
     return found;
 }
 
-static bool read_value(struct sql_values *values, const char **at, int depth, struct text *out) {
+static bool read_value(struct json_reader reader, const char **at, int depth, struct text *out) {
     if (depth > DEPTH_MAX) {
-        sql_value_limit(values, "ccsim models JSON with at most 100 levels");
+        sql_value_limit(reader.values, "ccsim models JSON with at most 100 levels");
         return false;
     }
     if (pass(at, "{", out)) {
-        return pass(at, "}", out) || (read_object(values, at, depth + 1, out) && pass(at, "}", out));
+        return pass(at, "}", out) || (read_object(reader, at, depth + 1, out) && pass(at, "}", out));
     }
     if (pass(at, "[", out)) {
-        bool is_valid = *sql_skip_blanks(*at) == ']' || read_value(values, at, depth + 1, out);
+        bool is_valid = *sql_skip_blanks(*at) == ']' || read_value(reader, at, depth + 1, out);
         while (is_valid && pass(at, ",", out)) {
             text_add_bytes(out, " ", 1);
-            is_valid = read_value(values, at, depth + 1, out);
+            is_valid = read_value(reader, at, depth + 1, out);
         }
         return is_valid && pass(at, "]", out);
     }
     if (**at != '"') {
-        return pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out) || read_number(values, at, out);
+        return pass(at, "true", out) || pass(at, "false", out) || pass(at, "null", out) || read_number(reader, at, out);
     }
     struct text string = {0};
     bool is_valid = read_string(at, &string);
@@ -180,17 +186,18 @@ static int64_t take_document(struct sql_values *values, struct text *spelling) {
     return document;
 }
 
-int64_t sql_document_convert(struct sql_values *values, int64_t value) {
-    if (sql_is_json(values, value)) {
-        return value;
-    }
+static int64_t normalize(struct sql_values *values, int64_t value, bool has_floats) {
     const char *at = sql_text_of(values, sql_value_spell(values, value));
     struct text spelling = {0};
-    if (read_value(values, &at, 0, &spelling) && *sql_skip_blanks(at) == 0) {
+    if (read_value((struct json_reader){values, has_floats}, &at, 0, &spelling) && *sql_skip_blanks(at) == 0) {
         return take_document(values, &spelling);
     }
     text_free(&spelling);
     return sql_value_fail(values, SQL_FAILS_BAD_JSON, value);
+}
+
+int64_t sql_document_convert(struct sql_values *values, int64_t value) {
+    return sql_is_json(values, value) ? value : normalize(values, value, sql_is_innodb(values->dialect));
 }
 
 int64_t sql_document_adapt(struct sql_values *values, int64_t value) {
@@ -200,6 +207,72 @@ int64_t sql_document_adapt(struct sql_values *values, int64_t value) {
     struct text spelling = {0};
     add_string(sql_text_of(values, value), sql_object_of(values, value)->size, &spelling);
     return take_document(values, &spelling);
+}
+
+/* ---- Constructors ---- */
+
+/* PostgreSQL writes a timestamp as ISO 8601 does. MySQL always writes microseconds. */
+static void add_quoted(struct sql_values *values, int64_t value, struct sql_type type, struct text *out) {
+    enum sql_kind kind = sql_kind_of(values, value);
+    if (values->dialect == SQL_MYSQL && (kind == SQL_TIMESTAMP || kind == SQL_INTERVAL)) {
+        value = sql_object_intern(values, kind, 6 + (kind == SQL_INTERVAL), sql_object_of(values, value)->bytes,
+                                  sizeof(struct sql_span));
+    }
+    struct text plain = {0};
+    sql_value_add(values, value, kind, &plain);
+    if (kind == SQL_TIMESTAMP && sql_has_postgres_values(values->dialect)) {
+        plain.bytes[strlen("2024-05-31")] = 'T';
+        text_add(&plain, "%s", type.form == SQL_FORM_ZONELESS ? "" : "+00:00");
+    }
+    add_string(plain.bytes, plain.length, out);
+    text_free(&plain);
+}
+
+/* In SQLite, only the result of another constructor is nested. A column is a string. */
+static void add_argument(const struct sql_invocation *call, size_t i, struct text *out) {
+    struct sql_values *values = call->values;
+    const struct sql_expr *expr = call->expr->args.items[i];
+    int64_t value = call->args[i];
+    enum sql_kind kind = sql_kind_of(values, value);
+    bool is_key = call->variant == '{' && i % 2 == 0;
+    bool is_nested = (expr->op == SQL_FUNCTION && strstr(expr->name, "json") != NULL) || sql_is_json(values, value) ||
+                     expr->type.form == SQL_FORM_JSON_TEXT || (kind == SQL_OPAQUE && values->dialect == SQL_MARIADB);
+    if (is_key && kind != SQL_TEXT && kind != SQL_ENUM && (kind != SQL_INTEGER || values->dialect == SQL_SQLITE)) {
+        sql_value_limit(values, "ccsim does not model a key of a JSON object that is NULL or not a text");
+    } else if ((kind == SQL_OPAQUE && !is_nested) || expr->type.form == SQL_FORM_BIT) {
+        sql_value_limit(values, "ccsim does not model arrays, bits and similar types inside JSON; cast them to text");
+    } else if (value == SQL_NULL) {
+        text_add(out, "null");
+    } else if (expr->type.kind == SQL_BOOLEAN && values->dialect != SQL_SQLITE) {
+        text_add(out, is_key ? "\"%s\"" : "%s", value != 0 ? "true" : "false");
+    } else if (!is_key && (is_nested || sql_kind_is_number(kind))) {
+        sql_value_add(values, value, kind, out);
+    } else {
+        add_quoted(values, value, expr->type, out);
+    }
+}
+
+/* The standard's json_array() skips NULL. In PostgreSQL, json_object('{a,b}', '{1,2}') takes two arrays. */
+int64_t sql_document_build(const struct sql_invocation *call) {
+    struct sql_values *values = call->values;
+    bool is_object = call->variant == '{', is_tight = values->dialect >= SQL_SQLITE;
+    bool keeps_null = sql_is_innodb(values->dialect) || values->dialect == SQL_SQLITE;
+    const char *colon = is_tight ? ":" : values->dialect == SQL_MARIADB ? ": " : " : ";
+    struct text out = {0};
+    text_add(&out, "%s", is_object ? "{" : call->variant == '[' ? "[" : "");
+    for (size_t i = 0; i < call->count; i++) {
+        if (call->args[i] != SQL_NULL || keeps_null || strcmp(call->expr->name, "json_array") != 0) {
+            text_add(&out, "%s", out.length <= 1 ? "" : is_object && i % 2 == 1 ? colon : is_tight ? "," : ", ");
+            add_argument(call, i, &out);
+        }
+    }
+    text_add(&out, "%s", is_object ? "}" : call->variant == '[' ? "]" : "");
+    if (is_object && (call->count % 2 == 1 || strncmp(out.bytes, "{\"{", 3) == 0)) {
+        sql_value_limit(values, "ccsim models a JSON object only as pairs of a key and a value");
+    }
+    int64_t text = sql_object_take(values, &out, 0);
+    bool is_normal = call->expr->type.form == SQL_FORM_JSON && text != SQL_NULL;
+    return is_normal ? normalize(values, text, false) : sql_convert(values, text, call->expr->type);
 }
 
 /* ---- Comparison ---- */

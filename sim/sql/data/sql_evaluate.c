@@ -33,9 +33,8 @@ static int64_t compute(struct sql_values *values, enum sql_operator op, int64_t 
         }
         a = sql_value_adapt(values, a, SQL_DECIMAL);
         b = sql_value_adapt(values, b, SQL_DECIMAL);
-        bool is_number = sql_kind_is_number(sql_kind_of(values, a));
-        if (!is_number || !sql_kind_is_number(sql_kind_of(values, b))) {
-            return sql_value_fail(values, SQL_FAILS_BAD_VALUE, is_number ? b : a);
+        if (!sql_kind_is_number(sql_kind_of(values, a)) || !sql_kind_is_number(sql_kind_of(values, b))) {
+            return sql_value_limit(values, "ccsim does not model + - * / and % for JSON, arrays and similar types");
         }
     }
     if ((op == SQL_DIVIDE || op == SQL_REMAINDER) && !sql_value_holds(values, b)) {
@@ -338,7 +337,9 @@ static struct sql_type arithmetic_type(enum sql_dialect dialect, const struct sq
     } else if (a != SQL_TEXT && b != SQL_TEXT) {
         kind = SQL_INTERVAL;
     }
-    return (struct sql_type){.kind = kind};
+    struct sql_type moment = expr->args.items[sql_kind_is_moment(b)]->type;
+    bool is_zoneless = kind == SQL_TIMESTAMP && (moment.kind == SQL_DATE || moment.form == SQL_FORM_ZONELESS);
+    return (struct sql_type){.kind = kind, .form = is_zoneless && dialect == SQL_POSTGRES ? SQL_FORM_ZONELESS : 0};
 }
 
 struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr *expr) {

@@ -28,5 +28,6 @@ struct sql_type sql_result_type(enum sql_dialect dialect, const struct sql_expr 
 /* Returns the number of a function without effects that takes `count` arguments, or -1. now() is one of them. */
 int sql_function_find(const char *name, size_t count);
 bool sql_function_reads_clock(int number);
+void sql_function_add_names(struct text *out); /* a blank follows each */
 
 #endif

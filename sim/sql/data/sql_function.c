@@ -59,7 +59,7 @@ static int64_t concat(const struct sql_invocation *call) {
             return SQL_NULL;
         }
         collation |= sql_kind_of(call->values, call->args[i]) == SQL_TEXT ? text_at(call, i)->detail : 0;
-        sql_value_add(call->values, call->args[i], SQL_UNKNOWN, &out);
+        sql_value_add(call->values, call->args[i], call->expr->args.items[i]->type.kind, &out);
     }
     return sql_object_take(call->values, &out, sql_ignores_case(call->values->dialect) ? collation : 0);
 }
@@ -71,7 +71,7 @@ static int64_t substring(const struct sql_invocation *call) {
     int64_t start = call->args[1], count = call->count > 2 ? call->args[2] : INT64_MAX / 2;
     if (sql_has_postgres_values(dialect) || dialect == SQL_SQLSERVER) {
         if (count < 0) {
-            return sql_value_fail(call->values, SQL_FAILS_BAD_VALUE, count);
+            return sql_value_limit(call->values, "substring() has a negative length, which the server rejects");
         }
     } else if (start < 0) {
         start += sql_object_characters(text) + 1;
@@ -266,7 +266,9 @@ static int64_t compute_float(const struct sql_invocation *call) {
     default: result = 3.141592653589793;
     }
     if (!isfinite(result)) {
-        return sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[0]);
+        return isnan(result)
+                   ? sql_value_limit(call->values, "ccsim does not model a root or logarithm that is undefined")
+                   : sql_value_fail(call->values, SQL_FAILS_OUT_OF_RANGE, call->args[0]);
     }
     char digits[32];
     int size = snprintf(digits, sizeof digits, "%.15g", fabs(result) < 1e-60 ? 0 : result);
@@ -366,9 +368,6 @@ static int64_t position_among(const struct sql_invocation *call) {
 static int64_t null_if(const struct sql_invocation *call) {
     return sql_is_true(apply(call)) ? SQL_NULL : call->args[0];
 }
-static int64_t choose(const struct sql_invocation *call) {
-    return call->args[sql_value_holds(call->values, call->args[0]) ? 1 : 2];
-}
 
 /* ---- Times ---- */
 
@@ -388,15 +387,11 @@ static int64_t to_moment(const struct sql_invocation *call) {
     return sql_time_convert(call->values, call->args[0], (struct sql_type){.kind = (enum sql_kind)call->variant});
 }
 
-static int64_t truncate_moment(const struct sql_invocation *call) {
-    return sql_time_truncate(call->values, call->args[0], call->args[1]);
-}
-
 /* ---- The table ---- */
 
 /* `takes` has a letter for each argument, and its last letter repeats. The argument is converted to a text (t), a
- * number (n), an integer of 64 (l) or 32 bits (i) or a timestamp (m), or it stays (v). With any of these, NULL makes the
- * result NULL. With `?`, the function also sees NULL.
+ * number (n), an integer of 64 (l) or 32 bits (i), a moment (m) or a moment or interval (s), or it stays (v). With any
+ * of these, NULL makes the result NULL. With `?`, the function also sees NULL.
  *
  * SQL_UNKNOWN in `gives` stands for the type of the arguments. */
 static const struct sql_function {
@@ -417,7 +412,18 @@ static const struct sql_function {
     {"datetime ", 1, 1, "v", to_moment, SQL_TIMESTAMP, SQL_TIMESTAMP},
     {"date_add ", 2, 2, "v", apply, SQL_TIMESTAMP, SQL_ADD},
     {"date_sub ", 2, 2, "v", apply, SQL_TIMESTAMP, SQL_SUBTRACT},
-    {"date_trunc ", 2, 2, "tm", truncate_moment, SQL_TIMESTAMP, 0},
+    {"date_trunc ", 2, 2, "tm", sql_calendar_truncate, SQL_TIMESTAMP, 0},
+    {"extract ", 2, 2, "ts", sql_calendar_extract, SQL_DECIMAL, 0},
+    {"date_part ", 2, 2, "ts", sql_calendar_extract, SQL_DECIMAL, 'f'},
+    {"year month day hour minute second ", 1, 1, "s", sql_calendar_extract, SQL_INTEGER, 0},
+    {"unix_timestamp unixepoch ", 0, 1, "m", sql_calendar_to_epoch, SQL_DECIMAL, 0},
+    {"from_unixtime to_timestamp ", 1, 1, "n", sql_calendar_from_epoch, SQL_TIMESTAMP, 0},
+    {"datediff ", 2, 2, "m", sql_calendar_count, SQL_INTEGER, 0},
+    {"timestampdiff ", 3, 3, "tm", sql_calendar_count, SQL_INTEGER, 0},
+    {"make_interval ", 1, 1, "v", first_argument, SQL_INTERVAL, 0}, /* the parser adds its arguments up */
+    {"jsonb_build_object json_build_object json_object ", 0, SIZE_MAX, "?", sql_document_build, SQL_OPAQUE, '{'},
+    {"jsonb_build_array json_build_array json_array ", 0, SIZE_MAX, "?", sql_document_build, SQL_OPAQUE, '['},
+    {"to_jsonb to_json ", 1, 1, "v", sql_document_build, SQL_OPAQUE, 0},
     {"lower lcase ", 1, 1, "t", change_case, SQL_TEXT, 'a'},
     {"upper ucase ", 1, 1, "t", change_case, SQL_TEXT, 'A'},
     {"length ", 1, 1, "t", length, SQL_INTEGER, 'l'},
@@ -471,7 +477,6 @@ static const struct sql_function {
     {"greatest ", 1, SIZE_MAX, "?", extreme, SQL_UNKNOWN, 1},
     {"field ", 2, SIZE_MAX, "?", position_among, SQL_INTEGER, 0},
     {"nullif ", 2, 2, "?", null_if, SQL_UNKNOWN, SQL_EQ},
-    {"if iif ", 3, 3, "?", choose, SQL_UNKNOWN, 0},
 };
 
 int sql_function_find(const char *name, size_t count) {
@@ -486,7 +491,17 @@ int sql_function_find(const char *name, size_t count) {
     return -1;
 }
 
-bool sql_function_reads_clock(int number) { return functions[number].run == now || functions[number].run == today; }
+void sql_function_add_names(struct text *out) {
+    for (size_t i = 0; i < sizeof functions / sizeof *functions; i++) {
+        text_add(out, "%s", sql_char_is_letter(*functions[i].names) ? functions[i].names : ""); /* no operators */
+    }
+}
+
+bool sql_function_reads_clock(int number) {
+    return functions[number].run == now || functions[number].run == today ||
+           functions[number].run == sql_calendar_to_epoch;
+}
+
 bool sql_function_negates(int number) { return functions[number].run == absolute; }
 
 static int64_t argument(struct sql_values *values, int64_t value, char letter) {
@@ -496,12 +511,14 @@ static int64_t argument(struct sql_values *values, int64_t value, char letter) {
     if (letter == 'v' || value == SQL_NULL) {
         return value;
     }
-    if (letter == 'm') {
-        return sql_time_convert(values, value, (struct sql_type){.kind = SQL_TIMESTAMP});
+    if (letter == 'm' || letter == 's') {
+        enum sql_kind kind = sql_kind_of(values, value);
+        bool stays = sql_kind_is_moment(kind) || (kind == SQL_INTERVAL && letter == 's');
+        return stays ? value : sql_time_convert(values, value, (struct sql_type){.kind = SQL_TIMESTAMP});
     }
     value = sql_value_adapt(values, value, SQL_DECIMAL);
     if (!sql_kind_is_number(sql_kind_of(values, value))) {
-        return sql_value_fail(values, SQL_FAILS_BAD_VALUE, value);
+        return sql_value_limit(values, "ccsim does not model this function for a value that is not a number");
     }
     if (letter == 'n') {
         return value;
@@ -533,6 +550,7 @@ struct sql_type sql_common_type(const struct sql_exprs *exprs, size_t first, siz
             /* The kinds are declared so that a later one can hold an earlier one of its family. */
             common.kind = type.kind > common.kind ? type.kind : common.kind;
             common.keeps_case |= type.keeps_case;
+            common.form = type.form == SQL_FORM_ZONELESS || type.kind == SQL_OPAQUE ? type.form : common.form;
         }
     }
     return common;
@@ -553,9 +571,16 @@ struct sql_type sql_function_type(enum sql_dialect dialect, int number, const st
     if (function->run == sql_bits_apply) {
         return sql_bits_type(dialect, call, function->variant);
     }
-    struct sql_type type = sql_common_type(&call->args, function->run == choose, 1);
+    struct sql_type type = sql_common_type(&call->args, 0, 1);
     if (function->gives == SQL_UNKNOWN) {
         return type;
     }
-    return (struct sql_type){.kind = function->gives, .keeps_case = function->gives == SQL_TEXT && type.keeps_case};
+    if (function->run == sql_document_build) {
+        uint8_t form = sql_document_form(dialect, strstr(call->name, "jsonb") != NULL);
+        return (struct sql_type){.kind = form == SQL_FORM_PLAIN ? SQL_TEXT : SQL_OPAQUE, .form = form};
+    }
+    return (struct sql_type){.kind = function->gives,
+                             .keeps_case = function->gives == SQL_TEXT && type.keeps_case,
+                             .is_float = function->run == sql_calendar_extract && function->variant == 'f',
+                             .form = function->run == sql_calendar_truncate ? type.form : SQL_FORM_PLAIN};
 }

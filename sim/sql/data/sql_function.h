@@ -29,11 +29,24 @@ bool sql_function_negates(int number);
 int64_t sql_bits_apply(const struct sql_invocation *call);
 struct sql_type sql_bits_type(enum sql_dialect dialect, const struct sql_expr *call, int variant);
 int64_t sql_bits_value(struct sql_values *values, uint64_t bits, bool is_unsigned);
+/* The parser spells the binary string 0x01 as \x01, and a zero byte in quotes as \0. */
+bool sql_bits_is_hex(const char *text);
+int64_t sql_bits_read(struct sql_values *values, int64_t text); /* as a number, with the highest byte first */
 /* Turns a literal such as 0x1f from a binary string into a number. Any other expression stays. */
 void sql_hex_to_number(struct sql_values *values, struct sql_expr *literal, struct sql_mistake *mistake);
 
 /* sql_regex.c. The variant is `i` to ignore case, or `c` to follow the collation. */
 int64_t sql_regex_match(const struct sql_invocation *call);
+
+/* sql_calendar.c */
+int64_t sql_calendar_truncate(const struct sql_invocation *call);
+int64_t sql_calendar_extract(const struct sql_invocation *call); /* the variant `f` gives a float */
+int64_t sql_calendar_to_epoch(const struct sql_invocation *call);
+int64_t sql_calendar_from_epoch(const struct sql_invocation *call);
+int64_t sql_calendar_count(const struct sql_invocation *call);
+
+/* sql_document.c. The variant is the first bracket of the result, or 0 for to_json(). */
+int64_t sql_document_build(const struct sql_invocation *call);
 
 /* sql_md5.c */
 int64_t sql_md5(const struct sql_invocation *call);

@@ -23,6 +23,10 @@ struct sql_objects {
 void sql_values_init(struct sql_values *values, enum sql_dialect dialect) {
     struct sql_objects *objects = mem_new(1, sizeof *objects);
     *values = (struct sql_values){.dialect = dialect, .objects = objects, .use = SQL_PERMANENT};
+    for (int i = 0; sql_ignores_case(dialect) && i < 2 * 256; i++) {
+        values->weights[i / 256][i % 256] =
+            (uint8_t)sql_collation_weigh(dialect, i / 256 * SQL_OTHER_PUNCTUATION, (char)i);
+    }
     objects->mask = FIRST_SLOTS - 1;
     objects->slots = mem_map(FIRST_SLOTS, sizeof *objects->slots);
     for (size_t words = 1; words < POOLS; words++) {

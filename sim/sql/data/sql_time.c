@@ -6,22 +6,8 @@
 #include "sim/sql/data/sql_decimal.h"
 #include "sim/sql/data/sql_object.h"
 
-#define SECOND_US INT64_C(1000000)
-#define MINUTE_US (60 * SECOND_US)
-#define HOUR_US   (60 * MINUTE_US)
-#define DAY_US    (24 * HOUR_US)
-
 /* The bounds of an interval's members keep all sums within an int64. */
 enum { YEAR_MAX = 9999, MONTHS_MAX = 12 * 20000, DAYS_MAX = 366 * 20000 };
-
-/* The bytes of an object. A moment has only `us`, which counts from the start of the year 1. */
-struct sql_span {
-    int64_t months, days, us;
-};
-
-struct sql_day {
-    int64_t year, month, day;
-};
 
 static const struct sql_time_unit {
     const char *names[4];
@@ -48,7 +34,7 @@ static int64_t month_length(int64_t year, int64_t month) {
     return 30 + (month + month / 8) % 2;
 }
 
-static int64_t start_of(struct sql_day day) {
+int64_t sql_time_start_of(struct sql_day day) {
     int64_t years = day.year - 1, days = years * 365 + years / 4 - years / 100 + years / 400 + day.day - 1;
     for (int64_t month = 1; month < day.month; month++) {
         days += month_length(day.year, month);
@@ -56,12 +42,12 @@ static int64_t start_of(struct sql_day day) {
     return days * DAY_US;
 }
 
-static struct sql_day day_of(int64_t us) {
+struct sql_day sql_time_day_of(int64_t us) {
     struct sql_day day = {us / DAY_US / 366 + 1, 1, 1};
-    while (start_of((struct sql_day){day.year + 1, 1, 1}) <= us) {
+    while (sql_time_start_of((struct sql_day){day.year + 1, 1, 1}) <= us) {
         day.year++;
     }
-    day.day += (us - start_of(day)) / DAY_US;
+    day.day += (us - sql_time_start_of(day)) / DAY_US;
     while (day.day > month_length(day.year, day.month)) {
         day.day -= month_length(day.year, day.month++);
     }
@@ -77,8 +63,8 @@ static int64_t out_of_range(struct sql_values *values) {
 }
 
 /* Only MySQL and MariaDB print zeros at the end of a fraction, so only their timestamps have a scale. */
-static int64_t new_moment(struct sql_values *values, enum sql_kind kind, int64_t us, int scale) {
-    if (us < 0 || us >= start_of((struct sql_day){YEAR_MAX + 1, 1, 1})) {
+int64_t sql_time_moment(struct sql_values *values, enum sql_kind kind, int64_t us, int scale) {
+    if (us < 0 || us >= sql_time_start_of((struct sql_day){YEAR_MAX + 1, 1, 1})) {
         return out_of_range(values);
     }
     struct sql_span span = {.us = kind == SQL_DATE ? us - us % DAY_US : us};
@@ -98,7 +84,7 @@ static int64_t new_interval(struct sql_values *values, struct sql_span span) {
 /* ---- The clock ---- */
 
 static int64_t clock_start_us(const struct sql_values *values) {
-    return values->start_us != 0 ? values->start_us : start_of((struct sql_day){2026, 12, 1}) + 12 * HOUR_US;
+    return values->start_us != 0 ? values->start_us : sql_time_start_of((struct sql_day){2026, 12, 1}) + 12 * HOUR_US;
 }
 
 static int64_t clock_us(const struct sql_values *values, enum sql_instant instant) {
@@ -113,13 +99,14 @@ static int64_t clock_us(const struct sql_values *values, enum sql_instant instan
 int64_t sql_time_now(struct sql_values *values, enum sql_instant instant, enum sql_kind kind, int scale) {
     static const int64_t units_us[] = {1000000, 100000, 10000, 1000, 100, 10, 1};
     int64_t us = clock_us(values, instant) + (sql_has_postgres_values(values->dialect) ? units_us[scale] / 2 : 0);
-    return new_moment(values, kind, us - us % units_us[scale], scale);
+    return sql_time_moment(values, kind, us - us % units_us[scale], scale);
 }
 
 bool sql_time_is_read(const char *text) {
-    static const char *const signs[] = {"now(",    "'now'",     "current_date", "current_time", "_timestamp(",
-                                        "utc_",    "localtime", "curdate",      "sysdate",      "systimestamp",
-                                        "getdate", "getutc",    "'today'",      "'tomorrow'",   "'yesterday'"};
+    static const char *const signs[] = {"now(",        "'now'",        "current_date", "current_time",
+                                        "_timestamp(", "utc_",         "localtime",    "curdate",
+                                        "sysdate",     "systimestamp", "getdate",      "getutc",
+                                        "unixepoch(",  "'today'",      "'tomorrow'",   "'yesterday'"};
     bool found = false;
     for (size_t i = 0; i < sizeof signs / sizeof *signs && !found; i++) {
         found = strcasestr(text, signs[i]) != NULL;
@@ -191,7 +178,7 @@ static bool span_scale(struct sql_values *values, struct sql_span *span, enum sq
 static int64_t move(struct sql_values *values, int64_t moment, struct sql_span by, bool keeps_date) {
     const struct sql_object *object = sql_object_of(values, moment);
     int64_t us = span_of(values, moment).us;
-    struct sql_day day = day_of(us);
+    struct sql_day day = sql_time_day_of(us);
     int64_t months = day.year * 12 + day.month - 1 + by.months;
     if (months < 12) {
         return out_of_range(values);
@@ -201,8 +188,8 @@ static int64_t move(struct sql_values *values, int64_t moment, struct sql_span b
     if (day.day > month_length(day.year, day.month)) {
         day.day = month_length(day.year, day.month);
     }
-    return new_moment(values, keeps_date && by.us == 0 ? object->kind : SQL_TIMESTAMP,
-                      start_of(day) + us % DAY_US + by.days * DAY_US + by.us, object->detail);
+    return sql_time_moment(values, keeps_date && by.us == 0 ? object->kind : SQL_TIMESTAMP,
+                           sql_time_start_of(day) + us % DAY_US + by.days * DAY_US + by.us, object->detail);
 }
 
 static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_t sign, int64_t b) {
@@ -214,7 +201,7 @@ static int64_t apply_to_moment(struct sql_values *values, int64_t moment, int64_
     if (sql_is_innodb(values->dialect)) {
         return sql_value_limit(values, "ccsim does not model MySQL's use of a date as a number; write INTERVAL");
     }
-    if (sql_kind_is_number(kind)) {
+    if (sql_kind_is_number(kind) && (values->dialect != SQL_POSTGRES || sql_kind_of(values, moment) == SQL_DATE)) {
         struct sql_span days = {.days = sign};
         return span_scale(values, &days, SQL_MULTIPLY, b) ? move(values, moment, days, true) : out_of_range(values);
     }
@@ -396,7 +383,8 @@ static enum reading read_moment(const struct sql_values *values, const char *at,
         day.day > month_length(day.year, day.month)) {
         return reading != READ ? reading : BAD_FIELD;
     }
-    *us = start_of(day) + (type.kind == SQL_DATE ? 0 : time_us - (type.form == SQL_FORM_ZONELESS ? 0 : zone_us));
+    *us =
+        sql_time_start_of(day) + (type.kind == SQL_DATE ? 0 : time_us - (type.form == SQL_FORM_ZONELESS ? 0 : zone_us));
     return READ;
 }
 
@@ -423,9 +411,7 @@ static bool read_name(struct sql_values *values, const char *text, int64_t *us) 
         if (sql_same_name(text, moment_names[i])) {
             int64_t now = clock_us(values, SQL_BY_PRODUCT);
             now -= values->dialect == SQL_SQLITE ? now % SECOND_US : 0;
-            *us = i == 4   ? now
-                  : i == 3 ? start_of((struct sql_day){1970, 1, 1})
-                           : now - now % DAY_US + (i - 1) * DAY_US;
+            *us = i == 4 ? now : i == 3 ? EPOCH_US : now - now % DAY_US + (i - 1) * DAY_US;
             return true;
         }
     }
@@ -444,6 +430,11 @@ static const struct sql_span *read_unit(const char **at) {
         }
     }
     return NULL;
+}
+
+const struct sql_span *sql_time_unit(const char *name) {
+    const struct sql_span *span = read_unit(&name);
+    return *name == 0 ? span : NULL;
 }
 
 /* One term of an interval: 5 minutes, 01:30:00, or a number of seconds. */
@@ -522,23 +513,7 @@ int64_t sql_time_convert(struct sql_values *values, int64_t value, struct sql_ty
     if (is_time) {
         return new_time(values, (struct sql_span){.us = us - us % unit_us}, type.has_scale ? scale : 0);
     }
-    return new_moment(values, type.kind, us - us % unit_us, type.has_scale ? scale : 0);
-}
-
-int64_t sql_time_truncate(struct sql_values *values, int64_t unit, int64_t moment) {
-    const char *name = sql_text_of(values, unit);
-    const struct sql_span *span = read_unit(&name);
-    if (span == NULL || *name != 0) {
-        return sql_value_fail(values, SQL_FAILS_BAD_VALUE, unit);
-    }
-    int64_t us = span_of(values, moment).us;
-    if (span->months > 0) {
-        struct sql_day day = day_of(us);
-        us = start_of((struct sql_day){day.year, day.month - (day.month - 1) % span->months, 1});
-    } else {
-        us -= us % (span->days * DAY_US + span->us); /* the year 1 starts on a Monday, as a week does */
-    }
-    return new_moment(values, SQL_TIMESTAMP, us, 0);
+    return sql_time_moment(values, type.kind, us - us % unit_us, type.has_scale ? scale : 0);
 }
 
 /* ---- Printing ---- */
@@ -579,7 +554,7 @@ void sql_time_add(const struct sql_values *values, int64_t value, struct text *o
         add_interval(span, object->detail > 0 ? object->detail - 1 : 0, out);
         return;
     }
-    struct sql_day day = day_of(span.us);
+    struct sql_day day = sql_time_day_of(span.us);
     text_add(out, "%04d-%02d-%02d", (int)day.year, (int)day.month, (int)day.day);
     if (object->kind == SQL_TIMESTAMP) {
         text_add(out, " ");

@@ -5,6 +5,26 @@
 
 #include "sim/sql/data/sql_syntax.h"
 
+#define SECOND_US INT64_C(1000000)
+#define MINUTE_US (60 * SECOND_US)
+#define HOUR_US   (60 * MINUTE_US)
+#define DAY_US    (24 * HOUR_US)
+#define EPOCH_US  (719162 * DAY_US) /* 1970-01-01 */
+
+/* The bytes of an object. A moment has only `us`, which counts from the start of the year 1. */
+struct sql_span {
+    int64_t months, days, us;
+};
+
+struct sql_day {
+    int64_t year, month, day;
+};
+
+struct sql_day sql_time_day_of(int64_t us);
+int64_t sql_time_start_of(struct sql_day day);
+int64_t sql_time_moment(struct sql_values *values, enum sql_kind kind, int64_t us, int scale);
+const struct sql_span *sql_time_unit(const char *name); /* such as 'day' or 'mins'; NULL if there is none */
+
 /* The clock starts at a fixed time, so results do not depend on the day of the run. */
 #define SQL_TIME_START "2026-12-01 12:00"
 /* Returns false if the text is no date or timestamp. */
@@ -26,7 +46,5 @@ int sql_time_compare(const struct sql_values *values, int64_t a, int64_t b);
 int64_t sql_time_distance_us(const struct sql_values *values, int64_t a, int64_t b);
 /* `op` is one of SQL_ADD to SQL_REMAINDER. One argument is a moment or an interval, and none is NULL. */
 int64_t sql_time_apply(struct sql_values *values, enum sql_operator op, int64_t a, int64_t b);
-/* The start of the year, month, day or other unit that contains the moment. `unit` is a text. */
-int64_t sql_time_truncate(struct sql_values *values, int64_t unit, int64_t moment);
 
 #endif

@@ -1,42 +1,21 @@
 /* Compares, converts and prints values. sql_object.c interns them. */
 #include "sim/sql/data/sql_value.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 #include "sim/base/memory.h"
 #include "sim/sql/data/sql_decimal.h"
+#include "sim/sql/data/sql_function.h"
 #include "sim/sql/data/sql_object.h"
 #include "sim/sql/data/sql_time.h"
 
 /* ---- Conversion ---- */
 
-/* MySQL reads a binary string as a number, with the highest byte first. The parser spells 0x01 as \x01, and a zero byte
- * as \0. */
-static bool is_hex(const struct sql_values *values, int64_t text) {
-    const char *at = sql_text_of(values, text);
-    return sql_is_innodb(values->dialect) && strncmp(at, "\\x", 2) == 0 &&
-           at[2 + strspn(at + 2, "0123456789abcdef")] == 0;
-}
-
-static int64_t read_binary(struct sql_values *values, int64_t text) {
-    bool has_digits = is_hex(values, text);
-    int64_t number = 0;
-    for (const char *at = sql_text_of(values, text) + (has_digits ? 2 : 0); *at != 0; at++) {
-        if (number > INT64_MAX >> (has_digits ? 4 : 8)) {
-            return sql_value_limit(values, "ccsim reads a binary string as a number only up to 63 bits");
-        }
-        bool is_zero = at[0] == '\\' && at[1] == '0';
-        number = has_digits ? number * 16 + (*at <= '9' ? *at - '0' : *at - 'a' + 10)
-                            : number * 256 + (is_zero ? 0 : (unsigned char)*at);
-        at += is_zero;
-    }
-    return number;
-}
-
 /* Returns SQL_NULL unless the whole text is a number. */
 static int64_t read_number(struct sql_values *values, int64_t text) {
-    if (is_hex(values, text)) {
-        return read_binary(values, text);
+    if (sql_is_innodb(values->dialect) && sql_bits_is_hex(sql_text_of(values, text))) {
+        return sql_bits_read(values, text);
     }
     const char *start = sql_skip_blanks(sql_text_of(values, text)), *end;
     int64_t number = sql_decimal_read(values, start, &end);
@@ -176,6 +155,19 @@ static int64_t to_text(struct sql_values *values, int64_t value, struct sql_type
     return sql_object_intern(values, type.kind, collation, text->bytes, size);
 }
 
+/* MySQL would also sort the members, change their case, and read a number as bits. */
+static int64_t to_set(struct sql_values *values, int64_t value, struct sql_type type) {
+    const char *at = sql_text_of(values, sql_value_spell(values, value));
+    size_t count;
+    for (const int64_t *member = sql_tuple_of(values, type.members, &count); count > 0; count--, member++) {
+        size_t size = strcspn(at, ",");
+        bool matches = size == sql_object_of(values, *member)->size && !memcmp(at, sql_text_of(values, *member), size);
+        at += matches ? size + (at[size] == ',') : 0;
+    }
+    return *at == 0 ? to_text(values, value, type, false)
+                    : sql_value_limit(values, "ccsim models a SET only as its members in their declared order");
+}
+
 static int64_t to_decimal(struct sql_values *values, int64_t number, struct sql_type type) {
     int64_t result = number;
     if (type.has_scale || sql_is_integer(number)) {
@@ -192,7 +184,7 @@ static int64_t to_decimal(struct sql_values *values, int64_t number, struct sql_
 static int64_t to_bits(struct sql_values *values, int64_t value, struct sql_type type) {
     bool is_mysql = sql_is_innodb(values->dialect);
     if (sql_kind_of(values, value) == SQL_TEXT) {
-        value = is_mysql ? read_binary(values, value) : read_number(values, value);
+        value = is_mysql ? sql_bits_read(values, value) : read_number(values, value);
     }
     if (!sql_is_integer(value) || (!is_mysql && (type.bits != 1 || value < 0 || value > 1))) {
         return sql_value_limit(values, "ccsim does not model this value of the type bit(n); write an integer type");
@@ -211,6 +203,10 @@ static int64_t to_number(struct sql_values *values, int64_t value, struct sql_ty
         return read_boolean(values, value);
     }
     int64_t number = kind == SQL_TEXT ? read_number(values, value) : value;
+    if (number == SQL_NULL && is_strict && type.kind == SQL_DECIMAL &&
+        (sql_same_name(sql_text_of(values, value), "nan") || strcasestr(sql_text_of(values, value), "infinity"))) {
+        return sql_value_limit(values, "ccsim does not model the numbers NaN and Infinity");
+    }
     if (kind == SQL_TEXT && values->strictness == SQL_ADJUSTS) {
         number = sql_value_adapt(values, value, type.kind);
     }
@@ -260,8 +256,16 @@ int64_t sql_convert(struct sql_values *values, int64_t value, struct sql_type ty
     if (type.labels != 0) {
         return sql_enum_convert(values, value, type);
     }
-    if (type.form == SQL_FORM_JSON) {
-        return sql_document_convert(values, value);
+    if (type.members != 0) {
+        return to_set(values, value, type);
+    }
+    if (type.form == SQL_FORM_JSON || type.form == SQL_FORM_JSON_TEXT) {
+        int64_t document = sql_document_convert(values, value);
+        return type.form == SQL_FORM_JSON || document == SQL_NULL ? document : to_text(values, value, type, false);
+    }
+    if (type.form == SQL_FORM_ZONED_TIME &&
+        fnmatch("??:??:??[+-]??", sql_text_of(values, sql_value_spell(values, value)), 0) != 0) {
+        return sql_value_limit(values, "ccsim models a value of timetz only in the spelling '10:00:00+02'");
     }
     if (values->dialect == SQL_SQLITE) {
         return to_affinity(values, value, type);
@@ -287,8 +291,8 @@ static bool reads_any_number(enum sql_dialect dialect) { return sql_is_innodb(di
 
 /* In strict mode, only MySQL takes the empty text for 0. */
 static int64_t read_leading_number(struct sql_values *values, int64_t text) {
-    if (is_hex(values, text)) {
-        return read_binary(values, text);
+    if (sql_is_innodb(values->dialect) && sql_bits_is_hex(sql_text_of(values, text))) {
+        return sql_bits_read(values, text);
     }
     const char *start = sql_skip_blanks(sql_text_of(values, text)), *end;
     int64_t number = sql_decimal_read(values, start, &end);

@@ -31,10 +31,12 @@ enum sql_kind {
 /* Tells apart the types that share a kind. */
 enum sql_type_form {
     SQL_FORM_PLAIN,
-    SQL_FORM_TIME,     /* an interval that is a time of day */
-    SQL_FORM_ZONELESS, /* a timestamp that ignores the offset in a text */
-    SQL_FORM_JSON,     /* an opaque value that is stored in a normal spelling */
-    SQL_FORM_BIT       /* an integer that is a string of `bits` bits */
+    SQL_FORM_TIME,       /* an interval that is a time of day */
+    SQL_FORM_ZONELESS,   /* a timestamp that ignores the offset in a text */
+    SQL_FORM_JSON,       /* an opaque value that is stored in a normal spelling */
+    SQL_FORM_JSON_TEXT,  /* an opaque value that is JSON, and keeps its spelling: PostgreSQL's json */
+    SQL_FORM_ZONED_TIME, /* an opaque value that is PostgreSQL's timetz */
+    SQL_FORM_BIT         /* an integer that is a string of `bits` bits */
 };
 
 /* How the collation of a text differs from the product's default. */
@@ -59,7 +61,14 @@ struct sql_type {
     uint8_t form;    /* enum sql_type_form */
     uint32_t length; /* the most characters of a text, or digits of a decimal */
     int64_t labels;  /* of an enum: a permanent tuple of texts */
+    int64_t members; /* the same, of MySQL's SET. Its values are texts */
 };
+
+/* The form of the type json or jsonb. MariaDB's JSON is a plain text. */
+static inline uint8_t sql_document_form(enum sql_dialect dialect, bool is_jsonb) {
+    bool is_normal = dialect == SQL_MYSQL || (is_jsonb && dialect != SQL_MARIADB);
+    return is_normal ? SQL_FORM_JSON : sql_has_postgres_values(dialect) ? SQL_FORM_JSON_TEXT : SQL_FORM_PLAIN;
+}
 
 /* What MySQL and MariaDB do with a division by zero, and with a text that is not a number. */
 enum sql_strictness {
@@ -87,7 +96,8 @@ struct sql_values {
     struct sql_objects *objects;
     /* The least that interning gives an object. Trees and programs need SQL_PERMANENT, the default. */
     enum sql_liveness use;
-    size_t bytes; /* of the objects and the labels */
+    size_t bytes;            /* of the objects and the labels */
+    uint8_t weights[2][256]; /* sql_collation_weigh of each byte, without and with SQL_OTHER_PUNCTUATION */
 };
 
 void sql_values_init(struct sql_values *values, enum sql_dialect dialect);

@@ -29,10 +29,10 @@ static const struct {
     {"date", {.kind = SQL_DATE}},
     {"timestamp|timestamptz|datetime|datetime2|smalldatetime|datetimeoffset", {.kind = SQL_TIMESTAMP}},
     {"interval", {.kind = SQL_INTERVAL}},
-    {"time", {.kind = SQL_INTERVAL, .form = SQL_FORM_TIME}},
-    {"jsonb", {.kind = SQL_OPAQUE, .form = SQL_FORM_JSON}},
+    {"time|timetz", {.kind = SQL_INTERVAL, .form = SQL_FORM_TIME}},
+    {"jsonb|json", {.kind = SQL_OPAQUE, .form = SQL_FORM_JSON}},
     {"uuid|uniqueidentifier", {.kind = SQL_UUID}},
-    {"json|xml|timetz|inet|inet6|cidr|macaddr|tsvector|hstore|point|polygon|geometry|geography|vector|"
+    {"xml|inet|inet6|cidr|macaddr|tsvector|hstore|point|polygon|geometry|geography|vector|"
      "int4range|int8range|numrange|daterange|tsrange|tstzrange|ltree|image",
      {.kind = SQL_OPAQUE}}};
 
@@ -88,13 +88,13 @@ static int64_t read_size(struct sql_parser *parser, int64_t most) {
 static void read_type_arguments(struct sql_parser *parser, const struct sql_token *name,
                                 struct sql_column_definition *column) {
     struct sql_type *type = &column->type;
-    if (sql_token_is(name, "enum")) {
+    if (sql_phrase_at(name, "enum|set")) {
         struct sql_names labels = {0};
         do {
             const char *label = sql_read_label(parser);
             sql_push(parser->arena, &labels, label);
         } while (sql_accept(parser, ","));
-        *type = sql_enum_type(parser, &labels);
+        *(sql_token_is(name, "set") ? &type->members : &type->labels) = sql_enum_type(parser, &labels).labels;
     } else if (type->form == SQL_FORM_BIT) {
         int64_t bits = read_size(parser, INT32_MAX);
         type->bits = (uint8_t)(bits < 64 ? bits : 64);
@@ -105,7 +105,7 @@ static void read_type_arguments(struct sql_parser *parser, const struct sql_toke
     } else if (type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME) {
         type->has_scale = true;
         type->scale = (uint8_t)read_size(parser, 9);
-    } else if (type->kind == SQL_TEXT && !type->keeps_case && !sql_token_is(name, "set")) {
+    } else if (type->kind == SQL_TEXT && !type->keeps_case) {
         type->length =
             sql_accept(parser, "max") ? 0 : (uint32_t)read_size(parser, type->is_fixed ? 10485760 : UINT32_MAX);
         sql_accept(parser, "char|byte");
@@ -154,6 +154,9 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     if (type->form == SQL_FORM_BIT && !sql_is_innodb(parser->running) && parser->written != SQL_POSTGRES) {
         *type = (struct sql_type){.kind = SQL_INTEGER};
     }
+    if (type->form == SQL_FORM_JSON) {
+        type->form = sql_document_form(parser->running, sql_token_is(name, "jsonb"));
+    }
     if (parser->running == SQL_SQLITE) {
         *type = (struct sql_type){.kind = type->kind == SQL_BOOLEAN ? SQL_INTEGER : type->kind,
                                   .labels = type->labels,
@@ -161,9 +164,6 @@ static void adapt_type(const struct sql_parser *parser, const struct sql_token *
     } else if (sql_is_innodb(parser->running)) {
         if (type->kind == SQL_BOOLEAN) {
             *type = (struct sql_type){.kind = SQL_INTEGER, .bits = 8};
-        }
-        if (type->kind == SQL_OPAQUE && sql_phrase_at(name, "json|jsonb")) { /* MariaDB's JSON is a text */
-            type->form = parser->running == SQL_MYSQL ? SQL_FORM_JSON : SQL_FORM_PLAIN;
         }
         type->has_scale |=
             type->kind == SQL_TIMESTAMP || type->form == SQL_FORM_TIME || sql_phrase_at(name, "decimal|numeric|dec");
@@ -210,8 +210,8 @@ void sql_read_type(struct sql_parser *parser, struct sql_column_definition *colu
     sql_accept(parser, "day to second|hour to second|year to month");
     bool has_zone = sql_accept(parser, "with time zone|with local time zone");
     sql_accept(parser, "without time zone|signed");
-    if (has_zone && column->type.form == SQL_FORM_TIME) {
-        column->type = (struct sql_type){.kind = SQL_OPAQUE};
+    if ((has_zone || sql_token_is(name, "timetz")) && column->type.form == SQL_FORM_TIME) {
+        column->type = (struct sql_type){.kind = SQL_OPAQUE, .form = SQL_FORM_ZONED_TIME};
     } else if (!has_zone && sql_token_is(name, "timestamp") && sql_has_postgres_values(parser->running)) {
         column->type.form = SQL_FORM_ZONELESS;
     }

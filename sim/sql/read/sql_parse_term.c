@@ -98,6 +98,14 @@ static struct sql_expr *read_string(struct sql_parser *parser) {
     return sql_node_value(parser, token->place, bits, SQL_INTEGER);
 }
 
+static struct sql_expr *times(struct sql_parser *parser, struct sql_expr *amount, const char *unit) {
+    struct text text = {0};
+    text_add(&text, "1 %s", unit);
+    struct sql_expr *one = sql_node_text(parser, amount->place, text_string(&text));
+    text_free(&text);
+    return sql_node(parser, SQL_MULTIPLY, amount, sql_node_cast(parser, one, (struct sql_type){.kind = SQL_INTERVAL}));
+}
+
 /* INTERVAL '3 days', INTERVAL '3' DAY or INTERVAL n DAY. */
 static struct sql_expr *read_interval(struct sql_parser *parser) {
     struct sql_type interval = {.kind = SQL_INTERVAL};
@@ -109,15 +117,8 @@ static struct sql_expr *read_interval(struct sql_parser *parser) {
         }
         return sql_node_cast(parser, amount, interval);
     }
-    struct text unit = {0};
     const char *word = sql_read_word(parser);
-    text_add(&unit, "%s %s", strcmp(word, "quarter") == 0 ? "3" : "1", strcmp(word, "quarter") == 0 ? "month" : word);
-    struct sql_expr *one = sql_node_cast(parser, sql_node_text(parser, amount->place, text_string(&unit)), interval);
-    text_free(&unit);
-    if (quoted) {
-        amount = sql_node_cast(parser, amount, (struct sql_type){.kind = SQL_DECIMAL});
-    }
-    return sql_node(parser, SQL_MULTIPLY, amount, one);
+    return times(parser, quoted ? sql_node_cast(parser, amount, (struct sql_type){.kind = SQL_DECIMAL}) : amount, word);
 }
 
 /* ---- Calls ---- */
@@ -171,9 +172,21 @@ static struct sql_expr *rewrite_call(struct sql_parser *parser, struct sql_expr 
 static void read_arguments(struct sql_parser *parser, struct sql_expr *call) {
     if (sql_is_call(call, "extract") || sql_is_call(call, "timestampdiff") || sql_is_call(call, "timestampadd") ||
         sql_is_call(call, "dateadd")) {
-        struct sql_expr *unit = sql_node_text(parser, call->place, sql_read_word(parser));
+        struct sql_expr *unit = sql_node_text(parser, call->place, sql_read_label(parser));
         sql_expr_add(parser->arena, call, unit);
         sql_expect(parser, "from|,");
+    }
+    if (sql_is_call(call, "make_interval")) {
+        struct sql_expr *sum = NULL;
+        do {
+            const char *unit = sql_sees_name(parser) ? sql_read_word(parser) : "";
+            if (!sql_accept(parser, "= >")) {
+                sql_unmodelled(parser, "make_interval without names; write days => 2");
+            }
+            struct sql_expr *term = times(parser, sql_read_expression(parser), unit);
+            sum = sum == NULL ? term : sql_node(parser, SQL_ADD, sum, term);
+        } while (sql_accept(parser, ","));
+        sql_expr_add(parser->arena, call, sum);
     }
     if (sql_is_call(call, "trim")) {
         sql_accept(parser, "both from");
@@ -184,13 +197,18 @@ static void read_arguments(struct sql_parser *parser, struct sql_expr *call) {
     if (sql_sees(parser, ")") || (sql_is_call(call, "count") && sql_accept(parser, "*"))) {
         return;
     }
+    const char *commas = sql_is_call(call, "json_object") ? ",|:|value" : ",";
     do {
         if (sql_phrase_at(sql_peek(parser, 1), "= >") > 0) {
             sql_unmodelled(parser, "named arguments");
         }
         struct sql_expr *argument = sql_read_expression(parser);
         sql_expr_add(parser->arena, call, argument);
-    } while (sql_accept(parser, sql_is_call(call, "substring") ? ",|from|for" : ","));
+    } while (sql_accept(parser, sql_is_call(call, "substring") ? ",|from|for" : commas));
+    if (sql_is_call(call, "substring") && parser->running == SQL_POSTGRES && call->args.count == 2 &&
+        call->args.items[1]->op == SQL_VALUE && sql_text_in(parser, call->args.items[1]) != NULL) {
+        sql_stop(parser, call->place, "ccsim does not model substring with a pattern");
+    }
     sql_forbid(parser, "order by|separator", "ORDER BY or SEPARATOR inside an aggregate");
 }
 

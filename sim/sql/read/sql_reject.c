@@ -20,6 +20,7 @@ static const struct rejection {
 } rejections[] = {
     {SQLITE, true, NULL, "for update|for share|for no key update|for key share|lock in share mode"},
     {INNODB, true, NULL, "for no key update|for key share"},
+    {MARIADB, false, NULL, "for share|for update of"},
     {POSTGRES, false, NULL, "lock in share mode|on duplicate key|force index|use index"},
     {POSTGRES, false, "update|delete", "limit|order by"},
     {POSTGRES, false, "replace|insert ignore|insert or|begin immediate|begin exclusive|begin deferred", NULL},

@@ -105,22 +105,29 @@ enum sql_turn sql_advisory_lock_queue(struct sql_session *session, sql_stage *th
     return sql_send_part(session, step, part, finish_queue);
 }
 
+static const struct {
+    const char *name;
+    size_t least, most; /* arguments */
+    enum sql_kind kind;
+} functions[] = {{"pg_advisory_lock", 1, 2, SQL_TEXT},
+                 {"pg_advisory_lock_shared", 1, 2, SQL_TEXT},
+                 {"pg_advisory_xact_lock", 1, 2, SQL_TEXT},
+                 {"pg_advisory_xact_lock_shared", 1, 2, SQL_TEXT},
+                 {"pg_try_advisory_lock", 1, 2, SQL_BOOLEAN},
+                 {"pg_try_advisory_lock_shared", 1, 2, SQL_BOOLEAN},
+                 {"pg_try_advisory_xact_lock", 1, 2, SQL_BOOLEAN},
+                 {"pg_try_advisory_xact_lock_shared", 1, 2, SQL_BOOLEAN},
+                 {"pg_advisory_unlock", 1, 2, SQL_BOOLEAN},
+                 {"pg_advisory_unlock_shared", 1, 2, SQL_BOOLEAN},
+                 {"pg_advisory_unlock_all", 0, 0, SQL_TEXT}};
+
+void sql_advisory_add_names(struct text *out) {
+    for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {
+        text_add(out, "%s ", functions[i].name);
+    }
+}
+
 bool sql_advisory_have(const char *name, size_t count, struct sql_type *type) {
-    static const struct {
-        const char *name;
-        size_t least, most; /* arguments */
-        enum sql_kind kind;
-    } functions[] = {{"pg_advisory_lock", 1, 2, SQL_TEXT},
-                     {"pg_advisory_lock_shared", 1, 2, SQL_TEXT},
-                     {"pg_advisory_xact_lock", 1, 2, SQL_TEXT},
-                     {"pg_advisory_xact_lock_shared", 1, 2, SQL_TEXT},
-                     {"pg_try_advisory_lock", 1, 2, SQL_BOOLEAN},
-                     {"pg_try_advisory_lock_shared", 1, 2, SQL_BOOLEAN},
-                     {"pg_try_advisory_xact_lock", 1, 2, SQL_BOOLEAN},
-                     {"pg_try_advisory_xact_lock_shared", 1, 2, SQL_BOOLEAN},
-                     {"pg_advisory_unlock", 1, 2, SQL_BOOLEAN},
-                     {"pg_advisory_unlock_shared", 1, 2, SQL_BOOLEAN},
-                     {"pg_advisory_unlock_all", 0, 0, SQL_TEXT}};
     for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {
         if (strcmp(functions[i].name, name) == 0 && functions[i].least <= count && count <= functions[i].most) {
             *type = (struct sql_type){.kind = functions[i].kind};

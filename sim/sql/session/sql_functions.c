@@ -258,8 +258,8 @@ static const struct function {
     enum sql_kind kind;
     sql_stage *answer;
 } functions[] = {
-    {"random", 0, SQL_DECIMAL, draw_fraction},
     {"rand", 0, SQL_DECIMAL, draw_fraction},
+    {"random", 0, SQL_DECIMAL, draw_fraction},
     {"random", 2, SQL_INTEGER, draw_between},
     {"random_exponential", 3, SQL_INTEGER, draw_between},
     {"random_gaussian", 3, SQL_INTEGER, draw_between},
@@ -281,6 +281,15 @@ static const struct function {
     {"release_lock", 1, SQL_INTEGER, sql_guard_release_lock},
     {"sleep", 1, SQL_INTEGER, go_to_sleep},
 };
+
+void sql_functions_add_names(struct text *out) {
+    for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {
+        if (i == 0 || strcmp(functions[i].name, functions[i - 1].name) != 0) {
+            text_add(out, "%s ", functions[i].name);
+        }
+    }
+    sql_advisory_add_names(out);
+}
 
 bool sql_functions_have(struct sql_expr *call) {
     for (size_t i = 0; i < sizeof functions / sizeof functions[0]; i++) {

@@ -240,5 +240,6 @@ static inline bool sql_session_recovers(const struct sql_session *session) {
 /* The transaction has ended: by the session's own step with REASON_NONE, or else by an abort. If a statement is
  * running, continue with sql_session_next. */
 void sql_session_ended(struct sql_session *session, enum reason reason);
+void sql_functions_add_names(struct text *out); /* of the functions with effects; a blank follows each */
 
 #endif

@@ -123,6 +123,7 @@ int64_t sql_functions_duration_ns(struct sql_session *session, int64_t value, in
 bool sql_functions_is_true(struct sql_session *session, int64_t value);
 
 /* sql_advisory.c: like sql_functions_have and sql_functions_call. */
+void sql_advisory_add_names(struct text *out);
 bool sql_advisory_have(const char *name, size_t count, struct sql_type *type);
 sql_stage sql_advisory_call;
 /* Takes the lock that PostgreSQL holds during the commit of each transaction that has run NOTIFY. */

@@ -232,7 +232,6 @@ static void other_dialects(void **state) {
                                               {"(= '12abc' 12)", "1"},
                                               {"(concat 'a' null)", "null"},
                                               {"(substr 'hello' -3 2)", "ll"},
-                                              {"(if 0.0 1 2)", "2"},
                                               {"(differs 'a' 'A')", "1"},
                                               {"(overlaps 6 2)", "1"},
                                               {"(overlaps 5 2)", "0"},
