@@ -424,7 +424,8 @@ static void read_alter_sequence(struct sql_parser *parser) {
 void sql_read_alter(struct sql_parser *parser) {
     bool sets_owner = parser->last - parser->at > 3 && sql_phrase_at(parser->last - 3, "owner to") &&
                       !sql_token_is(parser->last - 4, ",") && !sql_phrase_at(parser->last - 4, "rename|column");
-    if (sets_owner || sql_sees(parser, "default privileges|role|user|schema|extension|publication")) {
+    bool tunes_index = sql_sees(parser, "index") && sql_phrase_find(parser->at, "set|reset") != parser->last;
+    if (sets_owner || tunes_index || sql_sees(parser, "default privileges|role|user|schema|extension|publication")) {
         ignore_statement(parser);
     } else if (sql_accept(parser, "table")) {
         read_alter_table(parser);
