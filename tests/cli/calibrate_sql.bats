@@ -70,6 +70,12 @@ thousand='1000\tpublic\tt\tt\n\nCREATE TABLE t (id integer, n integer DEFAULT 0,
     refuses 'a.sql:3:1: calibrate uses pgbench' a.sql --one one.txt
 }
 
+@test "without a schema, a column can store the result of a JSON constructor" {
+    script "INSERT INTO t (body) VALUES (jsonb_build_object('n', 1));" '\sleep 5 ms'
+    calibrate
+    gives 1 190 200
+}
+
 @test "an array slice is no variable" {
     script 'SELECT tags[1:2] FROM t WHERE id = 1;' '\sleep 5 ms'
     calibrate

@@ -85,6 +85,7 @@ static struct script_value call(const char *name, size_t count, const struct scr
     bool is_time = strcmp(name, "now") == 0 || strstr(name, "timestamp") != NULL || strcmp(name, "current_date") == 0;
     return (struct script_value){.kind = is_time                        ? SQL_TIMESTAMP
                                          : strstr(name, "uuid") != NULL ? SQL_UUID
+                                         : strstr(name, "json") != NULL ? SQL_TEXT
                                          : strstr(" md5 repeat lower upper concat substr lpad rpad ", name) != NULL &&
                                                  name[0] != '\0'
                                              ? SQL_TEXT
