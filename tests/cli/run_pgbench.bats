@@ -132,8 +132,8 @@ SELECT 1 \; SELECT 2;|several statements in one message
 SET synchronous_commit = off;|synchronous_commit
 SET deadlock_timeout = '10ms';|postgres.detect
 VACUUM c;|VACUUM
-SELECT 'pg_advisory_lock', "pg_advisory_lock" (1);|outlive a transaction
 SELECT make_date(year => 1);|named arguments
+SELECT 'pg_advisory_lock', "pg_advisory_lock" (1);|ends while it holds a session-level lock
 \set x 1 / 0|division by zero
 UPDATE c SET n = 'one';|invalid input
 UPDATE log SET k = 1;|log never has a row

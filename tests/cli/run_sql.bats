@@ -140,7 +140,7 @@ refused() {
 ALTER TABLE c ADD COLUMN x int;|DDL
 TRUNCATE c;|TRUNCATE
 SET statement_timeout = '1s';|statement_timeout
-SELECT pg_advisory_lock(1);|advisory locks
+SELECT pg_advisory_lock(1);|session-level lock
 SELECT nothing FROM c;|nothing
 SELECT n FROM c WHERE id = :unset;|has no value
 BEGIN;|open transaction

@@ -65,9 +65,17 @@ enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_
     return CC_OK;
 }
 
-void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session) {
+void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t most) {
+    size_t count = 0;
     for (struct postgres_request *request = postgres_of(cc)->kept; request != NULL; request = request->next_of_owner) {
         request->owner = request->session == session ? txn : request->owner;
+        count += request->session == session;
+    }
+    for (struct postgres_request **link = &postgres_of(cc)->kept; count > most; count--) {
+        while ((*link)->session != session) {
+            link = &(*link)->next_of_owner;
+        }
+        postgres_queue_drop(cc, link);
     }
 }
 

@@ -111,9 +111,10 @@ struct postgres_txn {
     /* The heap. */
     uint64_t horizon; /* RC: the latest commit at the time of its first row lock, or 0 */
     struct txn *next_writer, *previous_writer;
-    struct postgres_page *page; /* the rows that a scan in physical order visits next, or NULL */
-    int64_t scanned_to;         /* the scan has passed the dead entries below this key */
-    int64_t scan_last;          /* the upper bound of the scan */
+    struct postgres_page *page;   /* the rows that a scan in physical order visits next, or NULL */
+    struct postgres_page *paused; /* the pages of scans that a later part may continue */
+    int64_t scanned_to;           /* the scan has passed the dead entries below this key */
+    int64_t scan_last;            /* the upper bound of the scan */
     uint32_t scan_statement;
     uint32_t scan_hops; /* dead entries before the scan's next row; its read pays for them */
 };
@@ -186,7 +187,7 @@ unsigned postgres_queue_held(const struct postgres_queue *queue, const struct tx
 /* For engine.lock_table, if the part is advisory. */
 enum cc_status postgres_advisory_run(struct cc *cc, struct txn *txn, enum table_mode mode);
 /* For engine.join_session. */
-void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session);
+void postgres_advisory_adopt(struct cc *cc, struct txn *txn, int session, size_t most);
 /* Call it when the transaction ends. */
 void postgres_advisory_leave(struct cc *cc, const struct txn *txn);
 

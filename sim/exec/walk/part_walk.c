@@ -23,7 +23,7 @@ void part_open(const struct world *world, struct actor *actor) {
 bool part_scanned(const struct actor *actor, int64_t *first, int64_t *last) {
     const struct step *step = &actor->step;
     if (step->limit == 0 || actor->reply.count < step->limit) {
-        return true;
+        return step_part(step) == NULL || !step_part(step)->physical || !step_part(step)->continues;
     }
     if (step_part(step) == NULL || step_part(step)->physical) {
         return false;

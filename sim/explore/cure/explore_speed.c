@@ -170,6 +170,7 @@ static const struct workload_ops workload = {
 /* ---- The file ---- */
 
 static void add_statements(struct explore_rounds *rounds, const struct sql_statements *statements) {
+    sql_bundle_refuse_session_lock(statements, &rounds->mistake);
     for (size_t i = 0; i < statements->count; i++) {
         struct sql_statement *statement = statements->items[i];
         const char *unmodelled = sql_bundle_unmodelled(&rounds->script, statement);

@@ -107,7 +107,7 @@ static void proceed(struct sql_player *player, struct sql_client *client) {
             player->beginning = client;
             if (player->driver.world.engine.join_session != NULL) {
                 player->driver.world.engine.join_session(&player->driver.world.cc, &client->actor->txn,
-                                                         client->session.number);
+                                                         client->session.number, SIZE_MAX);
             }
         }
     } while (client->turn == SQL_TURN_STEP || client->turn == SQL_TURN_BEGIN);

@@ -11,6 +11,8 @@
 #include "sim/sql/compile/sql_plan.h"
 
 enum { WORDS_BYTES_MAX = 400 };
+#include "sim/play/sql_load/sql_kept.h"
+
 #define ADVISORY "the advisory lock"
 
 /* An actor's latest wait, and its latest deadlock. */
@@ -116,9 +118,13 @@ static void name_awaited(struct sql_blame *blame, const struct actor *actor, str
     struct text *out = &waiter->awaited;
     const struct part *part = actor->phase == PHASE_LOCK_TABLE ? step_part(&actor->step) : NULL;
     text_clear(out);
-    if (part != NULL && part->advisory != PART_NO_ADVISORY) {
+    const struct sql_terminal *terminal = blame->terminal_of(actor);
+    bool is_named = terminal != NULL && terminal->is_blocked;
+    if (is_named || (part != NULL && part->advisory != PART_NO_ADVISORY)) {
+        waiter->index = NULL;
         text_add(out, ADVISORY " ");
-        sql_literal_add(blame->schema->values, part->name, SQL_UNKNOWN, out);
+        sql_literal_add(blame->schema->values, is_named ? terminal->session.guard.wanted.items[0].name : part->name,
+                        SQL_UNKNOWN, out);
     } else if (index == NULL) {
         text_add(out, "%s",
                  request.table != NULL           ? "a lock that covers many rows"
@@ -208,6 +214,11 @@ static void on_deadlock(void *context, struct txn *const *cycle, size_t count) {
         struct sql_waiter *waiter = waiter_of(blame, actor_seen(cycle[i]));
         waiter->partner = statement_of(blame, actor_seen(cycle[(i + count - 1) % count]));
         waiter->deadlocked = cycle[i]->id;
+        const struct actor *actor = actor_seen(cycle[i]);
+        const struct part *part = actor->phase == PHASE_LOCK_TABLE ? step_part(&actor->step) : NULL;
+        if (part != NULL && part->advisory != PART_NO_ADVISORY) {
+            sql_kept_check_deadlock(&blame->terminal_of(actor)->session, part->name);
+        }
     }
 }
 

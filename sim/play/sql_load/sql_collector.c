@@ -75,6 +75,9 @@ static void keep_clients(const struct sql_collection *collector) {
     for (size_t i = 0; i < server->script->variables.count; i++) {
         sql_value_keep(server->schema->values, server->variables[i]);
     }
+    for (size_t i = 0; i < server->metadata.tickets.count; i++) {
+        sql_value_keep(server->schema->values, server->metadata.tickets.items[i].name);
+    }
     for (size_t i = 0; i < collector->terminals->count; i++) {
         sql_bookmark_keep(&collector->terminals->items[i]->bookmark, &collector->terminals->items[i]->session);
     }

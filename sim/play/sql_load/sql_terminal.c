@@ -19,6 +19,7 @@ void sql_terminal_free(struct sql_terminal *terminal) {
 
 static void set_bookmark(struct sql_terminal *terminal, size_t position) {
     terminal->bookmark_is_due = false;
+    terminal->bookmark_serial = terminal->session.server->metadata.serial;
     sql_bookmark_set(&terminal->bookmark, &terminal->session, position);
 }
 
@@ -30,7 +31,11 @@ static void reconnect(struct sql_session *session) {
 }
 
 static void return_to_bookmark(struct sql_terminal *terminal) {
-    reconnect(&terminal->session);
+    struct sql_session *session = &terminal->session;
+    size_t kept = terminal->bookmark.is_at_start ? 0 : terminal->bookmark_serial;
+    sql_metadata_release(&session->server->metadata, session, kept + 1, SIZE_MAX, true);
+    session->keeps_locks = true;
+    reconnect(session);
     terminal->position = sql_bookmark_restore(&terminal->bookmark, &terminal->session);
     terminal->bill.due.count = 0;
     terminal->trips_owed = 0;
@@ -86,6 +91,9 @@ static void end_statement(struct sql_terminal *terminal) {
         uint8_t *find = &terminal->finds[latest(terminal)->place.line];
         *find = *find == SQL_FIND_ROW || session->result.count > 0 ? SQL_FIND_ROW : SQL_FIND_NO_ROW;
     }
+    /* MySQL's GET_LOCK needs no transaction, but a restart must not repeat it. */
+    terminal->bookmark_is_due |= terminal->actor != NULL && !session->transaction.in_block &&
+                                 sql_metadata_count_lasting(&session->server->metadata, session) > 0;
     if (terminal->bookmark_is_due && !session->transaction.in_block) {
         set_bookmark(terminal, terminal->position);
     }
@@ -150,6 +158,7 @@ void sql_terminal_start(struct sql_terminal *terminal, const struct sql_statemen
         terminal->state = is_done ? SQL_TERMINAL_READY : SQL_TERMINAL_RUNNING;
     }
     if (terminal->state == SQL_TERMINAL_RUNNING) {
+        terminal->bookmark_serial = 0; /* the type has given up, and releases its locks */
         return_to_bookmark(terminal);
     }
     if (is_new) {

@@ -21,7 +21,7 @@ enum sql_terminal_state {
 enum sql_find { SQL_FIND_NOT_RUN, SQL_FIND_NO_ROW, SQL_FIND_ROW };
 
 struct sql_terminal {
-    struct sql_session session;
+    struct sql_session session; /* must come first */
     const struct distribution *round_trip;
     const struct sql_statements *statements;
     size_t position; /* of the next statement */
@@ -31,6 +31,9 @@ struct sql_terminal {
     bool is_idle, has_rolled_back;
     /* The host may set `holds_waits`. A wait for a metadata lock is then STEP_HOLD, and the host wakes the actor. */
     bool holds_waits, is_held;
+    struct actor *actor;    /* for sql_kept.c; NULL if no type takes such a lock */
+    bool is_blocked;        /* the actor is counted as waiting for GET_LOCK */
+    size_t bookmark_serial; /* the latest ticket before the bookmark */
     bool bookmark_is_due;
     bool trip_is_due; /* the running statement has not paid its round trip */
     bool has_begin;   /* a BEGIN has not paid its round trip */

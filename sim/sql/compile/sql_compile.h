@@ -11,6 +11,7 @@ struct sql_context {
     int level;           /* enum level, by the product's name for it */
     bool in_transaction; /* false: the statement commits by itself */
     bool checks_references;
+    bool is_timed;        /* a timed run pays for each row that a scan visits */
     bool is_direct;       /* sql_machine_run will run it, so no engine hides the statement's own writes from it */
     const char *database; /* qualifies the tables that have no qualifier, or NULL */
     /* Whether the session answers a call of a function. If so, it sets the call's `type`, and may use its `value`. */

@@ -13,6 +13,7 @@ struct source_read {
     bool changes;            /* the source is the target of an UPDATE or a DELETE */
     bool finds, finds_alone; /* as in struct part */
     int32_t most;            /* a scan of the table may stop after this many matching rows; 0: it may not */
+    bool resumes;            /* the query may need further rows, which the scan then reads one by one */
 };
 
 /* ---- Tables ---- */
@@ -42,16 +43,22 @@ static bool run_unpack(struct sql_frame *frame, const struct sql_op *op) {
     return true;
 }
 
-/* Reads the whole table in one step, because only the engine knows the physical order. */
+/* Reads the table in one step, because only the engine knows the physical order. If the scan resumes, the engine
+ * remembers its place. */
 static int each_by_place(const struct source_read *search, int cursor, int done) {
     struct sql_unit *unit = search->unit;
     struct sql_relation *relation = search->source->relation;
     struct sql_access *access = access_new(search, relation->indexes.items[0], cursor);
     access->form.scan = access->part.physical = true;
     access->form.limit = search->most;
+    int again = search->resumes ? sql_place(unit, sql_label(unit)) : done;
     access->batch = sql_buffer_fresh(unit);
     sql_step(unit, access, done);
-    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), 2, done);
+    if (search->resumes) {
+        access->part.scan = access;
+        sql_fill(unit, cursor + SQL_CONTINUES, 1, 1);
+    }
+    int next = sql_each(unit, access->batch, sql_row_key(relation, access->row), 2, again);
     sql_emit(unit, (struct sql_op){.code = SQL_OP_FUNCTION, .run = run_unpack, .a = access->row, .subject = relation});
     return next;
 }
@@ -154,20 +161,30 @@ static bool replaces_rows(const struct sql_plan *plan) {
     return plan->query->verb != SQL_SELECT;
 }
 
+/* Whether a LIMIT can end the loops before they have found all rows. */
+static bool ends_early(const struct sql_query *query) {
+    return query->limit != NULL && query->order.count + query->group.count + query->aggregates.count == 0 &&
+           !query->distinct && query->having == NULL;
+}
+
+/* The LIMIT if it is a constant, or 0. */
+static int32_t constant_limit(const struct sql_query *query) {
+    const struct sql_expr *limit = query->limit->op == SQL_CAST ? query->limit->args.items[0] : NULL;
+    return limit != NULL && limit->op == SQL_VALUE && limit->value > 0 && limit->value <= INT32_MAX
+               ? (int32_t)limit->value
+               : 0;
+}
+
 /* The constant LIMIT of a query that returns each matching row of its only table, or 0. A lock may drop a row. */
 static int32_t sure_limit(const struct sql_plan *plan) {
     const struct sql_query *query = plan->query;
     const struct sql_loop *loop = plan->loops.items[0];
-    bool is_sure = query->limit != NULL && query->offset == NULL && plan->loops.count == 1 && !replaces_rows(plan) &&
-                   query->order.count + query->group.count + query->aggregates.count + loop->after.count == 0 &&
-                   !query->distinct && query->having == NULL;
+    bool is_sure = ends_early(query) && query->offset == NULL && plan->loops.count == 1 && !replaces_rows(plan) &&
+                   loop->after.count == 0;
     for (size_t i = 0; i < loop->conditions.count; i++) {
         is_sure &= !loop->conditions.items[i]->waits;
     }
-    const struct sql_expr *limit = is_sure && query->limit->op == SQL_CAST ? query->limit->args.items[0] : NULL;
-    return limit != NULL && limit->op == SQL_VALUE && limit->value > 0 && limit->value <= INT32_MAX
-               ? (int32_t)limit->value
-               : 0;
+    return is_sure ? constant_limit(query) : 0;
 }
 
 static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t depth, int done) {
@@ -178,6 +195,11 @@ static int each_match(struct sql_unit *unit, const struct sql_plan *plan, size_t
                                  .tests = sql_heap_facts_of(unit)->locks_late ? &loop->filters : &loop->conditions,
                                  .changes = plan->query->verb != SQL_SELECT && plan->query->target == loop->source,
                                  .most = sure_limit(plan)};
+    if (search.most == 0 && depth == 0 && unit->context->is_timed && !unit->context->is_direct &&
+        plan->query->verb == SQL_SELECT && ends_early(plan->query)) {
+        search.resumes = true;
+        search.most = plan->loops.count == 1 && constant_limit(plan->query) > 0 ? constant_limit(plan->query) : 1;
+    }
     search.finds = sql_heap_facts_of(unit)->locks_late && (search.changes || is_locked(loop->source));
     search.finds_alone = search.finds && plan->query == unit->top && depth == 0;
     bool is_bitmap = sql_heap_facts_of(unit)->scans_by_place && sql_loop_has_keys(loop);

@@ -66,27 +66,35 @@ struct sql_ticket *sql_metadata_newest(const struct sql_metadata *metadata, cons
     return NULL;
 }
 
+size_t sql_metadata_count_lasting(const struct sql_metadata *metadata, const struct sql_session *session) {
+    size_t count = 0;
+    for (size_t i = 0; i < metadata->tickets.count; i++) {
+        const struct sql_ticket *ticket = &metadata->tickets.items[i];
+        count += ticket->session == session && ticket->lasts && ticket->state == SQL_TICKET_GRANTED;
+    }
+    return count;
+}
+
 /* ---- Deadlocks ---- */
 
 struct sql_metadata_search {
     struct sql_ticket *path[SQL_SESSIONS_MAX];
     size_t length;
-    uint64_t visited; /* sessions */
 };
 
 /* Extends the path until its last request waits for the session of its first. */
 static bool find_cycle(const struct sql_metadata *metadata, struct sql_metadata_search *search) {
     const struct sql_ticket *last = search->path[search->length - 1], *all = metadata->tickets.items;
-    search->visited |= UINT64_C(1) << last->session->number;
+    last->session->guard.search = metadata->searches;
     for (size_t i = 0; i < metadata->tickets.count; i++) {
         if (all[i].session == search->path[0]->session && sql_metadata_blocks(&all[i], last)) {
             return true;
         }
     }
-    for (size_t i = 0; i < 2 * metadata->tickets.count; i++) { /* the holders first, then the waiters */
+    for (size_t i = 0; i < 2 * metadata->tickets.count && search->length < SQL_SESSIONS_MAX; i++) { /* holders first */
         const struct sql_ticket *blocker = &all[i < metadata->tickets.count ? i : i - metadata->tickets.count];
         if ((blocker->state == SQL_TICKET_GRANTED) != (i < metadata->tickets.count) ||
-            !sql_metadata_blocks(blocker, last) || (search->visited >> blocker->session->number & 1) != 0) {
+            !sql_metadata_blocks(blocker, last) || blocker->session->guard.search == metadata->searches) {
             continue;
         }
         search->path[search->length++] = sql_metadata_newest(metadata, blocker->session);
@@ -111,6 +119,7 @@ static int weight_of(const struct sql_ticket *ticket) {
 static void break_deadlocks(struct sql_metadata *metadata, struct sql_ticket *request) {
     while (request->state == SQL_TICKET_WAITS) {
         struct sql_metadata_search search = {.path = {request}, .length = 1};
+        metadata->searches++;
         if (!find_cycle(metadata, &search)) {
             return;
         }

@@ -45,6 +45,7 @@ struct sql_metadata {
     VECTOR(struct sql_ticket) tickets;  /* in the order of arrival */
     VECTOR(struct sql_session *) ready; /* their waits have ended; the host takes them from the front */
     size_t serial;                      /* of the latest ticket */
+    uint64_t searches;                  /* for deadlocks */
     /* The host may set these. Each of the `count` requests waits for the next, and the first has closed the cycle. */
     void (*on_deadlock)(void *host, const struct sql_ticket *const *cycle, size_t count);
     void *host;
@@ -56,6 +57,8 @@ bool sql_metadata_blocks(const struct sql_ticket *other, const struct sql_ticket
 enum sql_ticket_state sql_metadata_request(struct sql_metadata *metadata, struct sql_ticket request, bool may_wait);
 /* The session's newest ticket, or NULL. */
 struct sql_ticket *sql_metadata_newest(const struct sql_metadata *metadata, const struct sql_session *session);
+/* How many of the session's granted locks outlive a transaction. */
+size_t sql_metadata_count_lasting(const struct sql_metadata *metadata, const struct sql_session *session);
 /* Releases the session's tickets with a serial in first .. last, and those that last only if `all` is set. */
 void sql_metadata_release(struct sql_metadata *metadata, const struct sql_session *session, size_t first, size_t last,
                           bool all);

@@ -17,6 +17,7 @@ static const struct sql_executor *executor_of(enum sql_dialect dialect) {
 static inline struct sql_context context_of(struct sql_session *session) {
     const struct sql_transaction *transaction = &session->transaction;
     return (struct sql_context){.schema = session->server->schema,
+                                .is_timed = session->server->is_timed,
                                 .executor = executor_of(sql_dialect_of(session)),
                                 .level =
                                     transaction->has_traits ? transaction->traits.level : (int)session->server->level,

@@ -21,7 +21,7 @@ void sql_session_init(struct sql_session *session, struct sql_server *server, in
 }
 
 void sql_session_free(struct sql_session *session) {
-    sql_metadata_release(&session->server->metadata, session, 0, SIZE_MAX, true);
+    sql_metadata_release(&session->server->metadata, session, 0, SIZE_MAX, !session->keeps_locks);
     sql_tables_end(session, false);
     sql_machine_free(&session->machine);
     mem_free(session->variables);

@@ -152,6 +152,7 @@ struct sql_guard {
     uint64_t waits_since; /* the stamp of the store when the latest wait began */
     sql_stage *then;
     bool has_row_locks; /* the transaction has a lock in InnoDB */
+    uint64_t search;    /* the latest search for a deadlock that has visited the session */
     int losses;         /* how often the session was a victim */
 };
 
@@ -218,6 +219,7 @@ struct sql_session {
     int64_t first_free_id; /* the next value of the target's sequence when the statement began */
     bool has_new_id;       /* the statement has drawn a value */
     struct sql_guard guard;
+    bool keeps_locks; /* sql_session_free leaves the locks that outlive a transaction */
     /* sql_tables.c */
     VECTOR(struct sql_defined) defined; /* the DDL that a rollback undoes */
     size_t next_index;                  /* TRUNCATE goes on at this index and key of the table `next_use` */
