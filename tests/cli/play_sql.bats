@@ -88,6 +88,7 @@ doctors.sql --level rr|[[],[],1,false]
 doctors.sql --level serializable|[[],["40001"],0,true]
 double_booking.sql|[[],[],1,false]
 double_booking.sql --level serializable|[[],["40001"],0,true]
+double_booking.sql -a mariadb|[[5],["1467"],0,true]
 gap_deadlock.sql|[[5],["1213"],0,true]
 gap_deadlock.sql --level rc|[[],[],0,true]
 duplicate_key.sql|[[5,6],["1213"],0,true]
@@ -264,7 +265,7 @@ SQL
     with() { { head -n 2 seat.sql && printf '%s\n' "$@"; } | ccsim play - --json | jq -r .note; }
     [[ $(with 'T1: DELETE FROM seat WHERE id = :id;') == 'the variable id is never set'* ]]
     [ "$(with '\set id 1' 'T1: DELETE FROM seat WHERE id = :id;')" = null ]
-    [[ $(with 'T1: DELETE a FROM seat a JOIN seat b ON a.num = b.num WHERE b.id = 1;') == *'in step 1, '*'scans all of seat'* ]]
+    [[ $(with 'T1: DELETE a FROM seat a JOIN seat b ON a.num = b.num WHERE b.id < 2;') == *'in step 1, '*'scans all of seat'* ]]
     [ "$(with 'T1: DELETE a FROM seat b JOIN seat a ON a.num = b.num WHERE b.id = 1;')" = null ]
 }
 

@@ -239,3 +239,15 @@ CASES
 1|mysql|int UNIQUE|UPDATE c SET n = 1 WHERE id IN (1, 2)
 CASES
 }
+
+@test "the last transaction decides whether a type is a rollback, even if it uses no table" {
+    costs
+    app '-- transaction empty' 'BEGIN;' 'ROLLBACK;'
+    run_sql app.sql costs.ini --set 'algorithm=postgres, mysql'
+    [ "$(cell runs commits 1) $(cell runs commits 2)" = "0 0" ]
+    [ "$(cell runs rollbacks)" -gt 0 ]
+    app '-- transaction ping' 'BEGIN;' 'UPDATE c SET n = 1 WHERE id = 1;' 'ROLLBACK;' 'SELECT 1;' \
+        '-- transaction reset' 'UPDATE c SET n = 1 WHERE id = 1;' 'ROLLBACK;'
+    run_sql app.sql costs.ini --set 'algorithm=postgres, mysql' --fresh
+    [ "$(cell runs rollbacks 1) $(cell runs rollbacks 2)" = "0 0" ]
+}

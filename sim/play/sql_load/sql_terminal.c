@@ -87,6 +87,12 @@ static void end_statement(struct sql_terminal *terminal) {
     if (!session->result.skipped) {
         sql_bill_charge(&terminal->bill);
     }
+    /* A transaction without a table sends no step, but it may be the last one of the type. */
+    enum sql_command command = latest(terminal)->command;
+    if (!session->result.skipped && !session->transaction.in_block &&
+        (terminal->was_in_block || command == SQL_QUERY)) {
+        terminal->has_rolled_back = command == SQL_ROLLBACK;
+    }
     if (terminal->finds != NULL && !session->result.skipped) {
         uint8_t *find = &terminal->finds[latest(terminal)->place.line];
         *find = *find == SQL_FIND_ROW || session->result.count > 0 ? SQL_FIND_ROW : SQL_FIND_NO_ROW;
@@ -109,6 +115,7 @@ static enum sql_turn advance(struct sql_terminal *terminal, const struct reply *
             }
             const struct sql_statement *statement = terminal->statements->items[terminal->position++];
             terminal->trip_is_due = statement->command < SQL_ASSIGN;
+            terminal->was_in_block = session->transaction.in_block;
             sql_bill_start(&terminal->bill, statement);
             sql_session_start(session, statement, false);
         }

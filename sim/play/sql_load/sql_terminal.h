@@ -29,6 +29,7 @@ struct sql_terminal {
     enum sql_terminal_state state;
     enum sql_turn turn; /* the session's latest one. SQL_TURN_DONE: the type has no further statement */
     bool is_idle, has_rolled_back;
+    bool was_in_block; /* before the running statement */
     /* The host may set `holds_waits`. A wait for a metadata lock is then STEP_HOLD, and the host wakes the actor. */
     bool holds_waits, is_held;
     struct actor *actor;    /* for sql_kept.c; NULL if no type takes such a lock */

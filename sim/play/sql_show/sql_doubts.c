@@ -6,6 +6,7 @@
 
 #include "sim/play/sql_show/sql_words.h"
 #include "sim/sql/compile/sql_plan.h"
+#include "sim/sql/compile/sql_row.h"
 #include "sim/store/level.h"
 
 /* One search of a statement. */
@@ -34,6 +35,24 @@ static size_t rows_found(const struct doubt *doubt) {
 
 static bool is_list(const struct sql_loop *loop) { return loop->range.count > 0 && loop->range.items[0].op == SQL_IN; }
 
+/* The statement's search of the query's table with this number, or NULL. */
+static const struct sql_loop *loop_of(const struct doubt *doubt, const struct sql_query *query, size_t number) {
+    const struct sql_program *program = doubt->statement->program;
+    for (size_t i = 0; i < program->loops.count && number < query->sources.count; i++) {
+        const struct sql_loop *loop = program->loops.items[i];
+        if (loop->source == query->sources.items[number] && loop->source->relation != NULL) {
+            return loop;
+        }
+    }
+    return NULL;
+}
+
+/* Whether InnoDB locks all of a table, and joins each row with several rows of `inner`. The reverse is often cheaper. */
+static bool scans_parent(const struct doubt *doubt, const struct sql_loop *inner) {
+    return sql_is_innodb(doubt->dialect) && locks_its_way(doubt) && doubt->loop->way == SQL_BY_ALL && inner != NULL &&
+           inner->way != SQL_BY_KEY && !inner->source->left;
+}
+
 /* `index` is NULL for a scan of the table. */
 static void add_hint(const struct doubt *doubt, const struct sql_index *index, struct text *out) {
     if (sql_is_innodb(doubt->dialect)) {
@@ -51,10 +70,10 @@ static void add_hint(const struct doubt *doubt, const struct sql_index *index, s
 
 /* Whether the source has a condition that an index answers without another table. */
 static bool has_own_start(const struct sql_source *source, const struct sql_exprs *conditions) {
-    for (size_t i = 0; source->relation != NULL && !source->left && i < conditions->count; i++) {
+    for (size_t i = 0; source->relation != NULL && i < conditions->count; i++) {
         const struct sql_expr *test = conditions->items[i];
-        for (size_t k = 0; test->uses == source->bit && test->args.count > 0 && k < source->relation->indexes.count;
-             k++) {
+        bool is_own = test->uses == source->bit && test->args.count > 0 && !(source->left && test->op == SQL_IS_NULL);
+        for (size_t k = 0; is_own && k < source->relation->indexes.count; k++) {
             const struct sql_expr *column = test->args.items[0];
             if (column->source == source && column->column == source->relation->indexes.items[k]->columns.items[0]) {
                 return true;
@@ -64,15 +83,25 @@ static bool has_own_start(const struct sql_source *source, const struct sql_expr
     return false;
 }
 
+/* Whether the search takes its key from a table that comes before it. */
+static bool is_inner(const struct sql_loop *loop) {
+    bool found = false;
+    for (size_t i = 0; i < loop->equal.count; i++) {
+        found |= loop->equal.items[i].op == SQL_EQ && loop->equal.items[i].args.items[0]->uses != 0;
+    }
+    return found;
+}
+
 static void add_join_order(const struct doubt *doubt, struct text *out) {
     const struct sql_query *query = doubt->query;
     const struct sql_loop *loop = doubt->loop;
-    if (query->sources.count < 2 || query->sources.items[0] != doubt->source || loop->way == SQL_BY_KEY) {
+    if (query->sources.count < 2 || query->sources.items[0] != doubt->source || loop->way == SQL_BY_KEY ||
+        (query->outer == 0 && is_inner(loop))) {
         return;
     }
     bool is_blind = loop->way == SQL_BY_ALL && loop->conditions.count == 0 && query->where != NULL &&
                     !query->sources.items[1]->left;
-    bool has_choice = false;
+    bool has_choice = scans_parent(doubt, loop_of(doubt, query, 1));
     for (size_t i = 1; i < query->sources.count && locks_its_way(doubt); i++) {
         has_choice |= has_own_start(query->sources.items[i], &query->conditions);
     }
@@ -90,12 +119,28 @@ static void add_subquery_order(const struct doubt *doubt, struct text *out) {
         const struct sql_expr *test = doubt->query->conditions.items[i];
         const struct sql_query *inner = test->op == SQL_EXISTS || test->op == SQL_IN_QUERY ? test->query : NULL;
         if (inner != NULL && (inner->outer & doubt->source->bit) != 0 && inner->sources.count > 0 &&
-            inner->conditions.count > 1 && inner->aggregates.count == 0 && out->length == 0) {
+            (inner->conditions.count > 1 || scans_parent(doubt, loop_of(doubt, inner, 0))) &&
+            inner->aggregates.count == 0 && out->length == 0) {
             text_add(
                 out,
                 "ccsim scans all of %s. The server may begin with the subquery, and lock less. To see that plan, write a join that begins with %s",
                 doubt->source->relation->name, inner->sources.items[0]->alias);
         }
+    }
+}
+
+/* MySQL turns an IN subquery into a join. If the subquery has no index, the join may begin with either table. */
+static void add_outer_scan(const struct doubt *doubt, struct text *out) {
+    const struct sql_bound *bound = doubt->loop->equal.items;
+    if (doubt->dialect != SQL_MYSQL || !locks_its_way(doubt) || doubt->loop->equal.count == 0 ||
+        bound->op != SQL_IN_QUERY || doubt->source->index_hint != NULL) {
+        return;
+    }
+    const struct sql_loop *inner = loop_of(doubt, bound->condition->query, 0);
+    if (inner != NULL && inner->way == SQL_BY_ALL) {
+        text_add(out, "ccsim begins with the subquery. The server may scan all of %s instead. To see that plan, write ",
+                 doubt->source->relation->name);
+        add_hint(doubt, NULL, out);
     }
 }
 
@@ -106,24 +151,41 @@ static void add_unused_index(const struct doubt *doubt, struct text *out) {
     }
 }
 
+/* InnoDB's SELECT likes an index that begins with the same column, if it need not fetch the rows from another. */
+static const struct sql_index *rival_of(const struct doubt *doubt) {
+    const struct sql_loop *loop = doubt->loop;
+    const struct sql_relation *relation = doubt->source->relation;
+    bool fetches = sql_is_innodb(doubt->dialect) && doubt->query->verb == SQL_SELECT && loop->way == SQL_BY_RANGE &&
+                   doubt->source->index_hint == NULL && doubt->query->order.count == 0 &&
+                   !sql_holds_rows(loop->index) && !sql_plan_covers(loop->index, doubt->source);
+    for (size_t i = 0; fetches && loop->rival == NULL && i < relation->indexes.count; i++) {
+        const struct sql_index *index = relation->indexes.items[i];
+        if (!index->is_pending && index->columns.items[0] == loop->index->columns.items[0] &&
+            (sql_holds_rows(index) || sql_plan_covers(index, doubt->source))) {
+            return index;
+        }
+    }
+    return loop->rival;
+}
+
 static void add_rival(const struct doubt *doubt, struct text *out) {
-    if (doubt->loop->rival != NULL && locks_its_way(doubt)) {
+    const struct sql_index *rival = rival_of(doubt);
+    if (rival != NULL && locks_its_way(doubt)) {
         text_add(out, "ccsim uses ");
         sql_words_add_index(doubt->loop->index, out);
         text_add(out, ". The server may prefer ");
-        sql_words_add_index(doubt->loop->rival, out);
+        sql_words_add_index(rival, out);
         text_add(out, ", and lock other rows. To see that plan, write ");
-        add_hint(doubt, doubt->loop->rival, out);
+        add_hint(doubt, rival, out);
     }
 }
 
-/* Whether the statement has found many rows, and over a quarter of its table. */
-static bool finds_much(const struct doubt *doubt) {
-    enum { MANY_ROWS = 8 };
-    for (size_t i = 0; i < doubt->play->tables.count && rows_found(doubt) >= MANY_ROWS; i++) {
+/* Whether so many rows are over a quarter of the table. */
+static bool is_much(const struct doubt *doubt, size_t rows) {
+    for (size_t i = 0; i < doubt->play->tables.count; i++) {
         const struct sql_play_table *table = &doubt->play->tables.items[i];
         if (table->relation == doubt->source->relation) {
-            return !table->is_cut && rows_found(doubt) > table->rows.count / 4;
+            return !table->is_cut && rows > table->rows.count / 4;
         }
     }
     return false;
@@ -131,33 +193,72 @@ static bool finds_much(const struct doubt *doubt) {
 
 static void add_wide_range(const struct doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
-    if (!sql_is_innodb(doubt->dialect) || !locks_its_way(doubt) || loop->way != SQL_BY_RANGE ||
-        sql_holds_rows(loop->index) || doubt->source->index_hint != NULL || doubt->query->limit != NULL) {
+    if (!sql_is_innodb(doubt->dialect) || !locks_its_way(doubt) || loop->index == NULL || sql_holds_rows(loop->index) ||
+        doubt->source->index_hint != NULL) {
         return;
     }
+    bool has_limit = doubt->query->limit != NULL;
     bool is_open = loop->equal.count == 0 && loop->range.count == 1 && loop->range.items[0].op >= SQL_LT &&
                    loop->range.items[0].op <= SQL_GE;
-    if (is_open || finds_much(doubt)) {
+    enum { MANY_ROWS = 8 };
+    size_t rows = rows_found(doubt);
+    bool may_sort = loop->way == SQL_BY_ORDER && !loop->extreme && !sql_plan_covers(loop->index, doubt->source) &&
+                    (!has_limit || (rows > 1 && is_much(doubt, rows)));
+    if (may_sort ||
+        (loop->way == SQL_BY_RANGE && !has_limit && (is_open || (rows >= MANY_ROWS && is_much(doubt, rows))))) {
         text_add(
             out,
-            "ccsim uses the index %s. If the condition matches much of %s, the server scans the whole table. To see that plan, write ",
+            "ccsim uses the index %s. If the statement reads much of %s, the server scans the whole table. To see that plan, write ",
             loop->index->name, doubt->source->relation->name);
         add_hint(doubt, NULL, out);
     }
+}
+
+/* MySQL prefers all of a small index that covers the query to a large part of the primary key. */
+static void add_covering_scan(const struct doubt *doubt, struct text *out) {
+    const struct sql_loop *loop = doubt->loop;
+    if (doubt->dialect != SQL_MYSQL || !locks_its_way(doubt) || loop->way != SQL_BY_RANGE || loop->range.count == 0 ||
+        !sql_holds_rows(loop->index) || doubt->query->order.count > 0) {
+        return;
+    }
+    const struct sql_index *index = sql_plan_covering(doubt->source);
+    size_t rows = is_list(loop) ? loop->range.items[0].args.count : rows_found(doubt);
+    if (index != NULL && rows > 1 && is_much(doubt, rows)) {
+        text_add(
+            out,
+            "ccsim uses the primary key. In so small a table, the server may scan the index %s, and lock all rows. To see that plan, write ",
+            index->name);
+        add_hint(doubt, index, out);
+    }
+}
+
+/* Whether an earlier UPDATE has moved a row of the table, but not its entry in the loop's index. */
+static bool follows_move(const struct doubt *doubt) {
+    bool found = false;
+    for (const struct sql_play_statement *other = doubt->play->statements.items; other < doubt->statement; other++) {
+        const struct sql_query *query = other->program != NULL ? other->program->query : NULL;
+        found |= query != NULL && query->verb == SQL_UPDATE && other->count > 0 &&
+                 query->target->relation == doubt->source->relation &&
+                 !sql_query_may_change(query, doubt->loop->index->columns.items[0]);
+    }
+    return found;
 }
 
 /* Rows are usually stored in the order of an integer primary key. Entries with equal values are in the stored order. */
 static void add_heap_order(const struct doubt *doubt, struct text *out) {
     const struct sql_loop *loop = doubt->loop;
     if (doubt->dialect != SQL_POSTGRES || !is_locked(doubt) || loop->way != SQL_BY_RANGE || sql_loop_has_keys(loop) ||
-        doubt->source->index_hint != NULL || doubt->query->order.count > 0 ||
-        loop->equal.count == loop->index->declared) {
+        doubt->source->index_hint != NULL || doubt->query->order.count > 0) {
         return;
     }
-    const struct sql_column *column =
-        &doubt->source->relation->columns.items[loop->index->columns.items[loop->equal.count]];
-    bool has_several = is_list(loop) ? loop->range.items[0].args.count > 1 : rows_found(doubt) > 1;
-    if (has_several && !(loop->index->primary && column->type.kind == SQL_INTEGER)) {
+    bool has_limit = doubt->query->limit != NULL;
+    bool has_several = is_list(loop) ? loop->range.items[0].args.count > 1 : has_limit || rows_found(doubt) > 1;
+    bool is_stored_order =
+        loop->equal.count == loop->index->declared ||
+        (loop->index->primary &&
+         doubt->source->relation->columns.items[loop->index->columns.items[loop->equal.count]].type.kind ==
+             SQL_INTEGER);
+    if (is_stored_order ? has_limit && follows_move(doubt) : has_several) {
         text_add(out, "ccsim locks the rows in the order of ");
         sql_words_add_index(loop->index, out);
         text_add(
@@ -167,7 +268,19 @@ static void add_heap_order(const struct doubt *doubt, struct text *out) {
     }
 }
 
-/* The model's indexes ascend in all columns. */
+/* A hash join or a merge join of PostgreSQL meets the rows in another order than nested loops. */
+static void add_join_method(const struct doubt *doubt, struct text *out) {
+    bool has_several = rows_found(doubt) > 1 || doubt->statement->failure.reason == REASON_DEADLOCK;
+    if (doubt->dialect == SQL_POSTGRES && is_locked(doubt) && is_inner(doubt->loop) && doubt->query->outer == 0 &&
+        doubt->query->order.count == 0 && has_several) {
+        text_add(
+            out,
+            "ccsim locks the rows of %s in the order in which the join finds them. The server may lock them in their stored order",
+            doubt->source->relation->name);
+    }
+}
+
+/* The model's indexes have their NULLs in the default place. */
 static void add_mixed_order(const struct doubt *doubt, struct text *out) {
     const struct sql_orders *order = &doubt->query->order;
     const struct sql_relation *relation = doubt->source->relation;
@@ -178,12 +291,12 @@ static void add_mixed_order(const struct doubt *doubt, struct text *out) {
             const struct sql_order *key = &order->items[k];
             has_all &= key->expr->source == doubt->source &&
                        sql_numbers_have(&index->columns, index->declared, key->expr->column);
-            is_mixed |= key->descending != order->items[0].descending || key->nulls_first || key->nulls_last;
+            is_mixed |= key->nulls_first || key->nulls_last;
         }
         if (has_all && is_mixed && doubt->dialect == SQL_POSTGRES && out->length == 0) {
             text_add(
                 out,
-                "ccsim reads and sorts all matching rows, because it ignores DESC and NULLS in the index %s. If that index gives the order, the server reads fewer rows, and has fewer conflicts",
+                "ccsim reads and sorts all matching rows, because it ignores NULLS FIRST and NULLS LAST in the index %s. If that index gives the order, the server reads fewer rows, and has fewer conflicts",
                 index->name);
         }
     }
@@ -200,10 +313,11 @@ static bool may_show(const struct doubt *doubt, bool has_failure) {
 /* `has_failure`: the engine has failed a statement of the play. */
 static struct text doubt_of(const struct sql_play *play, const struct sql_play_statement *statement, bool has_failure) {
     static void (*const kinds[])(const struct doubt *, struct text *) = {
-        add_join_order, add_subquery_order, add_unused_index, add_mixed_order,
-        add_rival,      add_wide_range,     add_heap_order};
+        add_join_order, add_subquery_order, add_outer_scan,    add_unused_index, add_mixed_order,
+        add_rival,      add_wide_range,     add_covering_scan, add_heap_order,   add_join_method};
     struct text words = {0};
-    size_t count = sql_notes_plan_matters(play, statement) ? statement->program->loops.count : 0;
+    bool locks = sql_notes_plan_matters(play, statement) || (statement->waited && statement->program != NULL);
+    size_t count = locks ? statement->program->loops.count : 0;
     for (size_t i = 0; i < count; i++) {
         const struct sql_loop *loop = statement->program->loops.items[i];
         struct doubt doubt = {play, statement, loop, loop->source, loop->source->home, play->script->values.dialect};

@@ -240,6 +240,17 @@ static void add_start(const struct sql_play *play, const char *separator, struct
     }
 }
 
+/* On a server, ANALYZE locks its table, and in InnoDB it commits the open transaction. */
+static void add_analyze(const struct sql_play *play, const char *separator, struct text *out) {
+    for (size_t i = 0; i < play->statements.count; i++) {
+        if (strncasecmp(play->statements.items[i].statement->text, "analyze", strlen("analyze")) == 0) {
+            text_add(out, "%sin step %zu, ccsim ignores ANALYZE. On the server, it may wait, block others or commit",
+                     separator, i + 1);
+            return;
+        }
+    }
+}
+
 void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
     size_t start = out->length;
     unsigned guesses = sql_values_guesses(&play->script->values);
@@ -249,6 +260,7 @@ void sql_notes_add_unmeasured(const struct sql_play *play, struct text *out) {
                  out->length > start ? "; " : "");
     }
     add_start(play, out->length > start ? "; " : "", out);
+    add_analyze(play, out->length > start ? "; " : "", out);
     if (leaves_strict_mode(&play->script->steps) || leaves_strict_mode(&play->script->setup)) {
         text_add(out, "%sccsim ignores sql_mode, and stays in strict mode", out->length > start ? "; " : "");
     }

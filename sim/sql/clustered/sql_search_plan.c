@@ -1,5 +1,7 @@
 /* sql_search_plan.c - what the optimizers of MySQL and MariaDB add to a plan: subqueries that become joins, constant
  * tables, covering indexes, and the lock that each table gets. */
+#include <string.h>
+
 #include "sim/sql/clustered/sql_search.h"
 #include "sim/sql/compile/sql_bind.h"
 #include "sim/sql/compile/sql_row.h"
@@ -147,6 +149,27 @@ static void flatten(struct search_planner *planner) {
     planner->is_simple = is_change(query) && !changes_join(query) && planner->joined.count == 0;
 }
 
+/* The server first reads a table whose unique key is given by constants, wherever an inner join names it. */
+static void put_constant_first(struct search_planner *planner) {
+    struct sql_sources *sources = &planner->sources;
+    for (size_t i = 0; i < sources->count && sources->items[i]->relation != NULL && !sources->items[i]->left; i++) {
+        struct sql_source *source = sources->items[i];
+        struct sql_exprs all = {0}, own = {0};
+        sql_push_all(planner->unit->arena, &all, &planner->conditions);
+        sql_expr_split(planner->unit->arena, source->on, &all);
+        for (size_t k = 0; k < all.count; k++) {
+            if (all.items[k]->uses == source->bit && (i == 0 || !all.items[k]->waits)) {
+                sql_push(planner->unit->arena, &own, all.items[k]);
+            }
+        }
+        if (finds_one_row(planner->unit, source, &own)) {
+            memmove(sources->items + 1, sources->items, i * sizeof(struct sql_source *));
+            sources->items[0] = source;
+            return;
+        }
+    }
+}
+
 /* ---- Locks ---- */
 
 static enum step_locking locking_of(const struct sql_unit *unit, const struct sql_source *source) {
@@ -193,29 +216,10 @@ static enum step_patience patience_of(struct sql_unit *unit, const struct sql_so
 
 /* ---- The search of one table ---- */
 
-static bool covers(const struct sql_index *index, const struct sql_source *source) {
-    for (size_t i = 0; i < source->relation->columns.count; i++) {
-        if (source->is_read[i] && !sql_numbers_have(&index->columns, index->columns.count, (int)i)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* A SELECT that reads all rows prefers a secondary index that covers its columns. */
 static struct sql_index *index_of(const struct sql_loop *loop) {
-    const struct sql_source *source = loop->source;
-    const struct sql_relation *relation = source->relation;
-    if (loop->index != NULL) {
-        return loop->index;
-    }
-    for (size_t i = 1; source->home->verb == SQL_SELECT && source->index_hint == NULL && i < relation->indexes.count;
-         i++) {
-        if (!relation->indexes.items[i]->is_pending && covers(relation->indexes.items[i], source)) {
-            return relation->indexes.items[i];
-        }
-    }
-    return sql_rows_of(relation);
+    struct sql_index *index = loop->index != NULL ? loop->index : sql_plan_covering(loop->source);
+    return index != NULL ? index : sql_rows_of(loop->source->relation);
 }
 
 static bool has_bound(const struct sql_bounds *bounds, enum sql_operator op) {
@@ -261,7 +265,7 @@ static void plan_search(const struct search_planner *planner, struct sql_plan *p
     struct sql_index *index = search->index = index_of(loop);
     search->locking = locking_of(unit, source);
     search->patience = patience_of(unit, source);
-    search->covering = source != source->home->target && covers(index, source);
+    search->covering = source != source->home->target && sql_plan_covers(index, source);
     search->is_constant = is_constant(planner, plan, depth);
     search->skips_nulls = loop->extreme && !loop->backwards && loop->equal.count < index->declared &&
                           !columns[index->columns.items[loop->equal.count]].not_null;
@@ -373,6 +377,9 @@ struct sql_plan *sql_search_plan(struct sql_unit *unit, struct sql_query *query)
     struct search_planner planner = {.unit = unit, .query = query};
     struct sql_exprs constants = {0};
     flatten(&planner);
+    if (planner.joined.count == 0) {
+        put_constant_first(&planner);
+    }
     sql_search_simplify(unit, &planner.conditions, &constants);
     struct sql_plan *plan = sql_plan_new(unit, query, &planner.sources, &planner.conditions);
     sql_push_all(unit->arena, &constants, &plan->before);

@@ -54,7 +54,8 @@ static struct sql_query *use_named(const struct sql_scope *scope, const struct s
     struct sql_named *named = scope->named;
     int count = unit->source_count;
     if (named->query == NULL || (unit->dialect == SQL_SQLSERVER && !sql_query_changes(named->query))) {
-        named->query = sql_bind_within(scope->outer, scope->with->query);
+        struct sql_scope around = {.unit = unit, .outer = scope->outer, .is_of_in = scope->with->is_of_in};
+        named->query = sql_bind_within(&around, scope->with->query);
         named->source_count = unit->source_count - count;
     } else if (named->query->outer != 0) {
         sql_refuse(unit->mistake, source->place,

@@ -62,8 +62,13 @@ int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, i
     return cursor;
 }
 
+/* Whether the search meets the values of the index's column in descending order. */
+static bool meets_descending(const struct sql_loop *loop, int position) {
+    return loop->backwards != sql_descends(loop->index, (size_t)position);
+}
+
 /* A loop over the distinct values of IN that are not NULL, in the register `value`. */
-static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool backwards, int value,
+static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, bool as_found, bool descends, int value,
                        int done) {
     int set = sql_buffer_fresh(unit);
     if (bound->op == SQL_IN_QUERY) {
@@ -81,7 +86,7 @@ static int each_choice(struct sql_unit *unit, const struct sql_bound *bound, boo
         sql_set(unit, value, bound->args.items[i]);
         sql_remember(unit, set, value, 1, 0);
     }
-    if (backwards) {
+    if (descends) {
         sql_sort(unit, set, 1, &(struct sql_orders){&(struct sql_order){.descending = true}, 1, 1});
     }
     int next = sql_each(unit, set, value, 1, done);
@@ -99,10 +104,11 @@ static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key,
         }
         sql_remember(unit, set, key, width, 0);
     }
-    if (loop->backwards) {
+    if (loop->backwards || loop->index->descending != 0) {
         struct sql_orders order = {0};
         for (int k = 0; k < width; k++) {
-            sql_push(unit->arena, &order, (struct sql_order){.descending = true});
+            sql_push(unit->arena, &order,
+                     (struct sql_order){.descending = meets_descending(loop, (int)loop->equal.count + k)});
         }
         sql_sort(unit, set, width, &order);
     }
@@ -140,7 +146,7 @@ int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool a
     for (int i = 0; i < equal; i++) {
         const struct sql_bound *bound = &loop->equal.items[i];
         if (bound->op == SQL_IN_QUERY || bound->op == SQL_IN) {
-            next = each_choice(unit, bound, as_found, loop->backwards, prefix + i, next);
+            next = each_choice(unit, bound, as_found, meets_descending(loop, i), prefix + i, next);
         } else if (bound->op == SQL_IS_NULL) {
             sql_fill(unit, prefix + i, 1, SQL_NULL);
         } else {
@@ -151,7 +157,7 @@ int sql_each_interval(struct sql_unit *unit, const struct sql_loop *loop, bool a
     if (sql_loop_has_keys(loop)) {
         next = each_key(unit, loop, prefix + equal, next);
     } else if (list != NULL) {
-        next = each_choice(unit, list, false, loop->backwards, prefix + equal, next);
+        next = each_choice(unit, list, false, meets_descending(loop, equal), prefix + equal, next);
     }
     *interval = (struct sql_interval){.prefix = prefix, .width = equal + (list != NULL) + listed};
     interval->is_exact = interval->width > 0 && (list != NULL || loop->range.count == 0);

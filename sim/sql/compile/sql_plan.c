@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "sim/sql/key/sql_key.h"
+
 /* ---- Bounds ---- */
 
 /* Whether a cast leaves the values and their order as they are. */
@@ -70,10 +72,6 @@ static struct sql_expr *prefix_of(struct sql_unit *unit, const struct sql_expr *
                                                          : NULL;
 }
 
-static enum sql_operator mirrored(enum sql_operator op) {
-    return op == SQL_LT ? SQL_GT : op == SQL_LE ? SQL_GE : op == SQL_GT ? SQL_LT : op == SQL_GE ? SQL_LE : op;
-}
-
 /* `WHERE active` is `active = true`. MySQL's flags are integers, so it has a value only for `NOT active`. */
 static bool bound_of_flag(struct sql_unit *unit, const struct sql_source *source, struct sql_bound *bound) {
     bool is_negated = bound->condition->op == SQL_NOT;
@@ -105,7 +103,7 @@ bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struc
     }
     size_t side = compares && column_of(condition->args.items[0], source) < 0;
     const struct sql_expr *column = condition->args.items[side];
-    bound->op = side == 1 ? mirrored(op) : op;
+    bound->op = side == 1 ? sql_mirrored(op) : op;
     bound->column = column_of(column, source);
     bool fits = bound->column >= 0 && (op != SQL_IN_QUERY || gives_keys(unit, column, condition->query)) &&
                 (op != SQL_LIKE || (column->type.kind == SQL_TEXT && column->type.labels == 0)) &&
@@ -306,6 +304,26 @@ static void choose_index(struct sql_unit *unit, struct sql_loop *loop) {
     }
 }
 
+bool sql_plan_covers(const struct sql_index *index, const struct sql_source *source) {
+    for (size_t i = 0; i < source->relation->columns.count; i++) {
+        if (source->is_read[i] && !sql_numbers_have(&index->columns, index->columns.count, (int)i)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+struct sql_index *sql_plan_covering(const struct sql_source *source) {
+    const struct sql_relation *relation = source->relation;
+    for (size_t i = 1; source->home->verb == SQL_SELECT && source->index_hint == NULL && i < relation->indexes.count;
+         i++) {
+        if (!relation->indexes.items[i]->is_pending && sql_plan_covers(relation->indexes.items[i], source)) {
+            return relation->indexes.items[i];
+        }
+    }
+    return NULL;
+}
+
 /* ---- Conditions for which only a server has a plan ---- */
 
 /* Whether a bound on the column would narrow the search, or offer an index to a search without equalities. */
@@ -361,6 +379,11 @@ static bool is_fixed(const struct sql_loop *loop, int column) {
     return false;
 }
 
+/* Whether the index descends in one of the columns from `first` up to `end` - 1. */
+static bool has_descending(const struct sql_index *index, size_t first, size_t end) {
+    return (index->descending & ((UINT64_C(1) << end) - 1)) >> first != 0;
+}
+
 /* If the index gives the order, the loop takes it. In InnoDB, each index ends with the key of the rows. */
 static bool take_order(const struct sql_unit *unit, struct sql_loop *loop, struct sql_index *index,
                        const struct sql_orders *order) {
@@ -373,19 +396,41 @@ static bool take_order(const struct sql_unit *unit, struct sql_loop *loop, struc
             return false;
         }
     }
+    bool backwards = false, may_mix = sql_is_innodb(unit->dialect) || index->descending != 0;
     for (size_t i = 0; i < order->count; i++) {
         const struct sql_order *key = &order->items[i];
         int column = column_of(key->expr, loop->source);
         bool moves_nulls = sql_nulls_last(unit->dialect) != key->descending ? key->nulls_first : key->nulls_last;
-        if (key->descending != order->items[0].descending || moves_nulls ||
-            (!is_fixed(loop, column) && (at == width || index->columns.items[at++] != column))) {
+        if (moves_nulls || (!may_mix && key->descending != order->items[0].descending)) {
             return false;
         }
+        if (is_fixed(loop, column)) {
+            continue;
+        }
+        if (at == width || index->columns.items[at] != column ||
+            (at > loop->equal.count && backwards != (key->descending != sql_descends(index, at)))) {
+            return false;
+        }
+        backwards = key->descending != sql_descends(index, at++);
+    }
+    /* MySQL cannot read a range of descending columns backwards. In a change, an equality is a range too. */
+    bool is_range = loop->range.count > 0 || (loop->equal.count > 0 && loop->source == loop->source->home->target);
+    if (unit->dialect == SQL_MYSQL && backwards && is_range && has_descending(index, loop->equal.count, at)) {
+        return false;
     }
     loop->way = loop->index != NULL ? loop->way : SQL_BY_ORDER;
     loop->index = index;
-    loop->backwards = order->items[0].descending && at > loop->equal.count;
+    loop->backwards = backwards;
     return true;
+}
+
+/* Whether the loop could search the index with the same equalities. */
+static bool has_same_start(const struct sql_loop *loop, const struct sql_index *index) {
+    bool is_same = loop->way == SQL_BY_RANGE && loop->range.count == 0 && loop->equal.count <= index->declared;
+    for (size_t i = 0; is_same && i < loop->equal.count; i++) {
+        is_same = index->columns.items[i] == loop->equal.items[i].column;
+    }
+    return is_same;
 }
 
 static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
@@ -402,10 +447,17 @@ static void choose_order(struct sql_unit *unit, struct sql_plan *plan) {
         sql_push(unit->arena, &order, key);
     }
     bool is_given = false, can_be_given = relation != NULL && order.count > 0 && query->group.count == 0;
-    for (size_t i = 0; can_be_given && !is_given && i < relation->indexes.count; i++) {
-        struct sql_index *index = relation->indexes.items[i];
-        is_given = (loop->index != NULL ? index == loop->index : can_use(unit, index, loop)) &&
+    bool may_switch = unit->dialect == SQL_POSTGRES || (sql_is_innodb(unit->dialect) && query->verb == SQL_SELECT);
+    struct sql_index *first = loop->index;
+    for (size_t i = 0; can_be_given && !is_given && i <= relation->indexes.count; i++) {
+        struct sql_index *index = i == 0 ? loop->index : relation->indexes.items[i - 1];
+        bool is_free = index != NULL && (loop->index == NULL || (may_switch && has_same_start(loop, index)));
+        is_given = (i == 0 ? index != NULL : is_free && can_use(unit, index, loop)) &&
+                   !(is_extreme && sql_is_innodb(unit->dialect) && has_descending(index, 0, loop->equal.count + 1)) &&
                    take_order(unit, loop, index, &order);
+    }
+    if (first != NULL && first != loop->index) { /* InnoDB may keep the first index, and sort */
+        loop->rival = sql_is_innodb(unit->dialect) ? first : NULL;
     }
     loop->extreme = is_extreme && is_given;
     plan->sorts = !is_extreme && !is_given && order.count > 0;

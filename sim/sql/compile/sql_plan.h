@@ -1,9 +1,9 @@
 /* sql_plan.h - chooses how each source of a query is read. The rule is fixed, as for large tables:
  *  1. the primary key, or else a unique index, if all its columns are bound, by one key or else by a list of keys;
- *  2. the index with the longest prefix of equalities, plus one range or the keys of an OR;
+ *  2. the index with the longest prefix of equalities, plus one range or the keys of an OR. The order breaks a tie;
  *  3. an index that gives the ORDER BY, min or max;
  *  4. the whole table.
- * Joins are nested loops in the written order. Queries in FROM or WITH come first. */
+ * Joins are nested loops in the written order. Queries in FROM or WITH come first. An executor may reorder the sources. */
 #ifndef CCSIM_SQL_COMPILE_SQL_PLAN_H
 #define CCSIM_SQL_COMPILE_SQL_PLAN_H
 
@@ -68,6 +68,11 @@ struct sql_plan *sql_plan_new(struct sql_unit *unit, struct sql_query *query, co
 /* Whether the condition is a bound on a column of the source. */
 bool sql_bound_of(struct sql_unit *unit, struct sql_expr *condition, const struct sql_source *source,
                   struct sql_bound *bound);
+
+/* Whether the index has each column that the statement reads from the source. */
+bool sql_plan_covers(const struct sql_index *index, const struct sql_source *source);
+/* The first secondary index that covers a source of a SELECT without a hint, or NULL. */
+struct sql_index *sql_plan_covering(const struct sql_source *source);
 
 /* How many columns of an index a search can bound. In InnoDB, an index that is not unique ends with the rows' key. */
 static inline size_t sql_searched_width(const struct sql_index *index, enum sql_dialect dialect) {

@@ -78,6 +78,20 @@ static struct sql_source *owner_of(const struct sql_scope *scope, const struct s
 }
 
 static void refuse_column(const struct sql_scope *scope, const struct sql_expr *expr) {
+    static const char *const hidden[] = {"ctid", "xmin", "xmax"};
+    for (size_t i = 0; i < sizeof hidden / sizeof *hidden; i++) {
+        if (scope->unit->dialect == SQL_POSTGRES && sql_same_name(expr->name, hidden[i])) {
+            sql_refuse(scope->unit->mistake, expr->place, "ccsim does not model the system column %s", hidden[i]);
+        }
+    }
+    for (const struct sql_scope *outer = scope; outer != NULL; outer = outer->outer) {
+        if (outer->is_of_in) {
+            sql_refuse(
+                scope->unit->mistake, expr->place,
+                "the subquery has no column %s. ccsim does not model a row IN a subquery that uses the outer query; write EXISTS",
+                expr->name);
+        }
+    }
     struct sql_names names = {0};
     for (size_t i = 0; i < scope->sources.count; i++) {
         const struct sql_relation *relation = scope->sources.items[i]->relation;

@@ -19,6 +19,7 @@ struct sql_scope {
     bool has_aggregates;        /* aggregates may stand here */
     bool has_aliases;           /* the names of the query's items may stand here */
     bool prefers_aliases;       /* they hide columns that GROUP BY lacks, as in MySQL's HAVING */
+    bool is_of_in;              /* it encloses the subquery of a row IN, which cannot see the outer query */
     /* A scope may instead declare one query of WITH. */
     const struct sql_with *with;
     struct sql_named *named;

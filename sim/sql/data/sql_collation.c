@@ -50,8 +50,8 @@ static struct letter read_letter(enum sql_dialect dialect, int collation, const 
     }
     int code = (bytes[0] & 0xe0) == 0xc0 && bytes[1] != 0 ? (bytes[0] & 0x1f) << 6 | (bytes[1] & 0x3f) : 0;
     if (code < FIRST_LETTER || code >= END_OF_LETTERS || !sql_is_innodb(dialect)) {
-        ++*at;
-        return (struct letter){.weight = END_OF_LETTERS + bytes[0], .is_guess = true};
+        ++*at; /* the byte 255 is no letter: it ends the range of a LIKE */
+        return (struct letter){.weight = END_OF_LETTERS + bytes[0], .is_guess = bytes[0] != 0xff};
     }
     *at += 2;
     bool is_modern = dialect == SQL_MYSQL && (collation & SQL_OTHER_PADDING) == 0;

@@ -28,7 +28,7 @@ struct sql_constraint {
     const char *name;      /* or NULL */
     bool is_inline;        /* written inside a column. MySQL 8 ignores such a foreign key */
     struct sql_exprs keys; /* SQL_COLUMN, or any expression in an index. MySQL's prefix c(10) is left(c, 10) */
-    bool descending;       /* a key has DESC */
+    uint64_t descending;   /* bit i: the key i has DESC */
     struct sql_expr *expr; /* of a CHECK, or the WHERE of a partial index */
     /* A foreign key. */
     const char *index_name; /* MySQL's FOREIGN KEY name (..), or NULL */

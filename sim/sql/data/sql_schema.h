@@ -38,6 +38,7 @@ struct sql_index {
     struct sql_relation *relation;
     struct sql_numbers columns; /* the declared columns, then the others of the rows' key, or the place */
     size_t declared;
+    uint64_t descending; /* bit i: the entries descend in columns.items[i]. Only in InnoDB and PostgreSQL */
     bool unique, primary;
     bool is_internal;       /* its only column is the row id */
     bool is_pending;        /* CREATE INDEX has not run yet: it is kept up to date, but no plan uses it */
@@ -47,6 +48,10 @@ struct sql_index {
     struct table *table;    /* NULL if no statement needs the relation */
     struct sql_labels *labels;
 };
+
+static inline bool sql_descends(const struct sql_index *index, size_t position) {
+    return (index->descending >> position & 1) != 0;
+}
 
 enum sql_action { SQL_NO_ACTION, SQL_RESTRICT, SQL_CASCADE, SQL_SET_NULL };
 

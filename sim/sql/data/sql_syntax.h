@@ -116,6 +116,7 @@ struct sql_with {
     const char *name;
     struct sql_names columns;
     struct sql_query *query;
+    bool is_of_in; /* it was written as the subquery of a row IN */
 };
 struct sql_locking {
     enum sql_strength strength;

@@ -74,15 +74,13 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
     if (constraint->kind != SQL_PLAIN_INDEX) {
         sql_alter_refuse_in_step(draft, alteration->place, "adding a unique index");
     }
-    if (constraint->descending && sql_is_innodb(draft->dialect)) {
-        sql_refuse(draft->mistake, alteration->place, "a descending index is not modelled for InnoDB; remove DESC");
-    }
     if (constraint->expr != NULL && sql_is_innodb(draft->dialect)) {
         sql_refuse(draft->mistake, alteration->place, "InnoDB has no partial indexes");
     }
     struct sql_index *index = new_index(draft, relation, alteration, name);
     index->unique = constraint->kind != SQL_PLAIN_INDEX;
     index->primary = constraint->kind == SQL_PRIMARY_KEY;
+    index->descending = sql_is_innodb(draft->dialect) || draft->dialect == SQL_POSTGRES ? constraint->descending : 0;
     index->where = constraint->expr;
     if (index->where != NULL) {
         check_columns(draft, relation, index->where);

@@ -26,7 +26,7 @@ bool sql_key_is_integer(const struct sql_values *values, const struct sql_index 
         return true;
     }
     const struct sql_column *column = column_at(index, 0);
-    return column->type.kind == SQL_INTEGER && (column->not_null || index->primary) &&
+    return column->type.kind == SQL_INTEGER && (column->not_null || index->primary) && index->descending == 0 &&
            (index->columns.count == 1 ||
             (index->declared == 1 && stands_alone(values, index) && values->dialect != SQL_SQLITE));
 }
@@ -45,6 +45,9 @@ static size_t width_of(const struct sql_values *values, const struct sql_index *
 static int64_t label_of(struct sql_values *values, struct sql_index *index, const int64_t *items, size_t count,
                         enum sql_side side, bool is_row) {
     bool had_failed = values->failure.kind != SQL_NO_FAILURE;
+    if (index->descending != 0) {
+        sql_labels_reverse(&index->labels, index->descending);
+    }
     int64_t label = sql_label_of(values, &index->labels, items, count, side, is_row);
     if (!had_failed && values->failure.kind == SQL_FAILS_LIMIT) {
         values->failure.index = index;
@@ -194,7 +197,8 @@ struct sql_range sql_key_prefix(struct sql_values *values, struct sql_index *ind
 /* One end of the keys that begin with count - 1 items and go on with any value but NULL. */
 static int64_t open_end(struct sql_values *values, struct sql_index *index, int64_t *items, size_t count,
                         bool is_last) {
-    if (sql_nulls_last(values->dialect) != is_last || column_at(index, count - 1)->not_null) {
+    bool nulls_last = sql_nulls_last(values->dialect) != sql_descends(index, count - 1);
+    if (nulls_last != is_last || column_at(index, count - 1)->not_null) {
         struct sql_range all = span(values, index, items, count - 1, !is_last, is_last);
         return is_last ? all.last : all.first;
     }
@@ -233,6 +237,12 @@ struct sql_range sql_key_bound(struct sql_values *values, struct sql_index *inde
         return nothing;
     }
     struct sql_range range = everything;
+    if (sql_descends(index, count - 1) && op == SQL_LIKE) {
+        range.last = span(values, index, items, count, false, true).last;
+        range.first = end_of_texts(values, index, items, count);
+        return range;
+    }
+    op = sql_descends(index, count - 1) ? sql_mirrored(op) : op;
     bool has_first = op == SQL_GE || op == SQL_GT || op == SQL_LIKE, has_last = op == SQL_LE || op == SQL_LT;
     if (op != SQL_NOT) {
         bool needs_first = op != SQL_GT && op != SQL_LE;

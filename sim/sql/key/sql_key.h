@@ -24,6 +24,11 @@ struct sql_range {
     bool on_first, on_last;
 };
 
+/* The comparison with its operands swapped. Other operators stay. */
+static inline enum sql_operator sql_mirrored(enum sql_operator op) {
+    return op == SQL_LT ? SQL_GT : op == SQL_LE ? SQL_GE : op == SQL_GT ? SQL_LT : op == SQL_GE ? SQL_LE : op;
+}
+
 /* The keys whose first `count` columns equal `prefix`. NULL equals NULL here. The values need not fit the types. */
 struct sql_range sql_key_prefix(struct sql_values *values, struct sql_index *index, const int64_t *prefix,
                                 size_t count);

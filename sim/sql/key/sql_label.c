@@ -33,7 +33,8 @@ struct sql_respelled {
 };
 
 struct sql_labels {
-    struct btree tree; /* the nodes by their labels, which is also the order of their items */
+    struct btree tree;   /* the nodes by their labels, which is also the order of their items */
+    uint64_t descending; /* see sql_labels_reverse */
     uint32_t count;
     uint32_t edges[SQL_LABEL_ITEMS_MAX +
                    1]; /* the nodes that were added at an edge, by the kinship of their farther neighbour */
@@ -48,12 +49,12 @@ struct sql_labels {
     VECTOR(struct sql_respelled) respelled;
 };
 
-static int compare(const struct sql_values *values, const int64_t *items, size_t count, enum sql_side side,
-                   const struct sql_label *node) {
+static int compare(const struct sql_values *values, uint64_t descending, const int64_t *items, size_t count,
+                   enum sql_side side, const struct sql_label *node) {
     for (size_t i = 0; i < count && i < node->count; i++) {
         int order = items[i] == node->items[i] ? 0 : sql_value_order(values, items[i], node->items[i]);
         if (order != 0) {
-            return order;
+            return (descending >> i & 1) != 0 ? -order : order;
         }
     }
     return (count <= node->count ? (int)side : 0) - (count >= node->count ? (int)node->side : 0);
@@ -75,8 +76,8 @@ static int64_t predict(const struct sql_path *path, bool *expects_up) {
 
 static bool begins_with(const struct sql_values *values, const struct sql_label *node, const struct sql_label *bound) {
     return node != NULL && node->count >= bound->count &&
-           compare(values, bound->items, bound->count, SQL_BEFORE, node) <= 0 &&
-           compare(values, bound->items, bound->count, SQL_BEHIND, node) >= 0;
+           compare(values, 0, bound->items, bound->count, SQL_BEFORE, node) <= 0 &&
+           compare(values, 0, bound->items, bound->count, SQL_BEHIND, node) >= 0;
 }
 
 /* The labels strictly between `low` and `high`. */
@@ -96,11 +97,12 @@ static struct sql_gap share_of(struct sql_gap gap, int64_t integer) {
 }
 
 /* The home of a node. The outer quarters of each share are left to its bounds. */
-static struct sql_gap home_of(struct sql_values *values, const struct sql_label *node) {
+static struct sql_gap home_of(struct sql_values *values, uint64_t descending, const struct sql_label *node) {
     struct sql_gap home = all_labels;
     for (size_t i = 0; i < node->count && sql_kind_is_number(sql_kind_of(values, node->items[i])); i++) {
         int64_t whole = sql_decimal_whole(values, node->items[i], SQL_FLOOR);
-        struct sql_gap share = sql_is_integer(whole) ? share_of(home, whole) : (struct sql_gap){0};
+        struct sql_gap share =
+            sql_is_integer(whole) ? share_of(home, (descending >> i & 1) != 0 ? ~whole : whole) : (struct sql_gap){0};
         int64_t quarter = (share.high - share.low) / 4;
         if (quarter < HOME_LEAST) {
             break;
@@ -161,8 +163,9 @@ static struct sql_spot refine(const struct sql_values *values, struct sql_labels
         item >= above->count) {
         return spot;
     }
-    double down = distance(values, node->items[item], below->items[item]);
-    double up = distance(values, above->items[item], node->items[item]);
+    double sign = (labels->descending >> item & 1) != 0 ? -1 : 1;
+    double down = sign * distance(values, node->items[item], below->items[item]);
+    double up = sign * distance(values, above->items[item], node->items[item]);
     if (down <= 0 || up <= 0) {
         return spot;
     }
@@ -177,7 +180,7 @@ static struct sql_spot refine(const struct sql_values *values, struct sql_labels
 static bool place(struct sql_values *values, struct sql_labels *labels, struct sql_label *node,
                   const struct sql_label *below, const struct sql_label *above) {
     int64_t low = below != NULL ? below->label : all_labels.low, high = above != NULL ? above->label : all_labels.high;
-    struct sql_gap home = home_of(values, node);
+    struct sql_gap home = home_of(values, labels->descending, node);
     if ((high < home.high ? high : home.high) - (low > home.low ? low : home.low) >= ROOM_LEAST) {
         below = low > home.low ? below : NULL;
         above = high < home.high ? above : NULL;
@@ -279,7 +282,9 @@ static struct sql_hint hint_of(const struct sql_values *values, struct sql_label
     struct sql_hint hint = {0};
     bool goes_on = true;
     for (size_t i = 0; goes_on && i < count; i++) {
-        if (sql_is_integer(items[i])) {
+        if ((labels->descending >> i & 1) != 0) {
+            goes_on = false;
+        } else if (sql_is_integer(items[i])) {
             goes_on = spell_integer(&hint, items[i]);
         } else if (items[i] == SQL_NULL) {
             goes_on = spell(&hint, sql_nulls_last(values->dialect) ? TAG_NULL_LAST : TAG_NULL_FIRST);
@@ -319,7 +324,8 @@ static struct sql_label *search(const struct sql_values *values, const struct sq
     for (size_t low = 0; page != NULL; page = low > 0 ? btree_child(page, low - 1) : NULL, low = 1) {
         for (size_t high = page->count, middle = high - 1; low < high; middle = (low + high) / 2) {
             int order = compare_hints(hint, page->entries[middle].hint);
-            if (order == 0 && (order = compare(values, items, count, side, btree_item(page, middle))) == 0) {
+            if (order == 0 &&
+                (order = compare(values, labels->descending, items, count, side, btree_item(page, middle))) == 0) {
                 return btree_item(page, middle);
             }
             low = order > 0 ? middle + 1 : low;
@@ -344,6 +350,10 @@ static struct sql_labels *open_labels(struct sql_labels **labels) {
         }
     }
     return *labels;
+}
+
+void sql_labels_reverse(struct sql_labels **labels, uint64_t descending) {
+    open_labels(labels)->descending = descending;
 }
 
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,

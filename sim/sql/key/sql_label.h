@@ -33,6 +33,8 @@ enum sql_side {
  * that of a bound. Returns 0 and records a failure if the gap is used up. */
 int64_t sql_label_of(struct sql_values *values, struct sql_labels **labels, const int64_t *items, size_t count,
                      enum sql_side side, bool is_row);
+/* Reverses the order at each position whose bit is set. It must be called before the first label is added. */
+void sql_labels_reverse(struct sql_labels **labels, uint64_t descending);
 /* The items of a label. *count is 0 if there is no such label. */
 const int64_t *sql_label_items(struct sql_labels *labels, int64_t label, size_t *count);
 /* sql_labels_rewind returns to the labels and spellings at the time of sql_labels_keep. */

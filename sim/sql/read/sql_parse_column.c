@@ -332,7 +332,8 @@ bool sql_read_index(struct sql_parser *parser, struct sql_constraint *index) {
         if (sql_sees_name(parser) && !sql_sees(parser, "nulls|autoincrement")) {
             sql_read_path(parser, NULL); /* an operator class */
         }
-        index->descending |= !sql_accept(parser, "asc") && sql_accept(parser, "desc");
+        bool descends = !sql_accept(parser, "asc") && sql_accept(parser, "desc");
+        index->descending |= (uint64_t)descends << (index->keys.count - 1) % 64;
         sql_accept(parser, "nulls first|nulls last");
     } while (sql_accept(parser, ","));
     sql_expect(parser, ")");

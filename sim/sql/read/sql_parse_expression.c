@@ -137,12 +137,16 @@ static struct sql_expr *compare(struct sql_parser *parser, enum sql_operator op,
         }
         return result;
     }
-    /* (a, b) < (x, y) is a <= x AND (a < x OR b < y). The first part bounds the scan of an index. */
+    /* (a, b) < (x, y) is a <= x AND (a < x OR b < y). The first part bounds the scan of an index.
+     * MySQL and MariaDB use no index for it, so there it is a < x OR (a <= x AND b < y). */
     bool less = op == SQL_LT || op == SQL_LE;
     result = sql_node(parser, op, left[count - 1], right[count - 1]);
     for (size_t i = count - 1; i-- > 0;) {
-        result = sql_node(parser, SQL_OR, sql_node(parser, less ? SQL_LT : SQL_GT, left[i], right[i]), result);
-        result = sql_node(parser, SQL_AND, sql_node(parser, less ? SQL_LE : SQL_GE, left[i], right[i]), result);
+        struct sql_expr *strict = sql_node(parser, less ? SQL_LT : SQL_GT, left[i], right[i]);
+        struct sql_expr *weak = sql_node(parser, less ? SQL_LE : SQL_GE, left[i], right[i]);
+        result = sql_is_innodb(parser->running)
+                     ? sql_node(parser, SQL_OR, strict, sql_node(parser, SQL_AND, weak, result))
+                     : sql_node(parser, SQL_AND, weak, sql_node(parser, SQL_OR, strict, result));
     }
     return result;
 }

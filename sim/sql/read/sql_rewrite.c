@@ -45,7 +45,8 @@ struct sql_expr *sql_rewrite_row_in(struct sql_parser *parser, const struct sql_
         sql_stop(parser, row->place, "ccsim does not model a row IN a subquery of this form; write EXISTS or a join");
         return all;
     }
-    struct sql_with with = {.name = name_for(parser, "subquery", parser->head->with.count + 1), .query = query};
+    struct sql_with with = {
+        .name = name_for(parser, "subquery", parser->head->with.count + 1), .query = query, .is_of_in = true};
     for (size_t i = 0; i < row->args.count; i++) {
         struct sql_expr *column = sql_expr_new(parser->arena, SQL_COLUMN, row->place);
         column->name = name_for(parser, "column", i + 1);

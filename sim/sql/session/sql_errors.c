@@ -104,6 +104,8 @@ static const struct error mariadb[] = {
     {ENGINE(READ_ONLY), "1792", "Cannot execute statement in a READ ONLY transaction", NULL},
     {0},
 };
+static const struct error mariadb_counter = {ENGINE(DEADLOCK), "1467",
+                                             "Failed to read auto-increment value from storage engine", NULL};
 
 static const struct error sqlite[] = {
     {FAILS(DUPLICATE), "SQLITE_CONSTRAINT_UNIQUE", "UNIQUE constraint failed: {qualified}", NULL},
@@ -208,6 +210,10 @@ static bool meets_deletion(const struct sql_session *session) {
     return is_absent && step->kind != STEP_SELECT;
 }
 
+static bool asks_for_numbers(const struct step *step) {
+    return step->kind == STEP_SELECT && (step->flags & STEP_PART) != 0 && step->extra->part->numbers != PART_NO_NUMBERS;
+}
+
 static const struct error *choose_error(const struct sql_session *session) {
     const struct sql_failure *failure = &session->result.failure;
     const struct sql_settings *settings = &session->settings;
@@ -217,6 +223,10 @@ static const struct error *choose_error(const struct sql_session *session) {
     }
     if (sql_is_innodb(dialect) && failure->kind == SQL_FAILS_OVERFLOW && sql_is_integer(failure->row)) {
         return &mysql_unsigned; /* the result would fit a signed type */
+    }
+    if (dialect == SQL_MARIADB && failure->kind == SQL_FAILS_IN_ENGINE && failure->reason == REASON_DEADLOCK &&
+        asks_for_numbers(&session->step)) {
+        return &mariadb_counter;
     }
     if (sql_is_like_postgres(session) && failure->kind == SQL_FAILS_IN_ENGINE) {
         bool ends_first = settings->lock_timeout_ns < 0 || settings->statement_timeout_ns <= settings->lock_timeout_ns;
