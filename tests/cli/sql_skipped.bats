@@ -184,7 +184,7 @@ below() { printf '%s;\n' "$@" >>postgres.sql; }
 @test "a dump may tune an index, and may spell a text in hexadecimal digits" {
     below 'CREATE INDEX by_n ON shop ((n + 1))' 'ALTER INDEX by_n ALTER COLUMN 1 SET STATISTICS 500'
     run -0 play postgres 'UPDATE shop SET n = 7'
-    echo "CREATE TABLE tag (s char(9)); INSERT INTO tag VALUES (X'616263646566676869');" >>mysql.sql
-    run -0 play mysql 'SELECT s FROM tag'
-    [[ $output == *abcdefghi* ]]
+    echo "CREATE TABLE tag (s char(9)); INSERT INTO tag VALUES (X'616263646566676869'), (0x41); FLUSH PRIVILEGES;" >>mysql.sql
+    run -0 play mysql "SELECT concat(s, '!') FROM tag WHERE s IN ('abcdefghi', 0x41)"
+    [[ $output == *abcdefghi!*A!* ]]
 }

@@ -2,6 +2,7 @@
  *
  * MySQL and MariaDB compute with 64 bits without a sign. PostgreSQL computes in the type of the operands, and takes the
  * count of a shift modulo the width. SQLite has 64 bits with a sign, and a negative count reverses a shift. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/sql/data/sql_decimal.h"
@@ -81,6 +82,23 @@ struct sql_type sql_bits_type(enum sql_dialect dialect, const struct sql_expr *c
 
 bool sql_bits_is_hex(const char *text) {
     return strncmp(text, "\\x", 2) == 0 && text[2 + strspn(text + 2, "0123456789abcdef")] == 0;
+}
+
+int64_t sql_bits_to_text(struct sql_values *values, int64_t text) {
+    const char *at = sql_text_of(values, text);
+    if (!sql_bits_is_hex(at)) {
+        return text;
+    }
+    struct text plain = {0};
+    bool is_plain = strlen(at) % 2 == 0;
+    for (at += 2; is_plain && *at != '\0'; at += 2) {
+        long code = strtol((char[]){at[0], at[1], '\0'}, NULL, 16);
+        is_plain = code >= ' ' && code <= '~' && code != '\\';
+        text_add(&plain, "%c", (int)code);
+    }
+    text = is_plain ? sql_text(values, text_string(&plain), plain.length) : text;
+    text_free(&plain);
+    return text;
 }
 
 int64_t sql_bits_read(struct sql_values *values, int64_t text) {

@@ -131,6 +131,10 @@ static int64_t to_text(struct sql_values *values, int64_t value, struct sql_type
         return value;
     }
     const struct sql_object *text = sql_object_of(values, value);
+    if (*(const char *)text->bytes == '\\' && sql_is_innodb(values->dialect)) {
+        value = sql_bits_to_text(values, value);
+        text = sql_object_of(values, value);
+    }
     size_t size = text->size;
     if (type.kind == SQL_TEXT && type.length > 0 && size > type.length && values->dialect != SQL_SQLITE) {
         size = sql_object_skip(text, 0, type.length);

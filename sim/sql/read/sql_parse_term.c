@@ -1,5 +1,4 @@
 /* sql_parse_term.c - the operands of expressions: literals, columns, calls, CASE and brackets. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/sql/data/sql_function.h"
@@ -9,18 +8,10 @@ static const char units[] = "microsecond|second|minute|hour|day|week|month|quart
 
 /* ---- Literals ---- */
 
-/* The digits of a binary string, spelt as PostgreSQL prints them. MySQL's dumps also write plain texts so. */
+/* The digits of a binary string, spelt as PostgreSQL prints them. */
 static struct sql_expr *bytes_value(struct sql_parser *parser, struct sql_place place, const char *digits) {
     size_t length = strlen(digits);
     char *text = sql_arena_new(parser->arena, 1, length + 3);
-    bool is_text = sql_is_innodb(parser->written) && (length > 16 || length == 0) && length % 2 == 0; /* no number */
-    for (size_t i = 0; is_text && i < length; i += 2) {
-        text[i / 2] = (char)strtol((char[]){digits[i], digits[i + 1], '\0'}, NULL, 16);
-        is_text = text[i / 2] >= ' ' && text[i / 2] <= '~' && text[i / 2] != '\\';
-    }
-    if (is_text) {
-        return sql_node_text(parser, place, text);
-    }
     text[0] = '\\';
     text[1] = 'x';
     memcpy(text + 2, digits, length + 1);

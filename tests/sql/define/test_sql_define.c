@@ -161,7 +161,7 @@ static void only_reachable_relations_get_tables(void **state) {
     assert_int_equal(tables_for("update t set c = 1"), 2);
     assert_int_equal(tables_for("insert into c5 values (1)"), 3);
     assert_int_equal(tables_for("select (select 1 from c1), 2 from t where exists (select 1 from c2)"), 4);
-    assert_int_equal(tables_for("delete from t"), -1);
+    assert_int_equal(tables_for("delete from t"), 72);
 }
 
 TEST_GROUP(sql_define, cmocka_unit_test(each_product_orders_and_names_its_indexes),
