@@ -28,19 +28,24 @@ static const struct rule {
     {ALL, "#,&,|,<<,>>,HEX,ESCAPES,CHAIN", NULL},
     {SQLITE | OTHERS, "||", NULL},
     {INNODB, "/,avg", NULL},
+    {POSTGRES | STANDARD, "concat", "boolean,bool,true,false"},
     {INNODB, "coalesce,ifnull", "decimal,numeric"},
     /* Types and their order. */
-    {ALL, "enum,time,json,jsonb,bit,generated", NULL},
+    {ALL, "enum,time,json,jsonb,bit,generated,quarter", NULL},
     {POSTGRES | STANDARD, "timestamp", "PUNCTUATION"},
     {INNODB, "char,varchar,text", "PUNCTUATION"},
     /* Plans. */
     {POSTGRES | INNODB, "in", "index,key,unique,references"},
     {POSTGRES | INNODB, "or,from (,join (", NULL},
     {POSTGRES, "is null", "index"},
-    {INNODB, "in ( select,offset,limit", NULL},
+    {POSTGRES | INNODB, "limit,fetch,offset", NULL},
+    {POSTGRES | INNODB, "order by,min,max,desc", "index,key,unique,references"},
+    {INNODB, "in ( select,join,) < (,) <= (,) > (,) >= (,desc", NULL},
+    {INNODB, "and", "."}, /* a join with a comma */
     {INNODB, "and,not", "index,key,unique,references"},
     /* Locks and settings. */
     {INNODB, "= ( select,:= ( select,do,set local,fulltext,VERSIONED", NULL},
+    {ALL, "rollback", NULL},
     {POSTGRES, "set session transaction,using gin,using gist", NULL},
 };
 
