@@ -31,7 +31,7 @@ struct sqlserver {
     struct granules granules;
 };
 
-/* An item of txn->tables: sets of 64 tables, with one bit for each. */
+/* Sets of 64 tables, with one bit for each. */
 struct sqlserver_sets {
     uint64_t with_is, with_ix, with_s, with_x; /* the transaction's lock on the table covers this mode */
     uint64_t lasting;                          /* that lock is held to the end of the transaction */
@@ -39,6 +39,7 @@ struct sqlserver_sets {
 };
 
 struct sqlserver_txn {
+    struct sqlserver_sets sets; /* of the first 64 tables. txn->tables has the others */
     struct txn *next, *previous;
     /* The current statement. */
     uint64_t stamp;           /* its snapshot under RCSI */
@@ -50,8 +51,9 @@ static inline const struct sqlserver_options *sqlserver_options_of(const struct 
 static inline struct sqlserver *sqlserver_of(const struct cc *cc) { return cc->state; }
 static inline struct sqlserver_txn *sqlserver_txn_of(const struct txn *txn) { return txn->tail; }
 static inline uint64_t sqlserver_bit(const struct table *table) { return UINT64_C(1) << (table->index & 63); }
-static inline struct sqlserver_sets *sqlserver_sets_of(struct txn *txn, const struct table *table) {
-    return by_table_at(&txn->tables, table->index >> 6, sizeof(struct sqlserver_sets));
+ALWAYS_INLINE struct sqlserver_sets *sqlserver_sets_of(struct txn *txn, const struct table *table) {
+    return table->index < 64 ? &((struct sqlserver_txn *)txn->tail)->sets
+                             : by_table_at(&txn->tables, (table->index >> 6) - 1, sizeof(struct sqlserver_sets));
 }
 
 /* ---- sqlserver_keys.c ---- */

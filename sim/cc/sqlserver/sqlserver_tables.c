@@ -23,8 +23,11 @@ static struct row *entry_of(struct cc *cc, struct txn *txn, const struct table *
 }
 
 /* The sets with the table `index`, or NULL if the transaction has used none of the tables from there on. */
-static struct sqlserver_sets *find_sets(const struct txn *txn, int index) {
-    return by_table_find(&txn->tables, index >> 6, sizeof(struct sqlserver_sets));
+ALWAYS_INLINE struct sqlserver_sets *find_sets(const struct txn *txn, int index) {
+    if (index < 64) {
+        return &((struct sqlserver_txn *)txn->tail)->sets;
+    }
+    return txn->tables.bytes > 0 ? by_table_find(&txn->tables, (index >> 6) - 1, sizeof(struct sqlserver_sets)) : NULL;
 }
 
 static enum lock_mode held_mode(const struct txn *txn, const struct table *table) {

@@ -170,7 +170,10 @@ static const struct workload_ops workload = {
 /* ---- The file ---- */
 
 static void add_statements(struct explore_rounds *rounds, const struct sql_statements *statements) {
-    sql_bundle_refuse_session_lock(statements, &rounds->mistake);
+    const struct sql_statement *locker = sql_bundle_session_lock(statements);
+    if (locker != NULL) {
+        sql_refuse(&rounds->mistake, locker->place, "the timing of cures does not model session-level locks");
+    }
     for (size_t i = 0; i < statements->count; i++) {
         struct sql_statement *statement = statements->items[i];
         const char *unmodelled = sql_bundle_unmodelled(&rounds->script, statement);

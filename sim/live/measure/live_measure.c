@@ -186,7 +186,6 @@ void live_measure(const void *target, const struct run_spec *spec, struct run_re
     signal(SIGPIPE, SIG_IGN);
     sql_bundle_read(options->bundle, sql_play_dialect(spec->algorithm, spec->algorithm_options), &options->variables,
                     script, &live->mistake);
-    sql_bundle_refuse_session_lock(&script->steps, &live->mistake);
     if (live_script_load(live, spec->algorithm, spec->algorithm_options)) {
         for (size_t i = 0; i < script->steps.count; i++) {
             sql_push(&script->arena, &bench.types[script->steps.items[i]->session], script->steps.items[i]);
