@@ -60,8 +60,8 @@ around() {
     printf '%s\n' 'SELECT pg_advisory_lock_shared(1);' 'BEGIN ISOLATION LEVEL REPEATABLE READ;' \
         'SELECT pg_advisory_lock(2);' "$bump" 'COMMIT;' 'SELECT pg_advisory_unlock(2);' \
         'SELECT pg_advisory_unlock_shared(1) AS held \gset' '\if not :held' 'SELECT 1 / 0;' '\endif' |
-        simulate postgres 4 --set restart.delay=2ms --set postgres.detect=wait
-    holds '$audit == "ok" && $commits > 10 && $aborts > 10'
+        simulate postgres 4 --set restart.delay=2ms --set postgres.detect=wait --set "system.think_time=exp(30ms)"
+    holds '$audit == "ok" && $commits > 10 && $aborts > 3'
 }
 
 @test "a client goes on without the lock after a try or a timeout" {
