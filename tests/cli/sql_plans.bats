@@ -106,3 +106,13 @@ load sql_plans
         done
     done
 }
+
+@test "a search for a text that is longer than the prefix of its index has a note" {
+    for text in ab abcd; do
+        printf '%s\n' 'CREATE TABLE f (id int PRIMARY KEY, path varchar(9), KEY by_path (path(3)));' \
+            "T1: DELETE FROM f WHERE path = '$text';" >prefix.sql
+        "$ccsim" play prefix.sql -a mysql >"$text"
+    done
+    grep -q 'by_path has only a prefix' <(tr -s '\n ' ' ' <abcd)
+    [ "$(grep -c note: ab)" -eq 0 ]
+}

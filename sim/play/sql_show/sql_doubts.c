@@ -302,6 +302,27 @@ static void add_mixed_order(const struct doubt *doubt, struct text *out) {
     }
 }
 
+/* Whether the expression has a text of at least this many bytes. */
+static bool has_long_text(const struct sql_values *values, const struct sql_expr *expr, int64_t length) {
+    bool found = expr->op == SQL_VALUE && sql_kind_of(values, expr->value) == SQL_TEXT &&
+                 (int64_t)strlen(sql_text_of(values, expr->value)) >= length;
+    for (size_t i = 0; i < expr->args.count && !found; i++) {
+        found = has_long_text(values, expr->args.items[i], length);
+    }
+    return found;
+}
+
+static void add_prefix(const struct doubt *doubt, struct text *out) {
+    const struct sql_index *index = doubt->loop->index;
+    for (size_t i = 0; index != NULL && index->prefix > 0 && i < doubt->loop->conditions.count; i++) {
+        if (out->length == 0 && locks_its_way(doubt) &&
+            has_long_text(&doubt->play->script->values, doubt->loop->conditions.items[i], index->prefix)) {
+            text_add(out, "ccsim ignores that the index %s has only a prefix of its column. ", index->name);
+            text_add(out, "The server locks all rows that share the prefix");
+        }
+    }
+}
+
 /* ---- The notes ---- */
 
 /* PostgreSQL locks the same rows under each plan. Their order shows only in a wait, in a failure, or under a LIMIT. */
@@ -313,8 +334,8 @@ static bool may_show(const struct doubt *doubt, bool has_failure) {
 /* `has_failure`: the engine has failed a statement of the play. */
 static struct text doubt_of(const struct sql_play *play, const struct sql_play_statement *statement, bool has_failure) {
     static void (*const kinds[])(const struct doubt *, struct text *) = {
-        add_join_order, add_subquery_order, add_outer_scan,    add_unused_index, add_mixed_order,
-        add_rival,      add_wide_range,     add_covering_scan, add_heap_order,   add_join_method};
+        add_prefix, add_join_order, add_subquery_order, add_outer_scan, add_unused_index, add_mixed_order,
+        add_rival,  add_wide_range, add_covering_scan,  add_heap_order, add_join_method};
     struct text words = {0};
     bool locks = sql_notes_plan_matters(play, statement) || (statement->waited && statement->program != NULL);
     size_t count = locks ? statement->program->loops.count : 0;
@@ -330,7 +351,7 @@ static struct text doubt_of(const struct sql_play *play, const struct sql_play_s
 }
 
 void sql_doubts_add(const struct sql_play *play, struct text *out) {
-    enum { NOTES_MAX = 4, PLACES_MAX = 4 };
+    enum { NOTES_MAX = 8, PLACES_MAX = 8 };
     struct {
         struct text words, places;
         size_t count;
@@ -347,7 +368,9 @@ void sql_doubts_add(const struct sql_play *play, struct text *out) {
                strcmp(text_string(&notes[at].words), text_string(&words)) != 0) {
             at++;
         }
-        if (words.length > 0 && at < NOTES_MAX && notes[at].count < PLACES_MAX) {
+        if (words.length > 0 && at < NOTES_MAX && notes[at].count >= PLACES_MAX) {
+            text_add(&notes[at].places, "%s", notes[at].count++ == PLACES_MAX ? " and later" : "");
+        } else if (words.length > 0 && at < NOTES_MAX) {
             text_add(&notes[at].words, "%s", notes[at].count == 0 ? text_string(&words) : "");
             text_add(&notes[at].places, "%s%zu", notes[at].count > 0 ? ", " : "",
                      has_steps ? i + 1 : (size_t)statements[i].statement->place.line);

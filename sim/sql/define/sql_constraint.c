@@ -81,6 +81,12 @@ static void add_index(struct sql_draft *draft, struct sql_relation *relation, co
     index->unique = constraint->kind != SQL_PLAIN_INDEX;
     index->primary = constraint->kind == SQL_PRIMARY_KEY;
     index->descending = sql_is_innodb(draft->dialect) || draft->dialect == SQL_POSTGRES ? constraint->descending : 0;
+    for (size_t i = 0; i < index->declared && !draft->mistake->found; i++) {
+        const struct sql_expr *key = constraint->keys.items[i];
+        if (key->op == SQL_FUNCTION && index->columns.items[i] >= 0) {
+            index->prefix = key->args.items[1]->value;
+        }
+    }
     index->where = constraint->expr;
     if (index->where != NULL) {
         check_columns(draft, relation, index->where);

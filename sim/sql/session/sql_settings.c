@@ -10,7 +10,7 @@ static const char harmless[] =
     " extra_float_digits search_path standard_conforming_strings xmloption row_security default_tablespace"
     " default_table_access_method default_with_oids escape_string_warning synchronous_commit work_mem"
     " maintenance_work_mem jit log_* lc_* deadlock_timeout max_parallel_* debug_parallel_query"
-    " names character_set_* collation_connection time_zone sql_notes sql_log_bin sql_safe_updates"
+    " names character_set_* collation_connection time_zone sql_notes sql_log_bin"
     " unique_checks profiling net_* gtid_purged innodb_status_output* innodb_print_all_deadlocks"
     " synchronous cache_size temp_store mmap_size page_size encoding wal_autocheckpoint journal_size_limit"
     " nocount ansi_* quoted_identifier arithabort concat_null_yields_null recovery compatibility_level"
@@ -20,7 +20,7 @@ static const char harmless[] =
 /* These are harmless only with the value 0. */
 static const char unused[] = " idle_in_transaction_session_timeout transaction_timeout idle_session_timeout"
                              " max_execution_time max_statement_time read_uncommitted defer_foreign_keys"
-                             " innodb_rollback_on_timeout ";
+                             " innodb_rollback_on_timeout sql_safe_updates ";
 
 /* The planner's switches ask for index scans and nested loops, which ccsim uses anyway. */
 static const char switched_off[] = " enable_seqscan enable_bitmapscan enable_indexonlyscan enable_hashjoin"
