@@ -7,12 +7,11 @@
 #include "sim/exec/world.h"
 #include "sim/kit/lock/lock.h"
 #include "sim/play/sql/sql_player.h"
+#include "sim/play/sql_load/sql_kept.h"
 #include "sim/play/sql_show/sql_words.h"
 #include "sim/sql/compile/sql_plan.h"
 
 enum { WORDS_BYTES_MAX = 400 };
-#include "sim/play/sql_load/sql_kept.h"
-
 #define ADVISORY "the advisory lock"
 
 /* An actor's latest wait, and its latest deadlock. */
