@@ -85,10 +85,9 @@ static void add_words(const struct text *sql, enum sql_dialect dialect, struct t
             text_add(out, "%s%s", kind, *kind != '\0' ? " " : "");
         } else if (!sql_token_is(&before, "primary") &&
                    !(sql_token_is(&token, "not") && sql_token_is(&behind, "null"))) {
-            for (size_t i = 0; i <= token.length; i++) {
-                char c = (char)(i < token.length ? token.start[i] : ' ');
-                text_add_bytes(out, &(char){(char)(c >= 'A' && c <= 'Z' ? c | 0x20 : c)}, 1);
-            }
+            size_t start = out->length;
+            text_add(out, "%.*s ", (int)token.length, token.start);
+            sql_lower_case(out->bytes + start);
         }
         bool is_test =
             is_one_of(token, "in|like|between|is") || (dialect == SQL_SQLITE && is_one_of(token, "<|>|<=|>="));

@@ -64,7 +64,7 @@ int sql_cursor_new(struct sql_unit *unit, struct sql_index *index, int prefix, i
 
 /* Whether the search meets the values of the index's column in descending order. */
 static bool meets_descending(const struct sql_loop *loop, int position) {
-    return loop->backwards != sql_descends(loop->index, (size_t)position);
+    return loop->backwards != (loop->index != NULL && sql_descends(loop->index, (size_t)position));
 }
 
 /* A loop over the distinct values of IN that are not NULL, in the register `value`. */
@@ -104,7 +104,7 @@ static int each_key(struct sql_unit *unit, const struct sql_loop *loop, int key,
         }
         sql_remember(unit, set, key, width, 0);
     }
-    if (loop->backwards || loop->index->descending != 0) {
+    if (loop->backwards || (loop->index != NULL && loop->index->descending != 0)) {
         struct sql_orders order = {0};
         for (int k = 0; k < width; k++) {
             sql_push(unit->arena, &order,
