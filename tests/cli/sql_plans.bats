@@ -116,3 +116,12 @@ load sql_plans
     grep -q 'by_path has only a prefix' <(tr -s '\n ' ' ' <abcd)
     [ "$(grep -c note: ab)" -eq 0 ]
 }
+
+@test "safe updates depend on the plan, so the setting is refused unless it is off" {
+    for value in 0 1; do
+        { schema && echo "T1: SET sql_safe_updates = $value;"; } >safe.sql
+        run "$ccsim" play safe.sql -a mysql
+        [ "$status" -eq $((2 * value)) ]
+    done
+    [[ $output == *sql_safe_updates* ]]
+}

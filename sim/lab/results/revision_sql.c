@@ -19,7 +19,7 @@ enum {
     ALL = POSTGRES | STANDARD | INNODB | SQLITE | OTHERS
 };
 
-/* A rule matches if the files have one of its `words`, and one of its `others`. Commas separate them. */
+/* `words` and `others` are lists with commas. A rule matches if the files have a word from each list. `others` may be NULL. */
 static const struct rule {
     unsigned dialects;
     const char *words, *others;
@@ -41,7 +41,7 @@ static const struct rule {
     {POSTGRES | INNODB, "limit,fetch,offset", NULL},
     {POSTGRES | INNODB, "order by,min,max,desc", "index,key,unique,references"},
     {INNODB, "in ( select,join,) < (,) <= (,) > (,) >= (,desc", NULL},
-    {INNODB, "and", "."}, /* a join with a comma */
+    {INNODB, "and", "."}, /* a qualified column in a condition may belong to a join without the word JOIN */
     {INNODB, "and,not", "index,key,unique,references"},
     /* Locks and settings. */
     {INNODB, "= ( select,:= ( select,do,set local,fulltext,VERSIONED", NULL},

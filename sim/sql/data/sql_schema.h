@@ -39,7 +39,8 @@ struct sql_index {
     struct sql_numbers columns; /* the declared columns, then the others of the rows' key, or the place */
     size_t declared;
     uint64_t descending; /* bit i: the entries descend in columns.items[i]. Only in InnoDB and PostgreSQL */
-    int64_t prefix;      /* not 0: the server keeps only so many characters of a column, but ccsim keeps all */
+    /* The prefix length of a MySQL index, such as 3 for KEY (path(3)), or 0. ccsim indexes the whole column. */
+    int64_t prefix;
     bool unique, primary;
     bool is_internal;       /* its only column is the row id */
     bool is_pending;        /* CREATE INDEX has not run yet: it is kept up to date, but no plan uses it */
