@@ -145,7 +145,7 @@ static json_t *cures_json(struct page_exploration *search) {
     struct explore_cures cures = {0};
     struct explore_config config = {0};
     search->walks *= CURE_PARTS;
-    if (explore_is_unsafe(&result.answer)) {
+    if (explore_needs_cure(&result.answer)) {
         explore_cures_find(&result.input, search->is_sql, result.request, &result.answer, search_cure, search, &cures);
     }
     if (search->is_sql && cures.list.count > 0) {

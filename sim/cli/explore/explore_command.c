@@ -247,7 +247,7 @@ static void print_hint(const struct explore_command *command, const struct explo
         text_free(&hint);
     } else if (explore_is_unsafe(&focus->answer) && arguments->is_sql && !arguments->fixes) {
         terminal_print_wrapped(stdout, "\nAdd --fix to try the usual cures.\n", 0);
-    } else if (explore_is_safe(&focus->answer) && arguments->fixes) {
+    } else if (!explore_needs_cure(&focus->answer) && arguments->fixes) {
         printf("\nThere is nothing to fix.\n");
     }
 }
@@ -262,7 +262,7 @@ static void print_text(struct explore_command *command, const struct explore_res
         raise_status(command, explore_examples_print(&command->arguments, focus));
         print_hint(command, focus);
     }
-    if (command->arguments.fixes && explore_is_unsafe(&focus->answer)) {
+    if (command->arguments.fixes && explore_needs_cure(&focus->answer)) {
         struct text out = {0};
         explore_show_cures(&command->cures, text_string(&command->config.sentence), terminal_width(stdout), &out);
         printf("\n%s", text_string(&out));
@@ -278,7 +278,7 @@ static void answer(struct explore_command *command) {
     double until = arguments->limit_seconds / (arguments->fixes ? 2 : 1); /* the cures get the rest */
     explore_runner_run(&command->runner, command->results.items, command->results.count, until);
     const struct explore_result *focus = focus_of(command);
-    if (focus != NULL && arguments->fixes && explore_is_unsafe(&focus->answer)) {
+    if (focus != NULL && arguments->fixes && explore_needs_cure(&focus->answer)) {
         explore_fix(arguments, &command->runner, focus, &command->config, &command->cures);
     }
     struct text commands = {0};
