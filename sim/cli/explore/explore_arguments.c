@@ -27,10 +27,11 @@ static const struct argp_option options[] = {
     {"switch", KEY_SWITCH, "steps|statements", 0,
      "switch sessions also inside a statement (steps, the default), or only between statements", 0},
     {"values", KEY_VALUES, "N", 0, "how many values each random variable takes (default: 2)", 0},
-    {"time-limit", KEY_TIME_LIMIT, "TIME", 0, "stop searching after this time (default: 60s)", 0},
+    {"time-limit", KEY_TIME_LIMIT, "TIME", 0,
+     "stop searching after this time (default: 60s); a longer time also lifts the limit on work", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
     {"require", KEY_REQUIRE, "safe", 0, "exit with 1 unless the answer is safe at the default or the named level", 0},
-    {"example", KEY_EXAMPLE, "N|all", 0, "explain finding N (default: the first one, if it is unsafe)", 0},
+    {"example", KEY_EXAMPLE, "N|all", 0, "show all steps of finding N, with the reason for each wait", 0},
     {"save", KEY_SAVE, "DIR", 0, "write each finding's example into this folder, as a file for `ccsim play'", 0},
     {"fix", KEY_FIX, NULL, 0, "try the usual cures, search each one, and print the safe ones with their throughput", 0},
     {"costs", KEY_COSTS, "CONFIG", 0,
@@ -115,6 +116,7 @@ const struct argp cli_explore_parser = {
 void explore_arguments_parse(struct explore_arguments *arguments, int argc, char **argv) {
     *arguments = (struct explore_arguments){.play.command = argv[0], .limit_seconds = LIMIT_SECONDS};
     cli_parse(&cli_explore_parser, argc, argv, arguments);
+    arguments->needs_proof = arguments->requires_safe || arguments->limit_seconds > LIMIT_SECONDS;
     if (arguments->costs != NULL && !arguments->fixes) {
         cli_bad_usage(argv[0], "--costs times the cures. Add --fix");
     }

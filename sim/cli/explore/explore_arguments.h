@@ -13,6 +13,7 @@ struct explore_arguments {
     const char *costs;        /* the config of --costs, or NULL */
     size_t example;           /* the number of a finding, or EXPLORE_ALL_EXAMPLES. 0: not given */
     double limit_seconds;
+    bool needs_proof;    /* the user has asked for "safe", or for more time than the default */
     int workers, values; /* 0: the default */
     bool keeps_statements, requires_safe, fixes, json, quiet;
 };

@@ -81,7 +81,8 @@ static void add_result(struct explore_command *command, const struct cc_ops *alg
     const struct explore_arguments *arguments = &command->arguments;
     struct explore_result result = {
         .input = {text_string(&command->input), command->input.length, algorithm, options, arguments->values},
-        .request = {.keeps_statements = arguments->keeps_statements}};
+        .request = {.keeps_statements = arguments->keeps_statements,
+                    .needs_proof = arguments->needs_proof && command->main_count == 0}};
     result.subject = arguments->is_sql ? explore_sql_new(&result.input) : explore_schedule_new(&result.input);
     const struct cli_algorithms *chosen = &arguments->play.algorithms;
     bool by_level = chosen->count == 1 && !chosen->all && algorithm->product != NULL && !result.subject->sets_level;
@@ -123,7 +124,8 @@ static void add_results(struct explore_command *command) {
         add_result(command, play->algorithms.items[i], play_request_options(play, play->algorithms.items[i]));
     }
     command->main_count = command->results.count;
-    if (command->main_count == 1 && !names_level(play) && !command->arguments.json) {
+    if (command->main_count == 1 && !names_level(play) && !command->arguments.json &&
+        (!command->arguments.fixes || command->arguments.quiet)) {
         add_other_levels(command, command->results.items[0]);
     }
 }
@@ -238,35 +240,62 @@ static void print_table(const struct explore_command *command) {
 
 static void print_hint(const struct explore_command *command, const struct explore_result *focus) {
     const struct explore_arguments *arguments = &command->arguments;
-    if (!focus->answer.is_complete && !explore_runner_is_interrupted()) {
-        bool has_steps = focus->subject->has_steps && !arguments->keeps_statements && focus->answer.has_all_orders;
+    const struct explore_answer *answer = &focus->answer;
+    bool has_fault = explore_is_unsafe(answer) || answer->warnings.count > 0;
+    if (!answer->is_complete && !explore_runner_is_interrupted() &&
+        !(explore_is_unsafe(answer) && answer->has_all_stages)) {
+        bool has_steps = focus->subject->has_steps && !arguments->keeps_statements;
         struct text hint = {0};
-        text_add(&hint, "\nTo complete the search, %s%s.\n", command->runner.is_full ? "" : "raise --time-limit or ",
-                 has_steps ? "add --switch statements" : "leave out statements");
+        text_add(&hint, "\nTo complete the search, %s%s.\n",
+                 command->runner.is_full  ? ""
+                 : answer->has_all_stages ? "raise --time-limit above 60s or "
+                                          : "raise --time-limit or ",
+                 has_steps && (answer->has_all_orders || answer->has_all_stages) ? "add --switch statements"
+                                                                                 : "leave out statements");
         terminal_print_wrapped(stdout, text_string(&hint), 0);
         text_free(&hint);
-    } else if (explore_is_unsafe(&focus->answer) && arguments->is_sql && !arguments->fixes) {
-        terminal_print_wrapped(stdout, "\nAdd --fix to try the usual cures.\n", 0);
-    } else if (!explore_needs_cure(&focus->answer) && arguments->fixes) {
+    } else if (has_fault && arguments->is_sql && !arguments->fixes) {
+        terminal_print_wrapped(stdout, "\nAdd --fix to find a cure, or --example N for all steps of a finding.\n", 0);
+    } else if (answer->is_complete && !explore_needs_cure(answer) && arguments->fixes) {
         printf("\nThere is nothing to fix.\n");
     }
 }
 
-static void print_text(struct explore_command *command, const struct explore_result *focus, const char *saved) {
-    print_table(command);
-    if (!command->arguments.quiet) {
-        struct text out = {0};
-        explore_show_details(focus, terminal_width(stdout), &out);
-        printf("\n%s", text_string(&out));
-        text_free(&out);
-        raise_status(command, explore_examples_print(&command->arguments, focus));
-        print_hint(command, focus);
+/* Prints the text behind an empty line, and frees it. */
+static void print_block(struct text *out) {
+    if (out->length > 0) {
+        printf("\n%s", out->bytes);
     }
-    if (command->arguments.fixes && explore_needs_cure(&focus->answer)) {
-        struct text out = {0};
-        explore_show_cures(&command->cures, text_string(&command->config.sentence), terminal_width(stdout), &out);
-        printf("\n%s", text_string(&out));
+    text_free(out);
+}
+
+static void print_text(struct explore_command *command, const struct explore_result *focus, const char *saved) {
+    const struct explore_arguments *arguments = &command->arguments;
+    const struct explore_answer *answer = &focus->answer;
+    size_t width = terminal_width(stdout);
+    struct text out = {0};
+    if (arguments->quiet || command->main_count > 1) {
+        print_table(command);
+    }
+    if (!arguments->quiet) {
+        bool tells = explore_is_unsafe(answer) || answer->warnings.count > 0 || arguments->fixes;
+        explore_show_lead(focus, tells && arguments->example == 0, width, &out);
+        printf("%s%s", command->main_count > 1 ? "\n" : "", text_string(&out));
         text_free(&out);
+        raise_status(command, explore_examples_print(arguments, focus));
+    }
+    if (arguments->fixes && explore_needs_cure(answer)) {
+        explore_show_cures(&command->cures, text_string(&command->config.sentence), width, &out);
+        print_block(&out);
+    }
+    if (!arguments->quiet) {
+        if (command->results.count > command->main_count) {
+            printf("\n");
+            print_table(command);
+        }
+        explore_show_limits(focus, width, &out);
+        print_block(&out);
+        print_hint(command, focus);
     }
     if (saved != NULL && saved[0] != '\0') {
         printf("\nThese commands play the saved examples:\n%s", saved);

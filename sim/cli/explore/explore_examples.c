@@ -32,7 +32,7 @@ static struct play_request request_for(const struct explore_arguments *arguments
 /* ---- Explaining ---- */
 
 static int print_example(const struct explore_arguments *arguments, const struct explore_result *result, size_t index) {
-    const struct explore_finding *finding = &result->answer.findings.items[index];
+    const struct explore_finding *finding = explore_show_at(&result->answer, index);
     printf("\nThe simplest example of finding %zu%s:\n\n", index + 1, result->answer.is_complete ? "" : " so far");
     struct play_request request = request_for(arguments, result);
     int status =
@@ -44,7 +44,9 @@ static int print_example(const struct explore_arguments *arguments, const struct
 int explore_examples_print(const struct explore_arguments *arguments, const struct explore_result *result) {
     size_t count = explore_show_count(&result->answer), chosen = arguments->example;
     if (chosen == 0) {
-        return explore_is_unsafe(&result->answer) && !arguments->fixes ? print_example(arguments, result, 0) : LAB_DONE;
+        return explore_is_unsafe(&result->answer) && !arguments->fixes && !arguments->is_sql
+                   ? print_example(arguments, result, 0)
+                   : LAB_DONE;
     }
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > count) {
         fflush(stdout);
@@ -72,7 +74,7 @@ static void name_file(const struct explore_arguments *arguments, const struct ex
     text_clear(path);
     text_add(path, "%s%s%s%.*s-%zu-%s.%s", folder[0] == '-' ? "./" : "", folder,
              folder[strlen(folder) - 1] == '/' ? "" : "/", (int)(dot != NULL ? (size_t)(dot - stem) : strlen(stem)),
-             stem, index + 1, explore_show_kind(result->answer.findings.items[index].kind), format_of(arguments));
+             stem, index + 1, explore_show_kind(explore_show_at(&result->answer, index)->kind), format_of(arguments));
 }
 
 static void add_command(const struct explore_arguments *arguments, const struct explore_result *result,
@@ -122,7 +124,7 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
     }
     for (size_t i = 0; i < count && status == LAB_DONE; i++) {
         name_file(arguments, result, i, &path);
-        status = write_file(text_string(&path), &result->answer.findings.items[i].example, format_of(arguments));
+        status = write_file(text_string(&path), &explore_show_at(&result->answer, i)->example, format_of(arguments));
         if (status == LAB_DONE) {
             add_command(arguments, result, text_string(&path), commands);
         }

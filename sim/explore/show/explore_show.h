@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "sim/explore/search/explore.h"
+#include "sim/explore/show/explore_story.h"
 
 /* A search under one algorithm at one level. */
 struct explore_result {
@@ -20,8 +20,9 @@ struct explore_result {
 static inline bool explore_show_is_refused(const struct explore_result *result) {
     return result->subject->mistake.length > 0;
 }
-/* The number of findings that are shown. They are the first ones of the answer, and each has an example. */
+/* The number of findings that are shown. The warnings count too, and come last. Each has an example. */
 size_t explore_show_count(const struct explore_answer *answer);
+const struct explore_finding *explore_show_at(const struct explore_answer *answer, size_t index);
 /* One word for each kind up to EXPLORE_RETRY, such as "deadlock". */
 const char *explore_show_kind(enum explore_kind kind);
 /* The product's name for the level of a transaction that asks for none, or NULL if the algorithm takes no level. */
@@ -37,8 +38,16 @@ void explore_show_verdict(const struct explore_result *result, struct text *out)
 void explore_show_note(const struct explore_result *result, struct text *out);
 /* Adds a line with the label and the verdict of each result. */
 void explore_show_table(const struct explore_result *const *results, size_t count, size_t width, struct text *out);
-/* Adds what ran, a line for each finding, the bounds of the search, and what the model was not measured for. */
-void explore_show_details(const struct explore_result *result, size_t width, struct text *out);
+/* The sessions, values and variants that were searched. `out` is empty. */
+void explore_show_bounds(const struct explore_result *result, struct text *out);
+/* The first unsafe finding, or else the first warning, or else the first retry. It may be NULL. */
+const struct explore_finding *explore_show_worst(const struct explore_answer *answer);
+/* Adds the reason of the story, and what else the reader must know to repeat the finding. */
+void explore_show_why(const struct explore_finding *finding, const struct explore_story *story, struct text *out);
+/* Adds the verdict, with `tells` the story of the worst finding, and a line for each other finding. */
+void explore_show_lead(const struct explore_result *result, bool tells, size_t width, struct text *out);
+/* Adds a line each for the bounds and the note, if they are not empty. */
+void explore_show_limits(const struct explore_result *result, size_t width, struct text *out);
 
 json_t *explore_show_json(const struct explore_result *result);
 

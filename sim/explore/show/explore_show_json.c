@@ -12,8 +12,9 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
     if (finding->rules.grain != EXPLORE_ORDERS) {
         json_array_append_new(needs, json_string(finding->rules.grain == EXPLORE_STEPS ? "steps" : "wakes"));
     }
-    if (finding->rules.purges) {
-        json_array_append_new(needs, json_string("purge"));
+    static const char *const variants[EXPLORE_VARIANTS] = {"purge", "purge", "plan", "three", "copy"};
+    if (finding->rules.purges || finding->rules.variant != EXPLORE_AS_WRITTEN) {
+        json_array_append_new(needs, json_string(variants[finding->rules.variant]));
     }
     struct text sentence = {0};
     explore_show_finding(answer, finding, &sentence);
@@ -21,6 +22,9 @@ static json_t *finding_json(const struct explore_answer *answer, const struct ex
         json_pack("{ss so sI so so so}", "kind", explore_show_kind(finding->kind), "name",
                   string_or_null(finding->name), "orders", (json_int_t)finding->orders, "needs", needs, "sentence",
                   sql_show_string(text_string(&sentence)), "example", sql_show_string(text_string(&finding->example)));
+    json_object_set_new(object, "types", string_or_null(finding->types));
+    json_object_set_new(object, "hint", string_or_null(finding->hints.bytes));
+    json_object_set_new(object, "serial", json_boolean(finding->is_serial));
     text_free(&sentence);
     return object;
 }
@@ -34,22 +38,29 @@ json_t *explore_show_json(const struct explore_result *result) {
             json_object_set_new(codes, finding->name, json_integer((json_int_t)finding->orders));
         } else if (finding->kind == EXPLORE_FINAL) {
             json_array_append_new(finals, json_loads(finding->name, JSON_ALLOW_NUL, NULL));
-        } else {
+        } else if (finding->kind <= EXPLORE_RETRY) {
             json_array_append_new(findings, finding_json(answer, finding));
         }
     }
-    struct text sentence = {0}, note = {0};
+    json_t *warnings = json_array();
+    for (size_t i = 0; i < answer->warnings.count; i++) {
+        json_array_append_new(warnings, finding_json(answer, &answer->warnings.items[i]));
+    }
+    struct text sentence = {0}, note = {0}, bounds = {0};
+    explore_show_bounds(result, &bounds);
     explore_show_verdict(result, &sentence);
     explore_show_note(result, &note);
-    json_t *object =
-        json_pack("{ss so ss so sb sb sb sI sI so so so so so}", "algorithm", result->input.algorithm->name, "level",
-                  string_or_null(explore_show_level(&result->input)), "switch",
-                  result->request.keeps_statements || !result->subject->has_steps ? "statements" : "steps", "sentence",
-                  sql_show_string(text_string(&sentence)), "safe", explore_is_safe(answer), "complete",
-                  answer->is_complete, "all_orders", answer->has_all_orders, "orders", (json_int_t)answer->orders,
-                  "broken", (json_int_t)answer->orders_with[EXPLORE_BROKEN], "codes", codes, "findings", findings,
-                  "bounds", string_or_null(text_string(&result->subject->bounds)), "note",
-                  string_or_null(text_string(&note)), "finals", finals);
+    json_t *object = json_pack(
+        "{ss so ss so sb sb sb sI sI so so so so so}", "algorithm", result->input.algorithm->name, "level",
+        string_or_null(explore_show_level(&result->input)), "switch",
+        result->request.keeps_statements || !result->subject->has_steps ? "statements" : "steps", "sentence",
+        sql_show_string(text_string(&sentence)), "safe", explore_is_safe(answer), "complete", answer->is_complete,
+        "all_orders", answer->has_all_orders, "orders", (json_int_t)answer->orders, "broken",
+        (json_int_t)answer->orders_with[EXPLORE_BROKEN], "codes", codes, "findings", findings, "bounds",
+        string_or_null(text_string(&bounds)), "note", string_or_null(text_string(&note)), "finals", finals);
+    json_object_set_new(object, "warnings", warnings);
+    json_object_set_new(object, "bound", answer->is_complete ? json_null() : json_integer(answer->bound));
+    text_free(&bounds);
     text_free(&note);
     text_free(&sentence);
     return object;

@@ -10,6 +10,7 @@
 
 struct example_session {
     struct text name, mark; /* empty until the session's first line */
+    bool lacks_number;      /* :client_id must be set, because the file may number its sessions differently */
     bool in_block;
     bool is_wrapped; /* the file has added a BEGIN for a step of several statements */
     const char *end; /* the COMMIT or ROLLBACK of that step, if it is due */
@@ -234,6 +235,10 @@ static void add_session_setup(struct example_file *file, int number) {
 /* ---- The steps ---- */
 
 static void add_pace(struct example_file *file, const struct sql_pace *pace) {
+    if (pace->session == SQL_PACE_PURGE) {
+        text_add(file->out, "-- pace: purge catches up\n");
+        return;
+    }
     text_add(file->out, "-- pace: %s %s", session_of(file, pace->session)->name.bytes,
              pace->goes_on ? "goes on" : "pauses");
     if (pace->steps > 0) {
@@ -249,6 +254,8 @@ static size_t add_resumptions(struct example_file *file, size_t pace, size_t pos
     for (; pace < paces->count && paces->items[pace].position <= position; pace++) {
         if (paces->items[pace].goes_on) {
             add_pace(file, &paces->items[pace]);
+        }
+        if (paces->items[pace].goes_on && paces->items[pace].session != SQL_PACE_PURGE) {
             end_step(file, paces->items[pace].session, pace + 1, position);
         }
     }
@@ -258,6 +265,11 @@ static size_t add_resumptions(struct example_file *file, size_t pace, size_t pos
 static void add_statement(struct example_file *file, const struct sql_play_statement *record) {
     const struct sql_statement *statement = record->statement;
     bool is_random = draws(file, statement);
+    if (file->sessions[statement->session].lacks_number) {
+        text_add(file->out, "\\set client_id %d", statement->session);
+        add_line(file, statement->session, "");
+        file->sessions[statement->session].lacks_number = false;
+    }
     if (is_random && statement->command >= SQL_ASSIGN && record->rows.count == 1) {
         add_drawn(file, record);
     } else {
@@ -299,6 +311,21 @@ static void add_steps(struct example_file *file) {
     (void)add_resumptions(file, pace, play->statements.count);
 }
 
+/* `play` fires a timeout of a few seconds when it puts a statement off. So each statement stands where it began. */
+static void add_steps_as_run(struct example_file *file) {
+    const struct sql_play *play = file->play;
+    bool *is_added = mem_new(play->statements.count + 1, sizeof *is_added);
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct sql_play_event *event = &play->events.items[i];
+        if (event->statement != SQL_PLAY_NONE && event->kind != SQL_PLAY_POSTPONED && !is_added[event->statement] &&
+            !play->statements.items[event->statement].is_dropped) {
+            is_added[event->statement] = true;
+            add_statement(file, &play->statements.items[event->statement]);
+        }
+    }
+    mem_free(is_added);
+}
+
 void explore_example_add(const struct sql_play *play, const char *bytes, size_t length, bool purges, struct text *out) {
     const struct sql_script *script = play->script;
     struct example_file file = {
@@ -309,9 +336,10 @@ void explore_example_add(const struct sql_play *play, const char *bytes, size_t 
     }
     text_add(out, "%s", purges ? "-- pace: purge keeps up\n" : "");
     for (size_t i = 0; i < script->sessions.count; i++) {
+        file.sessions[i].lacks_number = sql_script_client_id(script) != SIZE_MAX;
         add_session_setup(&file, (int)i);
     }
-    add_steps(&file);
+    (play->was_patient && !script->is_spec ? add_steps_as_run : add_steps)(&file);
     for (size_t i = 0; i < script->sessions.count; i++) {
         for (; file.sessions[i].open_branches > 0; file.sessions[i].open_branches--) {
             add_line(&file, (int)i, "\\endif");

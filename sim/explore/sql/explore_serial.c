@@ -2,28 +2,40 @@
  *
  * A serial play is dropped at its first result that differs. Until then its clients know what they knew in the play. So
  * it takes their branches from the record, and also the variables that no committed statement has set.
- * Each statement sees the times that it saw in the play, so a time alone makes no difference. */
+ * Each statement sees the times and the numbers of sequences that it saw in the play, so these alone make no difference. */
 #include "sim/explore/sql/explore_serial.h"
 
 #include <string.h>
 
 #include "sim/base/digest.h"
+#include "sim/explore/sql/explore_unit.h"
 #include "sim/play/sql/sql_player.h"
+
+/* What a serial order must keep together, and which results it must repeat. */
+enum serial_mode {
+    SERIAL_TRANSACTIONS, /* all results */
+    SERIAL_UNITS,        /* the writes, and what they need of the reads */
+    SERIAL_WRITES        /* transactions, and only the writes */
+};
 
 /* Statements of one session, from statements[first] to statements[last]. */
 struct serial_part {
     size_t first, last;
     bool commits;
-    bool has_turn; /* it has committed a query. Other parts run right before the session's next turn */
+    bool has_written, has_lost; /* a write has found a row; a write that depends on a read has found none */
+    bool has_turn;              /* it has committed a query. Other parts run right before the session's next turn */
 };
 
 struct serial_session {
     VECTOR(struct serial_part) parts;
-    size_t turns_left;
+    size_t next; /* the first part behind the turns of the order so far */
 };
 
 struct serial_search {
     const struct sql_play *play;
+    const struct explore_tie *ties;
+    enum serial_mode mode;
+    int plays;
     struct explore_serial *known;
     struct sql_play_request request;
     struct serial_session sessions[SQL_SESSIONS_MAX];
@@ -34,30 +46,32 @@ struct serial_search {
 
 /* ---- Results ---- */
 
-static uint64_t digest_rows(const struct sql_play_rows *rows, bool is_ordered) {
+static uint64_t digest_rows(const struct sql_play_rows *rows, bool is_ordered, uint64_t columns) {
     uint64_t digest = 0;
     for (size_t i = 0; i < rows->count; i++) {
         uint64_t row = is_ordered ? i : 0;
         for (size_t column = 0; column < rows->columns.count; column++) {
-            row = digest_add(digest_add(row, column), (uint64_t)rows->values[i * rows->columns.count + column]);
+            if ((columns & explore_unit_bit(column)) != 0) {
+                row = digest_add(digest_add(row, column), (uint64_t)rows->values[i * rows->columns.count + column]);
+            }
         }
-        digest += digest_add(row, 0);
+        digest += digest_add(row, 1);
     }
     return digest;
 }
 
-static uint64_t digest_result(const struct sql_play_statement *record) {
+static uint64_t digest_result(const struct sql_play_statement *record, uint64_t columns) {
     const struct sql_query *query = record->statement->query;
     uint64_t digest = text_digest(record->outcome, record->code != NULL ? record->code : "");
     digest = digest_add(digest, record->has_count ? (uint64_t)record->count : 0);
-    return digest_add(digest, digest_rows(&record->rows, query != NULL && query->order.count > 0));
+    return digest_add(digest, digest_rows(&record->rows, query != NULL && query->order.count > 0, columns));
 }
 
 static uint64_t digest_tables(const struct sql_play *play) {
     uint64_t digest = 0;
     for (size_t i = 0; i < play->tables.count; i++) {
         const struct sql_play_table *table = &play->tables.items[i];
-        digest = digest_add(digest, table->is_cut ? table->digest : digest_rows(&table->rows, false));
+        digest = digest_add(digest, table->is_cut ? table->digest : digest_rows(&table->rows, false, UINT64_MAX));
     }
     return digest;
 }
@@ -69,7 +83,7 @@ static uint64_t digest_play(const struct sql_play *play) {
         const struct sql_play_statement *record = &play->statements.items[i];
         uint64_t *own = &sessions[record->statement->session];
         *own = digest_add(digest_add(*own, record->statement->place.line), record->rolls_back);
-        *own = digest_add(*own, digest_result(record));
+        *own = digest_add(digest_add(*own, (uint64_t)record->matched), digest_result(record, UINT64_MAX));
     }
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         digest = digest_add(digest, sessions[i]);
@@ -90,11 +104,27 @@ static bool reaches_server(const struct sql_statement *statement) {
            (statement->command == SQL_ASSIGN && strcasestr(statement->text, "select") != NULL);
 }
 
+/* The columns of its result that a statement must repeat. 0: a serial play leaves the statement out. */
+static uint64_t compared_columns(const struct serial_search *search, size_t number) {
+    const struct sql_play_statement *record = &search->play->statements.items[number];
+    const struct explore_tie *tie = &search->ties[number];
+    if (!reaches_server(record->statement)) {
+        return 0;
+    }
+    if (search->mode == SERIAL_TRANSACTIONS) {
+        return ~tie->retested | tie->needed;
+    }
+    if (record->statement->query == NULL || explore_unit_has_written(record)) {
+        return UINT64_MAX;
+    }
+    return search->mode == SERIAL_UNITS && tie->is_contested ? tie->needed : 0;
+}
+
+/* Under optimistic locking, a transaction that has lost counts as rolled back. */
 static void end_part(struct serial_search *search, int session, struct serial_part *part, bool commits) {
     struct serial_session *own = &search->sessions[session];
-    part->commits = part->commits && commits;
+    part->commits = part->commits && commits && (part->has_written || !part->has_lost);
     part->has_turn = part->has_turn && part->commits;
-    own->turns_left += part->has_turn;
     search->turn_count += part->has_turn;
     vector_push(&own->parts, *part);
     *part = (struct serial_part){.first = part->last + 1, .last = part->last, .commits = true};
@@ -115,8 +145,9 @@ static void find_parts(struct serial_search *search, int session) {
         }
         part.last = i;
         part.commits = part.commits && !record->rolls_back && command != SQL_ROLLBACK;
-        part.has_turn =
-            part.has_turn || command == SQL_QUERY || (command >= SQL_TRUNCATE && reaches_server(record->statement));
+        part.has_turn |= (command == SQL_QUERY || command >= SQL_TRUNCATE) && compared_columns(search, i) != 0;
+        part.has_written |= explore_unit_has_written(record) || command == SQL_TRUNCATE || command == SQL_DEFINE;
+        part.has_lost |= search->ties[i].depends && !explore_unit_has_written(record);
         is_open = record->stays_open;
         if (!is_open) {
             end_part(search, session, &part, record->failure.kind == SQL_NO_FAILURE); /* \gset fails after the commit */
@@ -124,14 +155,25 @@ static void find_parts(struct serial_search *search, int session) {
     }
 }
 
-static bool has_few_orders(const struct serial_search *search) {
-    uint64_t orders = 1, turns = 0;
-    for (size_t i = 0; i < search->play->script->sessions.count; i++) {
-        for (size_t own = 1; own <= search->sessions[i].turns_left && orders <= EXPLORE_SERIAL_ORDERS_MAX; own++) {
-            orders = orders * ++turns / own;
+/* Gives the parts from a read to its write one turn. */
+static void join_parts(struct serial_search *search, int session) {
+    struct serial_session *own = &search->sessions[session];
+    size_t reach = 0;
+    for (size_t i = 0; i < own->parts.count; i++) {
+        struct serial_part *part = &own->parts.items[i];
+        for (size_t k = part->first; k <= part->last && part->commits; k++) {
+            const struct explore_tie *tie = &search->ties[k];
+            if (has_run(&search->play->statements.items[k], session) && tie->is_contested && tie->write > reach) {
+                reach = tie->write;
+            }
         }
+        bool has_sequel = false;
+        for (size_t k = i + 1; k < own->parts.count && own->parts.items[k].first <= reach; k++) {
+            has_sequel |= own->parts.items[k].has_turn;
+        }
+        search->turn_count -= part->has_turn && has_sequel;
+        part->has_turn &= !has_sequel;
     }
-    return orders <= EXPLORE_SERIAL_ORDERS_MAX;
 }
 
 /* ---- One order ---- */
@@ -166,16 +208,26 @@ static const struct sql_play_statement *send_one(struct sql_player *player, cons
     return has_ended ? &player->play->statements.items[player->play->statements.count - 1] : NULL;
 }
 
+static void rewind_sequences(const struct explore_numbers *numbers, size_t statement) {
+    for (size_t i = numbers != NULL ? numbers->count : 0; i-- > 0;) {
+        if (numbers->items[i].statement == statement) {
+            numbers->items[i].sequence->next = numbers->items[i].value;
+        }
+    }
+}
+
 /* Whether the part gives the same results again. A statement that failed for a lock has had no effect. */
-static bool repeats(struct sql_player *player, const struct sql_play *play, int number,
+static bool repeats(struct sql_player *player, const struct serial_search *search, int number,
                     const struct serial_part *part) {
+    const struct sql_play *play = search->play;
     struct sql_session *session = &player->clients[number].session;
     for (size_t i = part->first; i <= part->last; i++) {
         const struct sql_play_statement *record = &play->statements.items[i];
         if (!has_run(record, number) || record->failure.kind == SQL_FAILS_IN_ENGINE) {
             continue;
         }
-        if (!part->commits || !reaches_server(record->statement)) {
+        uint64_t columns = compared_columns(search, i);
+        if (!part->commits || columns == 0) {
             copy_variables(record, session);
             continue;
         }
@@ -188,10 +240,12 @@ static bool repeats(struct sql_player *player, const struct sql_play *play, int 
         }
         session->clock = record->clock;
         session->keeps_clock = true;
+        rewind_sequences(search->known->numbers, i);
         const struct sql_play_statement *again = send_one(player, record->statement);
-        if (again == NULL || digest_result(again) != digest_result(record)) {
+        if (again == NULL || digest_result(again, columns) != digest_result(record, columns)) {
             return false;
         }
+        copy_variables(record, session);
     }
     struct sql_statement commit = {.command = SQL_COMMIT, .text = "COMMIT", .session = number};
     return !part->commits || !session->transaction.in_block || send_one(player, &commit) != NULL;
@@ -210,7 +264,7 @@ static size_t play_order(const struct serial_search *search) {
     while (is_same && turn < search->turn_count) {
         int session = search->order[turn];
         const struct serial_part *part = &search->sessions[session].parts.items[next[session]++];
-        is_same = repeats(&player, search->play, session, part);
+        is_same = repeats(&player, search, session, part);
         turn += is_same && part->has_turn;
     }
     sql_player_end(&player, is_same);
@@ -220,37 +274,58 @@ static size_t play_order(const struct serial_search *search) {
     return turn;
 }
 
+/* The earliest next turn of a session that ends at or behind the statement `from`, or NULL. */
+static const struct serial_part *next_turn(const struct serial_search *search, size_t from) {
+    const struct serial_part *first = NULL;
+    for (size_t i = 0; i < search->play->script->sessions.count; i++) {
+        const struct serial_session *own = &search->sessions[i];
+        size_t at = own->next;
+        while (at < own->parts.count && !own->parts.items[at].has_turn) {
+            at++;
+        }
+        const struct serial_part *part = at < own->parts.count ? &own->parts.items[at] : NULL;
+        first = part != NULL && part->last >= from && (first == NULL || part->last < first->last) ? part : first;
+    }
+    return first;
+}
+
 /* Tries the orders that begin with the first `depth` turns, until one fits or one of these turns differs. Returns as
  * play_order does. */
 static size_t try_orders(struct serial_search *search, size_t depth) {
     if (depth == search->turn_count) {
-        return play_order(search);
+        return search->plays++ < EXPLORE_SERIAL_ORDERS_MAX ? play_order(search) : 0;
     }
-    for (size_t i = 0; i < search->play->script->sessions.count; i++) {
-        if (search->sessions[i].turns_left > 0) {
-            search->order[depth] = (int)i;
-            search->sessions[i].turns_left--;
-            size_t reached = try_orders(search, depth + 1);
-            search->sessions[i].turns_left++;
-            if (reached < depth || reached > search->turn_count) {
-                return reached;
-            }
+    for (const struct serial_part *part = next_turn(search, 0); part != NULL;
+         part = next_turn(search, part->last + 1)) {
+        search->order[depth] = search->play->statements.items[part->last].statement->session;
+        struct serial_session *own = &search->sessions[search->order[depth]];
+        size_t before = own->next;
+        own->next = (size_t)(part - own->parts.items) + 1;
+        size_t reached = try_orders(search, depth + 1);
+        own->next = before;
+        if (reached < depth || reached > search->turn_count) {
+            return reached;
         }
     }
     return depth;
 }
 
-static bool is_given(struct explore_serial *known, const struct sql_play *play,
-                     const struct sql_play_request *request) {
-    struct serial_search search = {.play = play, .known = known, .request = *request, .tables = digest_tables(play)};
+static bool is_given(const struct serial_search *start, enum serial_mode mode) {
+    struct serial_search search = *start;
+    struct explore_serial *known = search.known;
+    const struct sql_play *play = search.play;
+    search.mode = mode;
     struct sql_watcher watcher = {.context = known, .draws = draw_again};
     search.request.watcher = known->draws.count > 0 ? &watcher : NULL;
     search.request.gives_up = search.request.records_locks = false;
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         find_parts(&search, (int)i);
+        if (mode == SERIAL_UNITS) {
+            join_parts(&search, (int)i);
+        }
     }
     search.order = mem_new(search.turn_count + 1, sizeof *search.order);
-    bool found = has_few_orders(&search) && try_orders(&search, 0) > search.turn_count;
+    bool found = try_orders(&search, 0) > search.turn_count;
     mem_free(search.order);
     for (size_t i = 0; i < play->script->sessions.count; i++) {
         vector_free(&search.sessions[i].parts);
@@ -258,25 +333,50 @@ static bool is_given(struct explore_serial *known, const struct sql_play *play,
     return found;
 }
 
-bool explore_serial_gives(struct explore_serial *known, const struct sql_play *play,
-                          const struct sql_play_request *request) {
-    struct explore_serial_answer answer = {.digest = digest_play(play)};
+/* Whether a contested read and its write lie in different transactions. */
+static bool has_split_unit(const struct sql_play *play, const struct explore_tie *ties) {
+    const struct sql_play_statement *records = play->statements.items;
+    for (size_t i = 0; i < play->statements.count; i++) {
+        for (size_t k = i; ties[i].is_contested && k < ties[i].write; k++) {
+            if (has_run(&records[k], records[i].statement->session) && !records[k].stays_open) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A play can differ for reasons that say nothing about its units, such as the numbers of a long INSERT. Its writes
+ * alone then differ too. */
+static enum explore_difference difference_of(struct explore_serial *known, const struct sql_play *play,
+                                             const struct sql_play_request *request) {
+    struct explore_tie *ties = explore_unit_ties(play);
+    const struct serial_search search = {
+        .play = play, .ties = ties, .known = known, .request = *request, .tables = digest_tables(play)};
+    enum explore_difference difference = EXPLORE_AS_SERIAL;
+    if (!play->serializable && !is_given(&search, SERIAL_TRANSACTIONS)) {
+        difference = is_given(&search, SERIAL_UNITS) ? EXPLORE_READ_DIFFERS : EXPLORE_WRITE_DIFFERS;
+    } else if (has_split_unit(play, ties) && !is_given(&search, SERIAL_UNITS) && is_given(&search, SERIAL_WRITES)) {
+        difference = EXPLORE_WRITE_DIFFERS;
+    }
+    mem_free(ties);
+    return difference;
+}
+
+enum explore_difference explore_serial_compare(struct explore_serial *known, const struct sql_play *play,
+                                               const struct sql_play_request *request) {
+    struct explore_serial_answer answer = {.digest = digest_add(digest_play(play), play->serializable)};
     for (size_t i = 0; i < known->draws.count; i++) { /* the order of the sessions' draws does not matter */
         const struct explore_draw *draw = &known->draws.items[i];
         answer.digest +=
             digest_add(digest_add(digest_add(0, (uint64_t)draw->session), draw->place.line), (uint64_t)draw->value);
     }
-    for (size_t i = 0; i < known->answers.count; i++) {
-        if (known->answers.items[i].digest == answer.digest) {
-            return known->answers.items[i].is_given;
-        }
+    struct explore_serial_answer *slot = &known->answers[answer.digest % EXPLORE_SERIAL_ANSWERS];
+    if (slot->digest != answer.digest) {
+        answer.difference = difference_of(known, play, request);
+        *slot = answer;
     }
-    answer.is_given = is_given(known, play, request);
-    vector_push(&known->answers, answer);
-    return answer.is_given;
+    return slot->difference;
 }
 
-void explore_serial_free(struct explore_serial *known) {
-    vector_free(&known->answers);
-    vector_free(&known->draws);
-}
+void explore_serial_free(struct explore_serial *known) { vector_free(&known->draws); }

@@ -1,17 +1,35 @@
 /* explore_serial.h - compares a play with the serial orders of its committed transactions.
  *
- * The certifier judges by versions, so it also finds cycles that change no result. */
+ * The certifier judges by versions, so it also finds cycles that change no result. It knows only transactions, so it
+ * misses a unit (explore_unit.h) that spans several. */
 #ifndef CCSIM_EXPLORE_SQL_EXPLORE_SERIAL_H
 #define CCSIM_EXPLORE_SQL_EXPLORE_SERIAL_H
 
 #include "sim/base/memory.h"
 #include "sim/play/sql/sql_play.h"
 
-enum { EXPLORE_SERIAL_ORDERS_MAX = 720 };
+enum { EXPLORE_SERIAL_ORDERS_MAX = 720, EXPLORE_SERIAL_ANSWERS = 4096 };
+
+enum explore_difference {
+    EXPLORE_AS_SERIAL,
+    EXPLORE_READ_DIFFERS, /* only in reads on which no write depends */
+    EXPLORE_WRITE_DIFFERS
+};
+
+/* A number that a statement has drawn from a sequence. */
+struct explore_number {
+    uint32_t statement;
+    struct sql_sequence *sequence;
+    int64_t value;
+};
+struct explore_numbers {
+    struct explore_number *items;
+    size_t count, capacity;
+};
 
 struct explore_serial_answer {
     uint64_t digest; /* of the results of a play */
-    bool is_given;
+    enum explore_difference difference;
 };
 
 /* A value that a random function has given. */
@@ -24,14 +42,15 @@ struct explore_draw {
 
 /* The answers so far, for one script and one request. {0} has none. */
 struct explore_serial {
-    VECTOR(struct explore_draw) draws; /* of the play in question; the caller collects them */
-    VECTOR(struct explore_serial_answer) answers;
+    VECTOR(struct explore_draw) draws;     /* of the play in question; the caller collects them */
+    const struct explore_numbers *numbers; /* likewise */
+    struct explore_serial_answer answers[EXPLORE_SERIAL_ANSWERS]; /* a new one replaces the old one in its place */
 };
 
-/* Whether a serial order gives the rows, the counts and the final tables of a play that has ended. Each session keeps
- * its own order. Returns false if there are more than EXPLORE_SERIAL_ORDERS_MAX orders. */
-bool explore_serial_gives(struct explore_serial *known, const struct sql_play *play,
-                          const struct sql_play_request *request);
+/* Looks for a serial order that gives the rows, the counts and the final tables of a play that has ended. Each session
+ * keeps its own order. It plays at most EXPLORE_SERIAL_ORDERS_MAX orders, and begins with the order of the commits. */
+enum explore_difference explore_serial_compare(struct explore_serial *known, const struct sql_play *play,
+                                               const struct sql_play_request *request);
 void explore_serial_free(struct explore_serial *known);
 
 #endif

@@ -190,7 +190,7 @@ void live_measure(const void *target, const struct run_spec *spec, struct run_re
         for (size_t i = 0; i < script->steps.count; i++) {
             sql_push(&script->arena, &bench.types[script->steps.items[i]->session], script->steps.items[i]);
         }
-        bench.client_id = sql_load_client_id(script);
+        bench.client_id = sql_script_client_id(script);
         connect_all(&bench);
         live_sampler_open(&bench);
         if (!live->mistake.found) {

@@ -57,6 +57,7 @@ struct sql_play_request {
     /* As an application does, a session gives its transaction up after a deadlock, a timeout or a serialization
      * failure. It skips the statements up to its COMMIT, and sends ROLLBACK instead. PostgreSQL enforces that itself. */
     bool gives_up;
+    bool is_patient;                   /* only a timeout below one second counts as short */
     const struct sql_watcher *watcher; /* sql_player.h; may be NULL */
     /* As PostgreSQL's tester sends steps: `steps` includes the sessions' set-up, and timers fire before a step is
      * postponed. Before the step `teardown`, they fire until no session waits. */
@@ -154,6 +155,7 @@ struct sql_play_statement {
     bool stays_open;            /* its session was in a transaction when it ended */
     bool has_count;             /* INSERT, UPDATE, DELETE or REPLACE */
     int64_t count;
+    int64_t matched; /* as in struct sql_machine */
     struct sql_play_rows rows;
     bool waited;            /* it was still waiting when nothing else could run */
     uint32_t resumed_after; /* if it waited and ended: the latest step issued by then. Otherwise SQL_PLAY_NONE */
@@ -203,6 +205,7 @@ struct sql_play {
     struct sql_script *script;
     struct sql_ground *ground;
     bool owns_ground;
+    bool was_patient;  /* `is_patient` has kept a timeout from firing */
     bool is_rehearsal; /* set by `explore`: its notes must hold for every order of the statements */
     /* The members `table` of its indexes are no longer valid. The next play on the ground undoes its DDL. */
     struct sql_schema *schema;

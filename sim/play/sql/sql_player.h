@@ -145,6 +145,8 @@ void sql_player_become_paced(struct sql_player *player);
 uint64_t sql_player_movable(const struct sql_player *player);
 /* Lets a movable session go on. Without watcher.pauses, it pauses after `steps` steps, unless that is 0. */
 void sql_player_move(struct sql_player *player, int session, uint32_t steps);
+/* Lets InnoDB's purge catch up once, in a paced play. */
+void sql_player_purge(struct sql_player *player);
 /* For the workload: the client's next step, or STEP_HOLD. */
 void sql_player_next_step(struct sql_player *player, struct sql_client *client, const struct reply *reply,
                           struct step *step);

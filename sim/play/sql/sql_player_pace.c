@@ -4,6 +4,8 @@
  * another client moves next, so a search may pause a client just to ask what comes next. */
 #include "sim/play/sql/sql_player.h"
 
+#include "sim/kit/version/snapshot.h"
+
 void sql_player_become_paced(struct sql_player *player) { player->is_paced = player->driver.holds_woken = true; }
 
 /* ---- The steps of a client ---- */
@@ -118,6 +120,16 @@ void sql_player_move(struct sql_player *player, int session, uint32_t steps) {
     sql_player_run_issued(player);
 }
 
+void sql_player_purge(struct sql_player *player) {
+    sql_player_note_pause(player);
+    add_pace(player->play, (struct sql_pace){player->play->statements.count, SQL_PACE_PURGE, .goes_on = true});
+    if (player->keeper.snapshot.stamp != 0) {
+        snapshot_close(&player->driver.world.cc, &player->keeper);
+        snapshot_open(&player->driver.world.cc, &player->keeper);
+        sql_player_settle(player);
+    }
+}
+
 /* ---- The paces of a file ---- */
 
 /* A search lets time pass only when no session can run. */
@@ -130,6 +142,10 @@ void sql_player_obey_paces(struct sql_player *player, size_t position) {
     for (size_t i = 0; i < player->written.count && !player->mistake->found; i++) {
         const struct sql_pace *pace = &player->written.items[i];
         if (pace->position != position || !pace->goes_on) {
+            continue;
+        }
+        if (pace->session == SQL_PACE_PURGE) {
+            sql_player_purge(player);
             continue;
         }
         let_time_pass_for(player, &player->clients[pace->session]);

@@ -162,5 +162,12 @@ bool sql_player_let_time_pass(struct sql_player *player, const struct sql_client
 }
 
 bool sql_player_times_out(const struct sql_player *player, const struct sql_client *client) {
-    return gives_up_table(player, client) || (sql_client_waits(client) && sql_player_has_timeout(player, client));
+    bool is_table = gives_up_table(player, client);
+    if (!is_table && !(sql_client_waits(client) && sql_player_has_timeout(player, client))) {
+        return false;
+    }
+    int64_t timeout_ns = is_table ? client->session.guard.timeout_ns : client->timeout_ns;
+    bool waits_on = player->request->is_patient && timeout_ns >= INT64_C(1000000000);
+    player->play->was_patient |= waits_on && !player->is_paced;
+    return !waits_on;
 }

@@ -30,7 +30,7 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
     outline->set_up_names = mem_new(variables->count, sizeof *outline->set_up_names);
     for (size_t i = 0; i < variables->count; i++) {
         outline->set_up_names[i] =
-            sql_bundle_set_up_names(script, sql_bundle_variable(script, variables->items[i].name));
+            sql_bundle_set_up_names(script, sql_script_variable(script, variables->items[i].name));
     }
 }
 

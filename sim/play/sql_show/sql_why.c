@@ -331,6 +331,19 @@ static void add_earlier_read(const struct sql_play *play, const struct sql_play_
     }
 }
 
+/* PostgreSQL takes the snapshot when the first query begins, so a lock that this query waits for comes too late. */
+static void add_early_snapshot(const struct sql_play *play, uint32_t failed, struct text *out) {
+    uint32_t first = failed;
+    for (uint32_t at = failed; at != SQL_PLAY_NONE; at = sql_words_before(play, at)) {
+        first = sql_words_statement(play, at)->statement->command == SQL_QUERY ? at : first;
+    }
+    if (first != failed && sql_words_statement(play, first)->waited) {
+        text_add(out, ". The snapshot began with the first query");
+        sql_words_add_step(first, out);
+        text_add(out, ", before that query waited for its lock");
+    }
+}
+
 static void add_refusal(const struct sql_play *play, const struct sql_play_statement *statement, struct text *out) {
     enum reason reason = (enum reason)statement->failure.reason;
     const struct sql_play_cause *cause =
@@ -403,6 +416,9 @@ void sql_why_add_failure(const struct sql_play *play, uint32_t number, struct te
     }
     if (failure->kind == SQL_FAILS_IN_ENGINE) {
         add_refusal(play, statement, out);
+        if (failure->reason == REASON_WRITE_CONFLICT && play->script->values.dialect == SQL_POSTGRES) {
+            add_early_snapshot(play, number, out);
+        }
     } else if (failure->kind == SQL_FAILS_DUPLICATE && failure->index != NULL) {
         sql_words_add_index(failure->index, out);
         text_add(out, " of %s allows only one row with ", failure->index->relation->name);

@@ -89,6 +89,9 @@ static int change(struct sql_unit *unit, struct sql_query *query, int done) {
     }
     sql_count(unit, query, 1);
     sql_place(unit, written);
+    if (!unit->context->is_timed) {
+        sql_emit(unit, (struct sql_op){.code = SQL_OP_COUNT, .b = 1});
+    }
     return next;
 }
 

@@ -36,6 +36,11 @@ void sql_pace_read(struct sql_reader *reader, const char *text, struct sql_place
         reader->script->purges = true;
         return;
     }
+    if (take(&at, "purge catches up") && *at == '\0') {
+        struct sql_pace purge = {reader->script->steps.count, SQL_PACE_PURGE, .goes_on = true, .place = place};
+        sql_push(reader->arena, &reader->script->paces, purge);
+        return;
+    }
     size_t length = strcspn(name, " \t");
     at = name + length + strspn(name + length, " \t");
     struct sql_pace pace = {.position = reader->script->steps.count, .goes_on = take(&at, "goes on")};
@@ -43,8 +48,8 @@ void sql_pace_read(struct sql_reader *reader, const char *text, struct sql_place
                     (take(&at, pace.goes_on ? "for" : "pauses after") && take_steps(&at, &pace.steps) && *at == '\0');
     if (!is_whole) {
         sql_refuse(reader->mistake, place,
-                   "write `-- pace:` and one of `T1 pauses after 4 steps`, `T1 goes on`, `T1 goes on for 3 steps` and "
-                   "`purge keeps up`");
+                   "write `-- pace:` and one of `T1 pauses after 4 steps`, `T1 goes on`, `T1 goes on for 3 steps`, "
+                   "`purge catches up` and `purge keeps up`");
     }
     pace.place = place;
     pace.name = sql_arena_string(reader->arena, name, length);
@@ -55,6 +60,9 @@ void sql_pace_find_sessions(struct sql_reader *reader) {
     struct sql_script *script = reader->script;
     for (size_t i = 0; i < script->paces.count && !reader->mistake->found; i++) {
         struct sql_pace *pace = &script->paces.items[i];
+        if (pace->session == SQL_PACE_PURGE) {
+            continue;
+        }
         size_t known = script->sessions.count;
         while ((size_t)pace->session < known &&
                !sql_same_name(script->sessions.items[pace->session].name, pace->name)) {

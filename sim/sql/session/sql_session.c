@@ -16,6 +16,10 @@ void sql_session_init(struct sql_session *session, struct sql_server *server, in
                                     .variables = mem_new(count + 1, sizeof *session->variables),
                                     .machine = {.values = &server->script->values}};
     memcpy(session->variables, server->variables, count * sizeof *session->variables);
+    size_t client_id = number >= 0 ? sql_script_client_id(server->script) : SIZE_MAX;
+    if (client_id != SIZE_MAX) {
+        session->variables[client_id] = number;
+    }
     stream_open(&session->stream,
                 &(struct stream_key){.seed = 1, .purpose = STREAM_PROGRAM, .owner = (uint64_t)number});
 }

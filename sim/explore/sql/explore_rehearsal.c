@@ -1,0 +1,114 @@
+#include "sim/explore/sql/explore_rehearsal.h"
+
+#include "sim/play/sql_show/sql_words.h"
+
+struct explore_rehearsal {
+    struct explore_cast *cast;
+    struct sql_play_request request;
+    struct sql_mistake *mistake;
+    bool draws_high;
+    bool knows_keys;
+    const struct explore_range *misses; /* the range that draws its absent key, or NULL */
+};
+
+static int64_t draw(void *context, struct sql_client *client, int64_t low, int64_t high) {
+    const struct explore_rehearsal *rehearsal = context;
+    struct explore_ranges *ranges = &rehearsal->cast->ranges;
+    const struct explore_range *range = explore_ranges_find(ranges, client->session.statement, low, high);
+    if (!rehearsal->knows_keys) {
+        explore_ranges_add(ranges, rehearsal->request.script, client->session.statement, low, high);
+    } else if (range != NULL && range->keys.count > 0) {
+        return range == rehearsal->misses ? range->absent : range->keys.items[0];
+    }
+    return rehearsal->draws_high ? high : low;
+}
+
+/* Plays this set of sessions. Without any, it reads the keys of the rows. */
+static void play_sessions(struct explore_rehearsal *rehearsal, uint64_t sessions, struct sql_play *play) {
+    struct sql_watcher watcher = {.context = rehearsal, .draws = draw};
+    struct sql_play_request request = rehearsal->request;
+    struct sql_player player;
+    request.watcher = &watcher;
+    if (sql_player_begin(&player, play, &request, rehearsal->mistake) && sessions == 0) {
+        explore_ranges_read_keys(&rehearsal->cast->ranges, &player);
+        rehearsal->knows_keys = true;
+    }
+    for (size_t i = 0; i < request.script->sessions.count; i++) {
+        const struct explore_lines *lines = &rehearsal->cast->roles[i].lines;
+        for (size_t k = 0; k < lines->count && (sessions >> i & 1) != 0 && !rehearsal->mistake->found; k++) {
+            sql_player_send(&player, lines->items[k].step);
+        }
+    }
+    sql_player_end(&player, true);
+}
+
+/* Whether a statement fails or an invariant breaks when these sessions play. */
+static bool fails(struct explore_rehearsal *rehearsal, uint64_t sessions) {
+    struct sql_play play;
+    bool has_fault = false;
+    play_sessions(rehearsal, sessions, &play);
+    for (size_t i = 0; i < play.events.count; i++) {
+        const struct sql_play_event *event = &play.events.items[i];
+        has_fault |= event->kind == SQL_PLAY_BROKEN ||
+                     (event->kind == SQL_PLAY_DONE && play.statements.items[event->statement].code != NULL);
+    }
+    sql_play_free(&play);
+    return has_fault;
+}
+
+/* A file has only a few of the rows that its ranges name. A failure for lack of a row is no fault of concurrency. */
+static void choose_keys(struct explore_rehearsal *rehearsal) {
+    rehearsal->draws_high = true;
+    (void)fails(rehearsal, UINT64_MAX);
+    rehearsal->draws_high = false;
+    (void)fails(rehearsal, 0);
+    for (size_t i = 0; i < rehearsal->cast->ranges.count; i++) {
+        struct explore_range *range = &rehearsal->cast->ranges.items[i];
+        uint64_t session = UINT64_C(1) << range->statement->session;
+        if (range->has_absent && !fails(rehearsal, session)) {
+            rehearsal->misses = range;
+            range->fails_if_absent = fails(rehearsal, session);
+            range->has_absent = !range->fails_if_absent;
+            rehearsal->misses = NULL;
+        }
+    }
+}
+
+/* Names the first session whose last statement leaves a transaction open. The search never sees its changes. */
+static void note_missing_commit(const struct sql_play *play, struct text *out) {
+    uint64_t seen = 0;
+    const char *name = NULL;
+    for (size_t i = play->statements.count; i-- > 0;) {
+        const struct sql_play_statement *record = &play->statements.items[i];
+        int session = record->statement->session;
+        const struct sql_script_session *own = &play->script->sessions.items[session];
+        if (record->outcome != SQL_PLAY_SKIPPED && (seen >> session & 1) == 0) {
+            seen |= UINT64_C(1) << session;
+            name = record->outcome == SQL_PLAY_OK && record->stays_open && own->teardown.count == 0 ? own->name : name;
+        }
+    }
+    if (name != NULL) {
+        text_add(out, "%s%s ends without COMMIT, so invariants and serial orders ignore its last transaction",
+                 out->length > 0 ? "; " : "", name);
+    }
+}
+
+void explore_rehearse(struct explore_cast *cast, const struct sql_play_request *request,
+                      struct explore_subject *subject, struct sql_mistake *mistake) {
+    struct explore_rehearsal rehearsal = {.cast = cast, .request = *request, .mistake = mistake};
+    struct sql_play play;
+    play_sessions(&rehearsal, UINT64_MAX, &play);
+    if (!mistake->found && cast->ranges.count > 0) {
+        sql_play_free(&play);
+        choose_keys(&rehearsal);
+        play_sessions(&rehearsal, UINT64_MAX, &play);
+    }
+    if (!mistake->found) {
+        text_add(&subject->heading, "%s", text_string(&play.heading));
+        play.is_rehearsal = true;
+        sql_notes_add_unmeasured(&play, &subject->note);
+        note_missing_commit(&play, &subject->note);
+        sql_notes_add_omission(&play, &subject->omission);
+    }
+    sql_play_free(&play);
+}

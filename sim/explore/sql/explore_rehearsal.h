@@ -1,0 +1,13 @@
+/* explore_rehearsal.h - plays the sessions one after the other before a search. That shows the mistakes of the file, what
+ * it may lack, and the ranges of its random variables. */
+#ifndef CCSIM_EXPLORE_SQL_EXPLORE_REHEARSAL_H
+#define CCSIM_EXPLORE_SQL_EXPLORE_REHEARSAL_H
+
+#include "sim/explore/search/explore_subject.h"
+#include "sim/explore/sql/explore_cast.h"
+
+/* Fills cast->ranges, and the heading and the notes of the subject. */
+void explore_rehearse(struct explore_cast *cast, const struct sql_play_request *request,
+                      struct explore_subject *subject, struct sql_mistake *mistake);
+
+#endif

@@ -1,0 +1,38 @@
+/* explore_unit.h - finds the reads of a play on which the same session's later writes depend.
+ *
+ * A read and such a write are one *unit*, even without BEGIN. A write depends on a read in three ways:
+ *   1. It uses a variable that comes from the read.
+ *   2. It stands in an \if on such a variable, and does not test the column again.
+ *   3. It puts a constant into a column that the read tested or returned. The log of an ORM shows no more than that.
+ *
+ * A request as a whole is no unit, because most correct requests would then be accused. */
+#ifndef CCSIM_EXPLORE_SQL_EXPLORE_UNIT_H
+#define CCSIM_EXPLORE_SQL_EXPLORE_UNIT_H
+
+#include "sim/play/sql/sql_play.h"
+
+/* What is known about one statement of a play. Each set has a bit for each column of the statement's result. */
+struct explore_tie {
+    /* Of a read. */
+    uint32_t write;      /* the last write that needs it, or 0 */
+    uint64_t needed;     /* by those writes */
+    uint64_t retested;   /* a write tests these columns again, so they may be stale */
+    bool is_contested;   /* a write needs it, and another session changes what it needs */
+    bool is_overwritten; /* a write replaces a column that it has returned */
+    uint64_t claimed;    /* the table's columns that it tested, and that its session has then changed */
+    /* Of a write. */
+    bool depends; /* on a read */
+};
+
+/* Columns from the 64th on share bits, which can only add dependencies. */
+static inline uint64_t explore_unit_bit(size_t column) { return UINT64_C(1) << column % 64; }
+
+/* Returns an entry for each statement. Free the array with mem_free. */
+struct explore_tie *explore_unit_ties(const struct sql_play *play);
+/* Whether the statement is a write that has found a row. A write that finds none has lost under optimistic locking. */
+bool explore_unit_has_written(const struct sql_play_statement *record);
+/* Whether the statement has changed what the read has tested, or what it has returned in the `needed` columns. */
+bool explore_unit_outdates(const struct sql_play_statement *write, const struct sql_play_statement *read,
+                           uint64_t needed);
+
+#endif
