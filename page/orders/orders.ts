@@ -2,7 +2,7 @@
 import { atLevel, scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
 import { button, el, fill } from "../ui/dom";
 import { sqlExamples } from "../runtime/embedded";
-import { type Cure, type Cures, type Orders, type Refusal, type Search, type Tile, WALKS } from "../runtime/orders";
+import { type Cure, type Cures, type Level, type Orders, type Refusal, type Search, type Tile, WALKS } from "../runtime/orders";
 import { changedLines, cureCards } from "./orders_cures";
 import { OrdersMap, problemOf } from "./orders_map";
 import { playedSetup, searchSetup } from "./orders_setup";
@@ -128,7 +128,7 @@ export class OrdersView implements View {
     const orders = await this.showMap(0);
     if (!orders) return;
     const main = "levels" in orders ? orders.levels.find(({ main }) => main) : undefined;
-    if (main && !("error" in main) && faultsOf(main).length > 0) {
+    if (main && !("error" in main) && main.findings.length + main.warnings.length > 0) {
       fill(this.fixes, el("p", {}, "Trying the usual fixes…"));
       const cures = await this.search<Cures>("cures", this.setup);
       if (!cures) return;
@@ -181,14 +181,16 @@ export class OrdersView implements View {
     } else {
       this.showVerdict(
         main,
-        levels.every((level) => "error" in level || level.complete),
+        levels.every((level) => "error" in level || !level.stopped),
       );
     }
     if (this.element.isConnected) document.title = `${this.title.textContent} · ccsim`;
     return answer;
   }
 
-  private showVerdict(main: Search, isComplete: boolean): void {
+  private showVerdict(main: Search & Level, isComplete: boolean): void {
+    const [fault] = [...faultsOf(main), ...main.warnings];
+    const why = fault && main.why?.[fault.kind];
     const [stressed, rest] = headline(main);
     fill(this.title, el("b", { class: faultsOf(main)[0]?.kind }, stressed), rest);
     const further = button("Search further", () => {
@@ -198,7 +200,7 @@ export class OrdersView implements View {
     });
     fill(
       this.notes,
-      ...[main.bounds, main.note && `${capital(main.note)}.`].map((words) => words !== null && el("p", {}, words)),
+      ...[why ? `Why: ${why}` : null, main.bounds, main.note && `${capital(main.note)}.`].map((words) => words !== null && el("p", {}, words)),
       !isComplete &&
         el(
           "p",

@@ -103,7 +103,7 @@ export class OrdersMap {
     const verdict = el("span", { class: fault?.kind }, mark, " ", el("b", {}, stressed), rest);
     const tiles = this.grid(level, bands, (tile) => addressOf(level.level, tile));
     tiles.ariaLabel = name;
-    const rare = [...faultsOf(level), ...level.findings.filter(({ kind }) => kind === "retry")]
+    const rare = [...faultsOf(level), ...level.warnings, ...level.findings.filter(({ kind }) => kind === "retry")]
       .filter(({ orders }) => orders === 0)
       .map(({ sentence, example }) =>
         el(

@@ -60,6 +60,8 @@ export function headline(search: Search): [string, string] {
     return [capital(start.replace(/\d+/g, (digits) => count(+digits))), rest + end];
   }
   if (!search.complete) return ["Nothing found", ` in ${orders}${end}`];
+  if (search.warnings.length > 0) return ["Safe as written", ", but not if a session runs twice at once."];
+  if (!search.all_orders) return ["All orders", " are safe."];
   return search.orders === 1 ? ["The only order", " is safe."] : [`All ${orders}`, " are safe."];
 }
 
@@ -74,7 +76,7 @@ export function tally(search: Search, tiles: readonly Tile[]): [string, string] 
     .map(({ kind, orders }) => [count(orders), OUTCOMES[kind][orders === 1 ? 0 : 1]] as const);
   if (first) return [first[0], ` of ${all} ${[first[1], ...others.map((words) => words.join(" "))].join(", ")}${end}`];
   if (kinds.size > 0) return ["not safe", end];
-  return search.complete ? ["all", ` ${all} are safe`] : ["nothing", ` found in ${all}${end}`];
+  return search.complete ? ["all", `${search.all_orders ? ` ${all}` : ""} are safe`] : ["nothing", ` found in ${all}${end}`];
 }
 
 /** What a cure achieves, in a few words. */

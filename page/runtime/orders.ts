@@ -39,6 +39,8 @@ export interface Search {
   all_orders: boolean;
   orders: number;
   findings: Finding[];
+  /** The faults that need a second copy of a session. */
+  warnings: Finding[];
   bounds: string | null;
   note: string | null;
 }
@@ -58,6 +60,10 @@ export type Level = (Search | Refusal) & {
   main: boolean;
   /** The text chooses its levels itself. */
   sets_level: boolean;
+  /** The reason for the first finding of each kind. Only the main level of SQL has it. */
+  why: Partial<Record<Kind, string>> | null;
+  /** The budget of plays has ended the search. */
+  stopped: boolean;
 };
 
 export interface Orders {

@@ -19,6 +19,7 @@ inBrowsers(() => {
       await page.setViewport({ width: 1280, height: 720 });
       await settled(page);
       assert.match(await shown(page, "h1"), /^18 of 20 orders break "/);
+      assert.match(await shown(page, ".notes"), /^Why: \w+ acts on a result/);
       assert.deepEqual([await countOf(page, ".tiles .broken"), await countOf(page, ".tiles .retry")], [36, 18]);
       assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));
       await page.click(".band:nth-child(2) .tile.broken");

@@ -88,6 +88,24 @@ static json_t *tile_json(const struct explore_tile *tile, bool needs_file) {
                      "example", needs_file ? sql_show_string(text_string(&tile->example)) : json_null());
 }
 
+/* The reason for the worst finding of each kind, by the name of that kind. */
+static json_t *why_json(const struct explore_result *result) {
+    json_t *object = json_object();
+    for (size_t i = 0; i < explore_show_count(&result->answer); i++) {
+        const struct explore_finding *finding = explore_show_at(&result->answer, i);
+        if (finding->kind != EXPLORE_RETRY && json_object_get(object, explore_show_kind(finding->kind)) == NULL) {
+            struct explore_story story;
+            struct text why = {0};
+            explore_story_tell(&story, &result->input, finding, SIZE_MAX);
+            explore_show_why(finding, &story, &why);
+            json_object_set_new(object, explore_show_kind(finding->kind), sql_show_string(text_string(&why)));
+            explore_story_free(&story);
+            text_free(&why);
+        }
+    }
+    return object;
+}
+
 /* Frees the result. A schedule is an order itself, so each of its tiles has a file. */
 static json_t *level_json(const struct page_exploration *search, struct explore_result *result, bool is_main) {
     json_t *object = result_json(result), *tiles = json_array();
@@ -95,6 +113,8 @@ static json_t *level_json(const struct page_exploration *search, struct explore_
         json_array_append_new(tiles,
                               tile_json(&result->answer.map.items[i], !search->is_sql || result->subject->has_values));
     }
+    json_object_set_new(object, "why", is_main && search->is_sql ? why_json(result) : json_null());
+    json_object_set_new(object, "stopped", json_boolean(!result->answer.has_all_stages));
     json_object_set_new(object, "tiles", tiles);
     json_object_set_new(object, "main", json_boolean(is_main));
     json_object_set_new(object, "sets_level", json_boolean(result->subject->sets_level));
@@ -103,7 +123,7 @@ static json_t *level_json(const struct page_exploration *search, struct explore_
 }
 
 static json_t *map_json(struct page_exploration *search) {
-    const struct explore_request request = {.map_size = TILES_MOST};
+    const struct explore_request request = {.map_size = TILES_MOST, .needs_proof = true};
     struct explore_result first = result_of(search, &search->input, request, search->walks);
     unsigned others = explore_level_others(&first.input, first.subject);
     enum level own = others != 0 ? product_default_level(first.input.algorithm, first.input.options) : 0;

@@ -188,7 +188,19 @@ search() {
     seconds "$build/ccsim" explore "$1" --json -j1
 }
 
+# answer NAME FLAG...: the CPU time of a search that must reach two switches inside statements, and find nothing.
+answer() {
+    local command=("$build/ccsim" explore "tests/bench/explore/$1.sql" --json -j1 "${@:2}")
+    "${command[@]}" | grep '"findings": \[\]' | grep -qE '"bound": (null|2)' || { echo "bench: $1 has no answer" >&2 && return 1; }
+    seconds "${command[@]}"
+}
+
 part_explore() {
+    local name fixed=(search tests/bench/three_sessions.sql)
+    for name in two_checkouts independent_inserts three_inserts three_counters; do
+        compare "explore, $name / three sessions" s '<= 0.6' answer "$name" -- "${fixed[@]}"
+    done
+    compare 'explore, put_off_statements / three sessions' s '<= 0.6' answer put_off_statements --switch statements -- "${fixed[@]}"
     compare 'explore, two sessions of six statements' s '<= 1' search tests/bench/two_sessions.sql -- echo 1
     compare 'explore, three sessions of four statements' s '<= 1' search tests/bench/three_sessions.sql -- echo 10
 }

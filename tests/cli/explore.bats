@@ -23,12 +23,10 @@ counters() {
 
 @test "the text has the levels, the findings, the simplest example and a hint" {
     run -0 ccsim explore doctors.sql
-    [ "${lines[3]}" = 'postgres: PostgreSQL at READ COMMITTED' ]
-    [ "${lines[4]}" = '  1  18 of 20 orders break "a doctor is on call"' ]
-    [ "${lines[5]}" = '  2  18 of 20 orders give a result that no serial order gives' ]
-    says 'The simplest example of finding 1:' 'UPDATE doctor'
+    [ "${lines[0]}" = 'Not safe: 18 of 20 orders break "a doctor is on call" (PostgreSQL at READ COMMITTED).' ]
+    says 'UPDATE doctor' 'Why: ' '  2  18 of 20 orders give a result that no serial order gives' 'SERIALIZABLE      safe in all'
     [[ ${lines[-1]} == *--fix* ]]
-    [ "$(COLUMNS=60 ccsim explore doctors.sql | head -n 8 | wc -L)" -le 60 ]
+    [ "$(COLUMNS=60 ccsim explore doctors.sql | wc -L)" -le 60 ]
 }
 
 @test "the levels are compared only if nothing names one" {
@@ -46,7 +44,7 @@ counters() {
 @test "a list of algorithms gives a line for each, and the findings of the first unsafe one" {
     run -0 ccsim explore doctors.sql -a ssi,si,2pl --switch statements --set 2pl.victim=oldest
     [[ ${lines[0]} == 'ssi   safe in all 20 orders'* && ${lines[1]} == 'si    18 of 20 orders break'* ]]
-    [[ ${lines[2]} == '2pl   '*deadlock* && ${lines[3]} == si:* ]]
+    [[ ${lines[2]} == '2pl   '*deadlock* && ${lines[3]} == 'Not safe'*'(si).' ]]
     [ "$(ccsim explore doctors.sql -a ssi,si --switch statements --json | jq -c '[.algorithm, .safe]' | xargs)" = '[ssi,true] [si,false]' ]
     run -2 ccsim explore doctors.sql -a si,calvin --switch statements -q
     says 'si   18 of 20' 'doctors.sql:1:1: calvin cannot run SQL' '(under calvin)'
@@ -57,7 +55,7 @@ counters() {
 @test "schedules, specs and standard input are explored" {
     lost='r1(x) w1(x) c1 r2(x) w2(x) c2'
     run -0 ccsim explore "$lost"
-    [[ ${lines[0]} == '2pl   '*' of 20 orders deadlock' ]]
+    [[ ${lines[0]} == 'Not safe: '*' of 20 orders deadlock (2pl).' ]]
     run -0 ccsim explore "$lost" -a ssi --require safe
     run -1 ccsim explore - -a none --require safe <<<"$lost"
     says 'no serial order gives'
@@ -69,7 +67,7 @@ session b
 step b1 { INSERT INTO t VALUES (1); }
 SPEC
     run -0 ccsim explore keys.spec
-    says '2 of 2 orders fail with a duplicate key (23505)' 'duplicate key'
+    says '2 of 2 orders fail with a duplicate key (23505)' 'ERROR 23505'
 }
 
 @test "a missing COMMIT is a hang" {
@@ -92,7 +90,7 @@ SPEC
     run -0 ccsim explore doctors.sql --level serializable
     [[ $output != *example* && $output != *--fix* ]]
     run -0 ccsim explore doctors.sql --level serializable --example 1
-    says 'need a retry after error 40001' 'ERROR 40001'
+    says 'must be retried' 'ERROR 40001'
     run -2 ccsim explore doctors.sql --example 3
     says 'there is no finding 3'
 }
@@ -202,13 +200,13 @@ SPEC
     ccsim explore large.sql --time-limit 1ms --json | jq -e '[.safe, .complete, .all_orders] == [false, false, false]'
     echo '-- invariant nothing happens: SELECT n = 0 FROM t' >>large.sql
     run -0 ccsim explore large.sql --time-limit 100ms --level rc
-    [[ ${lines[0]} == *' of the first '*' "nothing happens"; not complete' ]]
+    [[ ${lines[0]} == *' of the first '*' "nothing happens"; not complete '* ]]
 }
 
 @test "a search ends before memory runs out" {
     (ulimit -v 40000 && ccsim --version) || skip "this build needs more address space"
     counters 6 6 >large.sql
-    run -0 bash -c 'ulimit -v 40000; ccsim explore large.sql --level rc -j1'
+    run -0 bash -c 'ulimit -v 40000; ccsim explore large.sql --level rc -j1 --time-limit 2min'
     says 'memory ran short' 'not complete' 'search, leave out statements'
 }
 
@@ -216,7 +214,7 @@ SPEC
     counters 6 6 >large.sql
     for workers in 1 2; do
         run -130 timeout --preserve-status -s INT 0.5 ccsim explore large.sql --level rc -j $workers
-        says 'nothing found in' 'not complete'
+        says 'Nothing found in' 'not complete'
     done
 }
 
@@ -295,7 +293,7 @@ CASES
         echo 'CREATE TABLE a (id int PRIMARY KEY, v int); INSERT INTO a VALUES (1, 0);'
         for s in 1 2 3 1 2 3; do echo "UPDATE a SET v = v * 7 + $s WHERE id = 1; -- T$s"; done
     } >queue.sql
-    run "$ccsim" explore queue.sql --level read_committed -j 2 --time-limit 30s -q
+    run "$ccsim" explore queue.sql --level read_committed -j 2 --time-limit 61s -q
     [ "$status" -eq 0 ]
     [[ $output == *" 90 orders"* ]]
 }

@@ -37,9 +37,9 @@ TEXT
     holds two_batches.sql '.orders == 2 and .codes == {"40P01": 0} and
         (.findings[0] | .kind == "deadlock" and .orders == 0 and .needs == ["steps"])'
     run -0 "$ccsim" explore "$examples/two_batches.sql"
-    [[ ${lines[0]} == 'READ COMMITTED    some orders deadlock, but only with a switch inside a statement'* ]]
+    [[ ${lines[0]} == 'Not safe: some orders deadlock, but only with a switch inside a statement'* ]]
     [[ $output == *'ERROR 40P01'* ]]
-    run -0 "$ccsim" explore "$examples/two_batches.sql" --switch statements --require safe
+    run -0 "$ccsim" explore "$examples/two_batches.sql" --switch statements --require safe -q
     [ "${lines[0]}" = 'READ COMMITTED    safe in all 2 orders of whole statements' ]
 }
 

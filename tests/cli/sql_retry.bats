@@ -91,7 +91,7 @@ logs='INSERT INTO log VALUES (:n);'
     sed -i 's/x int PRIMARY KEY/x int/' app.sql
     run "$ccsim" explore app.sql
     [ "$status" -eq 0 ]
-    [[ "${lines[0]}" == "READ COMMITTED "*"safe in all"*"must be retried"* ]]
+    [[ "${lines[0]}" == "Safe in all"*"must be retried"* ]]
     sed -i '/retry/d' app.sql
     run "$ccsim" explore app.sql
     [[ "${lines[0]}" != *"safe in all"* ]]

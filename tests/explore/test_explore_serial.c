@@ -23,9 +23,8 @@ static bool gives(const char *algorithm, const char *file) {
     assert_string_equal(text_string(&mistake.message), "");
     assert_true(sql_play_run(&play, &request, &mistake));
     assert_false(play.serializable);
-    bool is_given = explore_serial_gives(&known, &play, &request);
-    assert_int_equal(explore_serial_gives(&known, &play, &request), is_given);
-    assert_int_equal(known.answers.count, 1);
+    bool is_given = explore_serial_compare(&known, &play, &request) == EXPLORE_AS_SERIAL;
+    assert_int_equal(explore_serial_compare(&known, &play, &request) == EXPLORE_AS_SERIAL, is_given);
     explore_serial_free(&known);
     sql_play_free(&play);
     sql_script_free(&script);
@@ -59,8 +58,8 @@ static void a_cycle_that_changes_no_result_has_one(void **state) {
 
 static void a_session_keeps_its_order(void **state) {
     (void)state;
-    static const char between[] = TABLE "T1: BEGIN; UPDATE t SET v = 5;\nT2: SELECT v FROM t;\n"
-                                        "T1: COMMIT;\nT2: SELECT v FROM t;\nT1: UPDATE t SET v = 1;\n" SKEW("1");
+    static const char between[] = TABLE SKEW("1") "T1: BEGIN; UPDATE t SET v = 5;\nT2: SELECT v FROM t;\n"
+                                                  "T1: COMMIT;\nT2: SELECT v FROM t;\nT1: UPDATE t SET v = 1;\n";
     /* T2 reads the new value and then the old one. */
     static const char backwards[] = TABLE "T1: BEGIN; UPDATE t SET v = 5 WHERE id = 1;\n"
                                           "T2: SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED; SELECT v FROM t;\n"
@@ -84,13 +83,13 @@ static void only_committed_transactions_count(void **state) {
                                 "1") "T4: BEGIN; DELETE FROM t;\n"));
 }
 
-static void too_many_orders_are_not_tried(void **state) {
+static void the_order_of_the_commits_is_tried_first(void **state) {
     (void)state;
-    assert_true(gives("postgres", TABLE SKEW("1") "T3: SELECT 1;\nT4: SELECT 1;\nT5: SELECT 1;\nT6: SELECT 1;\n"));
-    assert_false(
+    assert_true(
         gives("postgres", TABLE SKEW("1") "T3: SELECT 1;\nT4: SELECT 1;\nT5: SELECT 1;\nT6: SELECT 1; SELECT 1;"));
 }
 
 TEST_GROUP(explore_serial, cmocka_unit_test(anomalies_have_no_serial_order),
            cmocka_unit_test(a_cycle_that_changes_no_result_has_one), cmocka_unit_test(a_session_keeps_its_order),
-           cmocka_unit_test(only_committed_transactions_count), cmocka_unit_test(too_many_orders_are_not_tried))
+           cmocka_unit_test(only_committed_transactions_count),
+           cmocka_unit_test(the_order_of_the_commits_is_tried_first))

@@ -1,6 +1,6 @@
 /* explore_runner.h - advances searches until a deadline, on all cores, and shows their progress.
  *
- * A search starts in this process. If it takes long, rounds of forked workers share its known branches. A round is
+ * A search starts in this process. If a pass without a limit of work takes long, rounds of forked workers share its known branches. A round is
  * short, because a worker does not see the states that the other workers find in that round. */
 #ifndef CCSIM_CLI_EXPLORE_EXPLORE_RUNNER_H
 #define CCSIM_CLI_EXPLORE_EXPLORE_RUNNER_H

@@ -16,7 +16,7 @@ static const struct explore_stage {
     /* Counting interleaves the statements that are put off, so it can take far longer than the verdict. */
     {{.grain = EXPLORE_ORDERS}, WORK, 0},
     {{.grain = EXPLORE_WAKES}, 32 * WORK, 0},
-    {{.grain = EXPLORE_ORDERS}, 0, 8},
+    {{.grain = EXPLORE_ORDERS}, 0, 12},
     {{.grain = EXPLORE_STEPS, .bound = 1}, 8 * WORK, 16},
     /* A state without a count of switches merges more walks, so most inputs need less work here than with two. */
     {{.grain = EXPLORE_STEPS}, 2 * WORK, 8},

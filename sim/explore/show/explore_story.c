@@ -207,6 +207,17 @@ static size_t end_of(const struct sql_play *play, size_t statement) {
     return at;
 }
 
+/* The number of the event that ends the statement's transaction. */
+static size_t commit_of(const struct sql_play *play, size_t statement) {
+    const struct sql_play_statement *records = play->statements.items;
+    int session = records[statement].statement->session;
+    while (statement < play->statements.count &&
+           (records[statement].statement->session != session || records[statement].stays_open)) {
+        statement++;
+    }
+    return end_of(play, statement);
+}
+
 /* Names a write that depends on a read which another session's change has outdated. Returns whether it loses an update. */
 static bool add_stale_read(struct explore_teller *teller, struct text *out) {
     const struct sql_play *play = &teller->play;
@@ -218,10 +229,10 @@ static bool add_stale_read(struct explore_teller *teller, struct text *out) {
         for (size_t k = 0; k < play->statements.count && ties[i].is_contested && out->length == 0; k++) {
             int other = records[k].statement->session;
             if (other != session && explore_unit_outdates(&records[k], &records[i], ties[i].needed) &&
-                end_of(play, i) < end_of(play, k) && end_of(play, k) < end_of(play, ties[i].write)) {
+                end_of(play, i) < commit_of(play, k) && commit_of(play, k) < commit_of(play, ties[i].write)) {
                 loses = ties[i].is_overwritten && (play->flaws == 0 || (play->flaws >> FLAW_LOST_UPDATE & 1) != 0);
                 text_add(out, "%s %s before %s's change", sql_words_session(play, session),
-                         loses ? "writes a value that it chose" : "acts on what it read",
+                         loses ? "writes a value that it chose" : "acts on a result that it read",
                          sql_words_session(play, other));
                 add_serial_result(teller, session, out);
             }
