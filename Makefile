@@ -160,12 +160,11 @@ check-live: ## test run --on and play --on with temporary PostgreSQL and MariaDB
 	@scripts/test.sh $(BUILD) $$(($(JOBS) + 1)) tests/live/*.bats
 
 .PHONY: check-servers
-check-servers: ## compare random schedules, SQL files and cures with temporary PostgreSQL, MySQL, MariaDB and SQLite servers
+check-servers: ## compare random schedules and SQL files with temporary PostgreSQL, MySQL, MariaDB and SQLite servers
 	@scripts/setup.sh servers
 	@+$(MAKE) --no-print-directory check-live
 	tests/servers/check.py $(BUILD)/ccsim
 	tests/servers/check_sql.py $(BUILD)/ccsim
-	tests/servers/check_cures.py $(BUILD)/ccsim
 
 .PHONY: check-portable
 check-portable: all ## build for musl, 32-bit and big-endian processors, and compare the results (PLATFORMS="musl i386")

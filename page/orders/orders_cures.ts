@@ -9,11 +9,11 @@ const rateOf = (speed?: Speed) => (speed && "throughput" in speed ? speed.throug
 /** The first card is the unchanged text, whose verdict is `fault`. `choose` gets the number of a card. */
 export function cureCards({ cures, speed }: Cures, fault: string, choose: (card: number) => void): HTMLElement[] {
   const all = [
-    { title: "No fix", safe: false, unsafe: true, effect: fault, speed },
+    { title: "No fix", safe: false, unsafe: true, effect: fault, advice: "", speed },
     ...cures.map((cure) => ({ ...cure, effect: effectOf(cure) })),
   ];
   const most = Math.max(...all.map(({ speed }) => rateOf(speed)));
-  return all.map(({ title, safe, unsafe, effect, speed }, index) => {
+  return all.map(({ title, safe, unsafe, effect, advice, speed }, index) => {
     const rate = rateOf(speed);
     const card = button(
       "",
@@ -29,6 +29,7 @@ export function cureCards({ cures, speed }: Cures, fault: string, choose: (card:
       // Two digits, because the timed rounds are a sample.
       rate > 0 && el("span", { class: "rate" }, rate.toLocaleString("en", { maximumSignificantDigits: 2 })),
       el("small", {}, icon(unsafe ? "no" : safe ? "yes" : "wait"), " ", effect),
+      safe && advice !== "" && el("small", {}, advice),
       speed && "missing" in speed && el("small", {}, `No throughput is known, because ${speed.missing}.`),
     );
   });

@@ -81,6 +81,8 @@ export interface Cure {
   safe: boolean;
   unsafe: boolean;
   outcome: string;
+  /** What else the application must do or know. It may be empty. */
+  advice: string;
   retries: number;
   /** The new value of the option `level`. */
   level: string | null;

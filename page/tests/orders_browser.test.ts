@@ -48,10 +48,10 @@ inBrowsers(() => {
   test("a cure shows its lines and its map, also after a visit to the scheduler", () =>
     withPage("#orders", async (page) => {
       await settled(page);
-      assert.match(await shown(page, ".fix:nth-child(2)"), /FOR UPDATE\s+[\d,]+\s+safe/);
+      assert.match(await shown(page, ".fix:nth-child(2)"), /FOR NO KEY UPDATE\s+[\d,]+\s+safe/);
       await press(page, ".fix:nth-child(2)");
       await waitForText(page, "h1", "are safe");
-      assert.match(await shown(page, ".change ins"), /FOR UPDATE/);
+      assert.match(await shown(page, ".change ins"), /FOR NO KEY UPDATE/);
       await press(page, ".tiles .safe");
       await waitForText(page, ".scheduler .stage", "FOR UPDATE");
       await page.evaluate("history.back()");

@@ -16,7 +16,7 @@
 #include "sim/sql/read/sql_script.h"
 
 enum { TILES_MOST = 100 }; /* of one level. More would be too small to click */
-enum { CURE_PARTS = 4 };   /* the cures share this many budgets, and each may use this part of what is left */
+enum { CURE_BUDGETS = 4 }; /* the cures share this many budgets */
 
 struct page_exploration {
     bool is_sql;
@@ -152,7 +152,7 @@ char *page_orders(const char *text, char *algorithms, char *options, uint32_t wa
 static bool search_cure(void *context, const struct explore_input *input, struct explore_request request,
                         struct explore_answer *answer) {
     struct page_exploration *search = context;
-    struct explore_result result = result_of(search, input, request, search->walks / CURE_PARTS + 1);
+    struct explore_result result = result_of(search, input, request, search->walks + 1);
     bool is_accepted = !explore_show_is_refused(&result);
     *answer = result.answer;
     search->walks -= answer->walks < search->walks ? answer->walks : search->walks;
@@ -164,7 +164,7 @@ static json_t *cures_json(struct page_exploration *search) {
     struct explore_result result = result_of(search, &search->input, (struct explore_request){0}, search->walks);
     struct explore_cures cures = {0};
     struct explore_config config = {0};
-    search->walks *= CURE_PARTS;
+    search->walks *= CURE_BUDGETS;
     if (explore_needs_cure(&result.answer)) {
         explore_cures_find(&result.input, search->is_sql, result.request, &result.answer, search_cure, search, &cures);
     }

@@ -97,7 +97,7 @@ SPEC
 
 @test "--fix prints cures instead of the example, and leaves the exit code" {
     run -1 ccsim explore opposite_transfers.sql --fix --require safe
-    says 'of 20 orders deadlock' 'ORDER BY id FOR UPDATE'
+    says 'of 20 orders deadlock' 'ORDER BY id FOR NO KEY UPDATE'
     [[ $output != *'simplest example'* ]]
     ccsim explore opposite_transfers.sql --fix --json | jq -r '.cures[0].source' >cured.sql
     ccsim explore cured.sql --require safe

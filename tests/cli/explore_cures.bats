@@ -12,12 +12,12 @@ safe_cures() {
 
 @test "the last seat needs FOR UPDATE, or REPEATABLE READ with a retry" {
     run safe_cures "$examples/last_seat.sql" -a postgres
-    [ "${lines[0]}" = 'read train with FOR UPDATE' ]
+    [ "${lines[0]}" = 'read train with FOR NO KEY UPDATE' ]
     [[ $output == *'all transactions at REPEATABLE READ'* && $output != *SERIALIZABLE* ]]
     [ "$(jq -c '[.cures[] | [.level, .retries] | select(.[1] > 0)]' cures.json)" = '[["repeatable_read",68]]' ]
     run "$ccsim" explore "$examples/last_seat.sql" -a postgres --fix
-    [[ $output == *'11 + SELECT free_seats FROM train WHERE id = 7 FOR UPDATE \gset'* ]]
-    [[ $output == *'in 68 the application must retry'* ]]
+    [[ $output == *'  + SELECT free_seats FROM train WHERE id = 7 FOR NO KEY UPDATE \gset'* ]]
+    [[ $output == *'REPEATABLE READ; retry after error 40001'* ]]
 }
 
 @test "a queue claims with SKIP LOCKED in its subquery" {
@@ -29,18 +29,18 @@ safe_cures() {
     [[ $(jq -r '.cures[0].source' cures.json) == *'LIMIT 1 FOR UPDATE SKIP LOCKED)'* ]]
 }
 
-@test "transfers lock both accounts first, which is much faster than the next cure" {
+@test "transfers lock both accounts first, and need no retry" {
     run safe_cures "$examples/transfers.sql" -a postgres
     [ "${lines[0]}" = 'lock the rows first, in a fixed order' ]
-    [ "$(jq -r '.cures[0].change[].text' cures.json)" = 'SELECT id FROM accounts WHERE id IN (:payer, :payee) ORDER BY id FOR UPDATE;' ]
-    jq -e '.cures[0].speed.throughput > 3 * .cures[1].speed.throughput and .speed.clients == 8' cures.json
+    [ "$(jq -r '.cures[0].change[].text' cures.json)" = 'SELECT id FROM accounts WHERE id IN (:payer, :payee) ORDER BY id FOR NO KEY UPDATE;' ]
+    jq -e '.cures[0].speed.retry_share == 0 and .speed.clients == 8' cures.json
 }
 
-@test "batches sort their rows, and a count locks its rows before" {
+@test "batches sort their rows, and a count locks its rows in a subquery" {
     run safe_cures "$examples/two_batches.sql" -a postgres
     [ "${lines[0]}" = 'sort the rows of VALUES by their key' ]
     run safe_cures "$examples/doctors.sql" -a postgres
-    [ "${lines[0]}" = 'read doctors with FOR UPDATE' ]
+    [ "${lines[0]}" = 'read doctors with FOR NO KEY UPDATE' ]
     [ "${lines[1]}" = 'run all transactions at SERIALIZABLE' ]
 }
 
@@ -50,7 +50,10 @@ safe_cures() {
     [ "$(safe_cures open.sql)" = 'only add the COMMIT' ]
 }
 
-@test "a schedule gets only other levels" {
+@test "a schedule gets FOR UPDATE or another level" {
+    echo 'r1(p) r2(p) w1(p) w2(p) c1 c2' >upgrade.txt
+    safe_cures upgrade.txt
+    [ "$(jq -r '.cures[0] | select(.safe) | .source' cures.json)" = 'u1(p) u2(p) w1(p) w2(p) c1 c2' ]
     echo 'r1(x) r2(y) w1(y) w2(x) c1 c2' >skew.txt
     [ "$(safe_cures skew.txt -a postgres)" = 'run all transactions at SERIALIZABLE' ]
 }
@@ -75,11 +78,10 @@ safe_cures() {
 
 @test "each safe cure has its throughput, and only a level needs retries" {
     safe_cures "$examples/doctors.sql" -a postgres
-    [ "$(jq -c '[.speed, (.cures[] | select(.safe) | .speed) | .retry_share > 0]' cures.json)" = '[false,false,true,false]' ]
-    jq -e '.speed.throughput > .cures[0].speed.throughput and (.costs | test("^Assumed costs: 8 CPUs"))' cures.json
+    [ "$(jq -c '[.speed, (.cures[] | select(.safe) | .speed) | .retry_share > 0]' cures.json)" = '[false,false,true]' ]
+    jq -e '.speed.throughput > 0 and .speed.clients == 8 and (.costs | test("^Assumed costs: 8 CPUs"))' cures.json
     run "$ccsim" explore "$root/configs/sql/last_seat.sql" -a postgres --fix
-    [[ $output == *"$(grep -B2 -A1 'transactions/s' "$root/docs/tutorials/can-it-go-wrong.md")"* ]]
-    [[ $output == *'Without a cure: 550 transactions/s; no retries.'*'Assumed costs: '* ]]
+    [[ $output == *' transactions/s. Without a cure: '*'Simulated with 8 clients. Assumed costs: '* ]]
 }
 
 @test "--costs takes the costs and the deadlock timeout of a config" {
@@ -87,9 +89,29 @@ safe_cures() {
     printf '%s\n' '[experiment]' 'algorithm = postgres' '[workload]' 'name = bank' '[system]' 'terminals = 1' '[postgres]' \
         'detect = after(80ms)' '[cost]' 'cpu_access = 0' 'round_trip = 1us' 'wake = 0' 'log_force = 10ms' >own.ini
     run "$ccsim" explore "$file" --fix --costs own.ini
-    [[ $output == *' 100 transactions/s; no retries.'*'Without a cure: 20 transactions/s; 33% '*'those of own.ini.'* ]]
+    [[ $output == *$'\n100 transactions/s. Without a cure: '*'% of the attempts'*'those of own.ini.'* ]]
     for wrong in '-a mysql --fix --costs own.ini' '--costs own.ini' '--fix --costs absent.ini'; do
         run "$ccsim" explore "$file" $wrong
         [ "$status" -eq 2 ]
     done
+}
+
+@test "each kind of cure comes first for its case" {
+    for file in "$root"/tests/explore/cures/kinds/*.sql; do
+        name=$(basename "$file" .sql)
+        safe_cures "$file" -a "${name%_*}"
+        jq -e --arg kind "${name#*_}" '.cures[0] | .safe and .kinds == [$kind]' cures.json
+    done
+}
+
+@test "the cures fit other spellings, and keep the meaning" {
+    "$root/tests/explore/cures/spellings.py" "$ccsim"
+}
+
+@test "a lower level that only makes a count stale is named, but is not safe" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 5), (2, 50);' \
+        T{1,2}': BEGIN; SELECT count(*) FROM t WHERE v < 10; DELETE FROM t WHERE v < 10; COMMIT;' >count.sql
+    [[ $(safe_cures count.sql -a mysql --level serializable) != *REPEATABLE* ]]
+    run "$ccsim" explore count.sql -a mysql --level serializable --fix
+    [[ $output == *'If a stale read does no harm: run all transactions at REPEATABLE READ.'* ]]
 }

@@ -46,7 +46,15 @@ static void expect_of(struct judge judge, const char *algorithm, const char *fil
     struct text shown = {0};
     add_finding(&base, EXPLORE_DEADLOCK, "");
     explore_cures_find(&input, true, (struct explore_request){0}, &base, judge_file, &judge, &cures);
-    explore_show_cures(&cures, "", 0, &shown);
+    explore_show_cures(&cures, "", 120, &shown);
+    json_t *object = json_object();
+    explore_show_cures_add_json(&cures, "", object);
+    for (size_t i = 0; i < cures.list.count; i++) {
+        const json_t *cure = json_array_get(json_object_get(object, "cures"), i);
+        text_add(&shown, "%s: %s.\n", cures.list.items[i].title.bytes,
+                 json_string_value(json_object_get(cure, "outcome")));
+    }
+    json_decref(object);
     if (strstr(shown.bytes, expected) == NULL) {
         fail_msg("expected\n%s\nin\n%s", expected, shown.bytes);
     }
@@ -61,15 +69,15 @@ static void expect(const char *algorithm, const char *file, const char *words, c
 
 static void new_statements_stay_in_their_session(void **state) {
     (void)state;
-    expect("postgres", TABLE "T1> " READ ";\r\nT1> " WRITE "\r\n", "FOR UPDATE",
-           "      2 - T1> " READ ";\n      2 + T1> BEGIN;\n      2 + T1> " READ " FOR UPDATE;\n"
-           "      3 - T1> " WRITE "\n      3 + T1> " WRITE ";\n      3 + T1> COMMIT;\n");
-    expect("postgres", TABLE READ "; -- session ada\n" WRITE "; -- ada\n", "FOR UPDATE",
-           "4 + COMMIT; -- session ada\n");
-    expect("postgres", TABLE READ "; " WRITE "; -- T1\n", "FOR UPDATE",
-           "2 + BEGIN; " READ " FOR UPDATE; " WRITE "; COMMIT; -- T1\n");
+    expect("postgres", TABLE "T1> " READ ";\r\nT1> " WRITE "\r\n", "FOR NO KEY UPDATE",
+           "  - T1> " READ ";\n  + T1> BEGIN;\n  + T1> " READ " FOR NO KEY UPDATE;\n"
+           "  - T1> " WRITE "\n  + T1> " WRITE ";\n  + T1> COMMIT;\n");
+    expect("postgres", TABLE READ "; -- session ada\n" WRITE "; -- ada\n", "FOR NO KEY UPDATE",
+           "  + COMMIT; -- session ada   (after line 3)\n");
+    expect("postgres", TABLE READ "; " WRITE "; -- T1\n", "FOR NO KEY UPDATE",
+           "  + BEGIN; " READ " FOR NO KEY UPDATE; " WRITE "; COMMIT; -- T1\n");
     expect("postgres", "setup {" TABLE "}\nsession a\nsetup { BEGIN; }\nstep w { " WRITE " }\nstep c { COMMIT }\n",
-           "LOCK TABLE", "5 + step w { LOCK TABLE t IN EXCLUSIVE MODE; " WRITE " }\n");
+           "LOCK TABLE", "  + step w { LOCK TABLE t IN EXCLUSIVE MODE; " WRITE " }\n");
 }
 
 static void names_and_texts_are_printed_as_written(void **state) {
@@ -84,33 +92,34 @@ static void names_and_texts_are_printed_as_written(void **state) {
 
 static void a_transaction_does_not_cross_a_branch(void **state) {
     (void)state;
-    expect("postgres", TABLE "-- T1\n" READ " \\gset\n\\if :v > 0\n" WRITE ";\n\\endif\n", "FOR UPDATE",
-           "7 + COMMIT;\n");
+    expect("postgres", TABLE "-- T1\n" READ " \\gset\n\\if :v > 0\n" WRITE ";\n\\endif\n", "FOR NO KEY UPDATE",
+           "  + COMMIT;   (after line 6)\n");
     expect("postgres", TABLE "-- T1\nBEGIN;\n\\if true\n" WRITE ";\nCOMMIT;\n\\else\nROLLBACK;\n\\endif\n",
-           "LOCK TABLE", "needed.\n      4 + LOCK TABLE t IN EXCLUSIVE MODE;\n\n");
+           "LOCK TABLE", "(line 4).\n  + LOCK TABLE t IN EXCLUSIVE MODE;");
 }
 
 static void each_product_gets_its_own_syntax(void **state) {
     (void)state;
     static const char count[] =
         TABLE "T1: BEGIN TRANSACTION;\nT1: SELECT count(*) FROM t WHERE v = 1;\nT1: " WRITE ";\nT1: COMMIT;\n" OTHER;
-    expect("postgres", count, "FOR UPDATE", "3 + T1: SELECT id FROM t WHERE v = 1 ORDER BY id FOR UPDATE;\n");
-    expect("oracle", count, "FOR UPDATE", "3 + T1: SELECT id FROM t WHERE v = 1 ORDER BY id FOR UPDATE;\n");
-    expect("mysql", count, "FOR UPDATE", "3 + T1: SELECT count(*) FROM t WHERE v = 1 FOR UPDATE;\n");
-    expect("sqlserver", count, "UPDLOCK", "3 + T1: SELECT count(*) FROM t WITH (UPDLOCK) WHERE v = 1;\n");
-    expect("sqlite", count, "IMMEDIATE", "2 + T1: BEGIN IMMEDIATE;\n");
+    expect("postgres", count, "FOR NO",
+           "+ T1: SELECT count(*) FROM (SELECT * FROM t WHERE v = 1 ORDER BY id FOR NO KEY UPDATE) AS t;\n");
+    expect("oracle", count, "FOR UPDATE", "+ T1: SELECT id FROM t WHERE id = 1 FOR UPDATE;");
+    expect("mysql", count, "FOR UPDATE", "  + T1: SELECT count(*) FROM t WHERE v = 1 FOR UPDATE;\n");
+    expect("sqlserver", count, "UPDLOCK", "  + T1: SELECT count(*) FROM t WITH (UPDLOCK) WHERE v = 1;\n");
+    expect("sqlite", count, "IMMEDIATE", "  + T1: BEGIN IMMEDIATE;\n");
     expect("mysql", count, "INDEX", "CREATE INDEX t_v_idx ON t (v);");
-    expect("mysql", count, "LOCK TABLES", "2 + T1: SET autocommit = 0;\n      3 + T1: LOCK TABLES t WRITE;\n");
-    expect("postgres", count, "SERIALIZABLE", "2 + T1: BEGIN TRANSACTION ISOLATION LEVEL SERIALIZABLE;\n");
-    expect("mysql", count, "SERIALIZABLE", "2 + T1: SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE;\n");
+    expect("mysql", count, "LOCK TABLES", "  + T1: SET autocommit = 0;\n  + T1: LOCK TABLES t WRITE;");
+    expect("postgres", count, "SERIALIZABLE", "  + T1: BEGIN TRANSACTION ISOLATION LEVEL SERIALIZABLE;\n");
+    expect("mysql", count, "SERIALIZABLE", "  + T1: SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE;");
 }
 
 static void a_level_in_the_file_is_replaced(void **state) {
     (void)state;
     expect("mysql", TABLE "T1: SET transaction_isolation = 'READ-COMMITTED';\nT1: " WRITE ";\n" OTHER, "SERIALIZABLE",
-           "2 + T1: SET transaction_isolation = 'SERIALIZABLE';\n");
+           "  + T1: SET transaction_isolation = 'SERIALIZABLE';\n");
     expect("postgres", TABLE "T1: BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE; " WRITE "; COMMIT;\n" OTHER,
-           "SERIALIZABLE", "2 + T1: BEGIN ISOLATION LEVEL SERIALIZABLE, READ WRITE;");
+           "SERIALIZABLE", "  + T1: BEGIN ISOLATION LEVEL SERIALIZABLE, READ WRITE;");
 }
 
 static void rows_are_locked_only_by_values_that_are_known(void **state) {
@@ -118,7 +127,7 @@ static void rows_are_locked_only_by_values_that_are_known(void **state) {
     expect("postgres",
            TABLE "-- T1\n\\set a 2\nBEGIN;\n" READ " \\gset\nUPDATE t SET v = 0 WHERE id = :v;\n"
                  "DELETE FROM t WHERE v > 0 AND id IN (:a, 1 + 2);\nDELETE FROM t WHERE v = 7 OR v = 8;\nCOMMIT;\n",
-           "ORDER BY", "5 + SELECT id FROM t WHERE id IN (:a, 1 + 2) OR (v = 7 OR v = 8) ORDER BY id FOR UPDATE;\n");
+           "\nSELECT id", "+ SELECT id FROM t WHERE id IN (:a, 1 + 2) ORDER BY id FOR UPDATE;");
 }
 
 static void values_are_sorted_by_their_key(void **state) {
@@ -130,17 +139,29 @@ static void values_are_sorted_by_their_key(void **state) {
 static void pairs_and_other_outcomes_are_reported(void **state) {
     (void)state;
     static const char file[] = TABLE "T1: BEGIN;\nT1: SELECT v FROM t WHERE id = 2;\nT1: " WRITE ";\n" OTHER;
-    expect_of((struct judge){"2 FOR UPDATE", "1 FOR UPDATE", false}, "postgres", file,
-              "1. Read t with FOR UPDATE, and lock the rows first, in a fixed order.\n");
-    expect_of((struct judge){"2 FOR UPDATE", "", true}, "postgres", file,
-              "No cure is proved safe.\n\nNot proved:\n   Read t with FOR UPDATE: nothing found in 6 orders");
+    expect_of((struct judge){"2 FOR NO", "1 FOR NO", false}, "postgres", file,
+              "Cure: read t with FOR NO KEY UPDATE; lock the rows first, in a fixed order (");
+    expect_of((struct judge){"2 FOR NO", "", true}, "postgres", file,
+              "No cure is proved safe. The search of this one is not complete: read t");
     expect("postgres", file, "no cure has this",
            "T1 is still open at the end, so every cure adds its COMMIT.\nNone of");
-    expect("postgres", file, "no cure has this", "Read t with FOR UPDATE: leaves a deadlock.\n");
+    expect("postgres", file, "no cure has this", "read t with FOR NO KEY UPDATE: leaves a deadlock.\n");
     expect("postgres", file, "no cure has this", "order: turns the fault into a session that hangs.\n");
 }
 
-TEST_GROUP(explore_cure, cmocka_unit_test(new_statements_stay_in_their_session),
+static void an_equal_change_is_shown_once_and_a_long_line_is_cut(void **state) {
+    (void)state;
+#define LONG \
+    "SELECT v AS first_long_name, v AS second_long_name, v AS third_long_name, v AS fourth_long_name FROM t WHERE id = 1"
+    expect(
+        "mysql", TABLE "T1: BEGIN; " LONG "; " WRITE "; COMMIT;\nT2: BEGIN; " LONG "; " WRITE "; COMMIT;\n",
+        "FOR UPDATE",
+        "(lines 2 and 3).\n  - ... fourth_long_name FROM t WHERE id = 1; UPDATE t SET v = 2 WHERE ...\n"
+        "  + ... fourth_long_name FROM t WHERE id = 1 FOR UPDATE; UPDATE t SET v = 2 WHERE ...\nSafe in all orders.");
+}
+
+TEST_GROUP(explore_cure, cmocka_unit_test(an_equal_change_is_shown_once_and_a_long_line_is_cut),
+           cmocka_unit_test(new_statements_stay_in_their_session),
            cmocka_unit_test(names_and_texts_are_printed_as_written),
            cmocka_unit_test(a_transaction_does_not_cross_a_branch), cmocka_unit_test(each_product_gets_its_own_syntax),
            cmocka_unit_test(a_level_in_the_file_is_replaced),

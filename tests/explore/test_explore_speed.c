@@ -26,7 +26,7 @@ static struct explore_speed measure_with(const char *algorithm, const char *sett
     struct explore_speed speed;
     text_add(&costs.sql, "%s", config_sql);
     explore_speed_measure(&(struct explore_input){file, strlen(file), spec.run.algorithm, spec.algorithm_options, 0},
-                          &costs, &speed);
+                          &costs, false, &speed);
     text_free(&costs.sql);
     spec_close(&spec);
     return speed;
@@ -78,7 +78,7 @@ static void a_changed_statement_keeps_its_calibrated_cost(void **state) {
     (void)state;
     static const char config[] = TABLE "-- transaction sale\n\\set id 1\nselect v from t where id = :id; -- cost: 7ms\n"
                                        "SELECT id FROM t WHERE id = :id; -- cost: 1s\n";
-    expect_round(measure_with("postgres", FORCE, BOTH(SALE(" FOR UPDATE"), SALE(" FOR UPDATE")), config), 24, 0);
+    expect_round(measure_with("postgres", FORCE, BOTH(SALE(" FOR UPDATE"), SALE(" FOR NO KEY UPDATE")), config), 24, 0);
     expect_round(measure("postgres", FORCE, BOTH(BUMP(1), "SELECT 1 FROM t; -- cost: 30ms\n")), 30, 0);
 }
 

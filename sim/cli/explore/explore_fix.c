@@ -7,9 +7,6 @@
 #include "sim/explore/sql/explore_sql.h"
 #include "sim/lab/sweep/sweep_sql.h"
 
-/* The number of cures is not known in advance, so a cure may use this share of the remaining time. */
-#define CURE_SHARE 0.25
-
 struct explore_fixer {
     const struct explore_arguments *arguments;
     struct explore_runner *runner;
@@ -36,14 +33,14 @@ bool explore_fix_load_costs(const struct explore_arguments *arguments, const str
 static bool search_cure(void *context, const struct explore_input *input, struct explore_request request,
                         struct explore_answer *answer) {
     const struct explore_fixer *fixer = context;
-    double now = explore_runner_now(fixer->runner), left = fixer->arguments->limit_seconds - now;
+    double until = fixer->arguments->limit_seconds;
     *answer = (struct explore_answer){0};
-    if (left <= 0 || explore_runner_is_interrupted()) {
+    if (explore_runner_now(fixer->runner) >= until || explore_runner_is_interrupted()) {
         return true;
     }
     struct explore_result result = {.label = "a cure", .input = *input, .request = request};
     result.subject = fixer->arguments->is_sql ? explore_sql_new(input) : explore_schedule_new(input);
-    explore_runner_run(fixer->runner, &result, 1, now + left * CURE_SHARE);
+    explore_runner_run(fixer->runner, &result, 1, until);
     bool is_accepted = !explore_show_is_refused(&result);
     *answer = result.answer;
     result.subject->free(result.subject);

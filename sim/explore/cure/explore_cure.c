@@ -3,9 +3,12 @@
 #include <string.h>
 
 #include "sim/base/sort.h"
-#include "sim/cc/cc.h"
+#include "sim/explore/cure/explore_alone.h"
 #include "sim/explore/cure/explore_level.h"
 #include "sim/explore/cure/explore_remedy.h"
+
+enum { OFFERS_MOST = 3, COMBINED_MOST = 4 };
+enum { TRIALS_MOST = 150 }; /* no further combination is tried after this many remedies */
 
 struct explore_trials {
     struct explore_draft draft;
@@ -15,7 +18,10 @@ struct explore_trials {
     explore_searcher *searcher;
     void *context;
     struct explore_edits commits; /* part of every cure */
-    struct explore_remedies safe;
+    struct explore_draft *before; /* of the file with only `commits` */
+    bool only_retries;            /* the user's file is safe, so a cure must remove the retry */
+    struct explore_remedies tried, safe;
+    struct explore_remedies failed; /* they may be safe in combination */
     struct explore_cures *cures;
 };
 
@@ -26,6 +32,7 @@ static void free_cure(struct explore_cure *cure) {
     vector_free(&cure->change);
     mem_free(cure->is_new);
     text_free(&cure->title);
+    text_free(&cure->advice);
     text_free(&cure->source);
     text_free(&cure->speed.missing);
     explore_answer_free(&cure->answer);
@@ -51,10 +58,55 @@ static void *apply(const struct explore_cure *cure, struct explore_input *input)
     return options;
 }
 
-static bool search(const struct explore_trials *trials, struct explore_cure *cure) {
+static bool keeps_equal_code(const struct explore_draft *before, const struct explore_draft *after) {
+    for (size_t i = 0; i < before->script.sessions.count; i++) {
+        int own = explore_draft_find_session(after, before->script.sessions.items[i].name);
+        int model = explore_draft_find_session(after, before->script.sessions.items[before->sessions[i].model].name);
+        if (own < 0 || model < 0 || after->sessions[own].model != after->sessions[model].model) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A guard is not played twice: the second run of a logged UPDATE is what it prevents. */
+static bool keeps_meaning(const struct explore_trials *trials, const struct explore_remedy *remedy,
+                          const struct explore_input *input) {
+    struct explore_draft after;
+    bool repeats = (remedy->kinds & (EXPLORE_CURE_UPSERT | EXPLORE_CURE_GUARD)) == EXPLORE_CURE_UPSERT;
+    bool is_kept = explore_draft_open(&after, input) && keeps_equal_code(trials->before, &after) &&
+                   explore_alone_is_kept(trials->before, &after, &remedy->edits, repeats);
+    explore_draft_close(&after);
+    return is_kept;
+}
+
+static bool only_reads_differ(const struct explore_answer *answer) {
+    bool is_harmless = explore_is_unsafe(answer) && answer->warnings.count == 0;
+    for (size_t i = 0; i < answer->findings.count; i++) {
+        enum explore_kind kind = answer->findings.items[i].kind;
+        is_harmless &= kind == EXPLORE_UNSERIAL || kind == EXPLORE_CODE || kind == EXPLORE_FINAL;
+    }
+    return is_harmless;
+}
+
+/* Returns false if the cure changes the meaning of the file, or is refused. A lower level often only makes a read stale.
+ * To say so, the search must go on after that finding. */
+static bool search(const struct explore_trials *trials, const struct explore_remedy *remedy,
+                   struct explore_cure *cure) {
     struct explore_input input = *trials->draft.input;
+    struct explore_request request = trials->request;
+    struct explore_answer *answer = &cure->answer;
     void *options = apply(cure, &input);
-    bool is_accepted = trials->searcher(trials->context, &input, trials->request, &cure->answer);
+    bool is_accepted = (!trials->is_sql || remedy->edits.count == 0 || keeps_meaning(trials, remedy, &input)) &&
+                       trials->searcher(trials->context, &input, request, answer);
+    if (is_accepted && trials->is_sql && remedy->kinds == EXPLORE_CURE_LOWER_LEVEL && !remedy->is_long_shot &&
+        only_reads_differ(answer)) {
+        explore_answer_free(answer);
+        request.stops_when_unsafe = false;
+        is_accepted = trials->searcher(trials->context, &input, request, answer);
+        cure->only_reads_differ =
+            only_reads_differ(answer) && (answer->is_complete || answer->bound == EXPLORE_BOUND_MOST);
+    }
     mem_free(options);
     return is_accepted;
 }
@@ -86,48 +138,47 @@ static void note_new_findings(const struct explore_answer *base, struct explore_
     }
 }
 
-static bool adds_to(const struct explore_trials *trials, const struct explore_remedy *remedy,
-                    const struct explore_remedy *safe) {
-    if (remedy->kind == EXPLORE_REMEDY_LEVEL && safe->kind == EXPLORE_REMEDY_LEVEL) {
-        const struct explore_input *input = trials->draft.input;
-        return remedy->session == safe->session && remedy->level > safe->level && safe->level != LEVEL_SI &&
-               safe->level > product_default_level(input->algorithm, input->options);
-    }
-    return (safe->option == NULL || safe->option == remedy->option) &&
-           explore_edits_contain(&remedy->edits, &safe->edits);
-}
-
-/* Searches the changed file, and lists the cure if the user should know of it. Returns whether it was found unsafe. */
-static bool try_remedy(struct explore_trials *trials, struct explore_remedy remedy) {
-    struct explore_draft *draft = &trials->draft;
+/* Whether the remedy is new, and is neither a variant of a safe cure nor an addition to it. */
+static bool is_worth_trying(struct explore_trials *trials, const struct explore_remedy *remedy) {
     for (size_t i = 0; i < trials->safe.count; i++) {
-        if (adds_to(trials, &remedy, &trials->safe.items[i])) {
+        if ((trials->safe.items[i].kinds & ~remedy->kinds) == 0) {
             return false;
         }
     }
+    size_t known = trials->tried.count;
+    explore_remedies_add(&trials->draft, &trials->tried, *remedy);
+    return trials->safe.count < OFFERS_MOST && (trials->tried.count > known || remedy->kinds == 0);
+}
+
+/* Searches the changed file, and lists the cure if the user should know of it. */
+static void try_remedy(struct explore_trials *trials, struct explore_remedy remedy) {
+    struct explore_draft *draft = &trials->draft;
+    if (!is_worth_trying(trials, &remedy)) {
+        return;
+    }
     struct explore_edits edits = {0};
-    for (size_t i = 0; i < trials->commits.count + remedy.edits.count; i++) {
-        size_t own = remedy.edits.count;
-        explore_edits_add(draft, &edits, i < own ? remedy.edits.items[i] : trials->commits.items[i - own]);
-    }
-    struct explore_cure cure = {.level = remedy.option};
+    explore_edits_add_all(draft, &edits, &remedy.edits);
+    explore_edits_add_all(draft, &edits, &trials->commits);
+    struct explore_cure cure = {.level = remedy.option,
+                                .kinds = remedy.kinds | (trials->commits.count > 0 ? EXPLORE_CURE_COMMIT : 0)};
     text_add(&cure.title, "%s", remedy.title);
-    if (!trials->is_sql) {
-        text_add_bytes(&cure.source, draft->input->bytes, draft->input->length);
-    }
-    bool is_valid = (!trials->is_sql || explore_edits_apply(draft, &edits, &cure)) && search(trials, &cure) &&
-                    !is_rejected(&cure.answer);
-    bool is_unsafe = is_valid && explore_is_unsafe(&cure.answer);
-    if (is_valid && explore_is_safe(&cure.answer)) {
+    text_add(&cure.advice, "%s", remedy.advice != NULL ? remedy.advice : "");
+    bool is_valid =
+        explore_edits_apply(draft, &edits, &cure) && search(trials, &remedy, &cure) && !is_rejected(&cure.answer);
+    bool has_fault = explore_cure_has_fault(&cure);
+    bool is_useless = !has_fault && trials->only_retries && explore_find(&cure.answer, EXPLORE_RETRY) != NULL;
+    bool is_safe = is_valid && !is_useless && explore_is_cured(&cure.answer);
+    if (is_safe) {
         sql_push(&draft->arena, &trials->safe, remedy);
+    } else if (is_valid && (has_fault || is_useless) && !remedy.is_long_shot && remedy.kinds != 0) {
+        sql_push(&draft->arena, &trials->failed, remedy);
     }
-    if (is_valid && !(is_unsafe && remedy.is_long_shot)) {
+    if (is_safe || (is_valid && !is_useless && !remedy.is_long_shot)) {
         note_new_findings(trials->base, &cure);
         vector_push(&trials->cures->list, cure);
     } else {
         free_cure(&cure);
     }
-    return is_unsafe;
 }
 
 /* ---- All remedies ---- */
@@ -145,77 +196,138 @@ static void add_commits(struct explore_trials *trials) {
     }
     if (last != NULL) {
         text_add(&trials->cures->unfinished, "%s", explore_draft_join(draft, names, " and ", last));
-        try_remedy(trials, (struct explore_remedy){.kind = EXPLORE_REMEDY_COMMIT, .title = "only add the COMMIT"});
+        try_remedy(trials, (struct explore_remedy){.title = "only add the COMMIT"});
     }
-}
-
-static void propose_wrap(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kind = EXPLORE_REMEDY_WRAP, .title = "put the statements into a transaction"};
-    for (size_t i = 0; i < draft->blocks.count; i++) {
-        if (draft->blocks.items[i].queries > 1) {
-            explore_edits_wrap(draft, &remedy.edits, &draft->blocks.items[i]);
-        }
-    }
-    explore_remedies_add(draft, out, remedy);
 }
 
 static struct explore_remedies propose(struct explore_trials *trials) {
     struct explore_draft *draft = &trials->draft;
     struct explore_remedies remedies = {0};
     if (trials->is_sql) {
-        explore_remedy_sort(draft, &remedies);
-        explore_remedy_indexes(draft, &remedies);
-        propose_wrap(draft, &remedies);
+        explore_remedy_immediate(draft, &remedies);
+        explore_remedy_claims(draft, &remedies);
+        explore_remedy_writes(draft, &remedies);
+        explore_remedy_upserts(draft, &remedies);
         explore_remedy_reads(draft, &remedies);
-        explore_remedy_rows(draft, &remedies);
+        explore_remedy_indexes(draft, &remedies);
+        explore_remedy_order(draft, &remedies);
+        explore_remedy_moves(draft, &remedies);
+        explore_remedy_prelock(draft, &remedies);
+    } else {
+        explore_remedy_schedule(draft, &remedies);
     }
-    /* A weaker level takes fewer locks, but it prevents no anomaly. */
-    bool may_weaken = false;
-    for (size_t i = 0; i < trials->base->findings.count; i++) {
-        enum explore_kind kind = trials->base->findings.items[i].kind;
-        may_weaken |= kind == EXPLORE_DEADLOCK || kind == EXPLORE_HANG || kind == EXPLORE_ERROR;
-    }
-    explore_remedy_levels(draft, may_weaken, &remedies);
-    if (trials->is_sql) {
-        explore_remedy_tables(draft, &remedies);
-    }
+    explore_remedy_levels(draft, &remedies);
+    explore_remedy_tables(draft, &remedies);
     return remedies;
 }
 
-/* `b` is of a later kind than `a`. */
-static void try_pair(struct explore_trials *trials, const struct explore_remedy *a, const struct explore_remedy *b) {
+static void try_kinds(struct explore_trials *trials, const struct explore_remedies *remedies, unsigned kinds) {
+    for (size_t i = 0; i < remedies->count; i++) {
+        if ((remedies->items[i].kinds & ~kinds) == 0) {
+            try_remedy(trials, remedies->items[i]);
+        }
+    }
+}
+
+/* Tries the part of each remedy that changes migrations. */
+static void try_migrations(struct explore_trials *trials, const struct explore_remedies *remedies) {
     struct explore_draft *draft = &trials->draft;
-    if (a->kind == b->kind || (b->kind == EXPLORE_REMEDY_TABLES && a->kind != EXPLORE_REMEDY_LEVEL) ||
-        (a->option == NULL && explore_edits_contain(&b->edits, &a->edits))) {
-        return;
+    for (size_t i = 0; i < remedies->count && trials->is_sql; i++) {
+        const struct explore_remedy *whole = &remedies->items[i];
+        struct explore_remedy remedy = {.kinds = whole->kinds, .advice = whole->advice};
+        for (size_t k = 0; k < whole->edits.count && whole->option == NULL; k++) {
+            const struct explore_part *part = whole->edits.items[k].part;
+            if (part->statement->session >= 0 && explore_session_of(draft, part)->is_migration) {
+                explore_edits_add(draft, &remedy.edits, whole->edits.items[k]);
+            }
+        }
+        remedy.title = explore_draft_format(draft, "in the migration, %s", whole->title);
+        remedy.is_long_shot = whole->is_long_shot || remedy.edits.count < whole->edits.count;
+        try_remedy(trials, remedy);
     }
-    struct explore_remedy pair = {.kind = a->kind == EXPLORE_REMEDY_LEVEL ? b->kind : a->kind,
-                                  .title = explore_draft_join(draft, a->title, ", and ", b->title),
-                                  .option = a->option != NULL ? a->option : b->option,
-                                  .is_long_shot = true};
-    for (size_t i = 0; i < a->edits.count + b->edits.count; i++) {
-        explore_edits_add(draft, &pair.edits,
-                          i < a->edits.count ? a->edits.items[i] : b->edits.items[i - a->edits.count]);
+}
+
+/* Tries `some` with each choice of `more` failed remedies from the number `next` on, until one is safe. Only the remedies
+ * for the order complement others of their kind. */
+static void try_combined(struct explore_trials *trials, const struct explore_remedy *some, size_t next, int more) {
+    struct explore_draft *draft = &trials->draft;
+    for (size_t i = next; i < trials->failed.count && trials->safe.count == 0 && trials->tried.count < TRIALS_MOST;
+         i++) {
+        const struct explore_remedy *other = &trials->failed.items[i];
+        if ((some->kinds & other->kinds & ~(unsigned)EXPLORE_CURE_ORDER) != 0 ||
+            (some->option != NULL && other->option != NULL)) {
+            continue;
+        }
+        struct explore_remedy both = {.kinds = some->kinds | other->kinds,
+                                      .title = explore_draft_join(draft, some->title, "; ", other->title),
+                                      .advice = other->advice != NULL
+                                                    ? explore_draft_join(draft, some->advice, " ", other->advice)
+                                                    : some->advice,
+                                      .option = some->option != NULL ? some->option : other->option,
+                                      .is_long_shot = true};
+        explore_edits_add_all(draft, &both.edits, &some->edits);
+        explore_edits_add_all(draft, &both.edits, &other->edits);
+        if (more > 1) {
+            try_combined(trials, &both, i + 1, more - 1);
+        } else {
+            try_remedy(trials, both);
+        }
     }
-    try_remedy(trials, pair);
+}
+
+/* Whether locks or a high level can cause a fault of the file. An index, another order or a lower level prevents no
+ * anomaly, although it may hide one for the file's rows. */
+static bool has_conflict(const struct explore_answer *base) {
+    return base->warnings.count > 0 || explore_find(base, EXPLORE_DEADLOCK) != NULL ||
+           explore_find(base, EXPLORE_HANG) != NULL || explore_find(base, EXPLORE_ERROR) != NULL ||
+           explore_find(base, EXPLORE_RETRY) != NULL;
 }
 
 static void try_all(struct explore_trials *trials) {
-    struct explore_remedies remedies = propose(trials), halves = {0};
-    for (size_t i = 0; i < remedies.count; i++) {
-        if (try_remedy(trials, remedies.items[i]) && !remedies.items[i].is_long_shot) {
-            sql_push(&trials->draft.arena, &halves, remedies.items[i]);
-        }
+    const struct explore_remedies remedies = propose(trials);
+    const struct explore_remedy none = {0};
+    if (trials->only_retries) {
+        try_kinds(trials, &remedies, EXPLORE_CURE_IMMEDIATE | EXPLORE_CURE_LOWER_LEVEL);
+    } else {
+        try_migrations(trials, &remedies);
     }
-    for (size_t b = trials->safe.count > 0 ? halves.count : 0; b < halves.count; b++) {
-        for (size_t a = 0; a < b; a++) {
-            try_pair(trials, &halves.items[a], &halves.items[b]);
-        }
+    if (trials->safe.count > 0) {
+        return;
+    }
+    unsigned needless =
+        has_conflict(trials->base) ? 0 : EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER | EXPLORE_CURE_LOWER_LEVEL;
+    try_kinds(trials, &remedies, ~(needless | EXPLORE_CURE_RAISE_LEVEL | EXPLORE_CURE_LOCK_TABLES));
+    for (int count = 2; count <= COMBINED_MOST; count++) {
+        try_combined(trials, &none, 0, count);
+    }
+    if (!trials->only_retries) {
+        try_kinds(trials, &remedies, EXPLORE_CURE_RAISE_LEVEL);
+        try_combined(trials, &none, 0, 2);
+        try_kinds(trials, &remedies, trials->safe.count == 0 ? EXPLORE_CURE_LOCK_TABLES : 0);
     }
 }
 
+/* An open transaction leaves no rows, so the cures are compared with the file that has its COMMIT. */
+static void try_with_commits(struct explore_trials *trials) {
+    struct explore_cure committed = {0};
+    struct explore_draft before = {0};
+    struct explore_input input = *trials->draft.input;
+    void *options = NULL;
+    add_commits(trials);
+    trials->before = &trials->draft;
+    if (trials->commits.count > 0 && explore_edits_apply(&trials->draft, &trials->commits, &committed)) {
+        options = apply(&committed, &input);
+        trials->before = explore_draft_open(&before, &input) ? &before : trials->before;
+    }
+    try_all(trials);
+    trials->before = NULL;
+    explore_draft_close(&before);
+    mem_free(options);
+    free_cure(&committed);
+}
+
 static int rank_of(const struct explore_cure *cure) {
-    return explore_is_unsafe(&cure->answer) ? 2 : !explore_is_safe(&cure->answer);
+    return explore_cure_has_fault(cure) ? 2 : !explore_is_cured(&cure->answer);
 }
 
 static int compare_cures(const void *a, const void *b) { return rank_of(a) - rank_of(b); }
@@ -224,17 +336,20 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
                         const struct explore_answer *base, explore_searcher *searcher, void *context,
                         struct explore_cures *cures) {
     *cures = (struct explore_cures){0};
-    request.stops_when_unsafe = true;
+    request.stops_when_unsafe = request.is_bounded = true;
     struct explore_trials trials = {.draft = {.input = input},
                                     .is_sql = is_sql,
                                     .request = request,
                                     .base = base,
+                                    .only_retries = !explore_is_unsafe(base) && base->warnings.count == 0,
                                     .searcher = searcher,
                                     .context = context,
                                     .cures = cures};
-    if (!is_sql || explore_draft_open(&trials.draft, input)) {
-        add_commits(&trials);
+    if (!is_sql) {
+        text_add_bytes(&trials.draft.bytes, input->bytes, input->length);
         try_all(&trials);
+    } else if (explore_draft_open(&trials.draft, input)) {
+        try_with_commits(&trials);
     }
     sort_stable(cures->list.items, cures->list.count, sizeof *cures->list.items, compare_cures);
     explore_draft_close(&trials.draft);
@@ -242,13 +357,20 @@ void explore_cures_find(const struct explore_input *input, bool is_sql, struct e
 
 void explore_cures_measure(const struct explore_input *input, const struct explore_costs *costs,
                            struct explore_cures *cures) {
-    for (size_t i = 0; i < cures->list.count && explore_is_safe(&cures->list.items[i].answer); i++) {
-        if (i == 0) {
-            explore_speed_measure(input, costs, &cures->unchanged);
-        }
+    bool copies = true;
+    for (size_t i = 0; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         struct explore_input cured = *input;
+        struct explore_speed *speed = &cures->list.items[i].speed;
         void *options = apply(&cures->list.items[i], &cured);
-        explore_speed_measure(&cured, costs, &cures->list.items[i].speed);
+        explore_speed_measure(&cured, costs, copies, speed);
+        if (i == 0 && (speed->rounds == 0 || speed->failure_share > 0)) { /* copies insert the same keys, for example */
+            copies = false;
+            text_free(&speed->missing);
+            explore_speed_measure(&cured, costs, copies, speed);
+        }
+        if (i == 0) {
+            explore_speed_measure(input, costs, copies, &cures->unchanged);
+        }
         mem_free(options);
     }
 }

@@ -1,7 +1,7 @@
 /* explore_cure.h - tries the usual cures on transactions that are unsafe, and searches each result again.
  *
- * A *cure* is a changed text of the user's file, another default level, or both. Single cures come first. Pairs are
- * tried only if no single cure is safe. A cure that only adds to a safe one is left out. */
+ * A *cure* is a changed text of the user's file, another default level, or both. It keeps what each
+ * session does alone, and changes equal code alike. docs/reference/cures.md has the order in which cures are tried. */
 #ifndef CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 #define CCSIM_EXPLORE_CURE_EXPLORE_CURE_H
 
@@ -13,10 +13,28 @@
 typedef bool explore_searcher(void *context, const struct explore_input *input, struct explore_request request,
                               struct explore_answer *answer);
 
+/* Bits, in the order of preference. */
+enum explore_cure_kind {
+    EXPLORE_CURE_COMMIT = 1 << 0,
+    EXPLORE_CURE_IMMEDIATE = 1 << 1,
+    EXPLORE_CURE_SKIP_LOCKED = 1 << 2,
+    EXPLORE_CURE_ARITHMETIC = 1 << 3,
+    EXPLORE_CURE_GUARD = 1 << 4,
+    EXPLORE_CURE_UPSERT = 1 << 5,
+    EXPLORE_CURE_FOR_UPDATE = 1 << 6,
+    EXPLORE_CURE_INDEX = 1 << 7,
+    EXPLORE_CURE_ORDER = 1 << 8,
+    EXPLORE_CURE_PRELOCK = 1 << 9,
+    EXPLORE_CURE_LOWER_LEVEL = 1 << 10,
+    EXPLORE_CURE_RAISE_LEVEL = 1 << 11,
+    EXPLORE_CURE_LOCK_TABLES = 1 << 12
+};
+
 /* A line that a cure removes or adds. */
 struct explore_cure_line {
     uint32_t number; /* in the user's file. An added line has the number of the line that it replaces or precedes */
     bool is_added;
+    bool is_repeated; /* an earlier session with equal code shows the change */
     char *text;
 };
 struct explore_cure_lines {
@@ -26,17 +44,24 @@ struct explore_cure_lines {
 
 struct explore_cure {
     struct text title;  /* "read train with FOR UPDATE" */
-    struct text source; /* the whole changed file */
-    const char *level;  /* the value of the algorithm's option `level`, or NULL if the cure keeps it */
+    struct text advice; /* sentences on what else the user must know; may be empty */
+    unsigned kinds;
+    bool only_reads_differ; /* its only fault: a read returns what no serial order gives */
+    struct text source;     /* the whole changed file */
+    const char *level;      /* the value of the algorithm's option `level`, or NULL if the cure keeps it */
     struct explore_cure_lines change;
     struct explore_answer answer; /* the search of an unsafe cure ends early */
     bool *is_new;                 /* for each finding: whether the user's file lacks it */
     struct explore_speed speed;   /* of a safe cure, after explore_cures_measure */
 };
 
+static inline bool explore_cure_has_fault(const struct explore_cure *cure) {
+    return explore_is_unsafe(&cure->answer) || cure->answer.warnings.count > 0;
+}
+
 struct explore_cures {
-    /* The safe cures, then those whose search is not complete, then the unsafe ones. In each group the least invasive
-     * cure comes first. */
+    /* Up to three safe cures (explore_is_cured), then those whose search ended too early, then the unsafe ones. In each
+     * group the preferred cure comes first. */
     VECTOR(struct explore_cure) list;
     /* The names of the sessions that leave a transaction open, as in "T1 and T2". Every cure adds their COMMIT. */
     struct text unfinished;
@@ -44,7 +69,7 @@ struct explore_cures {
 };
 
 /* `base` is the answer for `input`, and `request` is that of its search. `is_sql` is false for the short notation, for
- * which only levels are tried. Free `cures` afterwards. */
+ * which only FOR UPDATE and levels are tried. Free `cures` afterwards. */
 void explore_cures_find(const struct explore_input *input, bool is_sql, struct explore_request request,
                         const struct explore_answer *base, explore_searcher *searcher, void *context,
                         struct explore_cures *cures);

@@ -5,6 +5,9 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/explore/cure/explore_outline.h"
+#include "sim/play/sql/sql_player.h"
+#include "sim/sql/define/sql_define.h"
 #include "sim/sql/read/sql_grammar.h"
 #include "sim/sql/read/sql_plain.h"
 #include "sim/sql/session/sql_stage.h"
@@ -37,8 +40,12 @@ static void add_part(struct explore_draft *draft, struct sql_lexer *file, const 
         }
     }
     size_t start = (size_t)(file->at - draft->bytes.bytes) - (size_t)(tokens.items[0].start - statement->text);
-    struct explore_part part = {statement, start, start + length, tokens.items, &tokens.items[tokens.count - 1],
-                                {0},       NULL};
+    struct explore_part part = {.statement = statement,
+                                .start = start,
+                                .end = start + length,
+                                .tokens = tokens.items,
+                                .stop = &tokens.items[tokens.count - 1],
+                                .level = LEVEL_OWN};
     if (statement->query != NULL) {
         sql_uses_list(statement->query, &part.uses);
     }
@@ -55,41 +62,151 @@ static void add_parts(struct explore_draft *draft, struct sql_lexer *file, const
     }
 }
 
-/* A play of the session alone shows the plans of its statements. */
-static bool play_alone(struct explore_draft *draft, int session, struct sql_mistake *mistake) {
+bool explore_part_is_work(const struct explore_part *part) {
+    enum sql_command command = part->statement->command;
+    return part->uses.count > 0 || command == SQL_DEFINE || command == SQL_TRUNCATE;
+}
+
+bool explore_part_locks_rows(const struct explore_part *part) {
+    const struct sql_query *query = part->statement->query;
+    return part->outline->relation != NULL && query->limit == NULL &&
+           (query->verb == SQL_UPDATE || query->verb == SQL_DELETE ||
+            (query->locking.strength != SQL_UNLOCKED && query->locking.patience == SQL_WAIT));
+}
+
+enum explore_use explore_part_use(struct explore_draft *draft, const struct explore_part *part,
+                                  const struct sql_relation *relation) {
+    const struct sql_statement *statement = part->statement;
+    enum explore_use use = EXPLORE_USE_NONE;
+    for (size_t i = 0; i < part->uses.count; i++) {
+        const struct sql_table_use *named = &part->uses.items[i];
+        if (explore_draft_relation(draft, named->source) == relation && use != EXPLORE_USE_WRITE) {
+            use = named->mode == TABLE_RX || named->strength > SQL_FOR_SHARE ? EXPLORE_USE_WRITE : EXPLORE_USE_READ;
+        }
+    }
+    for (size_t i = 0; i < statement->tables.count; i++) {
+        use = sql_same_name(statement->tables.items[i].name, relation->name) ? EXPLORE_USE_DDL : use;
+    }
+    for (const struct sql_token *token = part->tokens; statement->command == SQL_DEFINE && token < part->stop;
+         token++) {
+        if (sql_phrase_at(token, "references|.") > 0 &&
+            sql_same_name(sql_token_text(&draft->arena, token + 1, draft->dialect), relation->name)) {
+            use = EXPLORE_USE_WRITE;
+        }
+    }
+    bool defines = statement->command == SQL_DEFINE && sql_define_target(draft->schema, statement) == relation;
+    return defines ? EXPLORE_USE_DDL : use;
+}
+
+const struct explore_part *explore_part_condition(const struct explore_part *part) {
+    const struct explore_part *test = part->branch;
+    test = test != NULL && test->statement->command == SQL_ELSE ? test->branch : test;
+    return test != NULL && test->statement->command == SQL_IF ? test : NULL;
+}
+
+/* ---- Sessions ---- */
+
+/* The first two values of a range take turns, because they most often have rows. */
+static int64_t draw_low(void *context, struct sql_client *client, int64_t low, int64_t high) {
+    (void)client;
+    bool *is_second = context;
+    if (is_second == NULL || low == high) {
+        return low;
+    }
+    *is_second = !*is_second;
+    return low + *is_second;
+}
+
+bool explore_draft_play(struct explore_draft *draft, int session, int times, struct sql_play *play) {
+    bool is_second = true;
+    /* A repeated session must meet its own rows, so it always draws the same. */
+    const struct sql_watcher watcher = {.context = times == 1 ? &is_second : NULL, .draws = draw_low};
     struct {
         SQL_LIST(struct sql_play_step);
     } steps = {0};
-    for (size_t i = 0; i < draft->script.steps.count; i++) {
-        if (draft->script.steps.items[i]->session == session) {
-            sql_push(&draft->arena, &steps, ((struct sql_play_step){&draft->script.steps.items[i], 1}));
+    for (; times > 0; times--) {
+        for (size_t i = 0; i < draft->script.steps.count; i++) {
+            if (draft->script.steps.items[i]->session == session) {
+                sql_push(&draft->arena, &steps, ((struct sql_play_step){&draft->script.steps.items[i], 1}));
+            }
         }
     }
-    struct sql_play *play = &draft->plays[session];
     struct sql_play_request request = {.script = &draft->script,
                                        .algorithm = draft->input->algorithm,
                                        .options = draft->input->options,
                                        .steps = steps.items,
-                                       .step_count = steps.count};
-    if (!sql_play_run(play, &request, mistake)) {
-        return false;
+                                       .step_count = steps.count,
+                                       .watcher = &watcher};
+    struct sql_mistake mistake = {0};
+    bool is_good = steps.count == 0 || sql_play_run(play, &request, &mistake);
+    text_free(&mistake.message);
+    return is_good;
+}
+
+int explore_draft_find_session(const struct explore_draft *draft, const char *name) {
+    int session = (int)draft->script.sessions.count - 1;
+    while (session >= 0 && strcmp(draft->script.sessions.items[session].name, name) != 0) {
+        session--;
     }
-    size_t next = 0;
-    for (size_t i = 0; i < draft->parts.count && next < play->statements.count; i++) {
-        if (draft->parts.items[i].statement == play->statements.items[next].statement) {
-            draft->parts.items[i].program = play->statements.items[next++].program;
+    return session;
+}
+
+static bool have_equal_code(const struct explore_session *a, const struct explore_session *b) {
+    bool is_equal = a->end - a->first == b->end - b->first;
+    for (const struct explore_part *x = a->first, *y = b->first; is_equal && x < a->end; x++, y++) {
+        is_equal = explore_tokens_end_alike(x->tokens, y->tokens);
+    }
+    return is_equal;
+}
+
+/* The session has the parts from `part` to `end`. Its play shows their plans and levels. */
+static bool add_session(struct explore_draft *draft, int number, struct explore_part *part,
+                        const struct explore_part *end) {
+    struct explore_session *session = &draft->sessions[number];
+    *session = (struct explore_session){.first = part, .end = end};
+    while (!have_equal_code(&draft->sessions[session->model], session)) {
+        session->model++;
+    }
+    bool is_good = explore_draft_play(draft, number, 1, &session->play);
+    draft->schema = session->play.schema != NULL ? session->play.schema : draft->schema;
+    const struct explore_part *branch = NULL;
+    for (size_t next = 0; is_good && part < end; part++) {
+        if (next < session->play.statements.count &&
+            part->statement == session->play.statements.items[next].statement) {
+            const struct sql_play_statement *record = &session->play.statements.items[next++];
+            part->program = record->program;
+            part->level = record->program != NULL && part->uses.count > 0 ? record->level : LEVEL_OWN;
+        }
+        enum sql_command command = part->statement->command;
+        session->is_migration |= command == SQL_DEFINE || command == SQL_TRUNCATE;
+        part->branch = branch;
+        branch = command >= SQL_IF ? part : branch;
+        for (bool is_inside = command == SQL_ENDIF; is_inside && branch != NULL; branch = branch->branch) {
+            is_inside = branch->statement->command != SQL_IF;
         }
     }
-    draft->schema = play->schema;
-    return true;
+    return is_good;
+}
+
+static void order_relations(struct explore_draft *draft) {
+    size_t count = draft->schema->relations.count, done = 0;
+    bool *is_done = sql_arena_new(&draft->arena, count + 1, sizeof *is_done);
+    draft->relations = sql_arena_new(&draft->arena, count + 1, sizeof(struct sql_relation *));
+    for (int of_migrations = 0; of_migrations < 2; of_migrations++) {
+        for (const struct explore_part *part = draft->sessions[0].first; part < draft->parts.items + draft->parts.count;
+             part++) {
+            for (size_t i = 0; i < count && explore_session_of(draft, part)->is_migration == of_migrations; i++) {
+                if (!is_done[i] &&
+                    explore_part_use(draft, part, draft->schema->relations.items[i]) != EXPLORE_USE_NONE) {
+                    is_done[i] = true;
+                    draft->relations[done++] = draft->schema->relations.items[i];
+                }
+            }
+        }
+    }
 }
 
 /* ---- Transactions ---- */
-
-static bool is_work(const struct explore_part *part) {
-    enum sql_command command = part->statement->command;
-    return part->uses.count > 0 || command == SQL_DEFINE || command == SQL_TRUNCATE;
-}
 
 static int depth_change(enum sql_command command) { return (command == SQL_IF) - (command == SQL_ENDIF); }
 
@@ -97,11 +214,15 @@ static int depth_change(enum sql_command command) { return (command == SQL_IF) -
 static const struct explore_part *read_block(struct explore_block *block, const struct explore_part *from,
                                              const struct explore_part *end) {
     const struct explore_part *outer = from, *part = from;
+    const char *savepoint = block->begin != NULL && block->begin->statement->command == SQL_SAVEPOINT
+                                ? block->begin->statement->name
+                                : NULL;
     bool has_ended = false;
     for (int depth = 0; part < end && !(has_ended && depth == 0); part++) {
         enum sql_command command = part->statement->command;
-        bool ends = command == SQL_COMMIT || command == SQL_ROLLBACK;
-        bool interrupts = ends || command == SQL_SETTING || command == SQL_SET_SESSION ||
+        bool ends = command == SQL_COMMIT || command == SQL_ROLLBACK ||
+                    (command == SQL_RELEASE && savepoint != NULL && sql_same_name(part->statement->name, savepoint));
+        bool interrupts = ends || command == SQL_SAVEPOINT || command == SQL_SETTING || command == SQL_SET_SESSION ||
                           command == SQL_SET_TRANSACTION || command == SQL_LOCK_TABLES || command == SQL_UNLOCK_TABLES;
         if (command == SQL_BEGIN || (block->is_loose && interrupts) || (depth == 0 && command > SQL_IF)) {
             break;
@@ -109,11 +230,12 @@ static const struct explore_part *read_block(struct explore_block *block, const 
         outer = depth == 0 ? part : outer;
         depth += depth_change(command);
         has_ended |= ends;
-        if (block->first == NULL && (is_work(part) || command == SQL_SAVEPOINT)) {
+        if (block->first == NULL && (explore_part_is_work(part) || command == SQL_SAVEPOINT)) {
             block->first = outer;
         }
         /* A COMMIT before a use of ROW_COUNT would reset it. */
-        bool belongs = is_work(part) || command == SQL_ENDIF || strstr(part->statement->text, ":ROW_COUNT") != NULL;
+        bool belongs =
+            explore_part_is_work(part) || command == SQL_ENDIF || strstr(part->statement->text, ":ROW_COUNT") != NULL;
         if (block->first != NULL && depth == 0 && (!block->is_loose || belongs)) {
             block->last = part;
         }
@@ -124,11 +246,16 @@ static const struct explore_part *read_block(struct explore_block *block, const 
 
 static void add_block(struct explore_draft *draft, struct explore_block block) {
     for (const struct explore_part *part = block.first; part <= block.last; part++) {
-        block.queries += is_work(part);
-        block.writes |= is_work(part) && part->uses.count == 0;
+        block.queries += explore_part_is_work(part);
+        block.writes |= explore_part_is_work(part) && part->uses.count == 0;
         for (size_t i = 0; i < part->uses.count; i++) {
-            block.writes |= part->uses.items[i].mode == TABLE_RX || part->uses.items[i].strength == SQL_FOR_UPDATE;
+            block.writes |= part->uses.items[i].mode == TABLE_RX || part->uses.items[i].strength > SQL_FOR_SHARE;
         }
+    }
+    struct explore_block *before = draft->blocks.count > 0 ? &draft->blocks.items[draft->blocks.count - 1] : NULL;
+    if (before != NULL && before->session == block.session && before->is_loose && !before->writes && block.writes &&
+        before->last + 1 == block.begin) {
+        before->late_begin = block.begin;
     }
     sql_push(&draft->arena, &draft->blocks, block);
 }
@@ -140,11 +267,13 @@ static void find_blocks(struct explore_draft *draft, const struct explore_part *
         if (statement->command == SQL_SETTING && sql_same_name(statement->name, "autocommit")) {
             autocommits = sql_phrase_at(part->stop - 1, "0|off|false") == 0;
         }
-        bool begins = statement->command == SQL_BEGIN;
+        bool begins =
+            statement->command == SQL_BEGIN || (statement->command == SQL_SAVEPOINT && draft->dialect == SQL_SQLITE);
         struct explore_block block = {
             .session = statement->session, .begin = begins ? part : NULL, .is_loose = !begins && autocommits};
-        const struct explore_part *next =
-            begins || is_work(part) || statement->command == SQL_IF ? read_block(&block, part + begins, end) : NULL;
+        const struct explore_part *next = begins || explore_part_is_work(part) || statement->command == SQL_IF
+                                              ? read_block(&block, part + begins, end)
+                                              : NULL;
         if (block.last != NULL) {
             add_block(draft, block);
         }
@@ -162,7 +291,7 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
                                     draft->bytes.bytes + draft->bytes.length,
                                     {1, 1},
                                     script->shown != SQL_STANDARD ? script->shown : draft->dialect};
-    draft->plays = sql_arena_new(&draft->arena, script->sessions.count + 1, sizeof *draft->plays);
+    draft->sessions = sql_arena_new(&draft->arena, script->sessions.count + 1, sizeof *draft->sessions);
     size_t firsts[SQL_SESSIONS_MAX + 1] = {0};
     struct sql_lexer file = start;
     if (is_good) {
@@ -175,18 +304,25 @@ bool explore_draft_open(struct explore_draft *draft, const struct explore_input 
         add_parts(draft, &file, &script->steps, i);
         add_parts(draft, &file, &script->sessions.items[i].teardown, i);
         firsts[i + 1] = draft->parts.count;
-        is_good = firsts[i + 1] == firsts[i] || play_alone(draft, i, &mistake);
     }
-    for (size_t i = 0; is_good && i < script->sessions.count; i++) {
-        find_blocks(draft, draft->parts.items + firsts[i], draft->parts.items + firsts[i + 1]);
+    for (int i = 0; is_good && i < (int)script->sessions.count; i++) {
+        is_good = add_session(draft, i, draft->parts.items + firsts[i], draft->parts.items + firsts[i + 1]);
+        find_blocks(draft, draft->sessions[i].first, draft->sessions[i].end);
     }
     text_free(&mistake.message);
-    return is_good && draft->schema != NULL;
+    if (!is_good || draft->schema == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < draft->parts.count; i++) {
+        draft->parts.items[i].outline = explore_outline_of(draft, &draft->parts.items[i]);
+    }
+    order_relations(draft);
+    return true;
 }
 
 void explore_draft_close(struct explore_draft *draft) {
     for (size_t i = 0; i < draft->script.sessions.count; i++) {
-        sql_play_free(&draft->plays[i]);
+        sql_play_free(&draft->sessions[i].play);
     }
     for (size_t i = 0; i < draft->parts.count; i++) {
         vector_free(&draft->parts.items[i].uses);
@@ -242,8 +378,20 @@ const char *explore_draft_table(struct explore_draft *draft, const struct sql_re
     return explore_draft_join(draft, schema, ".", explore_draft_name(draft, relation->name));
 }
 
-/* Whether the index is unique, and only has columns that a statement can name. */
-static bool is_usable_key(const struct sql_index *index) {
+const char *explore_draft_column(struct explore_draft *draft, const struct sql_relation *relation, int column) {
+    return explore_draft_name(draft, relation->columns.items[column].name);
+}
+
+const char *explore_draft_columns(struct explore_draft *draft, const struct sql_index *index) {
+    const char *names = NULL;
+    for (size_t i = 0; i < index->declared; i++) {
+        names = explore_draft_join(draft, names, ", ",
+                                   explore_draft_column(draft, index->relation, index->columns.items[i]));
+    }
+    return names;
+}
+
+bool explore_index_is_key(const struct sql_index *index) {
     bool is_key = index->unique && !index->is_internal && index->where == NULL;
     for (size_t i = 0; is_key && i < index->declared; i++) {
         is_key = !index->relation->columns.items[index->columns.items[i]].is_internal;
@@ -255,14 +403,9 @@ const char *explore_draft_key(struct explore_draft *draft, const struct sql_rela
     const struct sql_index *key = NULL;
     for (size_t i = 0; i < relation->indexes.count; i++) {
         const struct sql_index *index = relation->indexes.items[i];
-        key = is_usable_key(index) && (key == NULL || index->primary) ? index : key;
+        key = explore_index_is_key(index) && (key == NULL || index->primary) ? index : key;
     }
-    const char *names = NULL;
-    for (size_t i = 0; key != NULL && i < key->declared; i++) {
-        const char *name = relation->columns.items[key->columns.items[i]].name;
-        names = explore_draft_join(draft, names, ", ", explore_draft_name(draft, name));
-    }
-    return names;
+    return key != NULL ? explore_draft_columns(draft, key) : NULL;
 }
 
 const struct sql_relation *explore_draft_relation(const struct explore_draft *draft, const struct sql_source *source) {
@@ -292,9 +435,17 @@ const struct sql_token *explore_clause_end(const struct sql_token *from) {
 }
 
 static bool is_value(const struct sql_token *token) {
-    return token->kind == SQL_TOKEN_STRING || token->kind == SQL_TOKEN_NUMBER || token->kind == SQL_TOKEN_VARIABLE;
+    return token->kind == SQL_TOKEN_STRING || token->kind == SQL_TOKEN_NUMBER || token->kind == SQL_TOKEN_VARIABLE ||
+           sql_token_is(token, "true") || sql_token_is(token, "false");
 }
 
 bool explore_tokens_are_alike(const struct sql_token *a, const struct sql_token *b) {
     return (is_value(a) && is_value(b)) || (a->length == b->length && strncasecmp(a->start, b->start, a->length) == 0);
+}
+
+bool explore_tokens_end_alike(const struct sql_token *a, const struct sql_token *b) {
+    for (; a->kind != SQL_TOKEN_END && explore_tokens_are_alike(a, b); a++) {
+        b++;
+    }
+    return a->kind == SQL_TOKEN_END && b->kind == SQL_TOKEN_END;
 }

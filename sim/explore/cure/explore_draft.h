@@ -10,17 +10,29 @@
 /* A statement in the file. */
 struct explore_part {
     const struct sql_statement *statement;
-    size_t start, end;                 /* in draft->bytes, without the semicolon */
-    const struct sql_token *tokens;    /* point into statement->text. No comments; SQL_TOKEN_END follows them */
-    const struct sql_token *stop;      /* that SQL_TOKEN_END */
-    struct sql_uses uses;              /* the tables of a query */
-    const struct sql_program *program; /* from a play of its session alone; or NULL */
+    size_t start, end;                     /* in draft->bytes, without the semicolon */
+    const struct sql_token *tokens;        /* point into statement->text. No comments; SQL_TOKEN_END follows them */
+    const struct sql_token *stop;          /* that SQL_TOKEN_END */
+    struct sql_uses uses;                  /* the tables of a query */
+    const struct sql_program *program;     /* from a play of its session alone; or NULL */
+    int level;                             /* enum level in that play, or LEVEL_OWN */
+    const struct explore_outline *outline; /* explore_outline.h; never NULL */
+    /* The \if, \elif or \else that begins its branch, or NULL. An \elif or \else belongs to the branch that it ends. */
+    const struct explore_part *branch;
+};
+
+struct explore_session {
+    const struct explore_part *first, *end;
+    struct sql_play play; /* of the session alone */
+    int model;            /* the first session with equal code: only the constants differ */
+    bool is_migration;
 };
 
 /* A transaction, or statements in a row that each commit by themselves. */
 struct explore_block {
     int session;
-    const struct explore_part *begin; /* or NULL */
+    const struct explore_part *begin;      /* BEGIN, or SQLite's outermost SAVEPOINT; or NULL */
+    const struct explore_part *late_begin; /* of loose reads: the BEGIN of a writing transaction right behind them */
     /* The work lies from `first` to `last`, which includes a COMMIT. No \if crosses these ends. */
     const struct explore_part *first, *last;
     bool is_loose; /* the statements commit by themselves */
@@ -35,8 +47,10 @@ struct explore_draft {
     struct text bytes; /* the file with \n for each line's end */
     struct sql_script script;
     enum sql_dialect dialect;
-    struct sql_play *plays; /* of each session alone */
+    struct explore_session *sessions;
     const struct sql_schema *schema;
+    /* The tables in the order of their first use, with migrations last. NULL follows them. */
+    const struct sql_relation **relations;
     struct {
         SQL_LIST(struct explore_part);
     } parts; /* the DDL of the set-up, then the statements of one session after the other */
@@ -48,6 +62,14 @@ struct explore_draft {
 /* Returns false if the file is refused. Close the draft in either case. */
 bool explore_draft_open(struct explore_draft *draft, const struct explore_input *input);
 void explore_draft_close(struct explore_draft *draft);
+/* Plays the session alone, `times` times in a row. Returns false after a mistake. Free the play in either case. */
+bool explore_draft_play(struct explore_draft *draft, int session, int times, struct sql_play *play);
+/* -1 if no session has this name. */
+int explore_draft_find_session(const struct explore_draft *draft, const char *name);
+static inline const struct explore_session *explore_session_of(const struct explore_draft *draft,
+                                                               const struct explore_part *part) {
+    return &draft->sessions[part->statement->session];
+}
 
 /* All strings below live in the draft's arena. */
 const char *explore_draft_format(struct explore_draft *draft, const char *format, ...)
@@ -59,11 +81,23 @@ const char *explore_draft_words(struct explore_draft *draft, const struct sql_to
 /* The name of a table or a column, in quotes if the file quotes it. */
 const char *explore_draft_name(struct explore_draft *draft, const char *name);
 const char *explore_draft_table(struct explore_draft *draft, const struct sql_relation *relation);
+const char *explore_draft_column(struct explore_draft *draft, const struct sql_relation *relation, int column);
+const char *explore_draft_columns(struct explore_draft *draft, const struct sql_index *index);
+/* Whether the index is unique, and only has columns that a statement can name. */
+bool explore_index_is_key(const struct sql_index *index);
 /* "a, b": the columns of the primary key, or else of a unique index. NULL if there is none. */
 const char *explore_draft_key(struct explore_draft *draft, const struct sql_relation *relation);
 /* NULL if the source is no table. */
 const struct sql_relation *explore_draft_relation(const struct explore_draft *draft, const struct sql_source *source);
 
+enum explore_use { EXPLORE_USE_NONE, EXPLORE_USE_READ, EXPLORE_USE_WRITE, EXPLORE_USE_DDL };
+enum explore_use explore_part_use(struct explore_draft *draft, const struct explore_part *part,
+                                  const struct sql_relation *relation);
+bool explore_part_is_work(const struct explore_part *part);
+/* Whether it is an UPDATE, a DELETE or a locking SELECT of one table that waits for all rows that match. */
+bool explore_part_locks_rows(const struct explore_part *part);
+/* The \if whose condition alone decides whether the statement runs, or NULL. */
+const struct explore_part *explore_part_condition(const struct explore_part *part);
 /* The token at a place of the statement's tree, or part->stop. */
 const struct sql_token *explore_part_token(const struct explore_part *part, struct sql_place place);
 /* The first token from `from` on that begins the phrase (sql_grammar.h) outside further brackets. Without one, it is
@@ -73,5 +107,7 @@ const struct sql_token *explore_token_find(const struct sql_token *from, const c
 const struct sql_token *explore_clause_end(const struct sql_token *from);
 /* Whether the tokens are equal except for letter case, or both are values or variables. */
 bool explore_tokens_are_alike(const struct sql_token *a, const struct sql_token *b);
+/* Whether all tokens from these to the ends of their statements are alike. */
+bool explore_tokens_end_alike(const struct sql_token *a, const struct sql_token *b);
 
 #endif

@@ -8,7 +8,7 @@ static bool has_edit(const struct explore_edits *edits, struct explore_edit edit
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_edit *other = &edits->items[i];
         if (other->part == edit.part && other->spot == edit.spot && other->from == edit.from && other->to == edit.to &&
-            strcmp(other->text, edit.text) == 0) {
+            other->moved == edit.moved && strcmp(other->text, edit.text) == 0) {
             return true;
         }
     }
@@ -35,16 +35,35 @@ void explore_edits_insert(struct explore_draft *draft, struct explore_edits *edi
     explore_edits_add(draft, edits, (struct explore_edit){.part = part, .spot = spot, .text = text});
 }
 
+void explore_edits_add_all(struct explore_draft *draft, struct explore_edits *edits, const struct explore_edits *more) {
+    for (size_t i = 0; i < more->count; i++) {
+        explore_edits_add(draft, edits, more->items[i]);
+    }
+}
+
+void explore_edits_remove(struct explore_draft *draft, struct explore_edits *edits, const struct explore_part *part) {
+    explore_edits_insert(draft, edits, part, EXPLORE_SPOT_REMOVE, "");
+}
+
+void explore_edits_move(struct explore_draft *draft, struct explore_edits *edits, const struct explore_part *part,
+                        const struct explore_part *before) {
+    enum explore_spot spot = part->statement->command == SQL_BEGIN ? EXPLORE_SPOT_BEGIN : EXPLORE_SPOT_BEFORE;
+    explore_edits_insert(draft, edits, part, EXPLORE_SPOT_LEAVE, "");
+    explore_edits_add(draft, edits, (struct explore_edit){.part = before, .spot = spot, .text = "", .moved = part});
+}
+
 void explore_edits_replace(struct explore_draft *draft, struct explore_edits *edits, const struct explore_part *part,
                            const struct sql_token *from, const struct sql_token *to, const char *text) {
     size_t end = part->start + (size_t)(to[-1].start - part->statement->text) + to[-1].length;
     size_t start = from == to ? end : part->start + (size_t)(from->start - part->statement->text);
     text = from == to ? explore_draft_format(draft, " %s", text) : text;
-    explore_edits_add(draft, edits, (struct explore_edit){part, EXPLORE_SPOT_INSIDE, start, end, text});
+    explore_edits_add(draft, edits, (struct explore_edit){part, EXPLORE_SPOT_INSIDE, start, end, text, NULL});
 }
 
 void explore_edits_wrap(struct explore_draft *draft, struct explore_edits *edits, const struct explore_block *block) {
-    if (block->is_loose) {
+    if (block->late_begin != NULL) {
+        explore_edits_move(draft, edits, block->late_begin, block->first);
+    } else if (block->is_loose) {
         const char *begin = draft->dialect == SQL_SQLSERVER ? "BEGIN TRANSACTION"
                             : draft->dialect == SQL_ORACLE  ? "SET TRANSACTION READ WRITE"
                                                             : "BEGIN";
@@ -104,6 +123,13 @@ static struct explore_edit placed(struct explore_draft *draft, struct explore_ed
     if (edit.spot == EXPLORE_SPOT_INSIDE) {
         return edit;
     }
+    if (edit.spot == EXPLORE_SPOT_REMOVE || edit.spot == EXPLORE_SPOT_LEAVE) {
+        bool is_whole = has_own_lines(draft, part);
+        edit.from = is_whole ? line_start(bytes, part->start) : part->start;
+        edit.to = is_whole ? line_end(bytes, part->end) : part->end + strspn(bytes + part->end, " \t;");
+        edit.to += !is_whole && part->statement->gset != NULL ? strlen(part->statement->gset) : 0;
+        return edit;
+    }
     if (has_own_lines(draft, part)) {
         edit.from = is_before ? line_start(bytes, part->start) : line_end(bytes, part->end);
         edit.text = explore_draft_format(draft, is_before ? "%s\n" : "\n%s", new_line(draft, &edit));
@@ -127,12 +153,44 @@ static int compare_edits(const void *left, const void *right) {
     return a->from != b->from ? (a->from > b->from) - (a->from < b->from) : (int)a->spot - (int)b->spot;
 }
 
+/* The text of a statement with the edits inside it, or NULL if they overlap. `edits` are sorted. */
+static const char *edited_text(struct explore_draft *draft, const struct explore_edits *edits,
+                               const struct explore_part *part) {
+    const char *text = "";
+    size_t done = part->start;
+    for (size_t i = 0; i < edits->count; i++) {
+        const struct explore_edit *edit = &edits->items[i];
+        if (edit->part == part && edit->spot == EXPLORE_SPOT_INSIDE) {
+            if (edit->from < done) {
+                return NULL;
+            }
+            text = explore_draft_format(draft, "%s%.*s%s", text, (int)(edit->from - done), draft->bytes.bytes + done,
+                                        edit->text);
+            done = edit->to;
+        }
+    }
+    return explore_draft_format(draft, "%s%.*s", text, (int)(part->end - done), draft->bytes.bytes + done);
+}
+
 /* ---- The changed lines ---- */
+
+/* Whether an earlier session with equal code has edits too. `part` may be NULL. */
+static bool is_repeated(const struct explore_draft *draft, const struct explore_edits *edits,
+                        const struct explore_part *part) {
+    for (size_t i = 0; part != NULL && i < edits->count; i++) {
+        int other = edits->items[i].part->statement->session;
+        if (other >= 0 && other < part->statement->session &&
+            draft->sessions[other].model == explore_session_of(draft, part)->model) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void add_line(struct explore_cure_lines *lines, uint32_t number, bool is_added, const char *line) {
     size_t length = strcspn(line, "\n");
     char *copy = memcpy(mem_new(length + 1, 1), line, length);
-    vector_push(lines, ((struct explore_cure_line){number, is_added, copy}));
+    vector_push(lines, ((struct explore_cure_line){.number = number, .is_added = is_added, .text = copy}));
 }
 
 static const char *next_line(const char *line) { return strchr(line, '\n') + 1; }
@@ -167,32 +225,51 @@ static void write_source(struct explore_draft *draft, const struct explore_edits
     for (size_t i = 0; i < edits->count;) {
         size_t start = line_start(bytes, edits->items[i].from);
         text_add_bytes(&cure->source, bytes + done, start - done);
-        size_t written = cure->source.length;
+        bool repeats = is_repeated(draft, edits, edits->items[i].part);
+        struct text lines = {0};
         for (done = start; i < edits->count && edits->items[i].from <= line_end(bytes, done); i++) {
-            text_add(&cure->source, "%.*s%s", (int)(edits->items[i].from - done), bytes + done, edits->items[i].text);
+            text_add(&lines, "%.*s%s", (int)(edits->items[i].from - done), bytes + done, edits->items[i].text);
             done = edits->items[i].to;
         }
-        size_t end = line_end(bytes, done);
-        text_add_bytes(&cure->source, bytes + done, end - done);
-        done = end;
+        size_t end = line_end(bytes, done), known = cure->change.count;
+        text_add_bytes(&lines, bytes + done, end - done);
+        /* A removed statement leaves no empty line. */
+        text_add(&lines, "%s", lines.length > 0 && lines.bytes[lines.length - 1] != '\n' ? "\n" : "");
+        const char *new = text_string(&lines) + (*text_string(&lines) == '\n');
+        text_add(&cure->source, "%s", new);
+        done = end + (bytes[end] == '\n');
         for (; counted < start; counted++) {
             number += bytes[counted] == '\n';
         }
         add_difference(&cure->change, number, explore_draft_format(draft, "%.*s\n", (int)(end - start), bytes + start),
-                       explore_draft_format(draft, "%s\n", cure->source.bytes + written));
+                       new);
+        for (; known < cure->change.count; known++) {
+            cure->change.items[known].is_repeated = repeats;
+        }
+        text_free(&lines);
     }
     text_add_bytes(&cure->source, bytes + done, draft->bytes.length - done);
 }
 
 bool explore_edits_apply(struct explore_draft *draft, const struct explore_edits *edits, struct explore_cure *cure) {
-    struct explore_edits all = {0};
-    for (size_t i = 0; i < edits->count; i++) {
-        explore_edits_add(draft, &all, placed(draft, edits->items[i]));
+    struct explore_edits sorted = {0}, all = {0};
+    explore_edits_add_all(draft, &sorted, edits);
+    sort_stable(sorted.items, sorted.count, sizeof *sorted.items, compare_edits);
+    for (size_t i = 0; i < sorted.count; i++) {
+        struct explore_edit edit = sorted.items[i], leave = {.part = edit.part, .spot = EXPLORE_SPOT_LEAVE, .text = ""};
+        edit.text = edit.moved != NULL ? edited_text(draft, &sorted, edit.moved) : edit.text;
+        if (edit.text == NULL) {
+            return false;
+        }
+        if (edit.spot != EXPLORE_SPOT_INSIDE || !has_edit(edits, leave)) {
+            sql_push(&draft->arena, &all, placed(draft, edit));
+        }
     }
     for (size_t i = 0; i < edits->count; i++) {
         const struct explore_part *part = edits->items[i].part;
-        if (edits->items[i].spot > EXPLORE_SPOT_INSIDE && lacks_end(draft, part)) {
-            explore_edits_add(draft, &all, (struct explore_edit){part, EXPLORE_SPOT_INSIDE, part->end, part->end, ";"});
+        if (edits->items[i].spot >= EXPLORE_SPOT_COMMIT && lacks_end(draft, part)) {
+            explore_edits_add(draft, &all,
+                              (struct explore_edit){part, EXPLORE_SPOT_INSIDE, part->end, part->end, ";", NULL});
         }
     }
     sort_stable(all.items, all.count, sizeof *all.items, compare_edits);

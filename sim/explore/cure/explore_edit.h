@@ -12,15 +12,18 @@ enum explore_spot {
     EXPLORE_SPOT_LOCK,
     EXPLORE_SPOT_BEFORE,
     EXPLORE_SPOT_INSIDE, /* it replaces tokens of the part */
+    EXPLORE_SPOT_REMOVE,
+    EXPLORE_SPOT_LEAVE, /* it removes a part that another edit inserts elsewhere */
     EXPLORE_SPOT_COMMIT,
     EXPLORE_SPOT_BEHIND
 };
 
 struct explore_edit {
-    const struct explore_part *part;
+    const struct explore_part *part; /* NULL in a schedule */
     enum explore_spot spot;
     size_t from, to; /* EXPLORE_SPOT_INSIDE: the replaced bytes of the file */
     const char *text;
+    const struct explore_part *moved; /* not NULL: the new statement is this one, with the edits inside it */
 };
 struct explore_edits {
     SQL_LIST(struct explore_edit);
@@ -28,6 +31,10 @@ struct explore_edits {
 
 /* These functions add no edit twice. */
 void explore_edits_add(struct explore_draft *draft, struct explore_edits *edits, struct explore_edit edit);
+void explore_edits_add_all(struct explore_draft *draft, struct explore_edits *edits, const struct explore_edits *more);
+void explore_edits_remove(struct explore_draft *draft, struct explore_edits *edits, const struct explore_part *part);
+void explore_edits_move(struct explore_draft *draft, struct explore_edits *edits, const struct explore_part *part,
+                        const struct explore_part *before);
 /* Adds a new statement. `text` has no semicolon. */
 void explore_edits_insert(struct explore_draft *draft, struct explore_edits *edits, const struct explore_part *part,
                           enum explore_spot spot, const char *text);

@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "sim/base/sort.h"
-
 void explore_remedies_add(struct explore_draft *draft, struct explore_remedies *remedies,
                           struct explore_remedy remedy) {
     for (size_t i = 0; i < remedies->count; i++) {
@@ -21,34 +19,61 @@ void explore_remedies_add(struct explore_draft *draft, struct explore_remedies *
     }
 }
 
-const char *explore_remedy_lock(struct explore_draft *draft, const struct sql_relation *relation, const char *from,
-                                const char *where, bool is_one) {
-    const char *key = explore_draft_key(draft, relation);
-    bool has_hint = draft->dialect == SQL_SQLSERVER;
-    const char *select = explore_draft_format(draft, "SELECT %s FROM %s%s", key != NULL ? key : "1", from,
-                                              has_hint ? " WITH (UPDLOCK)" : "");
-    select = where != NULL ? explore_draft_join(draft, select, " WHERE ", where) : select;
-    select = key != NULL && !is_one ? explore_draft_join(draft, select, " ORDER BY ", key) : select;
-    return has_hint ? select : explore_draft_join(draft, select, " ", "FOR UPDATE");
-}
-
-const char *explore_remedy_from(struct explore_draft *draft, const struct sql_source *source) {
-    const char *table = explore_draft_table(draft, explore_draft_relation(draft, source));
-    return sql_same_name(source->alias, source->name)
-               ? table
-               : explore_draft_join(draft, table, " ", explore_draft_name(draft, source->alias));
-}
-
-static int compare_relations(const void *a, const void *b) {
-    return strcmp((*(const struct sql_relation *const *)a)->name, (*(const struct sql_relation *const *)b)->name);
-}
-
-const struct sql_relation **explore_remedy_relations(struct explore_draft *draft) {
-    size_t count = draft->schema->relations.count;
-    const struct sql_relation **sorted = sql_arena_new(&draft->arena, count + 1, sizeof(struct sql_relation *));
-    for (size_t i = 0; i < count; i++) {
-        sorted[i] = draft->schema->relations.items[i];
+/* PostgreSQL's FOR NO KEY UPDATE does not block the checks of foreign keys. */
+const char *explore_remedy_lock_clause(struct explore_draft *draft, const struct explore_block *block,
+                                       const struct sql_relation *relation) {
+    bool keeps_keys = draft->dialect == SQL_POSTGRES;
+    for (const struct explore_part *part = block->first; part < draft->sessions[block->session].end; part++) {
+        const struct explore_outline *own = part->outline;
+        keeps_keys &= own->relation != relation || own->verb != SQL_DELETE;
+        for (size_t i = 0; own->relation == relation && own->verb == SQL_UPDATE && i < relation->indexes.count; i++) {
+            const struct sql_index *index = relation->indexes.items[i];
+            for (size_t k = 0; explore_index_is_key(index) && k < index->declared; k++) {
+                keeps_keys &= explore_terms_find(&own->sets, index->columns.items[k]) == NULL;
+            }
+        }
     }
-    sort_stable(sorted, count, sizeof(struct sql_relation *), compare_relations);
-    return sorted;
+    return keeps_keys ? "FOR NO KEY UPDATE" : "FOR UPDATE";
+}
+
+/* Whether the edits remove the variable from its place, and put it nowhere else in the session. */
+static bool is_gone(struct explore_draft *draft, const struct explore_edits *edits, const struct explore_part *part,
+                    const struct sql_token *token) {
+    size_t at = part->start + (size_t)(token->start - part->statement->text);
+    const char *name = explore_draft_words(draft, token, token + 1);
+    bool is_removed = false, is_copied = false;
+    for (size_t i = 0; i < edits->count; i++) {
+        const struct explore_edit *edit = &edits->items[i];
+        is_removed |= edit->part == part && (edit->spot == EXPLORE_SPOT_REMOVE || (edit->from <= at && at < edit->to));
+        is_copied |= edit->part->statement->session == part->statement->session && strstr(edit->text, name) != NULL;
+    }
+    return is_removed && !is_copied;
+}
+
+static bool is_used(struct explore_draft *draft, const struct explore_part *read, const struct explore_edits *edits) {
+    for (const struct explore_part *part = read + 1; part < explore_session_of(draft, read)->end; part++) {
+        for (const struct sql_token *token = part->tokens; token < part->stop; token++) {
+            if (explore_token_origin(draft, part, token) == read && !is_gone(draft, edits, part, token)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void explore_remedy_drop_unused(struct explore_draft *draft, const struct explore_part *part,
+                                struct explore_edits *edits) {
+    if (!is_used(draft, part, edits)) {
+        explore_edits_remove(draft, edits, part);
+    }
+}
+
+void explore_remedy_drop_reads(struct explore_draft *draft, struct explore_edits *edits) {
+    for (size_t i = draft->parts.count; i-- > 0 && edits->count > 0;) {
+        const struct explore_part *part = &draft->parts.items[i];
+        if (part->statement->stores.count > 0 && !sql_query_changes(part->statement->query) &&
+            is_used(draft, part, &(struct explore_edits){0})) {
+            explore_remedy_drop_unused(draft, part, edits);
+        }
+    }
 }

@@ -1,4 +1,4 @@
-/* explore_remedy_level.c - another isolation level, for all sessions or for one. */
+/* explore_remedy_level.c - another isolation level, for all sessions or for those with equal code. */
 #include "sim/cc/cc.h"
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/read/sql_grammar.h"
@@ -77,52 +77,88 @@ static const char *option_for(const struct cc_ops *algorithm, enum level level) 
     return NULL;
 }
 
-static void propose(struct explore_draft *draft, int session, enum level level, struct explore_remedies *out) {
-    const struct explore_input *input = draft->input;
-    bool is_new = level != product_default_level(input->algorithm, input->options);
-    struct explore_remedy remedy = {
-        .kind = EXPLORE_REMEDY_LEVEL, .level = level, .session = session, .is_long_shot = session >= 0};
+/* `model` is -1 for all sessions. */
+static bool is_among(const struct explore_draft *draft, int session, int model) {
+    return session >= 0 && (model < 0 || draft->sessions[session].model == model);
+}
+
+/* The kinds of the change to this level. It has both if the sessions have higher and lower levels. */
+static unsigned kinds_of(const struct explore_draft *draft, int model, enum level level) {
+    unsigned present = 0;
     for (size_t i = 0; i < draft->parts.count; i++) {
         const struct explore_part *part = &draft->parts.items[i];
-        if ((session < 0 || part->statement->session == session) && level_of(part) != LEVEL_OWN &&
+        present |= is_among(draft, part->statement->session, model) && part->level != LEVEL_OWN ? 1u << part->level : 0;
+    }
+    present = present != 0 ? present : 1u << product_default_level(draft->input->algorithm, draft->input->options);
+    return (present >> level > 1 ? EXPLORE_CURE_LOWER_LEVEL : 0) |
+           (present % (1u << level) != 0 ? EXPLORE_CURE_RAISE_LEVEL : 0);
+}
+
+static void propose(struct explore_draft *draft, int model, enum level level, unsigned kind,
+                    struct explore_remedies *out) {
+    const struct explore_input *input = draft->input;
+    if ((cc_levels(input->algorithm, input->options) & 1u << level) == 0 || kinds_of(draft, model, level) != kind) {
+        return;
+    }
+    bool is_new = level != product_default_level(input->algorithm, input->options);
+    struct explore_remedy remedy = {.kinds = kind, .is_long_shot = model >= 0};
+    for (size_t i = 0; i < draft->parts.count; i++) {
+        const struct explore_part *part = &draft->parts.items[i];
+        if (is_among(draft, part->statement->session, model) && level_of(part) != LEVEL_OWN &&
             level_of(part) != (int)level) {
             rename_level(draft, part, level, &remedy.edits);
         }
     }
-    bool needs_default = draft->blocks.count == 0;
+    bool needs_default = draft->blocks.count == 0, wraps = false;
     for (size_t i = 0; i < draft->blocks.count; i++) {
-        needs_default |= !has_level(draft, &draft->blocks.items[i]);
-    }
-    remedy.option = session < 0 && is_new && needs_default ? option_for(input->algorithm, level) : NULL;
-    for (int i = 0; i < (int)draft->script.sessions.count && is_new && remedy.option == NULL; i++) {
-        if (session < 0 || i == session) {
-            add_level(draft, i, level, &remedy.edits);
+        const struct explore_block *block = &draft->blocks.items[i];
+        needs_default |= !has_level(draft, block);
+        if (kind == EXPLORE_CURE_RAISE_LEVEL && is_among(draft, block->session, model) && block->is_loose &&
+            (block->queries > 1 || block->late_begin != NULL)) {
+            explore_edits_wrap(draft, &remedy.edits, block);
+            wraps = true;
         }
     }
-    remedy.title = explore_draft_format(draft, "run %s at %s",
-                                        session < 0 ? "all transactions" : draft->script.sessions.items[session].name,
+    remedy.option = model < 0 && is_new && needs_default ? option_for(input->algorithm, level) : NULL;
+    const char *names = NULL;
+    for (int i = 0; i < (int)draft->script.sessions.count; i++) {
+        if (is_among(draft, i, model)) {
+            names = explore_draft_join(draft, names, " and ", draft->script.sessions.items[i].name);
+            if (is_new && remedy.option == NULL) {
+                add_level(draft, i, level, &remedy.edits);
+            }
+        }
+    }
+    names = model >= 0 ? names : wraps ? "each session" : "all transactions";
+    remedy.title = explore_draft_format(draft, "run %s%s at %s", names, wraps ? " in one transaction" : "",
                                         level_sql_names[level]);
     if (draft->dialect == SQL_SQLSERVER && level == LEVEL_SI) {
         remedy.title = explore_draft_join(draft, remedy.title, ", ", "with ALLOW_SNAPSHOT_ISOLATION ON");
     }
+    if (kind == EXPLORE_CURE_LOWER_LEVEL && level == LEVEL_RC && sql_is_innodb(draft->dialect)) {
+        remedy.advice =
+            "This level locks no gaps, so only a unique index keeps two sessions from inserting the same value.";
+    }
     explore_remedies_add(draft, out, remedy);
 }
 
-void explore_remedy_levels(struct explore_draft *draft, bool may_weaken, struct explore_remedies *out) {
-    const struct explore_input *input = draft->input;
-    int lowest = (int)product_default_level(input->algorithm, input->options);
-    for (size_t i = 0; i < draft->parts.count; i++) {
-        int named = level_of(&draft->parts.items[i]);
-        lowest = named != LEVEL_OWN && named < lowest ? named : lowest;
+static void propose_level(struct explore_draft *draft, enum level level, unsigned kind, struct explore_remedies *out) {
+    bool differ = false;
+    for (size_t i = 0; i < draft->script.sessions.count && draft->dialect != SQL_SQLITE; i++) {
+        differ |= draft->sessions[i].model > 0;
     }
-    int sessions = draft->dialect == SQL_SQLITE ? 0 : (int)draft->script.sessions.count;
-    for (int level = may_weaken || lowest < LEVEL_RC ? LEVEL_RC : lowest; level < LEVEL_COUNT; level++) {
-        if ((cc_levels(input->algorithm, input->options) & 1u << level) == 0) {
-            continue;
-        }
-        for (int session = 0; session < sessions && sessions > 1; session++) {
-            propose(draft, session, (enum level)level, out);
-        }
-        propose(draft, -1, (enum level)level, out);
+    for (size_t i = 0; differ && i < draft->script.sessions.count; i++) {
+        propose(draft, draft->sessions[i].model, level, kind, out);
+    }
+    propose(draft, -1, level, kind, out);
+}
+
+/* The nearest level comes first. */
+void explore_remedy_levels(struct explore_draft *draft, struct explore_remedies *out) {
+    for (int level = LEVEL_SER; level >= LEVEL_RC; level--) {
+        propose_level(draft, (enum level)level, EXPLORE_CURE_LOWER_LEVEL, out);
+    }
+    for (int level = LEVEL_RC; level <= LEVEL_SER; level++) {
+        propose_level(draft, (enum level)level, EXPLORE_CURE_RAISE_LEVEL, out);
     }
 }

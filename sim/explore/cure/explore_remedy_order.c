@@ -1,152 +1,54 @@
-/* explore_remedy_order.c - makes all transactions lock rows in the same order: tables by name, and rows by key. */
+/* explore_remedy_order.c - makes a statement that locks several rows take them in the order of a key. */
 #include <string.h>
 
 #include "sim/base/sort.h"
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/read/sql_grammar.h"
 
-/* ---- Locking the rows first ---- */
+/* ---- Scans ---- */
 
-/* The rows of one table that a block will lock. */
-struct explore_rows {
-    const struct sql_source *source; /* of the first statement; NULL: no rows */
-    const struct explore_part *first;
-    const char *key;             /* the columns */
-    struct sql_names keys;       /* values of a key with one column */
-    struct sql_names conditions; /* for the other statements */
-    bool is_all;
-};
-
-static void add_once(struct explore_draft *draft, struct sql_names *names, const char *name) {
-    for (size_t i = 0; i < names->count; i++) {
-        if (strcmp(names->items[i], name) == 0) {
+/* PostgreSQL's UPDATE and DELETE have no ORDER BY, so a subquery locks their rows. With `by_tested`, a statement that
+ * lists the values of another unique key takes the order of that key. */
+static void order_scan(struct explore_draft *draft, const struct explore_block *block, const struct explore_part *part,
+                       bool by_tested, struct explore_edits *edits) {
+    const struct explore_outline *own = part->outline;
+    const char *key = explore_draft_key(draft, own->relation);
+    if (key == NULL || own->is_one_row || part->statement->query->order.count > 0) {
+        return;
+    }
+    for (size_t i = 0; i < part->uses.count; i++) {
+        if (part->uses.items[i].source != own->source && part->uses.items[i].strength != SQL_UNLOCKED) {
             return;
         }
     }
-    sql_push(&draft->arena, names, name);
-}
-
-/* Whether the value of an expression is known at the start of the block. */
-static bool is_known(const struct explore_block *block, const struct sql_expr *expr) {
-    bool known = expr->query == NULL;
-    for (const struct explore_part *part = block->first; expr->op == SQL_VARIABLE && part <= block->last; part++) {
-        for (size_t i = 0; i < part->statement->stores.count; i++) {
-            known &= part->statement->stores.items[i] != (size_t)expr->value;
-        }
-    }
-    for (size_t i = 0; i < expr->args.count && known; i++) {
-        known = is_known(block, expr->args.items[i]);
-    }
-    return known;
-}
-
-/* Takes the values of `key = value` or `key IN (values)` from a condition or a part between its ANDs. */
-static bool add_keys(struct explore_draft *draft, const struct explore_block *block, const struct explore_part *part,
-                     const struct sql_expr *expr, struct explore_rows *rows) {
-    for (size_t i = 0; expr->op == SQL_AND && i < expr->args.count; i++) {
-        if (add_keys(draft, block, part, expr->args.items[i], rows)) {
-            return true;
-        }
-    }
-    const struct sql_expr *column = expr->op == SQL_EQ || expr->op == SQL_IN ? expr->args.items[0] : NULL;
-    if (column == NULL || column->op != SQL_COLUMN || rows->key == NULL || !is_known(block, expr) ||
-        !sql_same_name(explore_draft_name(draft, column->name), rows->key)) {
-        return false;
-    }
-    const struct sql_token *name = explore_part_token(part, column->place);
-    const struct sql_token *sign = name + (sql_token_is(name + 1, ".") ? 3 : 1);
-    if (sql_phrase_at(sign, "in (") > 0) {
-        for (const struct sql_token *value = sign + 1; !sql_token_is(value, ")");) {
-            const struct sql_token *end = explore_token_find(value + 1, ",");
-            add_once(draft, &rows->keys, explore_draft_words(draft, value + 1, end));
-            value = end;
-        }
-        return true;
-    }
-    if (expr->op != SQL_EQ || !sql_token_is(sign, "=")) {
-        return false;
-    }
-    const struct sql_token *end = explore_clause_end(sign), *next = explore_token_find(sign, "and");
-    add_once(draft, &rows->keys, explore_draft_words(draft, sign + 1, next < end ? next : end));
-    return true;
-}
-
-static void add_rows(struct explore_draft *draft, const struct explore_block *block, const struct explore_part *part,
-                     struct explore_rows *rows) {
-    const struct sql_query *query = part->statement->query;
-    const struct sql_source *source = query->sources.items[0];
-    if (query->where == NULL) {
-        rows->is_all = true;
-    } else if (!add_keys(draft, block, part, query->where, rows)) {
-        if (!is_known(block, query->where)) {
-            return;
-        }
-        const struct sql_token *where = explore_token_find(explore_part_token(part, source->place), "where");
-        add_once(draft, &rows->conditions, explore_draft_words(draft, where + 1, explore_clause_end(where)));
-    }
-    if (rows->source == NULL) {
-        rows->source = source;
-        rows->first = part;
+    const char *order = explore_draft_format(
+        draft, "ORDER BY %s", by_tested && own->key != NULL ? explore_draft_columns(draft, own->key) : key);
+    if (own->verb == SQL_SELECT || sql_is_innodb(draft->dialect)) {
+        explore_edits_replace(draft, edits, part, own->end, own->end, order);
+    } else if (draft->dialect == SQL_POSTGRES) {
+        const struct sql_token *table = explore_part_token(part, own->source->place);
+        const char *from = explore_draft_words(draft, table, explore_token_find(table, "set|where|returning"));
+        from = own->where < own->end
+                   ? explore_draft_join(draft, from, " ", explore_draft_words(draft, own->where, own->end))
+                   : from;
+        explore_edits_replace(
+            draft, edits, part, own->where, own->end,
+            explore_draft_format(draft, "WHERE %s IN (SELECT %s FROM %s %s %s)",
+                                 strchr(key, ',') != NULL ? explore_draft_format(draft, "(%s)", key) : key, key, from,
+                                 order, explore_remedy_lock_clause(draft, block, own->relation)));
     }
 }
 
-static bool locks_rows_of(const struct explore_draft *draft, const struct sql_query *query,
-                          const struct sql_relation *relation) {
-    if (query == NULL || query->sources.count != 1 || query->limit != NULL ||
-        explore_draft_relation(draft, query->sources.items[0]) != relation) {
-        return false;
-    }
-    return query->verb == SQL_UPDATE || query->verb == SQL_DELETE ||
-           (query->locking.strength != SQL_UNLOCKED && query->locking.patience == SQL_WAIT);
-}
-
-static const char *condition_of(struct explore_draft *draft, const struct explore_rows *rows) {
-    const char *where = NULL;
-    for (size_t i = 0; i < rows->keys.count; i++) {
-        where = explore_draft_join(draft, where, ", ", rows->keys.items[i]);
-    }
-    if (where != NULL) {
-        where = explore_draft_format(draft, rows->keys.count == 1 ? "%s = %s" : "%s IN (%s)", rows->key, where);
-    }
-    for (size_t i = 0; i < rows->conditions.count; i++) {
-        bool is_alone = rows->keys.count == 0 && rows->conditions.count == 1;
-        where = explore_draft_join(draft, where, " OR ",
-                                   explore_draft_format(draft, is_alone ? "%s" : "(%s)", rows->conditions.items[i]));
-    }
-    return rows->is_all ? NULL : where;
-}
-
-static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
-    struct sql_names locks = {0};
-    bool is_needed = false;
-    for (const struct sql_relation **relation = explore_remedy_relations(draft); *relation != NULL; relation++) {
-        struct explore_rows rows = {.key = explore_draft_key(draft, *relation)};
+static void propose_scans(struct explore_draft *draft, bool by_tested, struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_ORDER};
+    remedy.title =
+        by_tested ? "lock the rows in the order of the listed key" : "lock the rows in the order of their key";
+    for (size_t i = 0; i < draft->blocks.count; i++) {
+        const struct explore_block *block = &draft->blocks.items[i];
         for (const struct explore_part *part = block->first; part <= block->last; part++) {
-            if (locks_rows_of(draft, part->statement->query, *relation)) {
-                add_rows(draft, block, part, &rows);
+            if (explore_part_locks_rows(part)) {
+                order_scan(draft, block, part, by_tested, &remedy.edits);
             }
-        }
-        if (rows.source != NULL) {
-            const char *from = explore_remedy_from(draft, rows.source);
-            bool is_one = rows.keys.count == 1 && rows.conditions.count == 0 && !rows.is_all;
-            add_once(draft, &locks, explore_remedy_lock(draft, *relation, from, condition_of(draft, &rows), is_one));
-            /* A block that begins by locking its only row needs no further statement. */
-            const struct sql_query *first = rows.first->statement->query;
-            bool is_shared = first->verb == SQL_SELECT && first->locking.strength < SQL_FOR_NO_KEY_UPDATE;
-            is_needed |= !is_one || rows.first != block->first || (is_shared && block->queries > 1);
-        }
-    }
-    for (size_t i = 0; i < locks.count && is_needed; i++) {
-        explore_edits_wrap(draft, edits, block);
-        explore_edits_insert(draft, edits, block->first, EXPLORE_SPOT_LOCK, locks.items[i]);
-    }
-}
-
-void explore_remedy_rows(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kind = EXPLORE_REMEDY_ROWS, .title = "lock the rows first, in a fixed order"};
-    for (size_t i = 0; i < draft->blocks.count && draft->dialect != SQL_SQLITE; i++) {
-        if (draft->blocks.items[i].writes) {
-            lock_rows(draft, &draft->blocks.items[i], &remedy.edits);
         }
     }
     explore_remedies_add(draft, out, remedy);
@@ -223,8 +125,8 @@ static void sort_rows(struct explore_draft *draft, const struct explore_part *pa
     }
 }
 
-void explore_remedy_sort(struct explore_draft *draft, struct explore_remedies *out) {
-    struct explore_remedy remedy = {.kind = EXPLORE_REMEDY_SORT, .title = "sort the rows of VALUES by their key"};
+void explore_remedy_order(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_ORDER, .title = "sort the rows of VALUES by their key"};
     for (size_t i = 0; i < draft->parts.count; i++) {
         const struct sql_query *query = draft->parts.items[i].statement->query;
         if (query != NULL && query->verb == SQL_INSERT && query->input->verb == SQL_ROWS &&
@@ -233,4 +135,6 @@ void explore_remedy_sort(struct explore_draft *draft, struct explore_remedies *o
         }
     }
     explore_remedies_add(draft, out, remedy);
+    propose_scans(draft, false, out);
+    propose_scans(draft, true, out);
 }

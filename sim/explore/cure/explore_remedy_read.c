@@ -1,9 +1,10 @@
 /* explore_remedy_read.c - FOR UPDATE on reads, and SKIP LOCKED on claims.
  *
  * The reads are locked in groups: those that differ only in their values, those of one table, and all. */
+#include <string.h>
+
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/compile/sql_bind.h"
-#include "sim/sql/compile/sql_plan.h"
 #include "sim/sql/compile/sql_select.h"
 #include "sim/sql/read/sql_grammar.h"
 
@@ -81,15 +82,17 @@ static bool takes_clause(const struct explore_draft *draft, const struct explore
     return sql_is_innodb(draft->dialect) || draft->dialect == SQL_SQLSERVER || !groups(read->query);
 }
 
-/* Locks the rows in a statement of its own before the read. */
-static void lock_before(struct explore_draft *draft, const struct explore_read *read, struct explore_edits *edits) {
+/* PostgreSQL cannot lock the rows of an aggregate, but it can lock those of a subquery in FROM. */
+static void lock_in_subquery(struct explore_draft *draft, const struct explore_read *read,
+                             struct explore_edits *edits) {
     const struct sql_source *source = read->query->sources.items[0];
-    const struct sql_token *where = explore_token_find(explore_part_token(read->part, source->place), "where");
-    const char *condition =
-        read->query->where != NULL ? explore_draft_words(draft, where + 1, explore_clause_end(where)) : NULL;
-    explore_edits_insert(
-        draft, edits, read->part, EXPLORE_SPOT_BEFORE,
-        explore_remedy_lock(draft, read->relation, explore_remedy_from(draft, source), condition, false));
+    const struct sql_token *table = explore_part_token(read->part, source->place), *end = explore_clause_end(table);
+    const char *rows = explore_draft_words(draft, table, end), *key = explore_draft_key(draft, read->relation);
+    explore_edits_replace(draft, edits, read->part, table, end,
+                          explore_draft_format(draft, "(SELECT * FROM %s %s) AS %s",
+                                               key != NULL ? explore_draft_join(draft, rows, " ORDER BY ", key) : rows,
+                                               explore_remedy_lock_clause(draft, read->block, read->relation),
+                                               explore_draft_name(draft, source->alias)));
 }
 
 static void add_hint(struct explore_draft *draft, const struct explore_read *read, bool skips,
@@ -112,9 +115,12 @@ static void add_clause(struct explore_draft *draft, const struct explore_read *r
     const struct sql_token *start = explore_part_token(read->part, query->sources.items[0]->place);
     const struct sql_token *end = explore_token_find(start, "on conflict|on duplicate key|returning");
     const struct sql_token *old = explore_token_find(start, "for update|for no key|for share|for key share|lock in");
-    size_t weak = sql_phrase_at(old, "for share|for key share|lock in share mode");
-    if (weak > 0) {
-        explore_edits_replace(draft, edits, read->part, old, old + weak, "FOR UPDATE");
+    const char *clause = skips ? "FOR UPDATE" : explore_remedy_lock_clause(draft, read->block, read->relation);
+    bool blocks_children = read->relation->children.count > 0 && strcmp(clause, "FOR UPDATE") != 0;
+    size_t wrong = sql_phrase_at(old, blocks_children ? "for share|for key share|for update"
+                                                      : "for share|for key share|lock in share mode");
+    if (wrong > 0) {
+        explore_edits_replace(draft, edits, read->part, old, old + wrong, clause);
     }
     if (query->locking.strength == SQL_UNLOCKED) {
         bool has_outer = false; /* PostgreSQL cannot lock the right side of a LEFT JOIN */
@@ -124,90 +130,117 @@ static void add_clause(struct explore_draft *draft, const struct explore_read *r
         const char *of = has_outer ? explore_draft_name(draft, query->sources.items[0]->alias) : "";
         explore_edits_replace(
             draft, edits, read->part, end, end,
-            explore_draft_format(draft, "FOR UPDATE%s%s%s", has_outer ? " OF " : "", of, skips ? " SKIP LOCKED" : ""));
+            explore_draft_format(draft, "%s%s%s%s", clause, has_outer ? " OF " : "", of, skips ? " SKIP LOCKED" : ""));
     } else if (skips) {
         end = explore_token_find(old, "limit|into|on conflict|on duplicate key|returning");
         explore_edits_replace(draft, edits, read->part, end, end, "SKIP LOCKED");
     }
 }
 
-static void lock_read(struct explore_draft *draft, const struct explore_read *read, bool skips,
+/* Returns whether the read needs a new transaction to keep its locks. */
+static bool lock_read(struct explore_draft *draft, const struct explore_read *read, bool skips,
                       struct explore_edits *edits) {
-    size_t before = edits->count;
-    bool has_clause = takes_clause(draft, read);
     if (draft->dialect == SQL_SQLSERVER) {
         add_hint(draft, read, skips, edits);
-    } else if (has_clause) {
+    } else if (takes_clause(draft, read)) {
         add_clause(draft, read, skips, edits);
-    } else if (read->query->sources.count == 1 && !skips && read->part->statement->command == SQL_QUERY) {
-        lock_before(draft, read, edits);
+    } else if (read->query->sources.count == 1 && draft->dialect != SQL_ORACLE) {
+        lock_in_subquery(draft, read, edits);
+    } else {
+        return false;
     }
-    if (edits->count > before && (read->block->queries > 1 || !has_clause)) {
-        explore_edits_wrap(draft, edits, read->block);
-    }
+    return read->block->is_loose && (read->block->queries > 1 || read->block->late_begin != NULL);
 }
 
 /* ---- Groups of reads ---- */
 
-static bool are_alike(const struct explore_read *a, const struct explore_read *b) {
-    const struct sql_token *x = explore_part_token(a->part, a->query->place);
-    const struct sql_token *y = explore_part_token(b->part, b->query->place);
-    for (; x < a->part->stop && y < b->part->stop; x++, y++) {
-        if (!explore_tokens_are_alike(x, y)) {
-            return false;
-        }
-    }
-    return x == a->part->stop && y == b->part->stop;
+static bool precedes_write(const struct explore_read *read) {
+    return read->block->writes || read->block->late_begin != NULL;
 }
 
-/* Whether the read takes the first rows that it finds, and any others would do. */
-static bool is_claim(const struct explore_read *read) {
-    const struct sql_program *program = read->part->program;
-    for (size_t i = 0; program != NULL && i < program->loops.count; i++) {
-        const struct sql_loop *loop = program->loops.items[i];
-        struct sql_place place = read->query->sources.items[0]->place;
-        if (loop->way == SQL_BY_KEY && loop->source->place.line == place.line &&
-            loop->source->place.column == place.column) {
-            return false;
+static bool are_alike(const struct explore_read *a, const struct explore_read *b) {
+    return precedes_write(a) == precedes_write(b) &&
+           explore_tokens_end_alike(explore_part_token(a->part, a->query->place),
+                                    explore_part_token(b->part, b->query->place));
+}
+
+/* Whether the UPDATE makes a row fail the test. `n = n - 1` ends `n = 1`, but not `n > 0`. */
+static bool ends_match(struct explore_draft *draft, const struct explore_part *read, const struct explore_part *write,
+                       const struct explore_term *test) {
+    struct explore_outline own = *write->outline;
+    own.relation = explore_draft_relation(draft, write->statement->query->sources.items[0]);
+    for (const struct sql_token *token = test->from; token < test->to; token++) {
+        const struct explore_term *set =
+            explore_terms_find(&own.sets, explore_token_column(draft, own.relation, token));
+        if (set != NULL && !explore_terms_have(draft, &own.sets, test) &&
+            (test->column >= 0 ||
+             (!explore_outline_sets(draft, &own, &(struct explore_term){.from = set->value, .to = set->to}) &&
+              !explore_tokens_depend(draft, write, set->value, set->to, read)))) {
+            return true;
         }
     }
-    return read->block->writes && read->query->limit != NULL && read->query->where != NULL && !groups(read->query) &&
-           read->query->locking.patience == SQL_WAIT && read->query->sources.items[0]->patience == SQL_WAIT;
+    return false;
+}
+
+/* Whether the read takes the first rows that match, and its transaction makes them stop matching. A session that waited
+ * for such a row would skip it too. */
+static bool is_claim(struct explore_draft *draft, const struct explore_read *read) {
+    const struct sql_query *query = read->query;
+    struct explore_outline own = explore_outline_of_read(draft, read->part, query->sources.items[0]);
+    if (query->limit == NULL || own.is_one_row || groups(query) || query->locking.patience != SQL_WAIT ||
+        own.source->patience != SQL_WAIT) {
+        return false;
+    }
+    bool claims = false;
+    for (const struct explore_part *part = read->part; part <= (read->block->is_loose ? read->part : read->block->last);
+         part++) {
+        const struct sql_query *write = part->statement->query;
+        if (write != NULL && write->sources.count > 0 &&
+            explore_draft_relation(draft, write->sources.items[0]) == read->relation) {
+            claims |= write->verb == SQL_DELETE;
+            for (size_t i = 0; i < own.tests.count && write->verb == SQL_UPDATE; i++) {
+                claims |= ends_match(draft, read->part, part, &own.tests.items[i]);
+            }
+        }
+    }
+    return claims;
 }
 
 enum explore_group { EXPLORE_GROUP_CLAIMS, EXPLORE_GROUP_ALIKE, EXPLORE_GROUP_TABLE, EXPLORE_GROUP_ALL };
 
-static bool belongs(enum explore_group group, const struct explore_read *model, const struct explore_read *read) {
+static bool belongs(struct explore_draft *draft, enum explore_group group, const struct explore_read *model,
+                    const struct explore_read *read) {
     switch (group) {
-    case EXPLORE_GROUP_CLAIMS: return read->relation == model->relation && is_claim(read);
+    case EXPLORE_GROUP_CLAIMS: return is_claim(draft, model) && is_claim(draft, read);
     case EXPLORE_GROUP_ALIKE: return are_alike(model, read);
-    case EXPLORE_GROUP_TABLE: return read->relation == model->relation && read->block->writes;
-    default: return read->block->writes;
+    case EXPLORE_GROUP_TABLE: return read->relation == model->relation && precedes_write(read);
+    default: return precedes_write(read);
     }
 }
 
 static void propose(const struct explore_reads *reads, enum explore_group group, const struct explore_read *model,
                     struct explore_remedies *out) {
     struct explore_draft *draft = reads->draft;
-    struct explore_remedy remedy = {.kind = EXPLORE_REMEDY_READ, .is_long_shot = group == EXPLORE_GROUP_ALIKE};
-    bool skips = group == EXPLORE_GROUP_CLAIMS;
+    bool skips = group == EXPLORE_GROUP_CLAIMS, wraps = false;
+    struct explore_remedy remedy = {.kinds = skips ? EXPLORE_CURE_SKIP_LOCKED : EXPLORE_CURE_FOR_UPDATE,
+                                    .is_long_shot = group == EXPLORE_GROUP_ALIKE};
     for (size_t i = 0; i < reads->count; i++) {
-        if (belongs(group, model, &reads->items[i])) {
-            lock_read(draft, &reads->items[i], skips, &remedy.edits);
+        const struct explore_read *read = &reads->items[i];
+        if (belongs(draft, group, model, read) && lock_read(draft, read, skips, &remedy.edits) && !skips) {
+            explore_edits_wrap(draft, &remedy.edits, read->block);
+            wraps = true;
         }
     }
     const char *clause = draft->dialect == SQL_SQLSERVER ? (skips ? "UPDLOCK and READPAST" : "UPDLOCK")
-                                                         : (skips ? "FOR UPDATE SKIP LOCKED" : "FOR UPDATE");
-    remedy.title = explore_draft_format(draft, "%s %s with %s", skips ? "claim rows of" : "read",
+                         : skips                         ? "FOR UPDATE SKIP LOCKED"
+                                 : explore_remedy_lock_clause(draft, model->block, model->relation);
+    remedy.title = explore_draft_format(draft, "%s%s %s with %s", wraps ? "in one transaction, " : "",
+                                        skips ? "claim rows of" : "read",
                                         group == EXPLORE_GROUP_ALL ? "all tables" : model->relation->name, clause);
-    if (group == EXPLORE_GROUP_ALIKE) {
-        remedy.title =
-            explore_draft_format(draft, "%s, as in line %u", remedy.title, (unsigned)model->query->place.line);
-    }
     explore_remedies_add(draft, out, remedy);
 }
 
-void explore_remedy_reads(struct explore_draft *draft, struct explore_remedies *out) {
+static void propose_groups(struct explore_draft *draft, int first, int last, struct explore_remedies *out) {
     struct explore_reads reads = {.draft = draft};
     for (size_t i = 0; i < draft->blocks.count && draft->dialect != SQL_SQLITE; i++) {
         const struct explore_block *block = reads.at.block = &draft->blocks.items[i];
@@ -216,9 +249,17 @@ void explore_remedy_reads(struct explore_draft *draft, struct explore_remedies *
             find_in_query(&reads, reads.at.part->statement->query);
         }
     }
-    for (int group = EXPLORE_GROUP_CLAIMS; group <= EXPLORE_GROUP_ALL; group++) {
+    for (int group = first; group <= last; group++) {
         for (size_t i = 0; i < reads.count; i++) {
             propose(&reads, (enum explore_group)group, &reads.items[i], out);
         }
     }
+}
+
+void explore_remedy_claims(struct explore_draft *draft, struct explore_remedies *out) {
+    propose_groups(draft, EXPLORE_GROUP_CLAIMS, EXPLORE_GROUP_CLAIMS, out);
+}
+
+void explore_remedy_reads(struct explore_draft *draft, struct explore_remedies *out) {
+    propose_groups(draft, EXPLORE_GROUP_ALIKE, EXPLORE_GROUP_ALL, out);
 }

@@ -13,7 +13,7 @@
 #include "sim/play/sql_load/sql_terminal.h"
 
 /* A file with long scans gets fewer rounds: no round starts after EVENTS_MOST events. */
-enum { TYPE_CLIENTS = 8, ROUNDS_MOST = 200, EVENTS_MOST = 200000, ATTEMPTS_MOST = 1000 };
+enum { CLIENTS = 8, ROUNDS_MOST = 200, EVENTS_MOST = 200000, ATTEMPTS_MOST = 1000 };
 #define ROUND_MOST_NS INT64_C(3600000000000)
 
 struct explore_client {
@@ -185,7 +185,7 @@ static void add_statements(struct explore_rounds *rounds, const struct sql_state
     }
 }
 
-static void add_clients(struct explore_rounds *rounds) {
+static void add_clients(struct explore_rounds *rounds, bool copies) {
     const struct sql_script *script = &rounds->script;
     for (size_t i = 0; i < script->sessions.count; i++) {
         const struct sql_script_session *session = &script->sessions.items[i];
@@ -200,8 +200,13 @@ static void add_clients(struct explore_rounds *rounds) {
     for (size_t i = 0; i < script->setup.count; i++) {
         sql_bundle_check_setting(script, script->setup.items[i], &rounds->mistake);
     }
-    for (int i = 0; i < TYPE_CLIENTS && rounds->weight_sum > 0; i++) {
+    for (int i = 0; i < CLIENTS && rounds->weight_sum > 0; i++) {
         vector_push(&rounds->clients, ((struct explore_client){.session = -1}));
+    }
+    for (size_t i = 0, count = rounds->clients.count; copies && count > 0 && (count + i < CLIENTS || i % count != 0);
+         i++) {
+        struct explore_client copy = rounds->clients.items[i];
+        vector_push(&rounds->clients, copy);
     }
     if (rounds->clients.count == 0) {
         sql_refuse(&rounds->mistake, (struct sql_place){0}, "all weights are 0");
@@ -276,7 +281,7 @@ static void measure(struct explore_rounds *rounds, const struct explore_input *i
     mem_free(options);
 }
 
-void explore_speed_measure(const struct explore_input *input, const struct explore_costs *costs,
+void explore_speed_measure(const struct explore_input *input, const struct explore_costs *costs, bool copies,
                            struct explore_speed *speed) {
     struct explore_rounds *rounds = mem_new(1, sizeof *rounds);
     struct sql_mistake *mistake = &rounds->mistake;
@@ -285,7 +290,7 @@ void explore_speed_measure(const struct explore_input *input, const struct explo
     if (sql_script_read(&rounds->script, input->bytes, input->length,
                         sql_play_dialect(input->algorithm, input->options), mistake)) {
         rounds->modes = sql_modes_of(&rounds->script, mistake);
-        add_clients(rounds);
+        add_clients(rounds, copies);
         rounds->costs = explore_tariff_read(&rounds->script, input, &costs->sql, mistake);
     }
     if (!mistake->found) {

@@ -20,7 +20,7 @@ struct explore_costs {
 struct explore_speed {
     int rounds;           /* 0: there are no figures */
     struct text missing;  /* the reason for that. The caller frees it */
-    int clients;          /* one for each session, and several that draw a type */
+    int clients;          /* those of the sessions, and several that draw a type */
     double per_second;    /* clients that ended without an error */
     double retry_share;   /* of all attempts */
     double failure_share; /* of the clients: an error such as a duplicate key ended them */
@@ -30,7 +30,8 @@ static inline bool explore_speed_is_tried(const struct explore_speed *speed) {
     return speed->rounds > 0 || speed->missing.length > 0;
 }
 
-void explore_speed_measure(const struct explore_input *input, const struct explore_costs *costs,
+/* With `copies`, a file without types runs each session several times, because two clients hardly queue. */
+void explore_speed_measure(const struct explore_input *input, const struct explore_costs *costs, bool copies,
                            struct explore_speed *speed);
 
 #endif

@@ -8,7 +8,9 @@ static struct sql_token next_token(struct sql_lexer *lexer) {
     for (;;) {
         struct sql_token token = sql_token_next(lexer);
         if (sql_token_is(&token, "for") || sql_token_is(&token, "skip")) {
-            (void)sql_token_next(lexer);
+            do {
+                token = sql_token_next(lexer);
+            } while (sql_token_is(&token, "no") || sql_token_is(&token, "key"));
         } else if (token.kind != SQL_TOKEN_COMMENT) {
             return token;
         }

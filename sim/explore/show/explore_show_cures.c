@@ -5,6 +5,7 @@
 
 #include "sim/base/text/terminal.h"
 #include "sim/explore/show/explore_show.h"
+#include "sim/explore/show/explore_show_change.h"
 #include "sim/play/sql_show/sql_show.h"
 
 static void add_fault(const struct explore_finding *finding, struct text *out) {
@@ -23,7 +24,8 @@ static void add_faults(const struct explore_cure *cure, bool are_new, const char
     const char *separator = NULL;
     for (size_t i = 0; i < cure->answer.findings.count; i++) {
         const struct explore_finding *finding = &cure->answer.findings.items[i];
-        if (explore_kind_is_unsafe(finding->kind) && cure->is_new[i] == are_new) {
+        bool repeats = i > 0 && finding[-1].kind == finding->kind && strcmp(finding[-1].name, finding->name) == 0;
+        if (!repeats && explore_kind_is_unsafe(finding->kind) && cure->is_new[i] == are_new) {
             if (separator == NULL) {
                 text_add(out, "%s%s ", out->length > 0 ? ", and " : "", verb);
             }
@@ -34,26 +36,46 @@ static void add_faults(const struct explore_cure *cure, bool are_new, const char
     }
 }
 
+static void add_proof(const struct explore_answer *answer, struct text *out) {
+    text_add(out, "safe in all orders");
+    if (!answer->is_complete) {
+        text_add(out, " with up to %d switches inside statements", answer->bound);
+    }
+    text_add(out, "%s", answer->has_further_session ? ", also with one more session" : "");
+}
+
+/* Adds the retry that the cure demands, behind `lead`. Returns false if it demands none. */
+static bool add_retry(const struct explore_cure *cure, const char *lead, struct text *out) {
+    const struct explore_finding *retry = explore_find(&cure->answer, EXPLORE_RETRY);
+    if (retry != NULL && *retry->name != '\0') {
+        text_add(out, "%sretry after error %s", lead, retry->name);
+    } else if (retry != NULL || (cure->kinds & EXPLORE_CURE_RAISE_LEVEL) != 0) {
+        text_add(out, "%sretry a transaction that the server aborts", lead);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* What the search of the cure has shown, without a full stop. `out` is empty. */
 static void add_outcome(const struct explore_cure *cure, struct text *out) {
     const struct explore_answer *answer = &cure->answer;
-    uint64_t retries = answer->orders_with[EXPLORE_RETRY];
-    bool may_retry = false;
-    for (size_t i = 0; i < answer->findings.count; i++) {
-        may_retry |= answer->findings.items[i].kind == EXPLORE_RETRY;
-    }
-    if (explore_is_unsafe(answer)) {
+    if (cure->only_reads_differ) {
+        text_add(
+            out,
+            "leaves no deadlock and no error, and the final rows of a serial order; only the result of a read differs");
+    } else if (explore_is_unsafe(answer)) {
         add_faults(cure, false, "leaves", out);
         add_faults(cure, true, out->length > 0 ? "adds" : "turns the fault into", out);
-    } else if (!answer->is_complete) {
+    } else if (answer->warnings.count > 0) {
+        text_add(out, "with a second copy of a session, leaves ");
+        add_fault(&answer->warnings.items[0], out);
+    } else if (!explore_is_cured(answer)) {
         text_add(out, "nothing found in %" PRIu64 " orders, not complete", answer->orders);
     } else {
-        text_add(out, "safe in all %" PRIu64 " orders; ", answer->orders);
-        if (retries > 0) {
-            text_add(out, "in %" PRIu64 " the application must retry a transaction", retries);
-        } else {
-            text_add(out, may_retry ? "the application must retry a transaction if statements overlap"
-                                    : "no retry is needed");
+        add_proof(answer, out);
+        if (!add_retry(cure, "; the application must ", out)) {
+            text_add(out, "; no retry is needed");
         }
     }
 }
@@ -65,26 +87,6 @@ static void add_sentence(const char *words, struct text *out) {
     if (out->bytes[start] >= 'a' && out->bytes[start] <= 'z') {
         out->bytes[start] += 'A' - 'a';
     }
-}
-
-/* The reader copies the line, so a text in quotes keeps all its blanks. */
-static void add_sql(const char *line, struct text *out) {
-    char *copy = mem_string(line), *start = copy, quote = '\0';
-    for (char *at = copy; *at != '\0'; at++) {
-        if (quote != '\0' && (*at == ' ' || *at == '\t')) {
-            char blank = *at;
-            *at = '\0';
-            sql_show_add_plain(start, out);
-            text_add_bytes(out, &blank, 1);
-            start = at + 1;
-        } else if (*at == quote) {
-            quote = '\0';
-        } else if (quote == '\0' && strchr("'\"`", *at) != NULL) {
-            quote = *at;
-        }
-    }
-    sql_show_add_plain(start, out);
-    mem_free(copy);
 }
 
 static void add_share(double share, const char *words, struct text *out) {
@@ -106,7 +108,7 @@ static void add_rate(double rate, struct text *out) {
 
 static void add_speed(const struct explore_speed *speed, struct text *out) {
     if (speed->rounds == 0) {
-        text_add(out, "no throughput is known, because ");
+        text_add(out, "No throughput is known, because ");
         sql_show_add_plain(text_string(&speed->missing), out);
         return;
     }
@@ -114,101 +116,125 @@ static void add_speed(const struct explore_speed *speed, struct text *out) {
     text_add(out, " transactions/s");
     if (speed->retry_share > 0) {
         add_share(speed->retry_share, "attempts are retried", out);
-    } else {
-        text_add(out, "; no retries");
     }
     if (speed->failure_share > 0) {
         add_share(speed->failure_share, "transactions fail", out);
     }
 }
 
-static void add_comparison(const struct explore_cures *cures, const char *costs, size_t width, struct text *out) {
-    struct text lines = {0};
-    int clients = cures->unchanged.clients;
-    for (size_t i = 0; i < cures->list.count && clients == 0; i++) {
-        clients = cures->list.items[i].speed.clients;
-    }
-    text_add(&lines, "\nWithout a cure: ");
-    add_speed(&cures->unchanged, &lines);
-    text_add(&lines, ".\n");
-    if (clients > 0) {
-        text_add(
-            &lines,
-            "Timed in rounds: %d clients start almost together on the file's rows, and retry until all are done.\n",
-            clients);
-        sql_show_add_plain(costs, &lines);
-        text_add(&lines, "\n");
-    }
-    terminal_add_wrapped(out, lines.bytes, 0, width);
-    text_free(&lines);
+/* Moves the words to `out` as wrapped lines. */
+static void flush(struct text *words, size_t indent, size_t width, struct text *out) {
+    terminal_add_wrapped(out, text_string(words), indent, width);
+    text_free(words);
 }
 
-static void add_safe(const struct explore_cure *cure, size_t number, const char *outcome, struct text *out) {
-    text_add(out, "\n%zu. ", number);
-    add_sentence(text_string(&cure->title), out);
+static void add_best(const struct explore_cures *cures, size_t width, struct text *out) {
+    const struct explore_cure *cure = cures->list.items;
+    struct text words = {0}, proof = {0};
+    text_add(&words, "Cure: ");
+    sql_show_add_plain(text_string(&cure->title), &words);
     if (cure->level != NULL) {
-        text_add(out, " (--level %s)", cure->level);
+        text_add(&words, " (--level %s)", cure->level);
     }
-    text_add(out, ".\n   ");
-    add_sentence(outcome, out);
-    text_add(out, ".\n");
+    explore_show_change_places(&cure->change, &words);
+    text_add(&words, ".\n");
+    flush(&words, 0, width, out);
+    explore_show_change(&cure->change, width, out);
+    if (cure->advice.length > 0) {
+        sql_show_add_plain(cure->advice.bytes, &words);
+        text_add(&words, "\n");
+    }
+    add_proof(&cure->answer, &proof);
+    if (!add_retry(cure, ". The application must ", &proof)) {
+        text_add(&proof, ". No retry is needed");
+    }
+    add_sentence(proof.bytes, &words);
+    text_free(&proof);
+    text_add(&words, ".\n");
     if (explore_speed_is_tried(&cure->speed)) {
-        struct text speed = {0};
-        add_speed(&cure->speed, &speed);
-        text_add(out, "   ");
-        add_sentence(speed.bytes, out);
-        text_add(out, ".\n");
-        text_free(&speed);
+        add_speed(&cure->speed, &words);
+        if (cure->speed.rounds > 0 && cures->unchanged.rounds > 0) {
+            text_add(&words, ". Without a cure: ");
+            add_speed(&cures->unchanged, &words);
+        }
+        text_add(&words, ".\n");
     }
-    for (size_t i = 0; i < cure->change.count; i++) {
-        const struct explore_cure_line *line = &cure->change.items[i];
-        text_add(out, "%7" PRIu32 " %c ", line->number, line->is_added ? '+' : '-');
-        add_sql(line->text, out);
-        text_add(out, "\n");
-    }
+    flush(&words, 0, width, out);
 }
 
-static void add_heading(const struct explore_cures *cures, struct text *out) {
-    const struct explore_answer *best = cures->list.count > 0 ? &cures->list.items[0].answer : NULL;
-    if (cures->unfinished.length > 0) {
-        text_add(out, "A transaction of ");
-        sql_show_add_plain(cures->unfinished.bytes, out);
-        text_add(out, " is still open at the end, so every cure adds its COMMIT.\n");
+static void add_other(const struct explore_cure *cure, size_t number, size_t width, struct text *out) {
+    struct text words = {0};
+    text_add(out, "%s", number == 2 ? "\nAlso safe:\n" : "");
+    text_add(&words, "  %zu  ", number);
+    add_sentence(text_string(&cure->title), &words);
+    text_add(&words, "%s", (cure->kinds & EXPLORE_CURE_GUARD) != 0 ? "; test its row count" : "");
+    (void)add_retry(cure, "; ", &words);
+    if (cure->speed.rounds > 0) {
+        text_add(&words, ". ");
+        add_rate(cure->speed.per_second, &words);
+        text_add(&words, " transactions/s");
     }
-    text_add(out, "%s\n",
-             best == NULL              ? "None of ccsim's cures is safe: none fits these transactions."
-             : explore_is_unsafe(best) ? "None of ccsim's cures is safe."
-             : !best->is_complete      ? "No cure is proved safe."
-                                       : "Safe cures, the least invasive first:");
+    text_add(&words, ".\n");
+    flush(&words, strlen("  2  "), width, out);
+}
+
+/* Adds the first cure that only makes a read stale. */
+static void add_nearly_safe(const struct explore_cures *cures, struct text *out) {
+    for (size_t i = 0; i < cures->list.count; i++) {
+        if (cures->list.items[i].only_reads_differ) {
+            text_add(out, "\nIf a stale read does no harm: ");
+            sql_show_add_plain(text_string(&cures->list.items[i].title), out);
+            text_add(out, ". That ");
+            add_outcome(&cures->list.items[i], out);
+            text_add(out, ".\n");
+            return;
+        }
+    }
 }
 
 void explore_show_cures(const struct explore_cures *cures, const char *costs, size_t width, struct text *out) {
-    add_heading(cures, out);
-    const char *group = NULL;
-    struct text outcome = {0};
-    for (size_t i = 0; i < cures->list.count; i++) {
-        const struct explore_cure *cure = &cures->list.items[i];
-        text_clear(&outcome);
-        add_outcome(cure, &outcome);
-        if (explore_is_safe(&cure->answer)) {
-            add_safe(cure, i + 1, outcome.bytes, out);
-            if (explore_speed_is_tried(&cure->speed) &&
-                (i + 1 == cures->list.count || !explore_is_safe(&cure[1].answer))) {
-                add_comparison(cures, costs, width, out);
-            }
-            continue;
-        }
-        const char *own = explore_is_unsafe(&cure->answer) ? "Not safe" : "Not proved";
-        if (group == NULL || strcmp(own, group) != 0) {
-            text_add(out, "\n%s:\n", group = own);
-        }
-        text_add(out, "   ");
-        add_sentence(text_string(&cure->title), out);
-        text_add(out, ": ");
-        sql_show_add_plain(outcome.bytes, out);
-        text_add(out, ".\n");
+    const struct explore_cure *best = cures->list.count > 0 ? cures->list.items : NULL;
+    struct text words = {0};
+    if (cures->unfinished.length > 0) {
+        text_add(&words, "A transaction of ");
+        sql_show_add_plain(cures->unfinished.bytes, &words);
+        text_add(&words, " is still open at the end, so every cure adds its COMMIT.\n");
+        flush(&words, 0, width, out);
     }
-    text_free(&outcome);
+    if (best == NULL) {
+        text_add(&words, "None of ccsim's cures fits these transactions.\n");
+    } else if (explore_cure_has_fault(best)) {
+        text_add(&words, "None of ccsim's cures is safe. --json lists those that were tried.\n");
+    } else if (!explore_is_cured(&best->answer)) {
+        text_add(&words, "No cure is proved safe. The search of this one is not complete: ");
+        sql_show_add_plain(text_string(&best->title), &words);
+        text_add(&words, ".\n");
+    } else {
+        add_best(cures, width, out);
+    }
+    for (size_t i = 1; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
+        add_other(&cures->list.items[i], i + 1, width, out);
+    }
+    add_nearly_safe(cures, &words);
+    if (best != NULL && best->speed.rounds > 0) {
+        text_add(&words, "\nSimulated with %d clients. ", best->speed.clients);
+        sql_show_add_plain(costs, &words);
+        text_add(&words, "\n");
+    }
+    flush(&words, 0, width, out);
+}
+
+static json_t *kinds_json(unsigned kinds) {
+    static const char *const names[] = {"commit",      "immediate",   "skip-locked", "arithmetic", "guard",
+                                        "upsert",      "for-update",  "index",       "order",      "prelock",
+                                        "lower-level", "raise-level", "lock-tables"};
+    json_t *array = json_array();
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if ((kinds >> i & 1) != 0) {
+            json_array_append_new(array, json_string(names[i]));
+        }
+    }
+    return array;
 }
 
 static json_t *speed_json(const struct explore_speed *speed) {
@@ -231,9 +257,11 @@ static json_t *cure_json(const struct explore_cure *cure) {
     add_outcome(cure, &outcome);
     json_t *object = json_pack(
         "{s:o, s:b, s:b, s:o, s:I, s:I, s:s?, s:o, s:o}", "title", sql_show_string(text_string(&cure->title)), "safe",
-        explore_is_safe(answer), "unsafe", explore_is_unsafe(answer), "outcome", sql_show_string(outcome.bytes),
+        explore_is_cured(answer), "unsafe", explore_cure_has_fault(cure), "outcome", sql_show_string(outcome.bytes),
         "orders", (json_int_t)answer->orders, "retries", (json_int_t)answer->orders_with[EXPLORE_RETRY], "level",
         cure->level, "change", change, "source", sql_show_string(text_string(&cure->source)));
+    json_object_set_new(object, "kinds", kinds_json(cure->kinds));
+    json_object_set_new(object, "advice", sql_show_string(text_string(&cure->advice)));
     if (explore_speed_is_tried(&cure->speed)) {
         json_object_set_new(object, "speed", speed_json(&cure->speed));
     }

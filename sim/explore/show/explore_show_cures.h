@@ -6,7 +6,7 @@
 
 #include "sim/explore/cure/explore_cure.h"
 
-/* Adds the safe cures with their changes and speeds, and then a line for each other cure. `costs` is a sentence on the
+/* Adds the best cure with its change, and then a line for each other safe cure. `costs` is a sentence on the
  * costs behind the speeds. */
 void explore_show_cures(const struct explore_cures *cures, const char *costs, size_t width, struct text *out);
 /* Sets the fields `cures`, and if they were timed, also `speed` and `costs` (docs/reference/json.md). */

@@ -1,0 +1,66 @@
+/* explore_outline.h - the clauses of a statement on one table, as ranges of its tokens, and the origin of its variables.
+ *
+ * A remedy copies and replaces the user's own words, and the parser's trees do not say where an expression ends. */
+#ifndef CCSIM_EXPLORE_CURE_EXPLORE_OUTLINE_H
+#define CCSIM_EXPLORE_CURE_EXPLORE_OUTLINE_H
+
+#include "sim/explore/cure/explore_draft.h"
+
+/* A condition between ANDs, an assignment, an inserted value, or an entry of a list. */
+struct explore_term {
+    const struct sql_token *from, *to;
+    int column;                    /* of `column = value` or `column IN (values)`. Otherwise -1 */
+    const struct sql_token *value; /* it ends at `to` */
+    bool is_list;
+};
+struct explore_terms {
+    SQL_LIST(struct explore_term);
+};
+
+struct explore_outline {
+    const struct sql_source *source;
+    const struct sql_relation *relation; /* NULL if the statement has no table, or joins several */
+    enum sql_verb verb;
+    const struct sql_token *where, *end; /* the WHERE clause. Without one, both are at its place */
+    struct explore_terms tests;
+    struct explore_terms sets;   /* of an UPDATE, or of an INSERT of one row */
+    const struct sql_index *key; /* a unique index for whose columns the tests give values; or NULL */
+    bool is_one_row;             /* `key` has one value for each column */
+};
+
+const struct explore_outline *explore_outline_of(struct explore_draft *draft, const struct explore_part *part);
+/* The outline of a SELECT inside the statement. */
+struct explore_outline explore_outline_of_read(struct explore_draft *draft, const struct explore_part *part,
+                                               const struct sql_source *source);
+/* Whether a later statement names the only row that `read` returns. */
+bool explore_outline_is_same_row(struct explore_draft *draft, const struct explore_part *read,
+                                 const struct explore_part *write);
+/* Whether the statement assigns a column that the term names. */
+bool explore_outline_sets(struct explore_draft *draft, const struct explore_outline *write,
+                          const struct explore_term *term);
+
+/* The entries between the commas. */
+struct explore_terms explore_terms_split(struct explore_draft *draft, const struct sql_token *from,
+                                         const struct sql_token *to);
+/* NULL if no term gives the column a value. */
+const struct explore_term *explore_terms_find(const struct explore_terms *terms, int column);
+/* Whether one of the terms says the same as `term`, which may be NULL. */
+bool explore_terms_have(struct explore_draft *draft, const struct explore_terms *terms,
+                        const struct explore_term *term);
+
+/* The column that the token names, or -1. */
+int explore_token_column(struct explore_draft *draft, const struct sql_relation *relation,
+                         const struct sql_token *token);
+/* The statement that last sets a variable of `part`. NULL if there is none, or if the token is no variable. */
+const struct explore_part *explore_token_origin(struct explore_draft *draft, const struct explore_part *part,
+                                                const struct sql_token *token);
+/* Whether a variable among these tokens of `part` comes from `read`, also by way of other variables. */
+bool explore_tokens_depend(struct explore_draft *draft, const struct explore_part *part, const struct sql_token *from,
+                           const struct sql_token *to, const struct explore_part *read);
+/* These tokens of `part` as an expression on the row of `read`: columns replace the variables that come from `read`.
+ * `prefix` replaces the qualifier of each column. Returns NULL if the row does not give the value. */
+const char *explore_tokens_on_row(struct explore_draft *draft, const struct explore_part *part,
+                                  const struct sql_token *from, const struct sql_token *to,
+                                  const struct explore_part *read, const char *prefix);
+
+#endif

@@ -1,0 +1,161 @@
+/* explore_remedy_index.c - makes InnoDB use an index, because its scans lock every row that they pass. */
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/base/text/encoding.h"
+#include "sim/explore/cure/explore_remedy.h"
+#include "sim/sql/compile/sql_plan.h"
+
+enum { INDEXED_TEXT_MAX = 768 }; /* characters: InnoDB's longest key with utf8mb4 */
+
+/* The column of the loop's table that the condition compares with other values, or NULL. */
+static const struct sql_column *compared_column(const struct sql_loop *loop, const struct sql_expr *condition,
+                                                bool is_range) {
+    enum sql_operator op = condition->op;
+    bool fits = is_range ? op >= SQL_LT && op <= SQL_GE : op == SQL_EQ || op == SQL_IN || op == SQL_IS_NULL;
+    const struct sql_column *column = NULL;
+    for (size_t i = 0; fits && i < condition->args.count; i++) {
+        const struct sql_expr *argument = condition->args.items[i];
+        if (argument->op == SQL_REGISTER && argument->source == loop->source && column == NULL) {
+            column = &loop->source->relation->columns.items[argument->column];
+        } else {
+            fits = (argument->uses & loop->source->bit) == 0;
+        }
+    }
+    if (!fits || column == NULL || column->is_internal || column->type.kind == SQL_OPAQUE) {
+        return NULL;
+    }
+    bool is_long =
+        column->type.kind == SQL_TEXT && (column->type.length == 0 || column->type.length > INDEXED_TEXT_MAX);
+    return is_long ? NULL : column;
+}
+
+/* A short name that needs no quotes. */
+static const char *plain_name(struct explore_draft *draft, const char *words) {
+    enum { NAME_BYTES = 50 };
+    char *name = sql_arena_string(&draft->arena, words, encoding_prefix_length(words, strlen(words), NAME_BYTES));
+    for (char *at = name; *at != '\0';) {
+        size_t letter = encoding_letter_length(at, strlen(at));
+        if (letter == 0 && !(at == name ? isalpha((unsigned char)*at) : isalnum((unsigned char)*at))) {
+            *at = '_';
+        }
+        at += letter > 0 ? letter : 1;
+    }
+    return name;
+}
+
+/* The index has the columns of the equalities, and then one with a range. */
+static void propose_index(struct explore_draft *draft, const struct sql_loop *loop, const struct explore_part *last_ddl,
+                          struct explore_remedy *all, struct explore_remedies *out) {
+    const struct sql_relation *relation = loop->source->relation;
+    const char *columns = NULL, *name = relation->name;
+    bool *is_used = sql_arena_new(&draft->arena, relation->columns.count, sizeof(bool));
+    for (size_t i = 0, count = loop->filters.count; i < 2 * count; i++) {
+        bool is_range = i >= count;
+        const struct sql_column *column =
+            compared_column(loop, loop->filters.items[is_range ? i - count : i], is_range);
+        if (column != NULL && !is_used[column - relation->columns.items]) {
+            is_used[column - relation->columns.items] = true;
+            columns = explore_draft_join(draft, columns, ", ", explore_draft_name(draft, column->name));
+            name = explore_draft_join(draft, name, "_", column->name);
+            if (is_range) {
+                break;
+            }
+        }
+    }
+    if (columns != NULL) {
+        const char *on = explore_draft_format(draft, "%s (%s)", explore_draft_table(draft, relation), columns);
+        const char *create = explore_draft_format(draft, "CREATE INDEX %s_idx ON %s", plain_name(draft, name), on);
+        struct explore_remedy one = {.kinds = EXPLORE_CURE_INDEX,
+                                     .title = explore_draft_format(draft, "add an index on %s", on),
+                                     .is_long_shot = true};
+        size_t known = all->edits.count;
+        explore_edits_insert(draft, &one.edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
+        explore_edits_insert(draft, &all->edits, last_ddl, EXPLORE_SPOT_BEHIND, create);
+        all->title = known == all->edits.count ? all->title
+                     : known == 0              ? one.title
+                                               : explore_draft_join(draft, all->title, " and on ", on);
+        explore_remedies_add(draft, out, one);
+    }
+}
+
+static void quote_numbers(struct explore_draft *draft, const struct explore_part *part, struct explore_remedy *remedy) {
+    for (size_t i = 0; i < part->outline->tests.count; i++) {
+        const struct explore_term *test = &part->outline->tests.items[i];
+        const struct sql_column *column =
+            test->column >= 0 ? &part->outline->relation->columns.items[test->column] : NULL;
+        if (column == NULL || column->type.kind != SQL_TEXT) {
+            continue;
+        }
+        struct explore_terms values = explore_terms_split(draft, test->value + test->is_list, test->to - test->is_list);
+        for (size_t k = 0; k < values.count; k++) {
+            const struct sql_token *token = values.items[k].from;
+            if (token->kind == SQL_TOKEN_NUMBER && token + 1 == values.items[k].to) {
+                explore_edits_replace(draft, &remedy->edits, part, token, token + 1,
+                                      explore_draft_format(draft, "'%.*s'", (int)token->length, token->start));
+                remedy->advice = explore_draft_format(
+                    draft,
+                    "The text column %s is compared with a number, so the statement uses no index and locks every row.",
+                    column->name);
+            }
+        }
+    }
+}
+
+/* Only the form of DELETE for several tables takes a hint, and that form has no ORDER BY. */
+static void force_index(struct explore_draft *draft, const struct explore_part *part, const struct sql_index *index,
+                        struct explore_remedy *remedy) {
+    const struct explore_outline *outline = part->outline;
+    if (index == NULL || index->is_internal || outline->is_one_row || outline->source->index_hint != NULL ||
+        (outline->verb == SQL_DELETE && outline->end < part->stop)) {
+        return;
+    }
+    if (outline->verb == SQL_DELETE && sql_token_is(part->tokens + 1, "from")) {
+        explore_edits_replace(draft, &remedy->edits, part, part->tokens + 1, part->tokens + 1,
+                              explore_draft_name(draft, outline->source->alias));
+    }
+    const struct sql_token *at = outline->verb == SQL_UPDATE ? explore_token_find(part->tokens, "set") : outline->where;
+    explore_edits_replace(draft, &remedy->edits, part, at, at,
+                          explore_draft_format(draft, "FORCE INDEX (%s)", explore_draft_name(draft, index->name)));
+}
+
+/* Whether the session locks gaps of a table, and then inserts into it. With an index, it would still deadlock whenever
+ * two keys share a gap, even if the keys in the file do not. */
+static bool fills_gap(const struct explore_draft *draft, const struct explore_part *scan) {
+    for (const struct explore_part *part = scan + 1;
+         part < explore_session_of(draft, scan)->end && part->statement->command != SQL_COMMIT; part++) {
+        if (part->outline->verb == SQL_INSERT && part->outline->relation == scan->outline->relation) {
+            return scan->level > LEVEL_RC;
+        }
+    }
+    return false;
+}
+
+void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy all = {.kinds = EXPLORE_CURE_INDEX};
+    struct explore_remedy quoted = {.kinds = all.kinds, .title = "put the number in quotes"};
+    struct explore_remedy own = {.kinds = all.kinds, .title = "force the index", .is_long_shot = true}, rival = own;
+    const struct explore_part *last_ddl = NULL;
+    for (size_t i = 0; i < draft->parts.count && sql_is_innodb(draft->dialect); i++) {
+        quote_numbers(draft, &draft->parts.items[i], &quoted);
+    }
+    explore_remedies_add(draft, out, quoted);
+    for (size_t i = 0; i < draft->parts.count && sql_is_innodb(draft->dialect); i++) {
+        const struct explore_part *part = &draft->parts.items[i];
+        last_ddl = part->statement->session < 0 ? part : last_ddl;
+        for (size_t k = 0;
+             last_ddl != NULL && part->program != NULL && k < part->program->loops.count && !fills_gap(draft, part);
+             k++) {
+            const struct sql_loop *loop = part->program->loops.items[k];
+            if (loop->source->relation != NULL && (loop->way == SQL_BY_ALL || loop->way == SQL_BY_ORDER)) {
+                propose_index(draft, loop, last_ddl, &all, out);
+            } else if (k == 0 && part->uses.count == 1 && explore_part_locks_rows(part) && loop->index != NULL) {
+                force_index(draft, part, sql_holds_rows(loop->index) ? NULL : loop->index, &own);
+                force_index(draft, part, loop->rival, &rival);
+            }
+        }
+    }
+    explore_remedies_add(draft, out, all);
+    explore_remedies_add(draft, out, own);
+    explore_remedies_add(draft, out, rival);
+}

@@ -1,0 +1,131 @@
+/* explore_remedy_move.c - changes the order of independent statements in a transaction. */
+#include <string.h>
+
+#include "sim/explore/cure/explore_remedy.h"
+
+enum { MOVES_MOST = 16 }; /* each single move costs a search */
+
+/* Compares the constants with which two statements name one row each of a table. 0: the rows may be the same. */
+static int compare_keys(struct explore_draft *draft, const struct explore_outline *a, const struct explore_outline *b) {
+    const struct explore_terms *left = a->verb == SQL_INSERT ? &a->sets : &a->tests;
+    const struct explore_terms *right = b->verb == SQL_INSERT ? &b->sets : &b->tests;
+    int order = 0;
+    for (size_t i = 0; a->relation != NULL && a->relation == b->relation && i < a->relation->indexes.count; i++) {
+        const struct sql_index *index = a->relation->indexes.items[i];
+        for (size_t k = 0; index->unique && k < index->declared && order == 0; k++) {
+            const struct explore_term *x = explore_terms_find(left, index->columns.items[k]);
+            const struct explore_term *y = explore_terms_find(right, index->columns.items[k]);
+            if (x == NULL || y == NULL || x->value + 1 != x->to || y->value + 1 != y->to ||
+                x->value->kind != y->value->kind) {
+                break;
+            }
+            if (x->value->kind == SQL_TOKEN_NUMBER && x->value->length != y->value->length) {
+                order = x->value->length < y->value->length ? -1 : 1;
+            } else if (x->value->kind != SQL_TOKEN_VARIABLE) {
+                order =
+                    strcmp(explore_draft_words(draft, x->value, x->to), explore_draft_words(draft, y->value, y->to));
+            }
+        }
+    }
+    return order;
+}
+
+/* The position of the first table that the statement locks, or -1. */
+static int rank_of(struct explore_draft *draft, const struct explore_part *part) {
+    for (int i = 0; draft->relations[i] != NULL; i++) {
+        if (explore_part_use(draft, part, draft->relations[i]) > EXPLORE_USE_READ) {
+            return i;
+        }
+    }
+    return -1;
+}
+
+/* Whether the next statement asks for this one's row count or generated key. */
+static bool is_asked_about(const struct explore_draft *draft, const struct explore_part *part) {
+    const char *next = part + 1 < explore_session_of(draft, part)->end ? part[1].statement->text : "";
+    return strcasestr(next, "row_count") != NULL || strcasestr(next, "last_insert") != NULL;
+}
+
+/* Whether `part` may run before the earlier statement `other`. */
+static bool may_pass(struct explore_draft *draft, const struct explore_part *part, const struct explore_part *other) {
+    bool is_free = (explore_part_is_work(other) || other->statement->command == SQL_ASSIGN ||
+                    other->statement->command == SQL_SLEEP) &&
+                   rank_of(draft, part) >= 0 && part->statement->stores.count == 0 && !is_asked_about(draft, part) &&
+                   !is_asked_about(draft, other) &&
+                   !explore_tokens_depend(draft, part, part->tokens, part->stop, other);
+    for (const struct sql_relation **relation = draft->relations; is_free && *relation != NULL; relation++) {
+        is_free =
+            explore_part_use(draft, part, *relation) == EXPLORE_USE_NONE ||
+            explore_part_use(draft, other, *relation) == EXPLORE_USE_NONE ||
+            (part->uses.count + other->uses.count == 2 && compare_keys(draft, part->outline, other->outline) != 0);
+    }
+    return is_free;
+}
+
+/* An insertion sort by table and key. A statement stops at the first one that it depends on. */
+static void sort_block(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
+    size_t count = (size_t)(block->last - block->first) + 1;
+    size_t *order = sql_arena_new(&draft->arena, count, sizeof *order);
+    bool *is_moved = sql_arena_new(&draft->arena, count, sizeof *is_moved);
+    for (size_t i = 0; i < count; i++) {
+        const struct explore_part *part = block->first + i;
+        size_t place = i;
+        for (size_t k = i; k-- > 0 && may_pass(draft, part, block->first + order[k]);) {
+            const struct explore_part *other = block->first + order[k];
+            if (rank_of(draft, part) < rank_of(draft, other) ||
+                compare_keys(draft, part->outline, other->outline) < 0) {
+                place = k;
+            }
+        }
+        memmove(order + place + 1, order + place, (i - place) * sizeof *order);
+        order[place] = i;
+        is_moved[i] = place < i;
+    }
+    for (size_t i = 0, next = 0; i < count; i++) {
+        while (next < i || is_moved[order[next]]) {
+            next++;
+        }
+        if (next > i) {
+            explore_edits_move(draft, edits, block->first + order[i], block->first + order[next]);
+        }
+    }
+}
+
+/* Makes the same move in all sessions with equal code. */
+static void propose_move(struct explore_draft *draft, const struct explore_part *part,
+                         const struct explore_part *before, struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_ORDER, .is_long_shot = true};
+    remedy.title =
+        explore_draft_format(draft, "run the statement on %s earlier", draft->relations[rank_of(draft, part)]->name);
+    const struct explore_session *own = explore_session_of(draft, part);
+    for (size_t i = 0; i < draft->script.sessions.count; i++) {
+        const struct explore_part *first = draft->sessions[i].first;
+        if (draft->sessions[i].model == own->model) {
+            explore_edits_move(draft, &remedy.edits, first + (part - own->first), first + (before - own->first));
+        }
+    }
+    explore_remedies_add(draft, out, remedy);
+}
+
+void explore_remedy_moves(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy sorted = {.kinds = EXPLORE_CURE_ORDER,
+                                    .title = "reorder the statements, so that all sessions lock in one order"};
+    for (size_t i = 0; i < draft->blocks.count; i++) {
+        if (!draft->blocks.items[i].is_loose) {
+            sort_block(draft, &draft->blocks.items[i], &sorted.edits);
+        }
+    }
+    explore_remedies_add(draft, out, sorted);
+    size_t most = out->count + MOVES_MOST;
+    for (size_t i = draft->blocks.count; i-- > 0;) {
+        const struct explore_block *block = &draft->blocks.items[i];
+        for (const struct explore_part *part = block->first; !block->is_loose && part <= block->last; part++) {
+            for (const struct explore_part *at = part;
+                 at > block->first && out->count < most && may_pass(draft, part, at - 1); at--) {
+                if (at[-1].outline->relation != part->outline->relation || part->outline->relation == NULL) {
+                    propose_move(draft, part, at - 1, out);
+                }
+            }
+        }
+    }
+}

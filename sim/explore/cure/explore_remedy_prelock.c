@@ -1,0 +1,95 @@
+/* explore_remedy_prelock.c - a transaction first locks the rows that it names by key, in the order of that key.
+ *
+ * Rows that a condition selects are left out. Further rows can begin to match after the locking SELECT, and the write
+ * would lock them out of order. */
+#include <string.h>
+
+#include "sim/explore/cure/explore_remedy.h"
+
+/* Whether the values of the statement's key are known at the start of the block. */
+static bool is_known(struct explore_draft *draft, const struct explore_block *block, const struct explore_part *part) {
+    const struct sql_index *key = part->outline->key;
+    for (size_t i = 0; i < key->declared; i++) {
+        const struct explore_term *test = explore_terms_find(&part->outline->tests, key->columns.items[i]);
+        for (const struct sql_token *token = test->value; token < test->to; token++) {
+            const struct explore_part *origin = explore_token_origin(draft, part, token);
+            if (origin != NULL && origin >= block->first) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* Adds the values of a key with one column, or the condition on a longer key. */
+static void add_rows(struct explore_draft *draft, const struct explore_part *part, struct sql_names *rows) {
+    const struct sql_index *key = part->outline->key;
+    const char *words = NULL;
+    for (size_t i = 0; i < key->declared; i++) {
+        const struct explore_term *test = explore_terms_find(&part->outline->tests, key->columns.items[i]);
+        words = key->declared == 1
+                    ? explore_draft_words(draft, test->value + test->is_list, test->to - test->is_list)
+                    : explore_draft_join(draft, words, " AND ", explore_draft_words(draft, test->value - 2, test->to));
+    }
+    for (size_t i = 0; i < rows->count && words != NULL; i++) {
+        words = strcmp(rows->items[i], words) != 0 ? words : NULL;
+    }
+    if (words != NULL) {
+        sql_push(&draft->arena, rows, words);
+    }
+}
+
+static const char *select_of(struct explore_draft *draft, const struct explore_block *block,
+                             const struct sql_index *key, const struct sql_names *rows, bool is_one) {
+    const char *columns = explore_draft_columns(draft, key), *where = NULL;
+    for (size_t i = 0; i < rows->count; i++) {
+        where = explore_draft_join(draft, where, key->declared == 1 ? ", " : ") OR (", rows->items[i]);
+    }
+    where = key->declared == 1 ? explore_draft_format(draft, is_one ? "%s = %s" : "%s IN (%s)", columns, where)
+                               : explore_draft_format(draft, rows->count == 1 ? "%s" : "(%s)", where);
+    where = is_one ? where : explore_draft_join(draft, where, " ORDER BY ", columns);
+    const char *table = explore_draft_table(draft, key->relation);
+    return draft->dialect == SQL_SQLSERVER
+               ? explore_draft_format(draft, "SELECT %s FROM %s WITH (UPDLOCK) WHERE %s", columns, table, where)
+               : explore_draft_format(draft, "SELECT %s FROM %s WHERE %s %s", columns, table, where,
+                                      explore_remedy_lock_clause(draft, block, key->relation));
+}
+
+static void lock_rows(struct explore_draft *draft, const struct explore_block *block, struct explore_edits *edits) {
+    struct explore_edits locks = {0};
+    const struct explore_part *next = block->first;
+    bool is_needed = false;
+    for (const struct sql_relation **relation = draft->relations; *relation != NULL; relation++) {
+        const struct explore_part *first = NULL;
+        struct sql_names rows = {0};
+        for (const struct explore_part *part = block->first; part <= block->last; part++) {
+            const struct sql_index *key = part->outline->key;
+            if (key != NULL && key->relation == *relation && explore_part_locks_rows(part) &&
+                (first == NULL || key == first->outline->key) && is_known(draft, block, part)) {
+                first = first != NULL ? first : part;
+                add_rows(draft, part, &rows);
+            }
+        }
+        if (first != NULL) {
+            bool is_one = rows.count == 1 && first->outline->is_one_row;
+            explore_edits_insert(draft, &locks, block->first, EXPLORE_SPOT_LOCK,
+                                 select_of(draft, block, first->outline->key, &rows, is_one));
+            /* A block that begins by locking these rows in this order needs no further statement. */
+            is_needed |= !is_one || first != next;
+            next++;
+        }
+    }
+    if (is_needed) {
+        explore_edits_add_all(draft, edits, &locks);
+    }
+}
+
+void explore_remedy_prelock(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_PRELOCK, .title = "lock the rows first, in a fixed order"};
+    for (size_t i = 0; i < draft->blocks.count && draft->dialect != SQL_SQLITE; i++) {
+        if (draft->blocks.items[i].writes && !draft->blocks.items[i].is_loose) {
+            lock_rows(draft, &draft->blocks.items[i], &remedy.edits);
+        }
+    }
+    explore_remedies_add(draft, out, remedy);
+}

@@ -1,0 +1,43 @@
+/* explore_remedy_schedule.c - FOR UPDATE in the short notation: u1(x) in place of r1(x). */
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/check/schedule/schedule.h"
+#include "sim/explore/cure/explore_remedy.h"
+
+/* Whether the transaction later changes a row of the read. */
+static bool is_upgraded(const struct schedule *schedule, const struct schedule_step *read) {
+    for (const struct schedule_step *step = read + 1; step < schedule->steps + schedule->step_count; step++) {
+        bool writes = step->txn == read->txn && (step->kind == SCHEDULE_WRITE || step->kind == SCHEDULE_DELETE);
+        for (uint32_t i = 0; writes && step->row_count > 0 && i < read->row_count; i++) {
+            if (schedule->row_list[read->first_row + i] == schedule->row_list[step->first_row]) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void explore_remedy_schedule(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy remedy = {.kinds = EXPLORE_CURE_FOR_UPDATE, .title = "read with FOR UPDATE"};
+    struct schedule_book book = {0};
+    const char *bytes = text_string(&draft->bytes);
+    schedule_parse(&book, SCHEDULE_ARGUMENT, bytes, draft->bytes.length, NULL);
+    for (size_t i = 0; book.count > 0 && i < book.schedules->step_count; i++) {
+        const struct schedule_step *step = &book.schedules->steps[i];
+        size_t at = 0;
+        for (uint32_t line = 1; line < step->line && at < draft->bytes.length; line++) {
+            at += strcspn(bytes + at, "\n") + 1;
+        }
+        at += step->column - 1;
+        if ((step->kind == SCHEDULE_READ || step->kind == SCHEDULE_SHARE_LOCK) && at < draft->bytes.length &&
+            strchr("rRsS", bytes[at]) != NULL && isdigit((unsigned char)bytes[at + 1]) &&
+            is_upgraded(book.schedules, step)) {
+            explore_edits_add(
+                draft, &remedy.edits,
+                (struct explore_edit){.spot = EXPLORE_SPOT_INSIDE, .from = at, .to = at + 1, .text = "u"});
+        }
+    }
+    schedule_book_free(&book);
+    explore_remedies_add(draft, out, remedy);
+}

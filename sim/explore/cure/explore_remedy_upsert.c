@@ -1,0 +1,217 @@
+/* explore_remedy_upsert.c - lets an INSERT handle an existing row itself.
+ *
+ * A *probe* is the statement before the INSERT that names the same unique key. It shows what must happen to an existing
+ * row: a DELETE replaces it, and an UPDATE changes it. A SELECT keeps it, unless the other branch has an UPDATE. */
+#include "sim/explore/cure/explore_remedy.h"
+#include "sim/sql/read/sql_grammar.h"
+
+struct explore_upsert {
+    struct explore_draft *draft;
+    const struct explore_part *insert, *probe;
+    const struct sql_index *key;
+    struct explore_remedy *remedy;
+};
+
+/* Whether the probe tests the inserted key and nothing else. */
+static bool probes(struct explore_draft *draft, const struct explore_outline *probe,
+                   const struct explore_outline *insert) {
+    bool fits = probe->relation == insert->relation && probe->is_one_row && probe->tests.count == probe->key->declared;
+    for (size_t i = 0; fits && i < probe->tests.count; i++) {
+        fits = explore_terms_have(draft, &insert->sets, &probe->tests.items[i]);
+    }
+    /* ON DUPLICATE KEY names no index, so it would also hide a duplicate in another one. */
+    for (size_t i = 0; fits && sql_is_innodb(draft->dialect) && i < insert->relation->indexes.count; i++) {
+        const struct sql_index *other = insert->relation->indexes.items[i];
+        fits = other == probe->key || other->primary || !explore_index_is_key(other);
+    }
+    return fits;
+}
+
+static const char *take_new_value(const struct explore_upsert *upsert, int column) {
+    struct explore_draft *draft = upsert->draft;
+    const char *name = explore_draft_column(draft, upsert->key->relation, column);
+    return explore_draft_format(draft, sql_is_innodb(draft->dialect) ? "%s = VALUES(%s)" : "%s = excluded.%s", name,
+                                name);
+}
+
+/* Without `sets`, an existing row stays as it is. */
+static void add_clause(const struct explore_upsert *upsert, const char *sets) {
+    struct explore_draft *draft = upsert->draft;
+    const struct explore_part *insert = upsert->insert;
+    const struct sql_token *end = explore_token_find(insert->tokens, "returning");
+    const char *clause, *name = explore_draft_column(draft, upsert->key->relation, upsert->key->columns.items[0]);
+    if (sql_is_innodb(draft->dialect)) {
+        clause = explore_draft_format(draft, "ON DUPLICATE KEY UPDATE %s",
+                                      sets != NULL ? sets : explore_draft_join(draft, name, " = ", name));
+    } else {
+        if (sets == NULL && insert->statement->stores.count > 0) { /* DO NOTHING would return no row */
+            sets = take_new_value(upsert, upsert->key->columns.items[0]);
+        } else if (sets == NULL && end < insert->stop) {
+            upsert->remedy->advice = "If the INSERT returns no row, read the existing one.";
+        }
+        clause = explore_draft_format(draft, "ON CONFLICT (%s) DO %s%s", explore_draft_columns(draft, upsert->key),
+                                      sets != NULL ? "UPDATE SET " : "NOTHING", sets != NULL ? sets : "");
+    }
+    explore_edits_replace(draft, &upsert->remedy->edits, insert,
+                          explore_token_find(insert->tokens, "on conflict|on duplicate key|returning"), end, clause);
+}
+
+/* Whether the INSERT already gives this column of an existing row the inserted value. */
+static bool overwrites(const struct explore_part *insert, int column) {
+    const struct sql_query *query = insert->statement->query;
+    const struct explore_term *value = explore_terms_find(&insert->outline->sets, column);
+    for (size_t i = 0; i < query->assignments.count && value != NULL && query->input->rows.count == 1; i++) {
+        const struct sql_assignment *set = &query->assignments.items[i];
+        if (sql_column_find(insert->outline->relation, set->name) == column) {
+            return (set->expr->table != NULL && sql_same_name(set->expr->table, "excluded")) ||
+                   sql_expr_equal(set->expr, query->input->rows.items[0].items[value - insert->outline->sets.items]);
+        }
+    }
+    return false;
+}
+
+/* A DELETE that can reach the rows of another table must stay. */
+static void replace_delete(const struct explore_upsert *upsert) {
+    const struct sql_relation *relation = upsert->key->relation;
+    const struct explore_part *insert = upsert->insert;
+    if (relation->children.count > 0 || upsert->probe->branch != insert->branch ||
+        upsert->probe->statement->query->items.count > 0) {
+        return;
+    }
+    const char *sets = NULL;
+    bool is_ready = insert->statement->query->conflict == SQL_CONFLICT_UPDATES;
+    for (size_t i = 0; i < relation->shown.count; i++) {
+        int number = relation->shown.items[i];
+        const struct sql_column *column = &relation->columns.items[number];
+        if (sql_numbers_have(&upsert->key->columns, upsert->key->declared, number) || column->generated != NULL) {
+            continue;
+        }
+        if (column->sequence != NULL && explore_terms_find(&insert->outline->sets, number) == NULL) {
+            upsert->remedy->advice = explore_draft_format(upsert->draft, "An existing row keeps its %s.", column->name);
+        } else {
+            sets = explore_draft_join(upsert->draft, sets, ", ", take_new_value(upsert, number));
+            is_ready = is_ready && overwrites(insert, number);
+        }
+    }
+    if (!is_ready) {
+        add_clause(upsert, sets);
+    }
+    explore_edits_remove(upsert->draft, &upsert->remedy->edits, upsert->probe);
+    upsert->remedy->title = "drop the DELETE, and let an upsert replace the row";
+}
+
+/* The assignments of an UPDATE as those of the upsert, or NULL. PostgreSQL needs the table before a column. */
+static const char *sets_of(const struct explore_upsert *upsert, const struct explore_part *update) {
+    struct explore_draft *draft = upsert->draft;
+    const char *sets = NULL, *table = explore_draft_name(draft, upsert->insert->outline->source->alias);
+    const char *prefix = sql_is_innodb(draft->dialect) ? "" : explore_draft_format(draft, "%s.", table);
+    for (size_t i = 0; i < update->outline->sets.count; i++) {
+        const struct explore_term *set = &update->outline->sets.items[i];
+        const char *value = explore_tokens_on_row(draft, update, set->value, set->to, upsert->probe, prefix);
+        if (value == NULL || set->column < 0) {
+            return NULL;
+        }
+        const char *name = explore_draft_column(draft, upsert->key->relation, set->column);
+        sets = explore_draft_join(draft, sets, ", ", explore_draft_join(draft, name, " = ", value));
+    }
+    return sets;
+}
+
+/* The \if, if there is one, may have no write but the INSERT and an UPDATE of the same row in its other branch. With
+ * `is_short`, the upsert replaces the probe and the whole \if. */
+static void replace_test(const struct explore_upsert *upsert, bool is_short) {
+    struct explore_draft *draft = upsert->draft;
+    const struct explore_part *insert = upsert->insert, *probe = upsert->probe;
+    const struct explore_part *update = probe->outline->verb == SQL_UPDATE ? probe : NULL;
+    const struct explore_part *test = insert->branch != probe->branch ? explore_part_condition(insert) : NULL;
+    bool may_drop = test != NULL
+                        ? test->branch == probe->branch && explore_token_find(test->tokens, "and|or") == test->stop
+                        : insert->branch == probe->branch;
+    struct explore_edits dropped = {0};
+    for (const struct explore_part *part = test; part != NULL;
+         part = part->statement->command == SQL_ENDIF ? NULL : part + 1) {
+        const struct explore_outline *own = part->outline;
+        if (part == insert) {
+            continue;
+        }
+        if (update == NULL && own->verb == SQL_UPDATE && part->branch != insert->branch && own->is_one_row &&
+            own->tests.count == own->key->declared && explore_outline_is_same_row(draft, probe, part)) {
+            update = part;
+        } else if (part != test && part->statement->command < SQL_ELSE) {
+            if (part->statement->command >= SQL_IF ||
+                (part->statement->query != NULL && sql_query_changes(part->statement->query))) {
+                return;
+            }
+            may_drop = false;
+        }
+        explore_edits_remove(draft, &dropped, part);
+    }
+    const char *sets = update != NULL ? sets_of(upsert, update) : NULL;
+    if (update != NULL && (sets == NULL || !may_drop || update->statement->query->items.count > 0)) {
+        return;
+    }
+    add_clause(upsert, sets);
+    if (may_drop && (is_short || update != NULL)) {
+        if (probe->statement->stores.count == 0 || test == NULL) {
+            explore_remedy_drop_unused(draft, probe, &dropped);
+        }
+        explore_edits_add_all(draft, &upsert->remedy->edits, &dropped);
+        upsert->remedy->title = "replace the test and the INSERT with one upsert";
+    }
+}
+
+/* INSERT ... SELECT ... WHERE NOT EXISTS contains its probe. */
+static void replace_subquery(struct explore_upsert *upsert) {
+    struct explore_draft *draft = upsert->draft;
+    const struct explore_part *insert = upsert->insert;
+    const struct explore_outline *own = insert->outline;
+    struct explore_outline probe =
+        explore_outline_of_read(draft, insert, insert->uses.items[insert->uses.items[0].source == own->source].source);
+    if (own->tests.count == 1 && probes(draft, &probe, own)) {
+        const char *values =
+            explore_draft_words(draft, own->sets.items[0].from, own->sets.items[own->sets.count - 1].to);
+        explore_edits_replace(draft, &upsert->remedy->edits, insert, own->sets.items[0].from - 1, own->end,
+                              explore_draft_format(draft, "VALUES (%s)", values));
+        upsert->key = probe.key;
+        add_clause(upsert, NULL);
+    }
+}
+
+static void add_upsert(struct explore_upsert upsert, bool is_short) {
+    const struct explore_part *insert = upsert.insert;
+    enum sql_conflict conflict = insert->statement->query->conflict;
+    if (insert->uses.count == 2 && sql_phrase_at(insert->outline->where, "where not exists") > 0) {
+        replace_subquery(&upsert);
+        return;
+    }
+    for (const struct explore_part *part = explore_session_of(upsert.draft, insert)->first; part < insert; part++) {
+        bool is_other_branch =
+            part->branch != insert->branch && part->branch != NULL && part->branch == explore_part_condition(insert);
+        if (!is_other_branch && part->outline->verb != SQL_INSERT &&
+            probes(upsert.draft, part->outline, insert->outline)) {
+            upsert.probe = part;
+            upsert.key = part->outline->key;
+        }
+    }
+    if (upsert.probe != NULL && upsert.probe->outline->verb == SQL_DELETE && conflict != SQL_CONFLICT_REPLACES) {
+        replace_delete(&upsert);
+    } else if (upsert.probe != NULL && conflict == SQL_CONFLICT_FAILS) {
+        replace_test(&upsert, is_short);
+    }
+}
+
+void explore_remedy_upserts(struct explore_draft *draft, struct explore_remedies *out) {
+    for (int is_short = 0; is_short < 2 && draft->dialect != SQL_SQLSERVER && draft->dialect != SQL_ORACLE;
+         is_short++) {
+        struct explore_remedy remedy = {
+            .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_long_shot = !is_short};
+        for (size_t i = 0; i < draft->parts.count; i++) {
+            const struct explore_part *part = &draft->parts.items[i];
+            if (part->outline->verb == SQL_INSERT && part->outline->sets.count > 0) {
+                add_upsert((struct explore_upsert){.draft = draft, .insert = part, .remedy = &remedy}, is_short);
+            }
+        }
+        explore_remedy_drop_reads(draft, &remedy.edits);
+        explore_remedies_add(draft, out, remedy);
+    }
+}

@@ -1,0 +1,133 @@
+/* explore_remedy_write.c - moves the client's arithmetic or its test into the UPDATE, which sees the latest row. */
+#include "sim/explore/cure/explore_remedy.h"
+
+/* Whether the read always runs before the UPDATE, and no branch between them changes the table. The play of the session
+ * alone tests the other statements between them. */
+static bool leads_to(struct explore_draft *draft, const struct explore_part *read, const struct explore_part *write) {
+    for (const struct explore_part *part = read + 1; part < write; part++) {
+        bool is_alternative = write->branch != NULL && write->branch->statement->command == SQL_ELSE &&
+                              part->branch == write->branch->branch;
+        if (part->branch == read->branch
+                ? part->statement->command > SQL_IF
+                : part->branch != write->branch && !is_alternative &&
+                      explore_part_use(draft, part, read->outline->relation) > EXPLORE_USE_READ) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Replaces the values that come from the read. Returns false if one of them stays. */
+static bool compute_in_update(struct explore_draft *draft, const struct explore_part *read,
+                              const struct explore_part *write, struct explore_edits *edits) {
+    bool is_done = true;
+    for (size_t i = 0; i < write->outline->sets.count; i++) {
+        const struct explore_term *set = &write->outline->sets.items[i];
+        if (explore_tokens_depend(draft, write, set->value, set->to, read)) {
+            const char *value = explore_tokens_on_row(draft, write, set->value, set->to, read, "");
+            if (value != NULL && explore_outline_is_same_row(draft, read, write)) {
+                explore_edits_replace(draft, edits, write, set->value, set->to, value);
+            } else {
+                is_done = false;
+            }
+        }
+    }
+    return is_done;
+}
+
+/* The UPDATE must not test a value that it replaces, because that is optimistic locking. */
+static void add_arithmetic(struct explore_draft *draft, const struct explore_part *read,
+                           const struct explore_part *write, struct explore_remedy *remedy) {
+    for (size_t i = 0; i < write->outline->tests.count; i++) {
+        const struct explore_term *test = &write->outline->tests.items[i];
+        if (explore_outline_sets(draft, write->outline, test) &&
+            explore_tokens_depend(draft, write, test->from, test->to, read)) {
+            return;
+        }
+    }
+    (void)compute_in_update(draft, read, write, &remedy->edits);
+}
+
+/* Any other write would still run when the guarded UPDATE changes no row. */
+static bool is_only_write(struct explore_draft *draft, const struct explore_part *read,
+                          const struct explore_part *write) {
+    for (const struct explore_part *part = read + 1; part < explore_session_of(draft, read)->end; part++) {
+        if (part != write && part->statement->query != NULL && sql_query_changes(part->statement->query)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static const char *add_condition(struct explore_draft *draft, const char *guard, const char *words, bool has_or) {
+    return explore_draft_join(draft, guard, " AND ", has_or ? explore_draft_format(draft, "(%s)", words) : words);
+}
+
+/* The read's tests of the columns that the UPDATE changes, and the condition of the \if around the UPDATE; or NULL. */
+static const char *guard_of(struct explore_draft *draft, const struct explore_part *read,
+                            const struct explore_part *write) {
+    bool is_same_row = explore_outline_is_same_row(draft, read, write);
+    bool is_from_log = read->statement->stores.count == 0 && write->outline->key != NULL;
+    const char *guard = NULL;
+    for (size_t i = 0; i < read->outline->tests.count && (is_same_row || is_from_log); i++) {
+        const struct explore_term *test = &read->outline->tests.items[i];
+        const char *words = explore_tokens_on_row(draft, read, test->from, test->to, read, "");
+        if (words != NULL && explore_outline_sets(draft, write->outline, test) &&
+            !explore_terms_have(draft, &write->outline->tests, test)) {
+            guard = add_condition(draft, guard, words, explore_token_find(test->from, "or") < test->to);
+        }
+    }
+    const struct explore_part *test = explore_part_condition(write);
+    if (is_same_row && test != NULL && explore_tokens_depend(draft, test, test->tokens, test->stop, read)) {
+        const char *words = explore_tokens_on_row(draft, test, test->tokens + 1, test->stop, read, "");
+        if (words != NULL) {
+            words = test == write->branch ? words : explore_draft_format(draft, "(%s) IS NOT TRUE", words);
+            guard = add_condition(draft, guard, words, explore_token_find(test->tokens, "or") < test->stop);
+        }
+    }
+    return guard;
+}
+
+/* A stale value would pass the guard, so the UPDATE does its arithmetic too. */
+static void add_guard(struct explore_draft *draft, const struct explore_part *read, const struct explore_part *write,
+                      struct explore_remedy *remedy) {
+    const struct explore_outline *outline = write->outline;
+    const char *guard = is_only_write(draft, read, write) ? guard_of(draft, read, write) : NULL;
+    struct explore_edits values = {0};
+    if (guard == NULL || explore_token_find(outline->where, "or") < outline->end ||
+        !compute_in_update(draft, read, write, &values)) {
+        return;
+    }
+    remedy->kinds |= values.count > 0 ? EXPLORE_CURE_ARITHMETIC : 0;
+    explore_edits_add_all(draft, &remedy->edits, &values);
+    explore_edits_replace(draft, &remedy->edits, write, outline->end, outline->end,
+                          explore_draft_join(draft, outline->where < outline->end ? "AND" : "WHERE", " ", guard));
+}
+
+void explore_remedy_writes(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy arithmetic = {.kinds = EXPLORE_CURE_ARITHMETIC, .title = "let the UPDATE do the arithmetic"};
+    struct explore_remedy guard = {.kinds = EXPLORE_CURE_GUARD,
+                                   .title = "repeat the read's condition in the UPDATE",
+                                   .advice = "Test the UPDATE's row count: 0 means that another session was first."};
+    for (size_t i = 0; i < draft->parts.count; i++) {
+        const struct explore_part *write = &draft->parts.items[i];
+        if (write->outline->verb != SQL_UPDATE || write->outline->relation == NULL) {
+            continue;
+        }
+        for (const struct explore_part *read = explore_session_of(draft, write)->first; read < write; read++) {
+            if (read->outline->verb == SQL_SELECT && read->outline->relation == write->outline->relation &&
+                leads_to(draft, read, write)) {
+                add_arithmetic(draft, read, write, &arithmetic);
+                add_guard(draft, read, write, &guard);
+            }
+        }
+    }
+    struct explore_remedy shorter = {.kinds = arithmetic.kinds,
+                                     .title = "let the UPDATE do the arithmetic, and drop the read"};
+    explore_edits_add_all(draft, &shorter.edits, &arithmetic.edits);
+    explore_remedy_drop_reads(draft, &shorter.edits);
+    arithmetic.is_long_shot = shorter.edits.count > arithmetic.edits.count;
+    explore_remedies_add(draft, out, arithmetic);
+    explore_remedies_add(draft, out, shorter);
+    explore_remedies_add(draft, out, guard);
+}
