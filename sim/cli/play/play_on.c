@@ -38,13 +38,13 @@ static void check_flags(const struct play_request *request) {
             cli_bad_usage(request->command, "%s does not work with --on", flags[i].name);
         }
     }
+}
+
+/* A URL of MySQL may lead to MariaDB. */
+void play_on_check_algorithm(struct play_request *request, enum sql_dialect served) {
     if (request->algorithms.count > 1) {
         cli_bad_usage(request->command, "--on takes one algorithm, because the server runs at one level");
     }
-}
-
-/* Leaves the chosen algorithm in the request, or else the product's. A URL of MySQL may lead to MariaDB. */
-static void check_algorithm(struct play_request *request, enum sql_dialect served) {
     const char *product = sql_level_algorithm(served);
     if (request->algorithms.count == 0) {
         cli_add_algorithms(request->command, product, &request->algorithms);
@@ -60,10 +60,9 @@ static void check_algorithm(struct play_request *request, enum sql_dialect serve
     play_request_check_settings(request);
 }
 
-/* Without flags for the algorithm, a file can name one of the same product. */
-static const struct cc_ops *default_algorithm(const struct play_request *request, const struct play_input *input,
-                                              enum sql_dialect served) {
-    const struct cc_ops *named = cc_find(play_request_sql_algorithm(request, &input->text));
+const struct cc_ops *play_on_default_algorithm(const struct play_request *request, const struct text *input,
+                                               enum sql_dialect served) {
+    const struct cc_ops *named = cc_find(play_request_sql_algorithm(request, input));
     bool fits = request->settings.count == 0 && sql_play_dialect(named, NULL) == served;
     return fits ? named : cc_find(sql_level_algorithm(served));
 }
@@ -135,7 +134,7 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     int status = LAB_INTERRUPTED;
     play_sessions_print_title(request);
     if (read_script(&live, input, sql_play_dialect(algorithm, options)) && live_script_check(&live) &&
-        live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm, NULL)) {
+        live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm)) {
         if (!request->on.existing_tables) {
             remarks.note = NULL;
             predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &live, &play,
@@ -181,7 +180,8 @@ static int play_inputs(struct play_request *request, const struct play_input *in
         request->argument = request->arguments.items[i];
         request->source = inputs[i].source;
         const struct cc_ops *algorithm =
-            is_chosen ? request->algorithms.items[0] : default_algorithm(request, &inputs[i], target.driver->dialect);
+            is_chosen ? request->algorithms.items[0]
+                      : play_on_default_algorithm(request, &inputs[i].text, target.driver->dialect);
         int end = play_file(request, &inputs[i], &target, algorithm);
         status = MAX(status, end);
     }
@@ -193,7 +193,7 @@ int play_on(struct play_request *request) {
     enum sql_dialect dialect = live_order_dialect(&request->on);
     bool is_chosen = request->algorithms.count > 0, good = true;
     check_flags(request);
-    check_algorithm(request, dialect);
+    play_on_check_algorithm(request, dialect);
     struct play_input *inputs = mem_new(request->arguments.count, sizeof *inputs);
     for (size_t i = 0; i < request->arguments.count; i++) {
         good = take_input(request, i, &inputs[i], dialect) && good;

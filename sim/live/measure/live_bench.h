@@ -118,16 +118,6 @@ void live_user_advance(struct live_bench *bench, struct live_user *user);
 /* Gives the free connections to the users and arrivals that have waited longest. */
 void live_users_admit(struct live_bench *bench);
 
-/* ---- live_error.c ---- */
-
-enum live_verdict {
-    LIVE_CONFLICT, /* the transaction is repeated */
-    LIVE_REFUSAL,  /* a constraint or a trigger has refused the change, so the type ends */
-    LIVE_MISTAKE   /* the run stops, because the error would hide in the count of rollbacks */
-};
-/* Sets *reason to that of a conflict, or else to REASON_NONE. */
-enum live_verdict live_error_judge(const struct live_answer *answer, enum reason *reason);
-
 /* ---- live_tally.c ---- */
 
 enum live_end { LIVE_COMMITTED, LIVE_ROLLED_BACK, LIVE_GAVE_UP };

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/exec/backoff.h"
+#include "sim/live/driver/live_error.h"
 #include "sim/live/measure/live_bench.h"
 #include "sim/live/script/live_fence.h"
 
@@ -183,7 +184,8 @@ static void take_answer(struct live_bench *bench, struct live_user *user, int64_
         if (!answer->in_block && statement->command != SQL_SET_TRANSACTION) {
             sql_bookmark_set(&user->bookmark, &user->session, user->position);
         }
-    } else if (answer->is_lost || live_error_judge(answer, &user->reason) == LIVE_MISTAKE) {
+    } else if (answer->is_lost ||
+               live_error_judge(answer->code, text_string(&answer->message), &user->reason) == LIVE_MISTAKE) {
         stop_run(bench, user);
     } else {
         if (strcmp(answer->code, "1205") == 0 && strcasestr(statement->text, "nowait") != NULL) {

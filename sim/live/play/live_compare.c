@@ -21,7 +21,8 @@ struct live_comparison {
     const struct sql_play *predicted;
     struct sql_remarks *remarks;
     unsigned chances;
-    bool is_cut; /* the model went on after a timeout for which the player did not wait */
+    bool has_waits; /* they are compared too */
+    bool is_cut;    /* the model went on after a timeout for which the player did not wait */
 };
 
 static void add_remark(struct sql_play *measured, struct sql_remarks *remarks, struct sql_remark remark,
@@ -253,7 +254,7 @@ static void compare_step(struct live_comparison *comparison, uint32_t step) {
     }
     bool is_same = real->outcome == model->outcome && (real->code == NULL || strcmp(real->code, model->code) == 0);
     /* The moment of a timeout depends on the speed of the machine. */
-    if (!is_same || model->failure.reason != REASON_TIMEOUT) {
+    if (comparison->has_waits && (!is_same || model->failure.reason != REASON_TIMEOUT)) {
         compare_waits(comparison, step);
     }
     struct text words = {0};
@@ -319,9 +320,11 @@ static bool is_cut(const struct sql_play *measured, const struct sql_play *predi
     return found;
 }
 
-void live_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks) {
+static void compare(struct sql_play *measured, const struct sql_play *predicted, bool has_waits,
+                    struct sql_remarks *remarks) {
     const struct sql_script *script = measured->script;
-    struct live_comparison comparison = {.measured = measured, .predicted = predicted, .remarks = remarks};
+    struct live_comparison comparison = {
+        .measured = measured, .predicted = predicted, .remarks = remarks, .has_waits = has_waits};
     comparison.chances =
         chances_of(&script->setup, script->values.dialect) | chances_of(&script->steps, script->values.dialect);
     comparison.is_cut = is_cut(measured, predicted);
@@ -339,4 +342,14 @@ void live_compare(struct sql_play *measured, const struct sql_play *predicted, s
                             ? "the file draws random numbers, so ccsim compares the number of rows, but no values"
                             : "values of the clock and new UUIDs are not compared";
     }
+}
+
+void live_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks) {
+    compare(measured, predicted, true, remarks);
+}
+
+bool live_compare_results(struct sql_play *measured, const struct sql_play *predicted) {
+    struct sql_remarks remarks = {0};
+    compare(measured, predicted, false, &remarks);
+    return remarks.differences == 0;
 }

@@ -6,6 +6,8 @@
 
 /* Adds a remark for each difference. The remarks live in the arena of `measured`. */
 void live_compare(struct sql_play *measured, const struct sql_play *predicted, struct sql_remarks *remarks);
+/* Whether the results of the steps and the final rows agree. Waits may differ. */
+bool live_compare_results(struct sql_play *measured, const struct sql_play *predicted);
 /* Adds a remark below the last event of a step, or at the end for SQL_PLAY_NONE. It frees `words`. */
 void live_compare_remark(struct sql_play *measured, struct sql_remarks *remarks, uint32_t step, bool is_plan,
                          struct text *words);

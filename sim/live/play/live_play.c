@@ -6,9 +6,12 @@
 #include <string.h>
 
 #include "sim/cc/cc.h"
+#include "sim/live/driver/live_error.h"
+#include "sim/live/play/live_plan.h"
 #include "sim/live/play/live_record.h"
 #include "sim/live/play/live_seats.h"
 #include "sim/sql/read/sql_token.h"
+#include "sim/sql/session/sql_stage.h"
 
 #define TIMEOUT_PATIENCE_NS INT64_C(60000000000)
 
@@ -21,12 +24,14 @@ struct live_participant {
     /* A bit for each of `timeout_names` that is set, and one from SHORT_SHIFT on if it is short. SET LOCAL uses the bits
      * from LOCAL_SHIFT on. */
     unsigned timeouts;
+    bool has_savepoint, has_given_up;
 };
 
 struct live_player {
     struct live_script *live;
     struct sql_play *play;
     const char **sent;
+    bool is_explored;
     struct live_seats seats;
     struct live_participant clients[SQL_SESSIONS_MAX];
     bool *is_broken;    /* for each invariant */
@@ -34,7 +39,7 @@ struct live_player {
     uint32_t committer; /* the latest step that may have committed, or SQL_PLAY_NONE */
 };
 
-static bool goes_on(const struct live_player *player) { return !player->live->mistake.found && !live_interrupted(); }
+static bool goes_on(const struct live_player *player) { return live_script_goes_on(player->live); }
 
 static struct sql_play_event *note(struct live_player *player, enum sql_play_event_kind kind, uint32_t step) {
     struct sql_play *play = player->play;
@@ -49,16 +54,16 @@ static struct sql_play_event *note(struct live_player *player, enum sql_play_eve
 static const char *const timeout_names[] = {"lock_timeout", "statement_timeout", "innodb_lock_wait_timeout",
                                             "lock_wait_timeout", "busy_timeout"};
 
-/* Whether the first number of the text is at most SQL_SHORT_TIMEOUT_NS. Without a unit, it counts `unit_ns`. */
-static bool is_short(const char *text, int64_t unit_ns) {
+/* Whether the first number of the text is a short timeout. Without a unit, it counts `unit_ns`. */
+static bool is_short(const struct live_player *player, const char *text, int64_t unit_ns) {
+    int64_t most_ns = player->is_explored ? LIVE_SECOND_NS - 1 : SQL_SHORT_TIMEOUT_NS;
     char value[32] = {0};
     int64_t number = 0;
     text += strcspn(text, "0123456789");
     size_t length = strcspn(text, "',;)");
     memcpy(value, text, length < sizeof value ? length : sizeof value - 1);
-    return text_parse_integer(text_trim(value), &number)
-               ? number <= SQL_SHORT_TIMEOUT_NS / unit_ns
-               : !text_parse_duration(value, &number) || number <= SQL_SHORT_TIMEOUT_NS;
+    return text_parse_integer(text_trim(value), &number) ? number <= most_ns / unit_ns
+                                                         : !text_parse_duration(value, &number) || number <= most_ns;
 }
 
 /* Follows `SET lock_timeout = '1s'` and the like. The value 0 or DEFAULT switches a timeout off. */
@@ -72,7 +77,8 @@ static void note_timeouts(const struct live_player *player, const char *text, un
             if (sql_token_is(&token, timeout_names[i])) {
                 bool is_on = strcspn(lexer.at, "123456789") < strcspn(lexer.at, ",");
                 unsigned both = 1u | 1u << SHORT_SHIFT;
-                unsigned bits = is_short(lexer.at, sql_is_innodb(lexer.dialect) ? 1000000000 : 1000000) ? both : 1u;
+                unsigned bits =
+                    is_short(player, lexer.at, sql_is_innodb(lexer.dialect) ? 1000000000 : 1000000) ? both : 1u;
                 *timeouts = (*timeouts & ~(both << (i + shift))) | (is_on ? bits : 0) << (i + shift);
             }
         }
@@ -117,6 +123,38 @@ static void test_invariants(struct live_player *player, bool is_last) {
     }
 }
 
+/* ---- Giving up after a conflict. PostgreSQL enforces that itself ---- */
+
+static void note_conflict(struct live_player *player, const struct sql_play_statement *step) {
+    const struct sql_statement *statement = step->statement;
+    struct live_participant *client = &player->clients[statement->session];
+    bool was_open = player->play->is_open[statement->session] || statement->command == SQL_BEGIN;
+    enum reason reason;
+    client->has_savepoint =
+        step->stays_open && (client->has_savepoint || strcasestr(statement->text, "savepoint") == statement->text);
+    client->has_given_up = player->is_explored && player->live->target->driver != &live_postgres && was_open &&
+                           statement->command != SQL_COMMIT && !client->has_savepoint && step->code != NULL &&
+                           live_error_judge(step->code, step->message, &reason) == LIVE_CONFLICT;
+}
+
+/* Returns whether the session omits the step. A COMMIT may become a ROLLBACK. */
+static bool drops(struct sql_play *play, struct live_participant *client, struct sql_play_statement *step) {
+    enum sql_command command = step->statement->command;
+    bool ends = command == SQL_COMMIT || command == SQL_ROLLBACK;
+    if (!client->has_given_up || command >= SQL_ASSIGN || sql_session_skips(&client->session)) {
+        return false;
+    }
+    client->has_given_up = !ends && command != SQL_BEGIN;
+    if (ends && play->is_open[step->statement->session]) {
+        struct sql_statement *rollback = sql_arena_copy(&play->arena, step->statement, sizeof *rollback);
+        rollback->command = SQL_ROLLBACK;
+        rollback->text = "ROLLBACK";
+        step->statement = rollback;
+        return false;
+    }
+    return command != SQL_BEGIN;
+}
+
 /* ---- Events ---- */
 
 static void note_wait(struct live_player *player, int session) {
@@ -147,6 +185,8 @@ static bool note_answer(struct live_player *player, int session) {
     }
     live_client_store(&client->session, step->statement, &link->answer);
     live_record_answer(player->play, step, &link->answer);
+    live_plan_follow_hint(link, player->sent[number], false);
+    note_conflict(player, step);
     if (step->outcome == SQL_PLAY_OK) {
         note_timeouts(player, step->statement->text, &client->timeouts);
     }
@@ -190,12 +230,14 @@ static void start(struct live_player *player, uint32_t number) {
     struct live_participant *client = &player->clients[session];
     struct live_seat *seat = &player->seats.items[session];
     struct text sql = {0};
-    enum live_turn turn = live_client_start(&client->session, step->statement, &sql);
+    step->is_dropped = drops(play, client, step);
+    enum live_turn turn = step->is_dropped ? LIVE_SKIPPED : live_client_start(&client->session, step->statement, &sql);
     step->ran_after = number < player->now ? player->now : step->ran_after;
     if (turn == LIVE_SENDS) {
         player->sent[number] = sql_arena_string(&play->arena, text_string(&sql), sql.length);
         step->outcome = SQL_PLAY_HANGS;
         client->current = number;
+        live_plan_follow_hint(seat->link, player->sent[number], true);
         seat->link->copy_data = step->statement->setting;
         seat->is_running = !live_send(seat->link, player->sent[number]);
     } else {
@@ -293,11 +335,11 @@ static void begin_record(struct live_play *play, struct live_script *live, const
     play->sent = sql_arena_new(&record->arena, live->script.steps.count + 1, sizeof *play->sent);
 }
 
-bool live_play_run(struct live_play *play, struct live_script *live, const struct cc_ops *algorithm,
-                   const size_t *order) {
+bool live_play_run(struct live_play *play, struct live_script *live, const struct cc_ops *algorithm) {
     const struct sql_script *script = &live->script;
     begin_record(play, live, algorithm);
     struct live_player player = {.live = live, .play = &play->record, .sent = play->sent, .committer = SQL_PLAY_NONE};
+    player.is_explored = play->is_explored;
     player.is_broken = sql_arena_new(&play->record.arena, script->invariants.count + 1, sizeof *player.is_broken);
     unsigned timeouts = 0;
     for (size_t i = 0; i < script->setup.count; i++) {
@@ -306,10 +348,12 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
     for (size_t i = 0; i < script->sessions.count; i++) {
         player.clients[i] = (struct live_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
         sql_session_init(&player.clients[i].session, &live->server, (int)i);
+        player.clients[i].session.draws = play->draws;
+        player.clients[i].session.host = play->host;
     }
     live_seats_open(&player.seats, live);
     for (size_t i = 0; i < script->steps.count && goes_on(&player); i++) {
-        issue(&player, script->steps.items[order != NULL ? order[i] : i]);
+        issue(&player, script->steps.items[i]);
     }
     for (struct live_participant *client; (client = first_to_time_out(&player)) != NULL && goes_on(&player);) {
         let_time_pass(&player, client);
@@ -319,7 +363,7 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
         sql_session_free(&player.clients[i].session);
     }
     test_invariants(&player, true);
-    if (goes_on(&player) && !live->target->order.existing_tables) {
+    if (goes_on(&player) && !play->skips_tables && !live->target->order.existing_tables) {
         live_record_tables(&play->record, live);
     }
     return goes_on(&player);

@@ -11,13 +11,18 @@
 #include "sim/play/sql/sql_play.h"
 
 struct live_play {
+    /* The caller may set these four. */
+    bool is_explored;  /* sessions give up as with `gives_up` in sql_play.h, and a timeout of a second counts as long */
+    bool skips_tables; /* the record gets no final rows */
+    int64_t (*draws)(struct sql_session *session, int64_t low, int64_t high); /* as in struct sql_session */
+    void *host;
+
     struct sql_play record; /* free it with sql_play_free, before the script */
     const char **sent;      /* for each step: its text with the values of its variables, or NULL if it was not sent */
 };
 
-/* Plays the script, which must be freshly loaded with the algorithm. `order` has the number of each of its steps once;
- * NULL is the written order. Returns false after a mistake or an interruption. Free the record in either case. */
-bool live_play_run(struct live_play *play, struct live_script *live, const struct cc_ops *algorithm,
-                   const size_t *order);
+/* Plays the script, which must be freshly loaded with the algorithm.
+ * Returns false unless live_script_goes_on. Free the record in either case. */
+bool live_play_run(struct live_play *play, struct live_script *live, const struct cc_ops *algorithm);
 
 #endif

@@ -8,7 +8,7 @@
 
 enum { LOOK_MS = 4, WAKE_MS = 25, CYCLE_MS = 500, SLICE_MS = 50 };
 
-static bool goes_on(const struct live_seats *seats) { return !seats->live->mistake.found && !live_interrupted(); }
+static bool goes_on(const struct live_seats *seats) { return live_script_goes_on(seats->live); }
 
 /* ---- Connections ---- */
 

@@ -96,6 +96,9 @@ void live_options_apply(struct live_script *live, const struct cc_ops *algorithm
             apply(live, &settings[i], algorithm, values);
         }
     }
+    if (driver == &live_sqlite && live->target->order.skips_sync) {
+        (void)greet(live, "PRAGMA synchronous = off");
+    }
     if (driver != &live_sqlite) {
         apply_level(live);
     } else if (strcmp(algorithm->name, "sqlite-wal") == 0 || product_mode(algorithm, values) != NULL) {

@@ -163,8 +163,21 @@ static void create_model(struct live_script *live) {
     }
 }
 
+static void unload(struct live_script *live) {
+    for (size_t i = 0; i < live->greeting.count; i++) {
+        mem_free(live->greeting.items[i]);
+    }
+    vector_free(&live->greeting);
+    live_disconnect(live->link);
+    if (live->server.script != NULL) {
+        sql_server_free(&live->server);
+    }
+    sql_arena_free(&live->schema.arena);
+}
+
 bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options) {
     enum sql_dialect written = live->script.values.dialect, served = live->target->driver->dialect;
+    unload(live);
     create_model(live);
     if (live->script.is_spec) {
         sql_refuse(&live->mistake, (struct sql_place){0}, "--on does not take a spec of the isolation tester");
@@ -187,6 +200,10 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
 }
 
 /* ---- After the set-up ---- */
+
+bool live_script_goes_on(const struct live_script *live) {
+    return !live->mistake.found && !live_interrupted() && (live->until_ns == 0 || live_now_ns() < live->until_ns);
+}
 
 struct live_link *live_script_connect(struct live_script *live) {
     struct live_link *link = connect_bare(live);
@@ -221,15 +238,7 @@ bool live_script_holds(struct live_script *live, const struct sql_invariant *inv
 }
 
 void live_script_free(struct live_script *live) {
-    for (size_t i = 0; i < live->greeting.count; i++) {
-        mem_free(live->greeting.items[i]);
-    }
-    vector_free(&live->greeting);
-    live_disconnect(live->link);
-    if (live->server.script != NULL) {
-        sql_server_free(&live->server);
-    }
-    sql_arena_free(&live->schema.arena);
+    unload(live);
     sql_script_free(&live->script);
     text_free(&live->mistake.message);
 }

@@ -17,7 +17,8 @@ enum { START_SECONDS = 120, WORDS_MAX = 16, CONNECTIONS_MIN = 100 };
 
 /* In a command, @ stands for the folder and # for the number of connections. */
 #define INNODB         " --no-defaults --datadir=@/data --tmpdir=@ --character-set-server=utf8mb4"
-#define INNODB_PREPARE INNODB " --innodb-flush-method=nosync --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0"
+#define INNODB_NO_SYNC " --innodb-flush-method=nosync --innodb-flush-log-at-trx-commit=0 --innodb-doublewrite=0"
+#define INNODB_PREPARE INNODB INNODB_NO_SYNC
 #define INNODB_SERVE   INNODB " --skip-networking --socket=@/socket --pid-file=@/pid --max-connections=#"
 
 static const struct live_product {
@@ -117,6 +118,10 @@ static bool spawn(struct live_server *server, char *program, const char *command
         } else {
             text_add_bytes(&line, *at == '@' ? server->folder : at, *at == '@' ? strlen(server->folder) : 1);
         }
+    }
+    if (server->skips_sync && command == products[server->driver->dialect].serve) {
+        text_add(&line,
+                 server->driver == &live_postgres ? " -F" : INNODB_NO_SYNC " --sync-binlog=0 --loose-debug-no-sync");
     }
     char *words[WORDS_MAX] = {program}, *rest = line.bytes;
     for (size_t i = 1; rest != NULL && i < WORDS_MAX - 1; i++) {

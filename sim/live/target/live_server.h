@@ -11,7 +11,8 @@
 struct live_server {
     const struct live_driver *driver;
     const char *folder;
-    pid_t process; /* 0: there is no temporary server */
+    bool skips_sync; /* give up durability for speed */
+    pid_t process;   /* 0: there is no temporary server */
 };
 
 /* Returns when the server accepts connections at `url`. `driver` and `folder` must be set. */

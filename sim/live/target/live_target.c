@@ -242,7 +242,8 @@ static bool locate(struct live_target *target, const char *word, struct text *er
         text_add(&target->url, "%s/scratch.db", target->folder.work.bytes);
         return true;
     }
-    target->server = (struct live_server){.driver = target->driver, .folder = target->folder.work.bytes};
+    target->server = (struct live_server){
+        .driver = target->driver, .folder = target->folder.work.bytes, .skips_sync = target->order.skips_sync};
     size_t connections = target->order.connections + LIVE_SPARE_CONNECTIONS + RESERVED_CONNECTIONS;
     return live_server_start(&target->server, connections, &target->url, error);
 }

@@ -16,6 +16,7 @@ struct live_order {
     const char *word;     /* the value of --on */
     bool existing_tables; /* work in the database of the URL, without a set-up */
     bool yes;             /* do not ask before that */
+    bool skips_sync;      /* nothing is timed, so a temporary database need not wait for the disk */
     size_t connections;   /* the most that the caller's clients need at one time */
 };
 

@@ -1,7 +1,7 @@
-/* live_error.c - what a server's error means for the transaction. */
-#include <string.h>
+#include "sim/live/driver/live_error.h"
 
-#include "sim/live/measure/live_bench.h"
+#include <stdbool.h>
+#include <string.h>
 
 static const struct live_error {
     const char *code, *words; /* the message must contain `words` */
@@ -35,11 +35,10 @@ static const struct live_error {
     {"SQLITE_BUSY_SNAPSHOT", "", REASON_BUSY_SNAPSHOT},
 };
 
-enum live_verdict live_error_judge(const struct live_answer *answer, enum reason *reason) {
-    const char *code = answer->code;
+enum live_verdict live_error_judge(const char *code, const char *message, enum reason *reason) {
     *reason = REASON_NONE;
     for (const struct live_error *error = errors; error < errors + sizeof errors / sizeof *errors; error++) {
-        if (strcmp(code, error->code) == 0 && strstr(text_string(&answer->message), error->words) != NULL) {
+        if (strcmp(code, error->code) == 0 && strstr(message, error->words) != NULL) {
             *reason = error->reason;
             return error->reason != REASON_NONE ? LIVE_CONFLICT : LIVE_REFUSAL;
         }
