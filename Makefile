@@ -154,7 +154,7 @@ check-postgres: ## calibrate on a temporary PostgreSQL server, and compare the p
 	@scripts/check_postgres.sh $(BUILD)
 
 .PHONY: check-live
-check-live: ## test run --on and play --on with temporary PostgreSQL and MariaDB servers, and MySQL if it is installed
+check-live: ## test --on with temporary PostgreSQL and MariaDB servers, and MySQL if it is installed
 	@scripts/setup.sh live
 	@+$(MAKE) --no-print-directory all
 	@scripts/test.sh $(BUILD) $$(($(JOBS) + 1)) tests/live/*.bats

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/cli/on_flags.h"
+
 enum {
     KEY_SET = 's',
     KEY_LEVEL = 256,
@@ -36,6 +38,9 @@ static const struct argp_option options[] = {
     {"fix", KEY_FIX, NULL, 0, "try the usual cures, search each one, and print the safe ones with their throughput", 0},
     {"costs", KEY_COSTS, "CONFIG", 0,
      "time the cures with the costs of this config, such as one from `ccsim calibrate'", 0},
+    {"on", ON_TARGET, "TARGET", 0,
+     "test the answer on a real server, which also searches SQL that the model refuses: " LIVE_TARGETS, 0},
+    {"existing-tables", ON_EXISTING_TABLES, NULL, OPTION_HIDDEN, NULL, 0},
     {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm, at the default or the named level", 0},
     {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
     {0},
@@ -95,7 +100,9 @@ static error_t take(int key, char *text, struct argp_state *state) {
         vector_push(&play->arguments, text);
         return 0;
     case ARGP_KEY_NO_ARGS: cli_bad_usage(command, "no file given");
-    default: return ARGP_ERR_UNKNOWN;
+    case ON_EXISTING_TABLES:
+        cli_bad_usage(command, "--existing-tables: each order must start with the same rows. Put a dump into the file");
+    default: return on_flags_take(&play->on, key, text) ? 0 : ARGP_ERR_UNKNOWN;
     }
 }
 
@@ -117,6 +124,7 @@ void explore_arguments_parse(struct explore_arguments *arguments, int argc, char
     *arguments = (struct explore_arguments){.play.command = argv[0], .limit_seconds = LIMIT_SECONDS};
     cli_parse(&cli_explore_parser, argc, argv, arguments);
     arguments->needs_proof = arguments->requires_safe || arguments->limit_seconds > LIMIT_SECONDS;
+    on_flags_check(&arguments->play.on, argv[0]);
     if (arguments->costs != NULL && !arguments->fixes) {
         cli_bad_usage(argv[0], "--costs times the cures. Add --fix");
     }

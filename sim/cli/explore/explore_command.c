@@ -10,6 +10,7 @@
 #include "sim/cc/cc.h"
 #include "sim/cli/explore/explore_examples.h"
 #include "sim/cli/explore/explore_fix.h"
+#include "sim/cli/explore/explore_server.h"
 #include "sim/cli/play/play_sessions.h"
 #include "sim/cli/schedule_input.h"
 #include "sim/cli/shipped.h"
@@ -30,6 +31,7 @@ struct explore_command {
     size_t main_count;
     struct explore_cures cures;
     struct explore_config config;
+    struct explore_server server;
     int status;
 };
 
@@ -140,7 +142,7 @@ static void add_mistake(const struct explore_command *command, const struct expl
         text_add(out, " (under %s)", result->label);
     }
     struct sql_mistake mistake = {.message = subject->mistake, .server = subject->server};
-    sql_mistake_add_offer(&mistake, "play", command->arguments.play.argument, out);
+    sql_mistake_add_offer(&mistake, "explore", command->arguments.play.argument, out);
 }
 
 static void report_problems(struct explore_command *command, const struct explore_result *result) {
@@ -208,6 +210,7 @@ static void print_json(const struct explore_command *command, const struct explo
     if (command->arguments.fixes && !explore_show_is_refused(result)) {
         explore_show_cures_add_json(&command->cures, text_string(&command->config.sentence), object);
     }
+    explore_server_add_json(&command->server, object);
     jsonout_print(object);
     json_decref(fields);
     text_free(&mistake);
@@ -269,7 +272,7 @@ static void print_block(struct text *out) {
     text_free(out);
 }
 
-static void print_text(struct explore_command *command, const struct explore_result *focus, const char *saved) {
+static void print_text(struct explore_command *command, const struct explore_result *focus) {
     const struct explore_arguments *arguments = &command->arguments;
     const struct explore_answer *answer = &focus->answer;
     size_t width = terminal_width(stdout);
@@ -297,6 +300,15 @@ static void print_text(struct explore_command *command, const struct explore_res
         print_block(&out);
         print_hint(command, focus);
     }
+}
+
+static void print_answer(struct explore_command *command, const struct explore_result *focus, const char *saved) {
+    if (command->server.gives_answer) {
+        raise_status(command, explore_server_print_answer(&command->server, &command->arguments, focus));
+    } else {
+        print_text(command, focus);
+        explore_server_print_tests(&command->server, command->arguments.quiet);
+    }
     if (saved != NULL && saved[0] != '\0') {
         printf("\nThese commands play the saved examples:\n%s", saved);
     }
@@ -310,6 +322,14 @@ static void answer(struct explore_command *command) {
     if (focus != NULL && arguments->fixes && explore_needs_cure(&focus->answer)) {
         explore_fix(arguments, &command->runner, focus, &command->config, &command->cures);
     }
+    if (arguments->play.on.word != NULL && !explore_runner_is_interrupted()) {
+        raise_status(command, explore_server_run(&command->server, arguments, command->results.items, &command->cures));
+        if (command->status != LAB_DONE &&
+            (command->status != LAB_INTERRUPTED || command->server.version.length == 0)) {
+            return;
+        }
+        focus = focus_of(command);
+    }
     struct text commands = {0};
     const char *saved = NULL;
     if (focus != NULL && arguments->folder != NULL) {
@@ -320,7 +340,7 @@ static void answer(struct explore_command *command) {
         print_json(command, &command->results.items[i], &command->results.items[i] == focus ? saved : NULL);
     }
     if (focus != NULL && !arguments->json) {
-        print_text(command, focus, saved);
+        print_answer(command, focus, saved);
     }
     text_free(&commands);
     conclude(command);
@@ -331,7 +351,8 @@ int cli_explore(int argc, char **argv) {
     struct explore_arguments *arguments = &command.arguments;
     explore_arguments_parse(arguments, argc, argv);
     arguments->is_sql = play_request_open(&arguments->play, 0, &command.input);
-    if (choose_algorithms(&command)) {
+    command.status = arguments->play.on.word != NULL ? explore_server_prepare(arguments, &command.input) : LAB_DONE;
+    if (command.status == LAB_DONE && choose_algorithms(&command)) {
         explore_runner_start(&command.runner, arguments->workers, arguments->quiet);
         add_results(&command);
         if (!arguments->fixes || explore_fix_load_costs(arguments, &command.results.items[0].input, &command.config)) {
@@ -340,7 +361,7 @@ int cli_explore(int argc, char **argv) {
             command.status = LAB_USAGE;
         }
     } else {
-        command.status = LAB_USAGE;
+        raise_status(&command, LAB_USAGE);
     }
     for (size_t i = 0; i < command.results.count; i++) {
         struct explore_result *result = &command.results.items[i];
@@ -348,6 +369,7 @@ int cli_explore(int argc, char **argv) {
         result->subject->free(result->subject);
         mem_free(command.options.items[i]);
     }
+    explore_server_free(&command.server);
     explore_cures_free(&command.cures);
     explore_config_free(&command.config);
     vector_free(&command.results);

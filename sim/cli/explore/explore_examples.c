@@ -78,7 +78,7 @@ static void name_file(const struct explore_arguments *arguments, const struct ex
 }
 
 static void add_command(const struct explore_arguments *arguments, const struct explore_result *result,
-                        const char *path, struct text *out) {
+                        const char *path, const struct text *example, struct text *out) {
     struct play_request request = request_for(arguments, result);
     text_add(out, "ccsim play ");
     text_add_shell_word(out, path);
@@ -90,6 +90,11 @@ static void add_command(const struct explore_arguments *arguments, const struct 
     for (size_t i = 0; i < request.settings.count; i++) {
         text_add(out, " --set ");
         text_add_shell_word(out, request.settings.items[i]);
+    }
+    const char *target = arguments->play.on.word;
+    if (target != NULL && strstr(text_string(example), "\n-- pace: ") == NULL) {
+        text_add(out, " --on ");
+        text_add_shell_word(out, strstr(target, "://") != NULL ? "URL" : target); /* no message quotes a URL */
     }
     text_add(out, "\n");
     play_request_free(&request);
@@ -126,7 +131,7 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
         name_file(arguments, result, i, &path);
         status = write_file(text_string(&path), &explore_show_at(&result->answer, i)->example, format_of(arguments));
         if (status == LAB_DONE) {
-            add_command(arguments, result, text_string(&path), commands);
+            add_command(arguments, result, text_string(&path), &result->answer.findings.items[i].example, commands);
         }
     }
     text_free(&path);

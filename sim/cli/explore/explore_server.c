@@ -1,0 +1,189 @@
+#include "sim/cli/explore/explore_server.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "sim/cli/on_flags.h"
+#include "sim/cli/play/play_on.h"
+#include "sim/cli/play/play_sessions.h"
+#include "sim/explore/cure/explore_level.h"
+#include "sim/lab/run/lab.h"
+
+enum { ORDERS_ALONE = 300, ORDERS_AFTER_MODEL = 100 };
+enum { FURTHER_CONNECTIONS = 4 }; /* two copies of a session, the backup, and the snapshot that holds purge back */
+
+static void report(const struct explore_arguments *arguments, const struct sql_mistake *mistake) {
+    struct play_request request = arguments->play;
+    request.show.json = arguments->json;
+    play_sessions_report(&request, request.algorithms.items[0], mistake);
+}
+
+/* ---- Before the model's search ---- */
+
+static int check_input(struct explore_arguments *arguments, const struct text *input, enum sql_dialect dialect) {
+    struct sql_script script;
+    struct sql_mistake mistake = {0};
+    struct sql_place start = {1, 1};
+    (void)sql_script_read_verbatim(&script, text_string(input), input->length, dialect, NULL, &mistake);
+    if (script.is_spec) {
+        sql_refuse(&mistake, start, "--on cannot play a spec of the isolation tester");
+    } else if (script.steps.count == 0) {
+        sql_refuse(&mistake, start, SQL_NO_STEPS);
+    } else if (script.sessions.count == SQL_SESSIONS_MAX) { /* a type needs room for its twin */
+        sql_refuse(&mistake, start, "--on searches at most %d sessions", SQL_SESSIONS_MAX - 1);
+    }
+    if (mistake.found) {
+        report(arguments, &mistake);
+    }
+    arguments->play.on.connections = script.sessions.count + FURTHER_CONNECTIONS;
+    sql_script_free(&script);
+    text_free(&mistake.message);
+    return mistake.found ? LAB_USAGE : LAB_DONE;
+}
+
+int explore_server_prepare(struct explore_arguments *arguments, const struct text *input) {
+    struct play_request *play = &arguments->play;
+    enum sql_dialect dialect = live_order_dialect(&play->on);
+    bool is_chosen = play->algorithms.count > 0;
+    if (!arguments->is_sql) {
+        cli_bad_usage(play->command, "--on needs a file of SQL, but %s is in the short notation",
+                      play_request_source(play));
+    }
+    play->on.skips_sync = true;
+    play_on_check_algorithm(play, dialect);
+    int status = check_input(arguments, input, dialect);
+    if (status == LAB_DONE && !is_chosen && sql_is_innodb(dialect) && strchr(play->on.word, ':') != NULL) {
+        struct live_target target; /* a URL of MySQL may lead to MariaDB */
+        status = on_flags_open(&target, &play->on);
+        dialect = status == LAB_DONE ? target.driver->dialect : dialect;
+        live_close(&target);
+    }
+    if (!is_chosen) {
+        play->algorithms.items[0] = play_on_default_algorithm(play, input, dialect);
+    }
+    return live_interrupted() ? LAB_INTERRUPTED : status;
+}
+
+/* ---- On the server ---- */
+
+/* Plays the orders of the file or a cure. Returns whether the server's answer has replaced `answer`. */
+static bool overrules(struct explore_server *server, struct live_explorer *explorer, const struct explore_input *input,
+                      const char *cure, struct explore_answer *answer) {
+    bool is_alone = server->refusal.length > 0;
+    struct live_survey survey;
+    live_explore_orders(explorer, input, is_alone ? ORDERS_ALONE : ORDERS_AFTER_MODEL, !is_alone, &survey);
+    vector_push(&server->samples, explore_server_describe(&survey, cure));
+    bool replaces = is_alone || explore_is_unsafe(&survey.answer);
+    explore_answer_free(replaces ? answer : &survey.answer);
+    if (replaces) {
+        *answer = survey.answer;
+    }
+    text_free(&survey.bounds);
+    return replaces;
+}
+
+static void play_file(struct explore_server *server, struct live_explorer *explorer, struct explore_result *result) {
+    if (explore_is_unsafe(&result->answer)) { /* one order shows the file's mistakes with their own lines */
+        struct live_survey survey;
+        live_explore_orders(explorer, &result->input, 1, false, &survey);
+        explore_answer_free(&survey.answer);
+        text_free(&survey.bounds);
+    } else {
+        server->gives_answer = overrules(server, explorer, &result->input, "", &result->answer);
+    }
+}
+
+static void play_examples(struct explore_server *server, struct live_explorer *explorer,
+                          const struct explore_result *result, bool are_warnings) {
+    const struct explore_findings *findings = are_warnings ? &result->answer.warnings : &result->answer.findings;
+    for (size_t i = 0; i < findings->count && findings->items[i].kind <= EXPLORE_RETRY; i++) {
+        struct explore_replay replay = {.finding = &findings->items[i], .is_warning = are_warnings, .index = i};
+        replay.proof = live_explore_example(explorer, &result->input, replay.finding, &replay.steps);
+        vector_push(&server->replays, replay);
+    }
+}
+
+/* A cure that fails moves to the end of the list, and the next cure is played. */
+static void play_cures(struct explore_server *server, struct live_explorer *explorer,
+                       const struct explore_result *result, struct explore_cures *cures) {
+    for (bool fails = true; fails && cures->list.count > 0 && explore_is_cured(&cures->list.items[0].answer);) {
+        struct explore_cure cure = cures->list.items[0];
+        struct explore_input input = result->input;
+        void *options = explore_level_options(&input, cure.level);
+        input.bytes = text_string(&cure.source);
+        input.length = cure.source.length;
+        input.options = options;
+        fails = overrules(server, explorer, &input, text_string(&cure.title), &cure.answer);
+        if (fails) {
+            mem_free(cure.is_new);
+            cure.is_new = mem_new(cure.answer.findings.count, sizeof *cure.is_new);
+            for (size_t i = 0; i < cure.answer.findings.count; i++) {
+                cure.is_new[i] = explore_find(&result->answer, cure.answer.findings.items[i].kind) == NULL;
+            }
+            memmove(cures->list.items, cures->list.items + 1, (cures->list.count - 1) * sizeof cure);
+            cures->list.items[cures->list.count - 1] = cure;
+        }
+        mem_free(options);
+    }
+}
+
+static void play_all(struct explore_server *server, struct live_explorer *explorer, struct explore_result *result,
+                     struct explore_cures *cures) {
+    play_file(server, explorer, result);
+    if (explorer->mistake.found) {
+        return;
+    }
+    if (server->gives_answer) { /* the model's cures do not address the server's findings */
+        explore_cures_free(cures);
+        *cures = (struct explore_cures){0};
+    }
+    play_examples(server, explorer, result, false);
+    play_examples(server, explorer, result, true);
+    play_cures(server, explorer, result, cures);
+    if (explorer->mistake.found) {
+        explorer->mistake.place = (struct sql_place){0};
+        text_add(&explorer->mistake.message, " (in an example or a cure)");
+    }
+}
+
+int explore_server_run(struct explore_server *server, const struct explore_arguments *arguments,
+                       struct explore_result *result, struct explore_cures *cures) {
+    struct explore_subject *subject = result->subject;
+    if (explore_show_is_refused(result)) { /* the server decides whether it is a mistake */
+        struct sql_mistake refusal = {.place = {subject->line, subject->column}, .message = subject->mistake};
+        play_sessions_add_mistake(&arguments->play, &refusal, &server->refusal);
+        text_clear(&subject->mistake);
+    }
+    struct live_target target;
+    struct progress progress;
+    struct live_explorer explorer = {
+        .target = &target, .progress = &progress, .limit_ns = (int64_t)(MIN(arguments->limit_seconds, 1e9) * 1e9)};
+    progress_start(&progress, 0, arguments->quiet);
+    int status = on_flags_open(&target, &arguments->play.on);
+    if (status == LAB_DONE) {
+        text_add(&server->version, "%s", text_string(&target.version));
+        play_all(server, &explorer, result, cures);
+    }
+    live_close(&target);
+    if (explorer.mistake.found) {
+        report(arguments, &explorer.mistake);
+        text_free(&explorer.mistake.message);
+        return explorer.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+    }
+    return live_interrupted() ? LAB_INTERRUPTED : status;
+}
+
+void explore_server_free(struct explore_server *server) {
+    for (size_t i = 0; i < server->replays.count; i++) {
+        text_free(&server->replays.items[i].steps);
+    }
+    for (size_t i = 0; i < server->samples.count; i++) {
+        text_free(&server->samples.items[i].cure);
+        text_free(&server->samples.items[i].sentence);
+        text_free(&server->samples.items[i].bounds);
+    }
+    vector_free(&server->replays);
+    vector_free(&server->samples);
+    text_free(&server->version);
+    text_free(&server->refusal);
+}

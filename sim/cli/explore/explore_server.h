@@ -1,0 +1,57 @@
+/* explore_server.h - `explore --on`: lets a real server test the model's answer, or give the answer itself.
+ *
+ * The server overrules the model. If it shows a fault in a file or a cure in which the model finds none, its answer
+ * replaces the model's. So nothing calls that file or cure safe. */
+#ifndef CCSIM_CLI_EXPLORE_EXPLORE_SERVER_H
+#define CCSIM_CLI_EXPLORE_EXPLORE_SERVER_H
+
+#include "sim/cli/explore/explore_arguments.h"
+#include "sim/explore/cure/explore_cure.h"
+#include "sim/explore/show/explore_show.h"
+#include "sim/live/explore/live_explore.h"
+
+struct explore_replay {
+    const struct explore_finding *finding;
+    bool is_warning;
+    size_t index; /* among the findings or the warnings */
+    enum live_proof proof;
+    struct text steps;
+};
+
+/* What the server found in the orders of the file or of a cure. */
+struct explore_sample {
+    struct text cure; /* its title; empty for the file */
+    struct text sentence, bounds;
+    uint64_t orders, differences;
+    bool has_all_orders, is_unsafe;
+};
+
+struct explore_server {
+    struct text version; /* empty: no server was used */
+    struct text refusal; /* why the model refuses the file, or empty */
+    bool gives_answer;   /* the result has the server's answer, which is also the first sample */
+    VECTOR(struct explore_replay) replays;
+    VECTOR(struct explore_sample) samples;
+};
+
+/* Both return an exit code. Unless it is LAB_DONE or LAB_INTERRUPTED, they have reported an error. */
+
+/* Checks the input, and chooses the algorithm. */
+int explore_server_prepare(struct explore_arguments *arguments, const struct text *input);
+/* Call it after the model's searches. It opens and closes the target. */
+int explore_server_run(struct explore_server *server, const struct explore_arguments *arguments,
+                       struct explore_result *result, struct explore_cures *cures);
+void explore_server_free(struct explore_server *server);
+
+/* ---- explore_server_show.c ---- */
+
+struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure);
+/* Prints the whole answer, if the server gives it. Returns an exit code. */
+int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
+                                const struct explore_result *result);
+/* Prints what the server says about the model's answer. */
+void explore_server_print_tests(const struct explore_server *server, bool quiet);
+/* Completes the object of explore_show_json. */
+void explore_server_add_json(const struct explore_server *server, json_t *object);
+
+#endif

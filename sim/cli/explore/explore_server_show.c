@@ -1,0 +1,182 @@
+/* explore_server_show.c - the server's part of the answer, as text and as JSON (explore_server.h). */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/cli/explore/explore_server.h"
+#include "sim/cli/play/play_sessions.h"
+#include "sim/lab/run/lab.h"
+
+#define NOT_TRIED                                                                                              \
+    "Not tried: switches inside statements, other plans, more sessions, and a comparison with serial orders. " \
+    "So only an invariant shows a lost update."
+
+static const char *const proofs[] = {[LIVE_NOT_PLAYED] = "not played",
+                                     [LIVE_CONFIRMED] = "confirmed",
+                                     [LIVE_NOT_REPRODUCED] = "not reproduced",
+                                     [LIVE_NOT_TESTABLE] = "not testable"};
+
+static void add_sentence(const struct live_survey *survey, struct text *out) {
+    const struct explore_answer *answer = &survey->answer;
+    if (answer->orders == 0) {
+        text_add(out, "no order was played");
+    } else if (!explore_is_unsafe(answer)) {
+        text_add(out, "no fault in %s%" PRIu64 " order%s of whole statements",
+                 answer->has_all_orders && answer->orders > 1 ? "all " : "", answer->orders,
+                 answer->orders == 1 ? "" : "s");
+    }
+    for (size_t i = 0; i < explore_show_count(answer); i++) {
+        text_add(out, "%s", out->length > 0 ? "; " : "");
+        explore_show_finding(answer, &answer->findings.items[i], out);
+    }
+    if (survey->is_stopped) {
+        text_add(out, " (%s)", live_interrupted() ? "interrupted" : "stopped by --time-limit");
+    } else if (!answer->has_all_orders) {
+        text_add(out, " (a sample, few switches first)");
+    }
+    if (survey->differences > 0 && !explore_is_unsafe(answer)) {
+        text_add(out, "; but the results of %" PRIu64 " differ from the model's, so its verdict may not hold here",
+                 survey->differences);
+    }
+}
+
+struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure) {
+    struct explore_sample sample = {.orders = survey->answer.orders,
+                                    .differences = survey->differences,
+                                    .has_all_orders = survey->answer.has_all_orders,
+                                    .is_unsafe = explore_is_unsafe(&survey->answer)};
+    text_add(&sample.cure, "%s", cure);
+    text_add(&sample.bounds, "%s", text_string(&survey->bounds));
+    add_sentence(survey, &sample.sentence);
+    return sample;
+}
+
+/* ---- Text ---- */
+
+static void print_line(const char *start, const char *end) {
+    struct text line = {0};
+    text_add(&line, "%s%s", start, end);
+    play_sessions_print_line(stdout, &line, "");
+}
+
+static void print_limits(const struct explore_server *server, bool lacks_cure) {
+    printf("\n");
+    if (server->refusal.length > 0) {
+        print_line("The server played the orders, because the model refuses ", server->refusal.bytes);
+    } else {
+        print_line("The model finds no fault here. ", "Add --save DIR, and play the example to see where they differ.");
+    }
+    if (server->samples.items[0].bounds.length > 0) {
+        print_line(server->samples.items[0].bounds.bytes, "");
+    }
+    print_line(NOT_TRIED, "");
+    if (lacks_cure) {
+        print_line(
+            "--fix has no cure, because cures come from the model. Test your own change or another --level with this command.",
+            server->refusal.length > 0 ? " To get cures, replace the refused SQL by the plain statements that it runs."
+                                       : "");
+    }
+}
+
+int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
+                                const struct explore_result *result) {
+    const struct explore_sample *sample = &server->samples.items[0];
+    const char *level = explore_show_level(&result->input);
+    struct text line = {0};
+    text_add(&line, "%s on %s%s%s: %s.",
+             sample->is_unsafe    ? "Not safe"
+             : sample->orders > 0 ? "No fault found"
+                                  : "No answer",
+             server->version.bytes, level != NULL ? " at " : "", level != NULL ? level : "", sample->sentence.bytes);
+    play_sessions_print_line(stdout, &line, "");
+    if (arguments->quiet) {
+        return LAB_DONE;
+    }
+    size_t chosen = arguments->example != 0 ? arguments->example : sample->is_unsafe;
+    for (size_t i = 0; i < server->replays.count; i++) {
+        const struct explore_replay *replay = &server->replays.items[i];
+        if (replay->proof != LIVE_NOT_PLAYED && (chosen == i + 1 || chosen == EXPLORE_ALL_EXAMPLES)) {
+            printf("\nFinding %zu (%s%s), %s", i + 1, explore_show_kind(replay->finding->kind),
+                   replay->proof == LIVE_CONFIRMED ? "" : "; not reproduced in this second play", replay->steps.bytes);
+        }
+    }
+    print_limits(server, arguments->fixes && server->replays.count > 0);
+    if (arguments->requires_safe && !sample->is_unsafe) {
+        print_line("--require safe fails, ", "because a server alone cannot show that the file is safe.");
+    }
+    if (chosen != EXPLORE_ALL_EXAMPLES && chosen > server->replays.count) {
+        fflush(stdout);
+        fprintf(stderr, "%s: --example: there is no finding %zu\n", arguments->play.command, chosen);
+        return LAB_USAGE;
+    }
+    return LAB_DONE;
+}
+
+static const char *reason_of(const struct explore_replay *replay) {
+    const struct explore_rules *rules = &replay->finding->rules;
+    if (replay->proof != LIVE_NOT_TESTABLE) {
+        return replay->proof == LIVE_NOT_REPRODUCED ? ". Add --save DIR, and play the example to see the difference"
+                                                    : "";
+    }
+    return rules->purges                   ? ", because it needs a purge at the right time"
+           : rules->grain == EXPLORE_WAKES ? ", because it needs a certain order of wake-ups"
+                                           : ", because it needs a switch inside a statement";
+}
+
+void explore_server_print_tests(const struct explore_server *server, bool quiet) {
+    if (server->version.length > 0) {
+        printf("%sOn %s:\n", quiet ? "" : "\n", server->version.bytes);
+    }
+    struct text line = {0};
+    for (size_t i = 0; i < server->replays.count; i++) {
+        const struct explore_replay *replay = &server->replays.items[i];
+        text_add(&line, "%s %zu (%s): %s%s.", replay->is_warning ? "Warning" : "Finding", replay->index + 1,
+                 explore_show_kind(replay->finding->kind), proofs[replay->proof], reason_of(replay));
+        play_sessions_print_line(stdout, &line, "  ");
+    }
+    for (size_t i = 0; i < server->samples.count; i++) {
+        const struct explore_sample *sample = &server->samples.items[i];
+        if (sample->is_unsafe) {
+            text_add(&line, "The cure \"%s\" fails, so it is not offered", sample->cure.bytes);
+        } else {
+            text_add(&line, sample->cure.length > 0 ? "The first cure" : "The file");
+        }
+        text_add(&line, ": %s.", sample->sentence.bytes);
+        play_sessions_print_line(stdout, &line, "  ");
+    }
+}
+
+/* ---- JSON ---- */
+
+static json_t *string_or_null(const struct text *text) {
+    return text->length > 0 ? sql_show_string(text->bytes) : json_null();
+}
+
+void explore_server_add_json(const struct explore_server *server, json_t *object) {
+    if (server->version.length == 0) {
+        return;
+    }
+    for (size_t i = 0; i < server->replays.count; i++) {
+        const struct explore_replay *replay = &server->replays.items[i];
+        const json_t *list = json_object_get(object, replay->is_warning ? "warnings" : "findings");
+        json_object_set_new(json_array_get(list, replay->index), "on_server", json_string(proofs[replay->proof]));
+    }
+    json_t *played = json_array();
+    for (size_t i = 0; i < server->samples.count; i++) {
+        const struct explore_sample *sample = &server->samples.items[i];
+        json_array_append_new(played,
+                              json_pack("{so so so sb sb sI sI}", "cure", string_or_null(&sample->cure), "sentence",
+                                        string_or_null(&sample->sentence), "bounds", string_or_null(&sample->bounds),
+                                        "unsafe", sample->is_unsafe, "all_orders", sample->has_all_orders, "orders",
+                                        (json_int_t)sample->orders, "differences", (json_int_t)sample->differences));
+    }
+    json_object_set_new(object, "server", string_or_null(&server->version));
+    json_object_set_new(object, "answered_by", json_string(server->gives_answer ? "server" : "model"));
+    json_object_set_new(object, "refusal", string_or_null(&server->refusal));
+    json_object_set_new(object, "played", played);
+    if (server->gives_answer) {
+        json_object_set_new(object, "switch", json_string("statements"));
+        json_object_set_new(object, "sentence", string_or_null(&server->samples.items[0].sentence));
+        json_object_set_new(object, "bounds", string_or_null(&server->samples.items[0].bounds));
+        json_object_set_new(object, "note", json_string(NOT_TRIED));
+    }
+}
