@@ -136,11 +136,19 @@ SQL
 }
 
 @test "a cure that fails on the server is not offered" {
-    reset 'east west' '/*+ IndexScan(t t_pkey) */' 'ANALYZE t; CREATE TABLE c (n int); INSERT INTO c VALUES (0);'
-    # The model sees only this lost update, so its cures keep the deadlock.
-    printf '%s -- T3\n' 'BEGIN;' 'SELECT n FROM c \gset' 'UPDATE c SET n = :n + 1;' 'COMMIT;' >>reset.sql
-    echo 'UPDATE c SET n = n + 1; -- T2' >>reset.sql
-    run -0 "$ccsim" explore reset.sql --fix --on "$url" --json --time-limit 3s
+    cat >clock.sql <<'SQL'
+CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0);
+-- now: 2001-01-01 00:00:00
+-- invariant only on the clock of the model: SELECT now() < '2002-01-01'
+-- session reader
+BEGIN;
+SELECT n FROM t WHERE id = 1 \gset
+UPDATE t SET n = :n + 1 WHERE id = 1;
+COMMIT;
+-- session writer
+UPDATE t SET n = n + 1 WHERE id = 1;
+SQL
+    run -0 "$ccsim" explore clock.sql --fix --on "$url" --json
     holds 'a["played"][0]["unsafe"] and [c["safe"] for c in a["cures"] if c["title"] == a["played"][0]["cure"]] == [False]'
 }
 

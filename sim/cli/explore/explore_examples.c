@@ -131,7 +131,7 @@ int explore_examples_save(const struct explore_arguments *arguments, const struc
         name_file(arguments, result, i, &path);
         status = write_file(text_string(&path), &explore_show_at(&result->answer, i)->example, format_of(arguments));
         if (status == LAB_DONE) {
-            add_command(arguments, result, text_string(&path), &result->answer.findings.items[i].example, commands);
+            add_command(arguments, result, text_string(&path), &explore_show_at(&result->answer, i)->example, commands);
         }
     }
     text_free(&path);

@@ -117,9 +117,9 @@ static const char *reason_of(const struct explore_replay *replay) {
         return replay->proof == LIVE_NOT_REPRODUCED ? ". Add --save DIR, and play the example to see the difference"
                                                     : "";
     }
-    return rules->purges                   ? ", because it needs a purge at the right time"
-           : rules->grain == EXPLORE_WAKES ? ", because it needs a certain order of wake-ups"
-                                           : ", because it needs a switch inside a statement";
+    return rules->purges || rules->variant == EXPLORE_LATE_PURGE ? ", because it needs a purge at the right time"
+           : rules->grain == EXPLORE_WAKES                       ? ", because it needs a certain order of wake-ups"
+                                                                 : ", because it needs a switch inside a statement";
 }
 
 void explore_server_print_tests(const struct explore_server *server, bool quiet) {
@@ -129,7 +129,7 @@ void explore_server_print_tests(const struct explore_server *server, bool quiet)
     struct text line = {0};
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
-        text_add(&line, "%s %zu (%s): %s%s.", replay->is_warning ? "Warning" : "Finding", replay->index + 1,
+        text_add(&line, "%s %zu (%s): %s%s.", replay->is_warning ? "Warning" : "Finding", i + 1,
                  explore_show_kind(replay->finding->kind), proofs[replay->proof], reason_of(replay));
         play_sessions_print_line(stdout, &line, "  ");
     }

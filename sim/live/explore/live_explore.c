@@ -91,7 +91,8 @@ static struct explore_finding *finding_of(struct explore_findings *findings, con
             break;
         }
     }
-    struct explore_finding finding = {.kind = fact->kind, .name = mem_string(fact->name), .switches = UINT32_MAX};
+    struct explore_finding finding = {
+        .kind = fact->kind, .name = mem_string(fact->name), .types = mem_string(""), .switches = UINT32_MAX};
     vector_push(findings, finding);
     memmove(&findings->items[at + 1], &findings->items[at], (findings->count - 1 - at) * sizeof finding);
     findings->items[at] = finding;
@@ -101,9 +102,7 @@ static struct explore_finding *finding_of(struct explore_findings *findings, con
 static void count_play(struct live_search *search, struct sql_play *play, uint32_t switches) {
     struct explore_answer *answer = &search->survey->answer;
     struct live_facts facts = live_facts_of(play);
-    struct text example = {0};
     bool has_kind[EXPLORE_KINDS] = {0};
-    live_facts_add_example(play, &example);
     for (size_t i = 0; i < facts.count; i++) {
         const struct live_fact *fact = &facts.items[i];
         /* With a migration, a name may be unknown in only some orders. */
@@ -118,13 +117,19 @@ static void count_play(struct live_search *search, struct sql_play *play, uint32
         has_kind[fact->kind] = true;
         if (fact->kind <= EXPLORE_RETRY && switches < finding->switches) {
             finding->switches = switches;
+            finding->is_serial = switches == 0;
             text_clear(&finding->example);
-            text_add_bytes(&finding->example, example.bytes, example.length);
+            live_facts_add_example(play, &finding->example);
         }
     }
     answer->orders++;
-    search->survey->differences += search->compares && !live_facts_are_predicted(play, search->input, &example);
-    text_free(&example);
+    if (search->compares) {
+        struct text example = {0};
+        play->was_patient = false; /* this example must keep the order of the record */
+        live_facts_add_example(play, &example);
+        search->survey->differences += !live_facts_are_predicted(play, search->input, &example);
+        text_free(&example);
+    }
 }
 
 static bool play_order(struct live_search *search, struct live_interleaving *order) {

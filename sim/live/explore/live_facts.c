@@ -106,21 +106,27 @@ void live_facts_add_example(const struct sql_play *play, struct text *out) {
     script->setup = setup;
 }
 
-bool live_facts_are_predicted(struct sql_play *play, const struct explore_input *input, const struct text *example) {
+/* An example omits the dropped steps, and may add steps that set client_id. Returns the number of the other steps. */
+static size_t keep_common_steps(struct sql_play *play) {
     size_t count = 0;
     for (size_t i = 0; i < play->statements.count; i++) {
-        if (!play->statements.items[i].is_dropped) {
-            play->statements.items[count++] = play->statements.items[i];
+        const struct sql_play_statement *step = &play->statements.items[i];
+        if (!step->is_dropped && strstr(step->statement->text, "\\set client_id ") == NULL) {
+            play->statements.items[count++] = *step;
         }
     }
-    play->statements.count = count;
+    return play->statements.count = count;
+}
+
+bool live_facts_are_predicted(struct sql_play *play, const struct explore_input *input, const struct text *example) {
     struct sql_script script;
     struct sql_play predicted = {0};
     struct sql_mistake mistake = {0};
-    struct sql_play_request request = {.script = &script, .algorithm = input->algorithm, .options = input->options};
+    struct sql_play_request request = {
+        .script = &script, .algorithm = input->algorithm, .options = input->options, .is_patient = true};
     bool agrees =
         sql_script_read(&script, text_string(example), example->length, play->script->values.dialect, &mistake) &&
-        sql_play_run(&predicted, &request, &mistake) && predicted.statements.count == count &&
+        sql_play_run(&predicted, &request, &mistake) && keep_common_steps(&predicted) == keep_common_steps(play) &&
         live_compare_results(play, &predicted);
     sql_play_free(&predicted);
     sql_script_free(&script);

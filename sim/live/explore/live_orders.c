@@ -170,13 +170,15 @@ void live_orders_arrange(const struct live_orders *orders, const struct live_int
     int sessions[2 * SQL_SESSIONS_MAX] = {0};
     memset(&script->sessions, 0, sizeof script->sessions);
     script->steps = (struct sql_statements){0};
+    for (int i = 0; i < 2 * SQL_SESSIONS_MAX; i++) {
+        if (memchr(&orders->turns.items[order->first], i, order->count) != NULL) {
+            sessions[i] = (int)script->sessions.count;
+            sql_push(arena, &script->sessions, orders->roles[i].session);
+        }
+    }
     for (size_t i = 0; i < order->count; i++) {
         size_t number = orders->turns.items[order->first + i], turn = turns[number]++;
         const struct live_role *role = &orders->roles[number];
-        if (turn == 0) {
-            sessions[number] = (int)script->sessions.count;
-            sql_push(arena, &script->sessions, role->session);
-        }
         for (size_t k = turn > 0 ? role->ends.items[turn - 1] : 0; k < role->ends.items[turn]; k++) {
             struct sql_statement *copy = sql_arena_copy(arena, role->statements.items[k], sizeof *copy);
             copy->session = sessions[number];

@@ -314,7 +314,7 @@ static bool is_cut(const struct sql_play *measured, const struct sql_play *predi
     for (size_t i = 0; i < predicted->events.count; i++) {
         const struct sql_play_event *event = &predicted->events.items[i];
         has_timer |= event->kind == SQL_PLAY_TIMER && event->during + 1 == predicted->step_count;
-        found |= has_timer && event->kind == SQL_PLAY_RESUMED &&
+        found |= has_timer && event->kind == SQL_PLAY_RESUMED && event->statement < measured->statements.count &&
                  sql_words_statement(measured, event->statement)->outcome == SQL_PLAY_HANGS;
     }
     return found;

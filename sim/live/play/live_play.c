@@ -290,6 +290,7 @@ static void issue(struct live_player *player, const struct sql_statement *statem
            play->script->values.dialect != SQL_SQLITE && goes_on(player)) {
         let_time_pass(player, client);
     }
+    play->was_patient |= player->is_explored && may_time_out(client);
     player->now = (uint32_t)play->step_count++;
     struct sql_play_statement step = {.statement = statement,
                                       .step = player->now,
