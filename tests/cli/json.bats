@@ -105,8 +105,10 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
 }
 
 @test "explore" {
-    answers explore explore "$configs/sql/doctors.sql" --save examples --fix
-    answers explore explore 'r1(x) w1(x) c1 r2(x) w2(x) c2' -a postgres --fix
+    ccsim explore "$configs/sql/doctors.sql" --save examples --fix --json >answer
+    ccsim explore 'r1(x) w1(x) c1 r2(x) w2(x) c2' -a postgres --fix --json >>answer
+    ccsim explore "$configs/sql/doctors.sql" --on sqlite -a sqlite-wal --fix --json >>answer
+    has_shape explore
 }
 
 @test "exercises" {
