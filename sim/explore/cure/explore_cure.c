@@ -303,6 +303,10 @@ static void try_all(struct explore_trials *trials) {
     if (!trials->only_retries) {
         try_kinds(trials, &remedies, EXPLORE_CURE_RAISE_LEVEL);
         try_combined(trials, &none, 0, 2);
+        /* Both of these lock a whole table. */
+        struct explore_remedies scans = {0};
+        explore_remedy_primary(&trials->draft, &scans);
+        try_kinds(trials, &scans, trials->safe.count == 0 ? ~needless : 0);
         try_kinds(trials, &remedies, trials->safe.count == 0 ? EXPLORE_CURE_LOCK_TABLES : 0);
     }
 }

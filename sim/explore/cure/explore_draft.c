@@ -77,6 +77,7 @@ bool explore_part_locks_rows(const struct explore_part *part) {
 enum explore_use explore_part_use(struct explore_draft *draft, const struct explore_part *part,
                                   const struct sql_relation *relation) {
     const struct sql_statement *statement = part->statement;
+    const char *name = relation->name;
     enum explore_use use = EXPLORE_USE_NONE;
     for (size_t i = 0; i < part->uses.count; i++) {
         const struct sql_table_use *named = &part->uses.items[i];
@@ -85,12 +86,12 @@ enum explore_use explore_part_use(struct explore_draft *draft, const struct expl
         }
     }
     for (size_t i = 0; i < statement->tables.count; i++) {
-        use = sql_same_name(statement->tables.items[i].name, relation->name) ? EXPLORE_USE_DDL : use;
+        use = sql_same_name(statement->tables.items[i].name, name) ? EXPLORE_USE_DDL : use;
     }
     for (const struct sql_token *token = part->tokens; statement->command == SQL_DEFINE && token < part->stop;
          token++) {
         if (sql_phrase_at(token, "references|.") > 0 &&
-            sql_same_name(sql_token_text(&draft->arena, token + 1, draft->dialect), relation->name)) {
+            sql_same_name(sql_token_text(&draft->arena, token + 1, draft->dialect), name)) {
             use = EXPLORE_USE_WRITE;
         }
     }
@@ -252,12 +253,13 @@ static void add_block(struct explore_draft *draft, struct explore_block block) {
             block.writes |= part->uses.items[i].mode == TABLE_RX || part->uses.items[i].strength > SQL_FOR_SHARE;
         }
     }
-    struct explore_block *before = draft->blocks.count > 0 ? &draft->blocks.items[draft->blocks.count - 1] : NULL;
-    if (before != NULL && before->session == block.session && before->is_loose && !before->writes && block.writes &&
-        before->last + 1 == block.begin) {
-        before->late_begin = block.begin;
-    }
     sql_push(&draft->arena, &draft->blocks, block);
+    if (draft->blocks.count > 1 && block.writes) {
+        struct explore_block *before = &draft->blocks.items[draft->blocks.count - 2];
+        bool leads_in =
+            before->session == block.session && before->is_loose && !before->writes && before->last + 1 == block.begin;
+        before->late_begin = leads_in ? block.begin : NULL;
+    }
 }
 
 static void find_blocks(struct explore_draft *draft, const struct explore_part *part, const struct explore_part *end) {

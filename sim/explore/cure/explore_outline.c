@@ -140,10 +140,11 @@ const struct explore_outline *explore_outline_of(struct explore_draft *draft, co
     *outline = explore_outline_of_read(draft, part,
                                        query->sources.count > 0 ? query->sources.items[0] : part->uses.items[0].source);
     outline->verb = query->verb;
-    if (outline->relation != NULL && query->verb == SQL_INSERT) {
+    const struct sql_token *list = explore_token_find(part->tokens, "set|values|select");
+    if (outline->relation != NULL && query->verb == SQL_INSERT && !sql_token_is(list, "set")) {
         add_inserted(draft, part, outline);
-    } else if (outline->relation != NULL && query->verb == SQL_UPDATE) {
-        outline->sets = explore_terms_split(draft, explore_token_find(part->tokens, "set") + 1, outline->where);
+    } else if (outline->relation != NULL && sql_query_changes(query) && sql_token_is(list, "set")) {
+        outline->sets = explore_terms_split(draft, list + 1, outline->where);
         for (size_t i = 0; i < outline->sets.count; i++) {
             struct explore_term *set = &outline->sets.items[i];
             set->column = explore_token_column(draft, outline->relation, skip_qualifiers(set->from));
@@ -225,7 +226,7 @@ static const char *definition_of(struct explore_draft *draft, const struct explo
         struct explore_terms items =
             explore_terms_split(draft, read->tokens + 1, explore_token_find(read->tokens, "into|from"));
         size_t position = position_of(draft, read->statement, name);
-        if (items.count != read->statement->stores.count) {
+        if (items.count != read->statement->stores.count || position >= items.count) {
             return NULL;
         }
         from = items.items[position].from;

@@ -31,6 +31,7 @@ void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies
 void explore_remedy_order(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_moves(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_prelock(struct explore_draft *draft, struct explore_remedies *out);
+void explore_remedy_primary(struct explore_draft *draft, struct explore_remedies *out);
 void explore_remedy_tables(struct explore_draft *draft, struct explore_remedies *out);
 /* These two take the draft of a schedule, which has only `input`, `bytes` and the arena. */
 void explore_remedy_schedule(struct explore_draft *draft, struct explore_remedies *out);

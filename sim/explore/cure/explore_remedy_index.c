@@ -159,3 +159,21 @@ void explore_remedy_indexes(struct explore_draft *draft, struct explore_remedies
     explore_remedies_add(draft, out, own);
     explore_remedies_add(draft, out, rival);
 }
+
+void explore_remedy_primary(struct explore_draft *draft, struct explore_remedies *out) {
+    struct explore_remedy remedy = {
+        .kinds = EXPLORE_CURE_INDEX | EXPLORE_CURE_ORDER,
+        .title = "lock the rows through the primary key",
+        .advice =
+            "The statement then scans the table. If that is large, select the keys first, and change the rows by key.",
+        .is_long_shot = true};
+    for (size_t i = 0; i < draft->parts.count && sql_is_innodb(draft->dialect); i++) {
+        const struct explore_part *part = &draft->parts.items[i];
+        const struct sql_loop *loop =
+            part->program != NULL && part->program->loops.count == 1 ? part->program->loops.items[0] : NULL;
+        if (loop != NULL && explore_part_locks_rows(part) && loop->index != NULL && !sql_holds_rows(loop->index)) {
+            force_index(draft, part, sql_rows_of(part->outline->relation), &remedy);
+        }
+    }
+    explore_remedies_add(draft, out, remedy);
+}

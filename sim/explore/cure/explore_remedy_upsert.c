@@ -93,6 +93,10 @@ static void replace_delete(const struct explore_upsert *upsert) {
             is_ready = is_ready && overwrites(insert, number);
         }
     }
+    if (sql_token_is(insert->tokens, "replace")) {
+        explore_edits_replace(upsert->draft, &upsert->remedy->edits, insert, insert->tokens, insert->tokens + 1,
+                              "INSERT");
+    }
     if (!is_ready) {
         add_clause(upsert, sets);
     }
@@ -193,7 +197,7 @@ static void add_upsert(struct explore_upsert upsert, bool is_short) {
             upsert.key = part->outline->key;
         }
     }
-    if (upsert.probe != NULL && upsert.probe->outline->verb == SQL_DELETE && conflict != SQL_CONFLICT_REPLACES) {
+    if (upsert.probe != NULL && upsert.probe->outline->verb == SQL_DELETE) {
         replace_delete(&upsert);
     } else if (upsert.probe != NULL && conflict == SQL_CONFLICT_FAILS) {
         replace_test(&upsert, is_short);

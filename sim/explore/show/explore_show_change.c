@@ -89,12 +89,13 @@ void explore_show_change(const struct explore_cure_lines *lines, size_t width, s
         if (line->is_repeated) {
             continue;
         }
+        size_t length = strlen(line->text);
         const char *other = counterpart_of(lines, line);
         text_add(out, "  %c ", line->is_added ? '+' : '-');
-        if (other != NULL && (MARGIN + strlen(line->text) > width || MARGIN + strlen(other) > width)) {
+        if (other != NULL && (MARGIN + length > width || MARGIN + strlen(other) > width)) {
             add_cut(line->text, other, out);
         } else {
-            add_sql(line->text, strlen(line->text), out);
+            add_sql(line->text, length, out);
         }
         if (other == NULL && line->is_added) {
             text_add(out, "   (after line %" PRIu32 ")", line->number - 1);

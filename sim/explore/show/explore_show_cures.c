@@ -212,7 +212,7 @@ void explore_show_cures(const struct explore_cures *cures, const char *costs, si
     } else {
         add_best(cures, width, out);
     }
-    for (size_t i = 1; i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
+    for (size_t i = 1; best != NULL && i < cures->list.count && explore_is_cured(&cures->list.items[i].answer); i++) {
         add_other(&cures->list.items[i], i + 1, width, out);
     }
     add_nearly_safe(cures, &words);
