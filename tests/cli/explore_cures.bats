@@ -115,3 +115,11 @@ safe_cures() {
     run "$ccsim" explore count.sql -a mysql --level serializable --fix
     [[ $output == *'If a stale read does no harm: run all transactions at REPEATABLE READ.'* ]]
 }
+
+@test "a file with a deadlock of metadata locks is timed too" {
+    printf '%s\n' 'CREATE TABLE p (id int AUTO_INCREMENT PRIMARY KEY, n int); INSERT INTO p VALUES (1, 0);' \
+        'CREATE TABLE j (p int, FOREIGN KEY (p) REFERENCES p (id));' 'T1: LOCK TABLES j WRITE; DELETE FROM j; UNLOCK TABLES;' \
+        'T2: BEGIN; REPLACE INTO p (n) VALUES (1); INSERT INTO j VALUES (1); COMMIT;' >tables.sql
+    safe_cures tables.sql -a mariadb
+    jq -e '.speed.retry_share > 0' cures.json
+}

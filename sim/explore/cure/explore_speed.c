@@ -122,6 +122,10 @@ static void next(void *state, const void *arguments, void *registers, const stru
     struct explore_rounds *rounds = rounds_of(state);
     if (!rounds->mistake.found) {
         sql_terminal_next(&client_of(arguments)->terminal, reply, step);
+        const struct actor *actor = client_of(arguments)->actor;
+        if (step->kind == STEP_RETRY && actor->reply.status != REPLY_ERROR && actor->parts.failure == REASON_NONE) {
+            step->flags |= STEP_FROM_START; /* the engine does not see a deadlock of metadata locks */
+        }
         follow_session(rounds, client_of(arguments));
     }
     if (rounds->mistake.found) {

@@ -56,11 +56,12 @@ static size_t common_start(const char *a, const char *b) {
 /* The other version of a changed line. NULL if the line is only added or only removed. */
 static const char *counterpart_of(const struct explore_cure_lines *lines, const struct explore_cure_line *line) {
     const char *best = NULL;
-    for (size_t i = 0; i < lines->count; i++) {
+    for (size_t i = 0, longest = 0; i < lines->count; i++) {
         const struct explore_cure_line *other = &lines->items[i];
-        if (other->number == line->number && other->is_added != line->is_added &&
-            (best == NULL || common_start(other->text, line->text) > common_start(best, line->text))) {
+        size_t shared = common_start(other->text, line->text);
+        if (other->number == line->number && other->is_added != line->is_added && shared >= longest) {
             best = other->text;
+            longest = shared;
         }
     }
     return best;
