@@ -2,7 +2,16 @@
 import { atLevel, scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
 import { button, el, fill } from "../ui/dom";
 import { sqlExamples } from "../runtime/embedded";
-import { type Cure, type Cures, type Level, type Orders, type Refusal, type Search, type Tile, WALKS } from "../runtime/orders";
+import {
+  type Cure,
+  type Cures,
+  type Level,
+  type Orders,
+  type Refusal,
+  type Search,
+  type Tile,
+  WALKS,
+} from "../runtime/orders";
 import { changedLines, cureCards } from "./orders_cures";
 import { OrdersMap, problemOf } from "./orders_map";
 import { playedSetup, searchSetup } from "./orders_setup";
@@ -200,7 +209,9 @@ export class OrdersView implements View {
     });
     fill(
       this.notes,
-      ...[why ? `Why: ${why}` : null, main.bounds, main.note && `${capital(main.note)}.`].map((words) => words !== null && el("p", {}, words)),
+      ...[why ? `Why: ${why}` : null, main.bounds, main.note && `${capital(main.note)}.`].map(
+        (words) => words !== null && el("p", {}, words),
+      ),
       !isComplete &&
         el(
           "p",

@@ -76,7 +76,9 @@ export function tally(search: Search, tiles: readonly Tile[]): [string, string] 
     .map(({ kind, orders }) => [count(orders), OUTCOMES[kind][orders === 1 ? 0 : 1]] as const);
   if (first) return [first[0], ` of ${all} ${[first[1], ...others.map((words) => words.join(" "))].join(", ")}${end}`];
   if (kinds.size > 0) return ["not safe", end];
-  return search.complete ? ["all", `${search.all_orders ? ` ${all}` : ""} are safe`] : ["nothing", ` found in ${all}${end}`];
+  return search.complete
+    ? ["all", `${search.all_orders ? ` ${all}` : ""} are safe`]
+    : ["nothing", ` found in ${all}${end}`];
 }
 
 /** What a cure achieves, in a few words. */

@@ -24,6 +24,7 @@ type='-- transaction a'
         is unserializable $product "$type" 'SELECT n FROM t WHERE id = 5 \gset' '\set k :n + 1' 'UPDATE t SET n = :k WHERE id = 5;'
         is unserializable $product "$type" 'SELECT n FROM t WHERE id = 5 \gset' '\if :n > 0' 'UPDATE t SET n = n - 1 WHERE id = 5;' '\endif'
         is unserializable $product "$type" 'SELECT * FROM t WHERE id = 5;' 'BEGIN; UPDATE t SET n = 9 WHERE id = 5; COMMIT;'
+        is unserializable $product "$type" 'SELECT id FROM t WHERE n = 4;' '\if :ROW_COUNT > 0' 'UPDATE t SET n = n + 1 WHERE id = 5;' '\endif'
         is unserializable $product "$type" 'SELECT id FROM log WHERE n = 1;' 'INSERT INTO log (n) VALUES (1);'
         is unserializable $product "$type" 'SELECT id FROM t WHERE at IS NULL ORDER BY id LIMIT 1;' 'UPDATE t SET at = now() WHERE id = 5;'
     done
@@ -50,6 +51,12 @@ type='-- transaction a'
     done
 }
 
+@test "equal sessions switch inside their only statement" {
+    insert='INSERT INTO t (id) SELECT 9 WHERE NOT EXISTS (SELECT 1 FROM t WHERE id = 9);'
+    is error postgres "$type" "$insert"
+    is error postgres "T1: $insert" "T2: $insert"
+}
+
 @test "each pair of types has its own finding" {
     is 'unserializable unserializable' postgres "$type" 'SELECT n FROM t WHERE id = 5 \gset' 'UPDATE t SET n = :n + 1 WHERE id = 5;' \
         '-- transaction b' 'SELECT n FROM t WHERE id = 7 \gset' 'UPDATE t SET n = :n + 1 WHERE id = 7;'
@@ -66,7 +73,7 @@ type='-- transaction a'
 @test "InnoDB may search a secondary range through the primary key" {
     other='T2: BEGIN; UPDATE t SET m = 2 WHERE id = 7; UPDATE t SET m = 2 WHERE id = 5; COMMIT;'
     for change in 'UPDATE t SET m = 1' 'DELETE FROM t'; do
-        is deadlock mysql 'CREATE INDEX by_n ON t (n);' "T1: $change WHERE n > 0;" "$other"
+        is deadlock mysql 'CREATE INDEX by_n ON t (n);' "T1: $change WHERE n > 0 ORDER BY id;" "$other"
         jq -e '.findings[0] | .needs == ["plan"] and .hint == "FORCE INDEX (PRIMARY) in line 5"' answer
         replays mysql 'ERROR 1213'
     done
@@ -126,4 +133,10 @@ TEXT
     [[ $("$ccsim" explore case.sql) == 'Not safe, even if the sessions run one after the other: '* ]]
     is retry postgres-rr "$type" 'BEGIN; SELECT pg_advisory_xact_lock(1); UPDATE t SET n = 1 WHERE id = 5; COMMIT;'
     "$ccsim" explore case.sql --level rr --example 1 | grep 'The snapshot began with the first query'
+}
+
+@test "sessions that back off from table locks in lockstep do not hang the search" {
+    printf '%s\n' 'CREATE TABLE p (id int PRIMARY KEY);' 'CREATE TABLE r (p int, FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE);' \
+        'T1: LOCK TABLES p READ, r WRITE; UNLOCK TABLES;' 'T2: LOCK TABLES p WRITE; UNLOCK TABLES;' >locks.sql
+    timeout -s KILL 120 "$ccsim" explore locks.sql -a mariadb --switch statements --json | jq -e .complete
 }

@@ -173,7 +173,7 @@ below() { printf '%s;\n' "$@" >>postgres.sql; }
         run -2 "$ccsim" play a.sql
         [[ $output == *': ccsim play a.sql --on postgres' ]]
         run -2 "$ccsim" explore a.sql
-        [[ $output == *': ccsim play a.sql --on postgres'* ]]
+        [[ $output == *': ccsim explore a.sql --on postgres'* ]]
         run -2 "$ccsim" run a.sql
         [[ $output == *': ccsim run a.sql --on postgres'* ]]
     done

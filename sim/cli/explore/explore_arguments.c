@@ -40,7 +40,7 @@ static const struct argp_option options[] = {
      "time the cures with the costs of this config, such as one from `ccsim calibrate'", 0},
     {"on", ON_TARGET, "TARGET", 0,
      "test the answer on a real server, which also searches SQL that the model refuses: " LIVE_TARGETS, 0},
-    {"existing-tables", ON_EXISTING_TABLES, NULL, OPTION_HIDDEN, NULL, 0},
+    {"existing-tables", ON_EXISTING_TABLES, NULL, 0, "refused, because each order must start with the same rows", 0},
     {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm, at the default or the named level", 0},
     {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
     {0},

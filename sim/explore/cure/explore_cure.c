@@ -339,7 +339,7 @@ static int compare_cures(const void *a, const void *b) { return rank_of(a) - ran
 void explore_cures_find(const struct explore_input *input, bool is_sql, struct explore_request request,
                         const struct explore_answer *base, explore_searcher *searcher, void *context,
                         struct explore_cures *cures) {
-    *cures = (struct explore_cures){0};
+    *cures = (struct explore_cures){.has_fault = explore_is_unsafe(base)};
     request.stops_when_unsafe = request.is_bounded = true;
     struct explore_trials trials = {.draft = {.input = input},
                                     .is_sql = is_sql,

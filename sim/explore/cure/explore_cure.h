@@ -65,6 +65,7 @@ struct explore_cures {
     VECTOR(struct explore_cure) list;
     /* The names of the sessions that leave a transaction open, as in "T1 and T2". Every cure adds their COMMIT. */
     struct text unfinished;
+    bool has_fault;                 /* the user's file is unsafe as it is written */
     struct explore_speed unchanged; /* of the user's file, after explore_cures_measure */
 };
 

@@ -52,7 +52,11 @@ static uint64_t work_of(const struct explore *search, const struct explore_stage
     if (search->request.is_plain || is_unlimited(search, stage)) {
         return UINT64_MAX;
     }
-    uint64_t grown = stage->growth * search->largest_work;
+    /* After a fault, and in a variant, more work seldom changes the answer. */
+    bool is_extra = stage->rules.variant != EXPLORE_AS_WRITTEN ||
+                    (stage->rules.grain == EXPLORE_STEPS && explore_is_unsafe(&search->answer));
+    uint64_t grown = stage->growth * search->largest_work, most = is_extra ? 8 * WORK : 48 * WORK;
+    grown = grown < most ? grown : most;
     return grown > stage->work ? grown : stage->work;
 }
 

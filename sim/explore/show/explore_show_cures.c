@@ -178,9 +178,18 @@ static void add_other(const struct explore_cure *cure, size_t number, size_t wid
     flush(&words, strlen("  2  "), width, out);
 }
 
-/* Adds the first cure that only makes a read stale. */
+/* Adds the first cure that only makes a read stale. If table locks or nothing is safe, a cure with a warning counts too. */
 static void add_nearly_safe(const struct explore_cures *cures, struct text *out) {
     for (size_t i = 0; i < cures->list.count; i++) {
+        const struct explore_cure *best = cures->list.items;
+        const struct explore_answer *answer = &cures->list.items[i].answer;
+        if (explore_is_safe(answer) && answer->warnings.count > 0 && cures->has_fault &&
+            (!explore_is_cured(&best->answer) || (best->kinds & EXPLORE_CURE_LOCK_TABLES) != 0)) {
+            text_add(out, "\nIf no session runs twice at once with the same values: ");
+            sql_show_add_plain(text_string(&cures->list.items[i].title), out);
+            text_add(out, ".\n");
+            return;
+        }
         if (cures->list.items[i].only_reads_differ) {
             text_add(out, "\nIf a stale read does no harm: ");
             sql_show_add_plain(text_string(&cures->list.items[i].title), out);

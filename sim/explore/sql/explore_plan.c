@@ -26,7 +26,7 @@ static bool has_choice(const struct sql_statement *statement) {
         return false;
     }
     bool locks = query->verb == SQL_UPDATE || query->verb == SQL_DELETE || query->locking.strength != SQL_UNLOCKED;
-    return locks && query->order.count == 0 && names_table_once(query);
+    return locks && names_table_once(query);
 }
 
 /* The first of these words outside brackets. */
@@ -40,7 +40,7 @@ static const char *find_word(const char *text, const char *word) {
     return token.start;
 }
 
-/* In MySQL, a DELETE takes a hint only in its form for several tables. */
+/* In MySQL, a DELETE takes a hint only in its form for several tables, which has no ORDER BY. */
 static void add_innodb_text(const struct sql_statement *statement, const char *hint, struct text *out) {
     const struct sql_query *query = statement->query;
     const char *text = statement->text, *behind = find_word(text, query->verb == SQL_UPDATE ? "set" : "where");
@@ -48,7 +48,8 @@ static void add_innodb_text(const struct sql_statement *statement, const char *h
         text_add(out, "DELETE `%s` ", query->sources.items[0]->alias);
         text = find_word(text, "from");
     }
-    text_add(out, "%.*s%s %s", (int)(behind - text), text, hint, behind);
+    const char *end = query->verb == SQL_DELETE ? find_word(behind, "order") : strchr(behind, '\0');
+    text_add(out, "%.*s%s %.*s", (int)(behind - text), text, hint, (int)(end - behind), behind);
 }
 
 struct sql_statement *explore_plan_other(struct sql_script *script, const struct sql_statement *statement,
@@ -64,6 +65,7 @@ struct sql_statement *explore_plan_other(struct sql_script *script, const struct
     struct sql_query *query = copy->query = sql_arena_copy(arena, statement->query, sizeof *query);
     struct sql_source *source = sql_arena_copy(arena, query->sources.items[0], sizeof *source);
     source->index_hint = is_innodb ? "PRIMARY" : "";
+    query->order.count = query->verb == SQL_DELETE ? 0 : query->order.count;
     query->target = query->target == query->sources.items[0] ? source : query->target;
     query->sources = (struct sql_sources){0};
     sql_push_all(arena, &query->sources, &statement->query->sources);
@@ -82,6 +84,15 @@ struct sql_statement *explore_plan_other(struct sql_script *script, const struct
     return copy;
 }
 
+/* InnoDB's entries with equal values already have the order of the primary key. It sorts rows after it has locked them,
+ * so only an ORDER BY that the index gives fixes the order of the locks. */
+static bool may_take_primary(const struct sql_query *query, const struct sql_loop *loop) {
+    const struct sql_index *index = loop->index;
+    return !index->primary && sql_rows_of(index->relation)->primary && loop->equal.count < index->declared &&
+           (query->order.count == 0 ||
+            !sql_numbers_have(&index->columns, index->declared, query->order.items[0].expr->column));
+}
+
 bool explore_plan_matters(const struct sql_play *play, const struct sql_play_statement *record) {
     const struct sql_program *program = record->program;
     bool has_several = record->count > 1 || record->matched > 1 || record->rows.count > 1;
@@ -89,9 +100,8 @@ bool explore_plan_matters(const struct sql_play *play, const struct sql_play_sta
         const struct sql_loop *loop = program->loops.items[i];
         const struct sql_index *index = loop->index;
         if (index != NULL && program->query->sources.count > 0 && loop->source == program->query->sources.items[0]) {
-            /* InnoDB's entries with equal values already have the order of the primary key. */
-            return play->script->values.dialect == SQL_POSTGRES ||
-                   (!index->primary && sql_rows_of(index->relation)->primary && loop->equal.count < index->declared);
+            return play->script->values.dialect == SQL_POSTGRES ? program->query->order.count == 0
+                                                                : may_take_primary(program->query, loop);
         }
     }
     return false;

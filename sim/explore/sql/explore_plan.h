@@ -8,7 +8,7 @@
 #include "sim/play/sql/sql_play.h"
 
 /* A copy of the statement with a hint for the other plan, in its text and in its tree. Sets *hint to the words of that
- * hint. Returns NULL if the statement locks no rows, or if it fixes their order or its plan. */
+ * hint. Returns NULL if the statement locks no rows, or if it fixes its plan. */
 struct sql_statement *explore_plan_other(struct sql_script *script, const struct sql_statement *statement,
                                          const char **hint);
 /* Whether the statement has locked several rows in the order of an index, which may differ from their stored order. */

@@ -173,7 +173,8 @@ static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t
     bool is_upsert = query->conflict != SQL_CONFLICT_FAILS && search.is_by_key;
     uint64_t overwritten =
         items_from(read->program, relation, change.constant & ~(change.times | tie->claimed | search.tested));
-    uint64_t retested = is_upsert ? UINT64_MAX : items_from(read->program, relation, guarded) & ~computed;
+    uint64_t retested =
+        is_upsert ? UINT64_MAX : items_from(read->program, relation, guarded & change.assigned) & ~computed;
     ties[to].depends |= (flow.values | flow.branches | decisive | overwritten) != 0;
     if (!explore_unit_has_written(write)) {
         tie->retested |= is_upsert ? retested : 0;
@@ -182,9 +183,8 @@ static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t
     /* After a claim, the row belongs to the session. Its further work on the row is no part of the unit. */
     uint64_t needed = tie->claimed == 0 ? flow.values : 0;
     if (!is_read_again(read, write, relation, change.assigned | change.inserted)) {
-        bool is_guarded = is_upsert || (search.is_by_key && search.used == (search.used & guarded));
         bool needs_rows = tie->claimed == 0 && !is_upsert && (decisive & ~guarded) != 0;
-        needed |= overwritten | (tie->claimed == 0 && !is_guarded ? flow.branches & ~retested : 0);
+        needed |= overwritten | (tie->claimed == 0 ? flow.branches & ~retested : 0);
         /* The first column tells the rows apart. */
         needed |= needs_rows ? 1 | items_from(read->program, relation, decisive) : 0;
         tie->is_overwritten |= overwritten != 0;
@@ -230,6 +230,11 @@ static void trace_back(const struct sql_play *play, struct explore_tie *ties, ui
             flow.branches |= (*how & FEEDS_BRANCH) != 0 ? explore_unit_bit(i) : 0;
             matters |= closed > 0 && *how != 0 && statement->command == SQL_ASSIGN;
             *how = 0;
+        }
+        size_t row_count = play->script->row_count;
+        if (row_count != SIZE_MAX && statement->command < SQL_ASSIGN && record->outcome == SQL_PLAY_OK) {
+            flow.branches |= wanted[row_count] != 0;
+            wanted[row_count] = 0;
         }
         want_inputs(record, (flow.values != 0 ? FEEDS_VALUE : 0) | (flow.branches != 0 ? FEEDS_BRANCH : 0), wanted);
         if (is_read(record)) {

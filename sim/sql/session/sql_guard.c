@@ -37,7 +37,9 @@ static enum sql_turn lose(struct sql_session *session, struct sql_ticket request
                                  : sql_raise_for(session, REASON_DEADLOCK);
     }
     bool is_weak = request.mode <= SQL_METADATA_WRITE || request.mode == SQL_METADATA_LOCK_READ;
-    if (is_weak && sql_metadata_newest(metadata_of(session), session) == NULL) {
+    /* Three sessions can back off in lockstep forever, which only chance ends on a server. That counts as a deadlock. */
+    enum { LOSSES_MOST = 300 };
+    if (is_weak && session->guard.losses < LOSSES_MOST && sql_metadata_newest(metadata_of(session), session) == NULL) {
         session->guard.next = 0;
         return sql_then(session, acquire_next);
     }
