@@ -94,7 +94,7 @@ test("each SQL example has the program's findings and cures, and the scheduler e
     const levels = levelsOf(text, algorithm);
     for (const level of levels) {
       assert.deepEqual(
-        without(level, "tiles", "main", "sets_level"),
+        without(level, "tiles", "main", "sets_level", "why", "stopped"),
         await explored(text, "--level", level.level ?? ""),
       );
       assertAddsUp(level, name);
@@ -124,7 +124,11 @@ test("the tiles of random SQL and random schedules add up, and the answers are t
       if (level.tiles.length < level.orders) groups++;
       if (level.main) for (const tile of groupsOf(level.tiles)) assertEndsAsDrawn(text, level, tile);
       if (level.main && level.complete) {
-        assert.deepEqual(without(level, "tiles", "main", "sets_level"), await explored(text, "-a", algorithm), text);
+        assert.deepEqual(
+          without(level, "tiles", "main", "sets_level", "why", "stopped"),
+          await explored(text, "-a", algorithm),
+          text,
+        );
       }
     }
   }

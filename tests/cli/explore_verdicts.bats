@@ -51,6 +51,27 @@ type='-- transaction a'
     done
 }
 
+@test "a guard, a lock or an earlier write excuses only what it protects" {
+    is unserializable postgres "$type" 'SELECT count(*) AS c FROM t WHERE id = 5 \gset' '\if :c = 1' 'DELETE FROM t WHERE id = 5;' 'INSERT INTO log (n) VALUES (1);' '\endif'
+    is unserializable postgres "$type" 'SELECT n FROM t WHERE id = 5 AND n > 0;' 'UPDATE t SET n = 3 WHERE id = 5 AND n > 0;'
+    is unserializable postgres "$type" 'SELECT n FROM t WHERE id = 5;' 'BEGIN; SELECT n FROM t WHERE id = 7 FOR UPDATE; UPDATE t SET n = 3 WHERE id = 5; COMMIT;'
+    is unserializable postgres "$type" 'UPDATE log SET n = 1 WHERE n = 1;' '\if :ROW_COUNT = 0' 'INSERT INTO log (n) VALUES (1);' '\endif'
+    is unserializable postgres "$type" 'UPDATE t SET m = 1 WHERE id = 5 RETURNING n \gset' 'UPDATE t SET n = :n + 1 WHERE id = 5;'
+    is unserializable mysql "$type" 'SET @v = (SELECT n FROM t WHERE id = 5);' 'UPDATE t SET n = @v + 1 WHERE id = 5;'
+    jq -e '.findings[0].orders == 4' answer
+}
+
+@test "an error that the script handles is no fault" {
+    is '' postgres "$type" 'BEGIN; SAVEPOINT p; INSERT INTO t (id) VALUES (1);' '\if :ROW_COUNT = 0' 'ROLLBACK TO p;' '\endif' 'COMMIT;'
+    jq -e '.codes["23505"] > 0' answer
+}
+
+@test "an upsert is not offered before LAST_INSERT_ID, and names the later writes" {
+    is error mysql "$type" 'SELECT n FROM t WHERE id = 1; INSERT INTO t (id) VALUES (1); INSERT INTO log (n) VALUES (LAST_INSERT_ID());'
+    "$ccsim" explore case.sql -a mysql --fix --json | jq -e 'all(.cures[].kinds[]; . != "upsert")'
+    sed 's/LAST_INSERT_ID()/1/' case.sql | "$ccsim" explore - -a mysql --fix | grep 'The later writes now also run'
+}
+
 @test "equal sessions switch inside their only statement" {
     insert='INSERT INTO t (id) SELECT 9 WHERE NOT EXISTS (SELECT 1 FROM t WHERE id = 9);'
     is error postgres "$type" "$insert"

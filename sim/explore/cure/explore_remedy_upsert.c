@@ -2,6 +2,8 @@
  *
  * A *probe* is the statement before the INSERT that names the same unique key. It shows what must happen to an existing
  * row: a DELETE replaces it, and an UPDATE changes it. A SELECT keeps it, unless the other branch has an UPDATE. */
+#include <string.h>
+
 #include "sim/explore/cure/explore_remedy.h"
 #include "sim/sql/read/sql_grammar.h"
 
@@ -155,6 +157,13 @@ static void replace_test(const struct explore_upsert *upsert, bool is_short) {
         return;
     }
     add_clause(upsert, sets);
+    for (const struct explore_part *part = insert + 1; test == NULL && part < explore_session_of(draft, insert)->end;
+         part++) {
+        if (part->statement->query != NULL && sql_query_changes(part->statement->query)) {
+            upsert->remedy->advice =
+                "The later writes now also run if the row exists. If they must run only once, test the INSERT's row count.";
+        }
+    }
     if (may_drop && (is_short || update != NULL)) {
         if (probe->statement->stores.count == 0 || test == NULL) {
             explore_remedy_drop_unused(draft, probe, &dropped);
@@ -179,6 +188,18 @@ static void replace_subquery(struct explore_upsert *upsert) {
         upsert->key = probe.key;
         add_clause(upsert, NULL);
     }
+}
+
+/* An upsert that finds a row generates no key. */
+static bool asks_for_key(const struct explore_draft *draft, const struct explore_part *insert) {
+    for (const struct explore_part *part = insert + 1; part < explore_session_of(draft, insert)->end; part++) {
+        const char *text = part->statement->text;
+        if (strcasestr(text, "last_insert_") != NULL || strcasestr(text, "currval") != NULL ||
+            strcasestr(text, "lastval") != NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void add_upsert(struct explore_upsert upsert, bool is_short) {
@@ -211,7 +232,7 @@ void explore_remedy_upserts(struct explore_draft *draft, struct explore_remedies
             .kinds = EXPLORE_CURE_UPSERT, .title = "let the INSERT accept an existing row", .is_long_shot = !is_short};
         for (size_t i = 0; i < draft->parts.count; i++) {
             const struct explore_part *part = &draft->parts.items[i];
-            if (part->outline->verb == SQL_INSERT && part->outline->sets.count > 0) {
+            if (part->outline->verb == SQL_INSERT && part->outline->sets.count > 0 && !asks_for_key(draft, part)) {
                 add_upsert((struct explore_upsert){.draft = draft, .insert = part, .remedy = &remedy}, is_short);
             }
         }

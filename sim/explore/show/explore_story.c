@@ -124,7 +124,7 @@ static void add_steps(const struct explore_teller *teller, size_t width, struct 
 static void add_sentence(struct text *words, const char *separator, struct text *out) {
     for (char *at = words->bytes; at != NULL && (at = strstr(at, " (step ")) != NULL;) {
         const char *end = at + strlen(" (step ") + strspn(at + strlen(" (step "), "0123456789");
-        at = *end == ')' ? memmove(at, end + 1, strlen(end)) : at + 1;
+        at = *end == ')' ? memmove(at, end + 1, strlen(end + 1) + 1) : at + 1;
     }
     if (words->length > 0) {
         text_add(out, "%s", out->length > 0 ? separator : "");

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/base/digest.h"
+#include "sim/explore/sql/explore_cast.h"
 #include "sim/explore/sql/explore_unit.h"
 #include "sim/play/sql/sql_player.h"
 
@@ -98,23 +99,18 @@ static bool has_run(const struct sql_play_statement *record, int session) {
            (record->outcome == SQL_PLAY_OK || record->outcome == SQL_PLAY_FAILED);
 }
 
-/* MySQL's SET @x may read a table. */
-static bool reaches_server(const struct sql_statement *statement) {
-    return statement->command < SQL_ASSIGN ||
-           (statement->command == SQL_ASSIGN && strcasestr(statement->text, "select") != NULL);
-}
-
 /* The columns of its result that a statement must repeat. 0: a serial play leaves the statement out. */
 static uint64_t compared_columns(const struct serial_search *search, size_t number) {
     const struct sql_play_statement *record = &search->play->statements.items[number];
     const struct explore_tie *tie = &search->ties[number];
-    if (!reaches_server(record->statement)) {
+    if (!explore_cast_reaches_server(record->statement)) {
         return 0;
     }
     if (search->mode == SERIAL_TRANSACTIONS) {
         return ~tie->retested | tie->needed;
     }
-    if (record->statement->query == NULL || explore_unit_has_written(record)) {
+    if (record->statement->query == NULL || explore_unit_has_written(record) ||
+        (search->mode == SERIAL_UNITS && tie->is_ignored)) {
         return UINT64_MAX;
     }
     return search->mode == SERIAL_UNITS && tie->is_contested ? tie->needed : 0;
@@ -147,7 +143,7 @@ static void find_parts(struct serial_search *search, int session) {
         part.commits = part.commits && !record->rolls_back && command != SQL_ROLLBACK;
         part.has_turn |= (command == SQL_QUERY || command >= SQL_TRUNCATE) && compared_columns(search, i) != 0;
         part.has_written |= explore_unit_has_written(record) || command == SQL_TRUNCATE || command == SQL_DEFINE;
-        part.has_lost |= search->ties[i].depends && !explore_unit_has_written(record);
+        part.has_lost |= search->ties[i].depends && !search->ties[i].is_ignored && !explore_unit_has_written(record);
         is_open = record->stays_open;
         if (!is_open) {
             end_part(search, session, &part, record->failure.kind == SQL_NO_FAILURE); /* \gset fails after the commit */

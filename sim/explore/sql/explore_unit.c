@@ -143,7 +143,17 @@ struct explore_flow {
     uint64_t values, branches;
 };
 
-/* Whether the session reads the same columns again before the write: with the same condition, or with a lock. */
+/* Whether the condition `where` has `part` between its ANDs. Both may be NULL. */
+static bool has_condition(const struct sql_expr *where, const struct sql_expr *part) {
+    bool found = where != NULL && part != NULL && sql_expr_equal(where, part);
+    for (size_t i = 0; where != NULL && where->op == SQL_AND && i < where->args.count; i++) {
+        found |= has_condition(where->args.items[i], part);
+    }
+    return found;
+}
+
+/* Whether the session reads the same columns again before the write: with the same condition, or with a lock on the row
+ * that it writes. */
 static bool is_read_again(const struct sql_play_statement *read, const struct sql_play_statement *write,
                           const struct sql_relation *relation, uint64_t columns) {
     const struct sql_expr *where = read->statement->query->where;
@@ -152,13 +162,23 @@ static bool is_read_again(const struct sql_play_statement *read, const struct sq
         if (later->statement->session == read->statement->session && is_read(later)) {
             struct explore_search search = search_of(later->program, relation);
             const struct sql_expr *again = later->statement->query->where;
-            if ((columns & ~search.used) == 0 &&
-                (search.locks || (where != NULL && again != NULL && sql_expr_equal(where, again)))) {
+            const struct sql_expr *target = write->statement->query->where;
+            bool locks_target =
+                search.locks && (!search.is_by_key || has_condition(target, again) || has_condition(again, target));
+            if ((columns & ~search.used) == 0 && (locks_target || has_condition(where, again))) {
                 return true;
             }
         }
     }
     return false;
+}
+
+static void add_need(struct explore_tie *ties, struct explore_tie *read, uint32_t write, uint64_t needed) {
+    if (needed != 0) {
+        read->needed |= needed;
+        read->write = write;
+        ties[read->miss].is_ignored |= read->miss > 0 && !ties[read->miss].is_heeded;
+    }
 }
 
 static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t from, uint32_t to,
@@ -171,13 +191,24 @@ static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t
     uint64_t computed = computed_items(read->program->query), guarded = search_of(write->program, relation).tested;
     uint64_t decisive = (change.constant | change.inserted) & (computed != 0 ? search.used : search.tested);
     bool is_upsert = query->conflict != SQL_CONFLICT_FAILS && search.is_by_key;
-    uint64_t overwritten =
-        items_from(read->program, relation, change.constant & ~(change.times | tie->claimed | search.tested));
+    /* A list of candidates may shrink without harm, so its tested columns do not count as overwritten. */
+    uint64_t harmless =
+        change.times | tie->claimed | (read->rows.count == 1 && computed == 0 && !is_upsert ? 0 : search.tested);
+    uint64_t overwritten = items_from(read->program, relation, change.constant & ~harmless);
+    if (!is_read(read)) {
+        tie->is_heeded = true;
+        if (explore_unit_has_written(write) && !is_upsert) {
+            add_need(ties, tie, to, explore_unit_has_written(read) ? overwritten & flow.values : search.happens);
+        }
+        return;
+    }
     uint64_t retested =
         is_upsert ? UINT64_MAX : items_from(read->program, relation, guarded & change.assigned) & ~computed;
-    ties[to].depends |= (flow.values | flow.branches | decisive | overwritten) != 0;
+    bool depends = (flow.values | flow.branches | decisive | overwritten) != 0;
+    ties[to].depends |= depends;
     if (!explore_unit_has_written(write)) {
         tie->retested |= is_upsert ? retested : 0;
+        tie->miss = depends ? to : tie->miss;
         return;
     }
     /* After a claim, the row belongs to the session. Its further work on the row is no part of the unit. */
@@ -189,8 +220,7 @@ static void tie_up(const struct sql_play *play, struct explore_tie *ties, size_t
         needed |= needs_rows ? 1 | items_from(read->program, relation, decisive) : 0;
         tie->is_overwritten |= overwritten != 0;
     }
-    tie->needed |= needed;
-    tie->write = needed != 0 ? to : tie->write;
+    add_need(ties, tie, to, needed);
     tie->retested |= is_upsert ? retested : retested & flow.branches;
     bool changes_branch = (items_from(read->program, relation, change.assigned) & flow.branches) != 0;
     tie->claimed |= change.assigned & (changes_branch ? search.used : search.tested);
@@ -237,7 +267,7 @@ static void trace_back(const struct sql_play *play, struct explore_tie *ties, ui
             wanted[row_count] = 0;
         }
         want_inputs(record, (flow.values != 0 ? FEEDS_VALUE : 0) | (flow.branches != 0 ? FEEDS_BRANCH : 0), wanted);
-        if (is_read(record)) {
+        if (is_read(record) || ((flow.values | flow.branches) != 0 && change_at(record, 0) != NULL)) {
             tie_up(play, ties, from, to, query, flow);
         }
     }

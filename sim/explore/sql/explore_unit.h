@@ -20,8 +20,11 @@ struct explore_tie {
     bool is_contested;   /* a write needs it, and another session changes what it needs */
     bool is_overwritten; /* a write replaces a column that it has returned */
     uint64_t claimed;    /* the table's columns that it tested, and that its session has then changed */
-    /* Of a write. */
-    bool depends; /* on a read */
+    uint32_t miss;       /* the latest dependent write that has found no row, or 0 */
+    /* Of a write. It also counts as a read if its result reaches a later write. */
+    bool is_heeded;  /* its result reaches a later write */
+    bool is_ignored; /* it has found no row, but its unit has gone on writing */
+    bool depends;    /* on a read */
 };
 
 /* Columns from the 64th on share bits, which can only add dependencies. */

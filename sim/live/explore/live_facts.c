@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/explore/sql/explore_example.h"
+#include "sim/explore/sql/explore_facts.h"
 #include "sim/live/driver/live_error.h"
 #include "sim/live/play/live_compare.h"
 
@@ -67,6 +68,7 @@ struct live_facts live_facts_of(struct sql_play *play) {
             add(play, &facts, EXPLORE_RETRY, "\\retry", i);
         } else if (step->outcome == SQL_PLAY_FAILED) {
             enum explore_kind kind = kind_of(step, has_failed[step->statement->session]);
+            kind = kind == EXPLORE_ERROR && explore_facts_is_handled(play, step) ? EXPLORE_CODE : kind;
             add(play, &facts, EXPLORE_CODE, step->code, i);
             add(play, &facts, kind, kind == EXPLORE_DEADLOCK ? "" : step->code, i);
             has_failed[step->statement->session] = true;
