@@ -44,11 +44,19 @@ struct type_rules {
     int64_t connections;
 };
 
+/* A type with its own load is drawn only by its own clients or arrivals (draw.only_type). */
+struct type_load {
+    bool is_own;
+    int64_t clients;
+    double per_second;
+};
+
 struct workload_types {
     size_t (*count)(const void *options);
     const char *(*name)(const void *options, size_t type);
     size_t (*of)(const void *state, const void *arguments); /* the type of a transaction, from 0 */
     const struct type_rules *(*rules)(const void *options, size_t type);
+    struct type_load (*load)(const void *options, size_t type);
 };
 
 /* ---- What a transaction requests of the database and its driver ---- */

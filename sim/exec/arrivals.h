@@ -1,11 +1,16 @@
-/* arrivals.h - the arrival times of an open system: Poisson, at the rate of the profile's current part. */
+/* arrivals.h - the arrival times of an open system: Poisson, at the rate of the profile's current part.
+ *
+ * The types' own rates add to that rate. Each arrival then draws its source in proportion to the rates, which is the
+ * same as an independent Poisson process for each source. */
 #ifndef CCSIM_EXEC_ARRIVALS_H
 #define CCSIM_EXEC_ARRIVALS_H
 
 #include "sim/exec/spec/run_spec.h"
 
 struct arrivals {
-    const struct option_profile *profile;
+    const struct run_spec *spec;
+    double own_per_second; /* demand.h */
+    size_t only_type;      /* draw.only_type of the arrival that was drawn last */
     struct stream stream;
     uint64_t number; /* the caller counts the arrivals here */
     int part;

@@ -19,6 +19,7 @@ struct traffic {
     struct arrivals arrivals;
     bool follows_at_once;    /* each terminal always starts its next transaction without a pause */
     bool has_rules;          /* some transaction type has rules of its own (struct type_rules) */
+    bool has_own_load;       /* some transaction type has its own clients or rate (demand.h) */
     bool asks_response;      /* a restart delay may depend on response_mean_ns or response_count */
     double response_mean_ns; /* of all commits so far, including the warm-up */
     uint64_t response_count;

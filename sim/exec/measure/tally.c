@@ -6,6 +6,7 @@
 #include "sim/exec/measure/tally.h"
 
 #include "sim/exec/measure/tally_time.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/exec/world.h"
 
 #include "sim/base/assertion.h"
@@ -250,8 +251,9 @@ static void finish_types(const struct run_result *result) {
 
 static void finish_fairness(struct world *world) {
     struct run_result *result = world->result;
-    result->terminals = (uint64_t)world->spec->system.terminals;
-    for (int64_t i = 1; i <= world->spec->system.terminals; i++) {
+    struct demand demand = demand_of(world->spec);
+    result->terminals = demand.is_open ? 0 : (uint64_t)demand.clients;
+    for (int64_t i = 1; !demand.has_own && i <= world->spec->system.terminals; i++) {
         double commits = (double)world->commits_by_terminal[i];
         result->fairness_sum += commits;
         result->fairness_sum_of_squares += commits * commits;

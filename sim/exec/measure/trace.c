@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/assertion.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/exec/world.h"
 
 const char *const trace_words[TRACE_WHAT_COUNT] = {
@@ -159,7 +160,7 @@ void trace_start(struct world *world) {
 void trace_goes_on(struct world *world, struct actor *actor) { close_span(world->trace, actor, world->agenda.now_ns); }
 
 static bool is_in_use(const struct world *world, const struct actor *actor) {
-    bool is_terminal = actor->txn.slot - SLOT_ACTORS < world->spec->system.terminals;
+    bool is_terminal = actor->txn.slot - SLOT_ACTORS < demand_of(world->spec).clients;
     return is_terminal || actor->live || actor->txn.state != TXN_IDLE || actor->job.at != NULL;
 }
 

@@ -10,6 +10,7 @@
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
 #include "sim/base/text/terminal.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/symptom.h"
 #include "workloads/workload.h"
@@ -17,6 +18,7 @@
 #define WIDE_SHARE      0.1  /* tolerated relative half-width if `precision` is not set */
 #define DRIFT_SHARE     0.05 /* tolerated difference between the two halves of a run */
 #define SATURATED_SHARE 0.02 /* tolerated growth of the backlog, as a share of the arrivals */
+#define FAILED_ERROR    0.5  /* the price_error of a calibration that failed its test */
 enum { SATURATED_BACKLOG = 10 };
 
 /* The largest half-width that meets `precision`, as a share of the estimated mean. */
@@ -277,6 +279,17 @@ bool advice_look_at_range(struct advice *advice, const struct experiment *experi
     return outside;
 }
 
+bool advice_add_failed_test(const struct experiment_facts *facts, struct text *out) {
+    if (facts->price_error < FAILED_ERROR) {
+        return false;
+    }
+    text_add(
+        out,
+        "The calibration failed its test (price_error = %g%%), so the simulated numbers can be many times off. Measure with --on before you rely on them.\n",
+        100 * facts->price_error);
+    return true;
+}
+
 /* Adds `WHAT at 3 of 42 points (worst: algorithm=occ system.terminals=8)`. */
 static void add_start(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
                       const char *what, struct text *out) {
@@ -355,6 +368,7 @@ static double arrival_rate(const struct experiment *experiment, size_t number, d
         arrivals += profile->part[i].per_second * fmax(fmin(to_s, warmup_s + window_s) - fmax(from_s, warmup_s), 0);
         from_s = to_s;
     }
+    arrivals += demand_of(&point.spec).own_per_second * window_s;
     point_free(&point);
     return arrivals / window_s;
 }

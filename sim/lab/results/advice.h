@@ -52,6 +52,9 @@ void advice_look_for_symptoms(struct advice *advice, const struct experiment *ex
 /* Notes a warning and returns true if the point lies outside the range in which the costs were measured. */
 bool advice_look_at_range(struct advice *advice, const struct experiment *experiment, size_t point,
                           const char *summary_row);
+/* If the calibration of the costs failed its test, adds a warning of one line and returns true. Print it above every
+ * table or answer that is simulated with these costs. A price_error of 50% or more marks such a config. */
+bool advice_add_failed_test(const struct experiment_facts *facts, struct text *out);
 void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds);
 
 /* Adds one line for each kind of warning that was found. With `labelled`, it begins with `ccsim: warning:` or

@@ -12,11 +12,13 @@
 #include "sim/lab/config/label.h"
 #include "sim/lab/picture/picture.h"
 #include "sim/lab/results/results.h"
+#include "sim/lab/sweep/sweep_sql.h"
 #include "sim/lab/system/jsonout.h"
 #include "sim/lab/system/origin.h"
 #include "sim/lab/system/outfile.h"
 #include "sim/lab/system/release.h"
 #include "sim/lab/system/workers.h"
+#include "sim/play/sql_load/sql_bundle.h"
 
 static void put(json_t *object, const char *key, json_t *value) { CHECK(json_object_set_new(object, key, value) == 0); }
 
@@ -188,6 +190,17 @@ static int add_written(const char *bytes, size_t count, void *out) {
     return 0;
 }
 
+static const char *sql_digest(const struct experiment *experiment, char digits[32]) {
+    snprintf(digits, 32, "%016llx", (unsigned long long)text_digest(0, text_string(&experiment->sql->text)));
+    return digits;
+}
+
+bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment) {
+    char digits[32];
+    return manifest->sql_digest != NULL && experiment != NULL && sweep_sql_needs_files(experiment) &&
+           strcmp(manifest->sql_digest, sql_digest(experiment, digits)) != 0;
+}
+
 void manifest_add(const struct manifest *manifest, struct text *out) {
     const struct experiment_facts *facts = experiment_facts(manifest->experiment);
     struct text config = {0};
@@ -216,6 +229,10 @@ void manifest_add(const struct manifest *manifest, struct text *out) {
     put(root, "files", files_of(manifest));
     put(root, "digests", digests_of(manifest->results));
     put_words(root, "config", text_string(&config));
+    if (sweep_sql_needs_files(manifest->experiment)) {
+        char digits[32];
+        put_words(root, "sql_digest", sql_digest(manifest->experiment, digits));
+    }
     put_words(root, "started", started);
     put(root, "wall_seconds", rounded(manifest->wall_seconds));
     put(root, "host", host_facts(manifest->workers));
@@ -361,6 +378,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
         }
     }
     out->config = words_of(root, "config");
+    out->sql_digest = words_of(root, "sql_digest");
     out->title = words_of(root, "title");
     out->description = words_of(root, "description");
     out->version = words_of(root, "version");
@@ -403,6 +421,7 @@ void manifest_figures_free(struct manifest_figures *figures) {
     mem_free(figures->command);
     mem_free(figures->config);
     mem_free(figures->title);
+    mem_free(figures->sql_digest);
     mem_free(figures->description);
     mem_free(figures->version);
     mem_free(figures->source);

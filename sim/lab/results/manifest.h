@@ -60,12 +60,16 @@ struct manifest_figures {
     char *restore;                  /* `command` with the present name of the folder; advice if measured */
     VECTOR(char *) axes;
     char *description, *version, *source; /* NULL if missing; `source` is the SHA-256 of the program's source */
+    char *sql_digest;                     /* of the SQL files that ran; NULL if missing */
     struct measured measured;
 };
 
 static inline bool manifest_is_measured(const struct manifest_figures *manifest) {
     return manifest->measured.object != NULL;
 }
+
+/* Whether the SQL files of the reloaded experiment differ from those that ran. */
+bool manifest_sql_has_changed(const struct manifest_figures *manifest, const struct experiment *experiment);
 
 /* Returns false with a message if the manifest is missing or invalid. */
 bool manifest_read_figures(const char *folder, struct manifest_figures *out, struct text *error);

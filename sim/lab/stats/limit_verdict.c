@@ -12,6 +12,7 @@
 
 #include "sim/base/text/encoding.h"
 #include "sim/cc/cc.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/exec/spec/geography.h"
 #include "sim/lab/stats/limit.h"
 #include "sim/lab/stats/symptom.h"
@@ -159,7 +160,7 @@ static struct limit_verdict blame_conflict(const struct limit_evidence *evidence
     }
     /* A wait for a timer, such as the end of an epoch, limits nothing. Only a flat curve rules that out. */
     bool may_be_timer =
-        spec->algorithm->timer != NULL && spec->system.terminals > 0 && !(evidence->growth < FLAT_BELOW);
+        spec->algorithm->timer != NULL && demand_of(spec).clients > 0 && !(evidence->growth < FLAT_BELOW);
     return verdict_of(may_be_timer               ? CAUSE_UNCLEAR
                       : kind == LIMIT_VALIDATION ? CAUSE_VALIDATION
                                                  : CAUSE_OTHER_WAITS,
@@ -172,8 +173,9 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
     const struct system_settings *system = &spec->system;
     double all_ms = limit_metric(evidence, "in_system_ms"), queued_ms = limit_metric(evidence, "time_admission_ms");
     double admitted_ms = all_ms - queued_ms, lost_ms = 0;
-    bool cycles = system->terminals > 0 && !system->burst;
-    double cycle_ms = cycles ? 1e3 * (double)system->terminals / limit_metric(evidence, "throughput_tps") : all_ms;
+    struct demand demand = demand_of(spec);
+    bool cycles = !demand.is_open && !system->burst;
+    double cycle_ms = cycles ? 1e3 * (double)demand.clients / limit_metric(evidence, "throughput_tps") : all_ms;
     bool is_pool_full = queued_ms >= LARGE_FROM * cycle_ms;
     struct limits limits = limit_rank(evidence);
     for (size_t i = 0; i < limits.count; i++) {
@@ -184,7 +186,7 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
         lost_ms += is_conflict(limit) ? limit->ms : 0;
     }
     /* A transaction that runs alone meets no conflict. Rollbacks can mean that the work has run out. */
-    if (lost_ms >= SMALL_BELOW * admitted_ms || busiest >= IDLE_BELOW || system->terminals == 1 || system->mpl == 1 ||
+    if (lost_ms >= SMALL_BELOW * admitted_ms || busiest >= IDLE_BELOW || demand.clients == 1 || system->mpl == 1 ||
         limit_metric(evidence, "rollbacks") > SMALL_BELOW * limit_metric(evidence, "commits")) {
         return verdict_of(CAUSE_UNCLEAR, 0);
     }
@@ -205,7 +207,7 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
         symptom_stuck(evidence->read, evidence->row, spec).in_pool) {
         return true;
     }
-    if (spec->system.terminals == 0 && limit_metric(evidence, "backlog_growth_tps") < BACKLOG_BELOW * tps &&
+    if (demand_of(spec).clients == 0 && limit_metric(evidence, "backlog_growth_tps") < BACKLOG_BELOW * tps &&
         limit_metric(evidence, "gave_up") < BACKLOG_BELOW * commits) {
         *verdict = verdict_of(CAUSE_ARRIVALS, 0);
     } else if (limit_log_is_serial(evidence)) {

@@ -8,6 +8,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/exec/spec/demand.h"
 #include "sim/exec/spec/geography.h"
 #include "workloads/workload.h"
 
@@ -25,10 +26,12 @@ static double or_zero(double value) { return isnan(value) ? 0 : value; }
 
 /* The number of transactions in the system at the end, or more. `ended_ms` is the time of those that ended. */
 static double unfinished_count(starvation_reader *read, const void *row, const struct run_spec *spec, double ended_ms) {
-    if (spec->system.terminals > 0) {
-        return (double)spec->system.terminals;
+    struct demand demand = demand_of(spec);
+    if (!demand.is_open) {
+        return (double)demand.clients;
     }
-    return 1 + ended_ms / window_ms(spec) + fmax(read(row, "backlog_growth_tps"), 0) * window_ms(spec) / 1e3;
+    return (double)demand.clients + 1 + ended_ms / window_ms(spec) +
+           fmax(read(row, "backlog_growth_tps"), 0) * window_ms(spec) / 1e3;
 }
 
 /* The size of the smallest pool from which a transaction takes several connections. */
@@ -108,12 +111,13 @@ bool symptom_free_polls(starvation_reader *read, const void *row, const struct r
 }
 
 double symptom_clients(starvation_reader *read, const void *row, const struct run_spec *spec) {
-    const struct system_settings *system = &spec->system;
-    return system->terminals > 0 ? fmin((double)system->terminals, (double)system->mpl) : read(row, "active_mean");
+    struct demand demand = demand_of(spec);
+    return demand.is_open ? read(row, "active_mean") : fmin((double)demand.clients, (double)spec->system.mpl);
 }
 
 bool symptom_unmeasured(double clients, int64_t cpus, int64_t measured_clients, int64_t measured_cpus) {
-    return (measured_clients > 0 && clients > (double)measured_clients) || (measured_cpus > 0 && cpus != measured_cpus);
+    return (measured_clients > 0 && clients > (double)measured_clients) ||
+           (measured_cpus > 0 ? cpus != measured_cpus : measured_clients > 0 && cpus != OPTION_UNLIMITED);
 }
 
 void symptom_add_range(int64_t measured_clients, int64_t measured_cpus, struct text *out) {

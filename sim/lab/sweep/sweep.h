@@ -110,6 +110,7 @@ struct experiment {
         struct experiment **items;
         size_t count, capacity;
     } others;                /* the sweeps of the remaining workloads */
+    bool has_only_own_load;  /* no type of the SQL needs terminals or arrival_rate */
     const char *alternative; /* the key that --set removed when it switched between terminals and arrival_rate */
     struct {
         struct axis *items;
@@ -161,6 +162,7 @@ struct place sweep_whole(void); /* the place for mistakes without a line: the fi
 /* Applies only --set workload.name if `names_workload` is set, otherwise all other --set arguments. The workload
  * must be set first, because it determines which keys exist. */
 void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, bool names_workload);
+void sweep_divide_load(struct experiment *sweep); /* sweep_demand.c */
 void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request);
 
 /* --- sweep_spelling.c: case, quotes and units --- */

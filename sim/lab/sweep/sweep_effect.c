@@ -12,6 +12,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cc/product.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/exec/spec/geography.h"
 #include "sim/lab/sweep/sweep.h"
 
@@ -40,8 +41,8 @@ static bool program_sets(const struct experiment *sweep, const char *name) {
 
 /* --- phrases --- */
 
-static bool is_closed(const struct scene *scene) { return scene->spec->system.terminals > 0; }
-static bool is_open(const struct scene *scene) { return !is_closed(scene); }
+static bool is_closed(const struct scene *scene) { return !demand_of(scene->spec).is_open; }
+static bool is_open(const struct scene *scene) { return !is_closed(scene) && !demand_of(scene->spec).has_own; }
 static bool has_one_site(const struct scene *scene) { return geography_count(scene->spec) == 1; }
 
 static bool has_own_pool(const struct type_rules *rules) { return rules->mpl > 0 && rules->mpl != OPTION_UNLIMITED; }
@@ -51,7 +52,8 @@ static bool adds_connections(const struct type_rules *rules) { return rules->con
 static bool has_ample_pool(const struct scene *scene) {
     const struct run_spec *spec = scene->spec;
     const struct system_settings *system = &spec->system;
-    bool has_enough = is_closed(scene) && system->mpl >= system->terminals * system->connections &&
+    bool has_enough = is_closed(scene) && !demand_of(spec).has_own &&
+                      system->mpl >= system->terminals * system->connections &&
                       !workload_has_rule(spec->workload, spec->workload_options, adds_connections);
     return (system->mpl == OPTION_UNLIMITED || has_enough) &&
            !workload_has_rule(spec->workload, spec->workload_options, has_own_pool);

@@ -236,7 +236,7 @@ static bool has_value(const struct experiment *sweep, const struct candidate *ca
 /* Checks that exactly one of terminals and arrival_rate is set for the candidate. */
 static bool check_load(struct experiment *sweep, const struct candidate *candidate) {
     bool closed = has_value(sweep, candidate, "terminals"), open = has_value(sweep, candidate, "arrival_rate");
-    if (closed != open) {
+    if (closed != open || sweep->has_only_own_load) {
         return true;
     }
     const struct setting *plain = sweep_find(sweep, "system", "arrival_rate");

@@ -343,6 +343,23 @@ static void find_variants(struct experiment *sweep) {
     }
 }
 
+/* A section is part of the key of a run, so it is added only if one of its keys is set or swept. */
+static void add_section_if_used(struct experiment *sweep, const struct experiment_request *request, const char *name) {
+    char prefix[KEY_BYTES];
+    snprintf(prefix, sizeof prefix, "%s.", name);
+    bool is_used = request->varied != NULL && strcasestr(request->varied, prefix) != NULL;
+    for (size_t i = 0; i < request->set_count; i++) {
+        const char *found = strcasestr(request->sets[i], prefix);
+        is_used |= found != NULL && found < request->sets[i] + strcspn(request->sets[i], "=");
+    }
+    for (size_t i = 0; i < sweep->settings.count; i++) {
+        is_used |= strstr(sweep->settings.items[i].key, prefix) != NULL;
+    }
+    if (is_used && sweep_variant(sweep, name) == NULL) {
+        add_section(sweep, name, sweep_whole());
+    }
+}
+
 void sweep_read(struct experiment *sweep, const struct experiment_request *request, const char *workload) {
     CHECK(request->file_count > 0);
     name_sources(sweep, request);
@@ -353,6 +370,8 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
     if (sweep_sql_is_used(sweep)) { /* a key of these sections can be set or swept without their header */
         add_section(sweep, "variables", sweep_whole());
         add_section(sweep, "weights", sweep_whole());
+        add_section_if_used(sweep, request, "clients");
+        add_section_if_used(sweep, request, "rates");
     }
     if (request->text == NULL) { /* a stored config has them already */
         sweep_add_default_figures(sweep);
@@ -361,4 +380,5 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
     sweep_sql_read(sweep, request);
     sweep_take_seed(sweep, request);
     sweep_spell_values(sweep);
+    sweep_divide_load(sweep);
 }

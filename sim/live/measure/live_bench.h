@@ -11,6 +11,7 @@
 
 #include "sim/exec/arrivals.h"
 #include "sim/exec/climb.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/lab/run/lab.h"
 #include "sim/live/script/live_script.h"
 #include "sim/play/sql_load/sql_bookmark.h"
@@ -35,7 +36,8 @@ struct live_user {
     struct sql_session session;
     struct sql_bookmark bookmark;
     struct stream think, restart;
-    uint64_t terminal; /* from 1; 0 in an open system */
+    uint64_t terminal; /* from 1; 0 if it takes arrivals */
+    size_t only_type;  /* as in struct draw */
     uint64_t commits;  /* in the measured window */
     /* The transaction. */
     uint64_t number, aborts;
@@ -81,6 +83,7 @@ struct live_tally {
 struct live_bench {
     struct live_script live;
     const struct run_spec *spec;
+    struct demand demand;
     const struct sql_load_options *options;
     struct run_result *result;
     struct lab_remarks *remarks;

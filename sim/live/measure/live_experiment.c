@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/exec/spec/demand.h"
 #include "sim/lab/sweep/sweep_sql.h"
 #include "sim/live/measure/live_measure.h"
 #include "sim/live/script/live_script.h"
@@ -30,8 +31,8 @@ static const char *unmeasurable(const struct run_spec *spec) {
            : spec->warmup_ns == OPTION_AUTO         ? "needs a fixed warm-up. Add --set experiment.warmup=1s"
            : spec->system.connections > 1           ? "does not measure system.connections above 1"
            : spec->system.connection_timeout_ns > 0 ? "does not measure system.connection_timeout"
-           : spec->system.terminals > LIVE_TERMINALS_MAX ? "drives at most 10,000 terminals. Use system.arrival_rate"
-                                                         : NULL;
+           : demand_of(spec).clients > LIVE_TERMINALS_MAX ? "drives at most 10,000 terminals. Use system.arrival_rate"
+                                                          : NULL;
 }
 
 size_t live_experiment_connections(const struct experiment *experiment) {
@@ -40,7 +41,7 @@ size_t live_experiment_connections(const struct experiment *experiment) {
         struct point point;
         experiment_point(experiment, i, &point);
         const char *obstacle = unmeasurable(&point.spec);
-        size_t connections = live_measure_connections(&point.spec.system);
+        size_t connections = live_measure_connections(&point.spec);
         point_free(&point);
         if (obstacle != NULL) {
             fprintf(stderr, "ccsim: --on %s\n", obstacle);

@@ -14,11 +14,13 @@
 #define UNFINISHED_SHARE 0.3  /* of the time of all admitted transactions */
 #define LATE_SHARE       0.1  /* of the response time */
 
-size_t live_measure_connections(const struct system_settings *system) {
-    int64_t most = system->terminals > 0             ? system->terminals
-                   : system->mpl != OPTION_UNLIMITED ? system->mpl
-                                                     : LIVE_OPEN_CONNECTIONS;
-    return (size_t)(system->mpl < most ? system->mpl : most);
+size_t live_measure_connections(const struct run_spec *spec) {
+    struct demand demand = demand_of(spec);
+    int64_t mpl = spec->system.mpl;
+    if (demand.is_open) {
+        return (size_t)(mpl != OPTION_UNLIMITED ? mpl : demand.clients + LIVE_OPEN_CONNECTIONS);
+    }
+    return (size_t)(mpl < demand.clients ? mpl : demand.clients);
 }
 
 /* ---- The loop ---- */
@@ -115,7 +117,7 @@ static void warn(const struct live_bench *bench) {
         text_add(warnings, "ccsim's driver was late: its delayed sleeps and arrivals make up more than a tenth of the "
                            "response time. Give it a CPU of its own.\n");
     }
-    if (system->terminals == 0 && system->mpl == OPTION_UNLIMITED &&
+    if (bench->demand.is_open && system->mpl == OPTION_UNLIMITED &&
         result->admission_sum_ns - bench->tally.late_ns > LATE_SHARE * response_ns) {
         text_add(warnings, "arrivals queued for one of the %d connections. Set system.mpl to the size of your pool.\n",
                  LIVE_OPEN_CONNECTIONS);
@@ -137,7 +139,7 @@ static void restore_lock_timeout(struct live_script *live) {
 
 static void connect_all(struct live_bench *bench) {
     restore_lock_timeout(&bench->live);
-    bench->connection_count = live_measure_connections(&bench->spec->system);
+    bench->connection_count = live_measure_connections(bench->spec);
     bench->connections = mem_new(bench->connection_count, sizeof *bench->connections);
     for (size_t i = 0; i < bench->connection_count && !bench->live.mistake.found; i++) {
         bench->connections[i].link = live_script_connect(&bench->live);
@@ -176,6 +178,7 @@ void live_measure(const void *target, const struct run_spec *spec, struct run_re
     const struct sql_load_options *options = spec->workload_options;
     struct live_bench bench = {.live.target = target,
                                .spec = spec,
+                               .demand = demand_of(spec),
                                .options = options,
                                .result = result,
                                .remarks = remarks,

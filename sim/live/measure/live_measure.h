@@ -10,7 +10,7 @@ enum {
 };
 
 /* The number of connections that the users of the run share. */
-size_t live_measure_connections(const struct system_settings *system);
+size_t live_measure_connections(const struct run_spec *spec);
 /* For struct lab_server. `target` is an open struct live_target, and the workload is sql. */
 void live_measure(const void *target, const struct run_spec *spec, struct run_result *result,
                   struct lab_remarks *remarks);

@@ -61,7 +61,7 @@ void live_tally_open(struct live_bench *bench) {
         .series_ns = series_ns > 0 ? spec->warmup_ns + series_ns : LIVE_NEVER,
         .batch_ns = spec->batches > 0 ? spec->warmup_ns + spec->duration_ns / spec->batches : LIVE_NEVER};
     result->is_burst = system_is_burst(&spec->system);
-    result->terminals = (uint64_t)spec->system.terminals;
+    result->terminals = bench->demand.is_open ? 0 : (uint64_t)bench->demand.clients;
     result->type_count = bench->options->types.count > 1 ? bench->options->types.count : 0;
     result->types = result->type_count > 0 ? mem_new(result->type_count, sizeof *result->types) : NULL;
 }
@@ -197,7 +197,7 @@ void live_tally_close(struct live_bench *bench) {
     for (size_t i = 0; i < result->type_count; i++) {
         complete(bench, sampled_ns > 0, &result->types[i]);
     }
-    for (size_t i = 0; i < bench->users.count; i++) {
+    for (size_t i = 0; i < bench->users.count && !bench->demand.has_own; i++) {
         double commits = (double)bench->users.items[i]->commits;
         result->fairness_sum += commits;
         result->fairness_sum_of_squares += commits * commits;

@@ -26,13 +26,18 @@ static void pause_user(struct live_bench *bench, struct live_user *user, enum li
 /* ---- The pool ---- */
 
 /* Without a shortage, each terminal keeps its own connection, and so the state that its SQL has left there. */
-static bool is_pooled(const struct live_bench *bench) {
-    return bench->connection_count != (size_t)bench->spec->system.terminals;
+static size_t kept_connections(const struct live_bench *bench) {
+    int64_t wanted = bench->demand.is_open ? OPTION_UNLIMITED : bench->demand.clients;
+    return bench->spec->system.mpl >= wanted ? (size_t)bench->demand.clients : 0;
+}
+
+static bool is_pooled(const struct live_bench *bench, const struct live_user *user) {
+    return user->terminal == 0 || kept_connections(bench) == 0;
 }
 
 static void take_connection(struct live_bench *bench, struct live_user *user, int64_t now_ns) {
-    user->connection = is_pooled(bench) ? bench->free : &bench->connections[user->terminal - 1];
-    bench->free = user->connection->next;
+    user->connection = is_pooled(bench, user) ? bench->free : &bench->connections[user->terminal - 1];
+    bench->free = is_pooled(bench, user) ? user->connection->next : bench->free;
     user->admission_ns += now_ns - user->queued_ns;
     user->phase = LIVE_RUNNING;
     user->due_ns = now_ns;
@@ -43,7 +48,7 @@ static void give_connection(struct live_bench *bench, struct live_user *user, in
     if (user->connection == NULL) {
         return;
     }
-    if (is_pooled(bench)) {
+    if (is_pooled(bench, user)) {
         bench->free_since_ns = bench->free == NULL ? now_ns : bench->free_since_ns;
         user->connection->next = bench->free;
         bench->free = user->connection;
@@ -54,7 +59,7 @@ static void give_connection(struct live_bench *bench, struct live_user *user, in
 
 static void ask_for_connection(struct live_bench *bench, struct live_user *user, int64_t now_ns) {
     user->queued_ns = now_ns;
-    if (!is_pooled(bench)) {
+    if (!is_pooled(bench, user)) {
         take_connection(bench, user, now_ns);
         return;
     }
@@ -83,7 +88,7 @@ static void collect(struct live_bench *bench) {
 static void submit(struct live_bench *bench, struct live_user *user, uint64_t number, int64_t at_ns) {
     struct sql_session *session = &user->session;
     open_stream(bench, &session->stream, STREAM_PROGRAM, user->terminal, number);
-    user->type = sql_load_draw_type(bench->options, &session->stream);
+    user->type = sql_load_draw_type(bench->options, user->only_type, &session->stream);
     if (bench->client_id != SIZE_MAX) {
         session->variables[bench->client_id] = session->number;
     }
@@ -279,6 +284,7 @@ static struct live_user *take_arrival(struct live_bench *bench, int64_t now_ns) 
     int64_t at_ns = bench->arrival_ns;
     bench->idle = user->next;
     memcpy(user->session.variables, server->variables, server->script->variables.count * sizeof(int64_t));
+    user->only_type = bench->arrivals.only_type;
     submit(bench, user, ++bench->arrivals.number, at_ns);
     open_stream(bench, &user->restart, STREAM_RESTART, 0, user->number);
     if (live_bench_counts(bench, at_ns)) {
@@ -312,18 +318,19 @@ void live_users_start(struct live_bench *bench) {
     bench->burst_left = system->terminals;
     bench->live.server.is_timed = true;
     bench->live.script.values.use = SQL_USED;
-    for (size_t i = bench->connection_count; is_pooled(bench) && i-- > 0;) {
+    for (size_t i = bench->connection_count; i-- > kept_connections(bench);) {
         bench->connections[i].next = bench->free;
         bench->free = &bench->connections[i];
     }
-    for (int64_t terminal = 1; terminal <= system->terminals; terminal++) {
+    for (int64_t terminal = 1; terminal <= bench->demand.clients; terminal++) {
         struct live_user *user = add_user(bench, (uint64_t)terminal);
+        user->only_type = demand_type_of_client(bench->spec, terminal);
         open_stream(bench, &user->think, STREAM_THINK, user->terminal, 0);
         open_stream(bench, &user->restart, STREAM_RESTART, user->terminal, 0);
         uint64_t within_ns = (uint64_t)system->start_within_ns;
         pause_user(bench, user, LIVE_RESTING, within_ns > 0 ? (int64_t)stream_below(&user->think, within_ns) : 0);
     }
-    if (system->terminals == 0) {
+    if (bench->demand.is_open) {
         arrivals_open(&bench->arrivals, bench->spec);
         bench->arrival_ns = arrivals_next_ns(&bench->arrivals, 0);
     }

@@ -18,7 +18,7 @@ static uint64_t digest_of(const struct sql_bundle *bundle) {
 static void describe(struct sql_outline *outline, const struct sql_script *script, const struct sql_givens *variables) {
     for (size_t i = 0; i < script->sessions.count; i++) {
         const struct sql_script_session *type = &script->sessions.items[i];
-        vector_push(&outline->types, ((struct sql_load_type){mem_string(type->name), type->weight}));
+        vector_push(&outline->types, ((struct sql_load_type){.name = mem_string(type->name), .weight = type->weight}));
     }
     for (size_t i = 0; i < script->steps.count; i++) {
         const struct sql_statement *statement = script->steps.items[i];

@@ -4,10 +4,12 @@
 #define CCSIM_PLAY_SQL_LOAD_SQL_OUTLINE_H
 
 #include "sim/play/sql_load/sql_bundle.h"
+#include "workloads/optional.h"
 
 struct sql_load_type {
     char *name; /* the outline owns it */
     int64_t weight;
+    struct type_load load;
 };
 
 struct sql_outline {
