@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/lab/stats/metrics.h"
+#include "sim/lab/stats/metric_name.h"
 
 static enum export_format format_named(const char *command, const char *name) {
     static const struct {
@@ -23,6 +23,16 @@ static enum export_format format_named(const char *command, const char *name) {
 static const char *metric_named(const char *command, const char *name) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
+    struct metric_name parsed;
+    struct text error = {0};
+    bool has_type = strchr(name, '.') != NULL;
+    if (metric_name_parse(name, &parsed, &error)) {
+        return has_type ? name : metrics[parsed.metric].name;
+    }
+    if (has_type) {
+        cli_bad_usage(command, "--metrics: %s", text_string(&error));
+    }
+    text_free(&error);
     const char **names = mem_new(count, sizeof *names);
     for (size_t i = 0; i < count; i++) {
         names[i] = metrics[i].name;
@@ -32,10 +42,7 @@ static const char *metric_named(const char *command, const char *name) {
     if (nearest == NULL) {
         cli_bad_usage(command, "--metrics: there is no metric `%s'. See `ccsim list metrics'", name);
     }
-    if (strcasecmp(nearest, name) != 0) {
-        cli_bad_usage(command, "--metrics: there is no metric `%s'; did you mean %s?", name, nearest);
-    }
-    return nearest;
+    cli_bad_usage(command, "--metrics: there is no metric `%s'; did you mean %s?", name, nearest);
 }
 
 void table_flags_take(const char *command, int key, char *text, struct export_request *request) {

@@ -91,9 +91,9 @@ refuses() {
     "$ccsim" run out.ini --no-plot -o out "${short[@]}" --set 'system.terminals=8 9' --set 'system.cpus=1 2' >table 2>errors
     cat table errors
     [ "$(grep -c ' untested$' table)" -eq 3 ]
-    grep -E ' 8 +1 .* measured$' table
+    grep -E ' 8 +1 .* calibrated$' table
     tr -s '\n ' ' ' <errors | grep 'untested at 3 of 4 points.* up to 8 clients on 1 CPU'
-    "$ccsim" run out.ini --no-plot -o pool "${short[@]}" --set system.terminals=99 --set system.mpl=8 | grep ' measured$'
+    "$ccsim" run out.ini --no-plot -o pool "${short[@]}" --set system.terminals=99 --set system.mpl=8 | grep ' calibrated$'
     plan=(plan out.ini --json "${short[@]}" --vary system.terminals)
     "$ccsim" "${plan[@]}" --slo 'response_mean_ms<0.7' | grep '"untested": false'
     "$ccsim" "${plan[@]}" --slo 'response_mean_ms<4' >answer

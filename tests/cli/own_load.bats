@@ -95,3 +95,33 @@ has() {
 [clients]\nwork = 1\n[system]\nburst = yes|burst does not work
 END
 }
+
+@test "the table and the report have a row for each type, and a metric can name a type" {
+    simulate rates.order=100/s 'clients.work=2 4' clients.look=1
+    grep -E '^ +4 +work +400\.0 +0\.0 ' table
+    "$ccsim" report out --table text | grep -E '^ +2 +work +200\.0 '
+    "$ccsim" report out
+    grep '>work<.*>400.0<' out/report.html
+    "$ccsim" report out --table csv --metrics order.commits/s,look.p99,aborted >chosen.csv
+    mean=$(mlr --icsv --onidx filter '$type == "order"' 'then' stats1 -a mean -f throughput_tps out/types.csv)
+    [ "$(mlr --icsv --onidx put -q -s mean="$mean" 'print abs(${order.throughput_tps} - @mean) < 1e-6 &&
+        abs(${look.response_p99_ms} - 50) < 0.1 && $abort_rate == 0' chosen.csv | xargs)" = 'true true' ]
+    run -2 "$ccsim" report out --table md --metrics order.fairness
+    run ! "$ccsim" report out --table md --metrics odrer.p99
+    [[ $output == *"no type \`odrer'"* ]]
+}
+
+@test "a server gets the simulator's arrivals beside the clients of a type" {
+    shop
+    for pool in unlimited 3; do
+        "$ccsim" run shop.ini --on sqlite --no-plot -o out --set rates.order=100/s --set clients.work=2 --set weights.look=0 \
+            --set system.mpl=$pool --set experiment.warmup=0 --set experiment.duration=1s --set experiment.replications=1 >table
+        grep -A3 'Each transaction type, as measured' table | grep '^work '
+        arrivals() { mlr --icsv --onidx put -q 'is_absent($type) { @n += $backlog_growth_tps } is_present($type) && $type == "order" { @n += $commits } end { print @n }' "$1"/{runs,types}.csv; }
+        [ "$(arrivals out/measured)" -eq "$(arrivals out)" ]
+        cp out/measured/types.csv out
+        has work '$commits' 1 200
+        has look '$commits' 0 0
+        rm -r out
+    done
+}

@@ -192,7 +192,8 @@ static bool names_load(const struct cli_config *config) {
     bool found = false;
     for (size_t i = 0; i < config->sets.count + config->onlys.count; i++) {
         const char *word = i < config->sets.count ? config->sets.items[i] : config->onlys.items[i - config->sets.count];
-        found |= strstr(word, "terminals") != NULL || strstr(word, "arrival_rate") != NULL;
+        found |= strstr(word, "terminals") != NULL || strstr(word, "arrival_rate") != NULL ||
+                 strstr(word, "clients.") != NULL || strstr(word, "rates.") != NULL;
     }
     return found;
 }

@@ -49,12 +49,17 @@ const char *label_after_axis(const char *column, const char *words) {
     return is_meant ? equals + 1 + strspn(equals + 1, " ") : words;
 }
 
+/* Whether the key after the section is the name of a type with its own load. */
+static bool is_own_load(const char *column) {
+    return strncmp(column, "clients.", strlen("clients.")) == 0 || strncmp(column, "rates.", strlen("rates.")) == 0;
+}
+
 const char *label_distinct(const char *column, char *const *header, size_t count) {
     size_t alike = 0;
     for (size_t i = 0; i < count; i++) {
         alike += strchr(header[i], '.') != NULL && strcmp(label_short(header[i]), label_short(column)) == 0;
     }
-    return alike > 1 ? column : label_short(column);
+    return alike > 1 || is_own_load(column) ? column : label_short(column);
 }
 
 struct label_meaning {
@@ -107,6 +112,10 @@ static struct label_meaning section_meaning(const char *section, const char *res
 }
 
 static struct label_meaning meaning_of(const char *column, const char *workload) {
+    if (is_own_load(column)) {
+        return (struct label_meaning){column[0] == 'c' ? "clients" : "arrivals per second", "", label_short(column)};
+    }
+    const char *whole = column;
     const struct metric *metric = metric_find(column);
     struct label_meaning meaning = {label_words("metric", column), metric != NULL ? metric->unit : "", NULL};
     /* An algorithm's name may precede a full key: `2pl.restart.delay`. */
@@ -115,6 +124,11 @@ static struct label_meaning meaning_of(const char *column, const char *workload)
         section[dot - column] = '\0';
         meaning = section_meaning(section, dot + 1, workload != NULL ? workload : "");
         mem_free(section);
+    }
+    metric =
+        meaning.words == NULL && strncmp(whole, "variables.", strlen("variables.")) != 0 ? metric_find(column) : NULL;
+    if (metric != NULL && column != whole) { /* TYPE.METRIC */
+        return (struct label_meaning){label_words("metric", column), metric->unit, whole};
     }
     return meaning;
 }

@@ -47,10 +47,17 @@ void csv_replace_content(struct csv *csv, struct text *content) {
     *content = (struct text){0};
 }
 
+void csv_add_cells(const struct cells *file, size_t row, size_t count, struct text *out) {
+    for (size_t column = 0; column < count; column++) {
+        text_add_bytes(out, ",", column > 0);
+        rows_quoted(out, cells_at(file, row, column));
+    }
+}
+
 void csv_add(const struct cells *cells, struct text *out) {
-    for (size_t i = 0; i < cells->rows * cells->width; i++) {
-        rows_quoted(out, cells->cells[i]);
-        text_add_bytes(out, (i + 1) % cells->width == 0 ? "\n" : ",", 1);
+    for (size_t row = 0; row < cells->rows; row++) {
+        csv_add_cells(cells, row, cells->width, out);
+        text_add_bytes(out, "\n", 1);
     }
 }
 

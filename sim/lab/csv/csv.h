@@ -36,6 +36,8 @@ bool csv_parse(struct csv *csv, const char *text, const char *path);
 /* Takes `content`, which holds all cells in their order, each with a terminator. */
 void csv_replace_content(struct csv *csv, struct text *content);
 
+/* Adds the first `count` cells of a row, without the end of the line. */
+void csv_add_cells(const struct cells *file, size_t row, size_t count, struct text *out);
 /* Adds the cells as the text of a CSV file. */
 void csv_add(const struct cells *cells, struct text *out);
 

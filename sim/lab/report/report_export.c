@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/text/terminal.h"
 #include "sim/lab/report/markup.h"
 #include "sim/lab/report/report_folder.h"
 #include "sim/lab/report/report_json.h"
+#include "sim/lab/report/report_types.h"
 #include "sim/lab/report/report_waits.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
@@ -51,12 +53,36 @@ static void choose_fitting(const struct report_folder *folder, struct summary_co
     vector_free(&wanted);
 }
 
-static bool choose(const struct report_folder *folder, const struct export_request *request,
+/* `names` receives the names of the two columns, to which `columns` points. */
+static bool choose_of_type(struct report_folder *folder, const char *words, struct text names[2],
+                           struct summary_columns *columns) {
+    struct metric_name name = {0};
+    if (!metric_name_parse(words, &name, &names[0]) ||
+        !report_types_append(&folder->types.parts, &name, &folder->table)) {
+        fprintf(stderr,
+                "ccsim: --metrics %s: %s/types.csv has no type `%s'. Only a run with several types writes that file\n",
+                words, folder->path, name.type);
+        return false;
+    }
+    metric_name_add(&name, &names[0]);
+    text_add(&names[1], "%s" SUMMARY_SPREAD, names[0].bytes);
+    vector_push(columns, names[0].bytes);
+    vector_push(columns, names[1].bytes);
+    return true;
+}
+
+static bool choose(struct report_folder *folder, const struct export_request *request, struct text *names,
                    struct summary_columns *columns) {
     if (request->metric_count == 0) {
         choose_fitting(folder, columns);
     }
     for (size_t i = 0; i < request->metric_count; i++) {
+        if (strchr(request->metrics[i], '.') != NULL) {
+            if (!choose_of_type(folder, request->metrics[i], &names[2 * i], columns)) {
+                return false;
+            }
+            continue;
+        }
         size_t before = columns->count;
         bool found = choose_with_spread(folder, request->metrics[i], columns);
         if (manifest_is_measured(&folder->manifest) && columns->count == before) {
@@ -80,6 +106,9 @@ static void add_caption(const struct report_folder *folder, const struct summary
              table->has_spread ? " ± is half the 95% confidence interval." : "");
     const struct text *reason = &folder->manifest.measured.no_prediction;
     text_add(out, "%s%s", reason->length > 0 ? " " : "", text_string(reason));
+    for (const char *at = text_string(&folder->caveats); *at != '\0'; at += strcspn(at, "\n") + 1) {
+        text_add(out, " %.*s", (int)strcspn(at, "\n"), at);
+    }
 }
 
 /* pdflatex knows the Latin letters, whose UTF-8 starts with at most 0xc5, and the punctuation from U+2000 on. */
@@ -100,11 +129,15 @@ static void print_table(const struct report_folder *folder, const struct summary
     struct text caption = {0}, out = {0};
     add_caption(folder, &table, &caption);
     if (format == EXPORT_TEXT) {
+        terminal_add_wrapped(&out, text_string(&folder->caveats), 0, summary_width());
+        text_add(&out, "%s", out.length > 0 ? "\n" : "");
         summary_add(text_string(&folder->table), manifest_is_measured(&folder->manifest), &out);
+        report_types_add_lines(&folder->types.parts, manifest_is_measured(&folder->manifest), &out);
         struct ceiling_source source = report_folder_source(folder);
         ceilings_add_wrapped(&source, &out);
         report_waits_add_lines(&folder->summary.parts, &folder->waits.parts, summary_width(), &out);
     } else if (format == EXPORT_CSV) {
+        fputs(text_string(&folder->caveats), stderr);
         text_add(&out, "%s", text_string(&table.csv));
     } else if (format == EXPORT_LATEX) {
         markup_add_table(MARKUP_LATEX, &table, text_string(&caption), &out);
@@ -121,13 +154,17 @@ static void print_table(const struct report_folder *folder, const struct summary
 enum lab_exit report_export(const char *path, const struct export_request *request) {
     struct report_folder folder;
     struct summary_columns columns = {0};
+    struct text names[2 * EXPORT_METRICS_MOST] = {0};
     enum lab_exit end = report_folder_open(&folder, path);
     if (end == LAB_DONE && request->format == EXPORT_JSON) {
         report_json_print(&folder);
-    } else if (end == LAB_DONE && !choose(&folder, request, &columns)) {
+    } else if (end == LAB_DONE && !choose(&folder, request, names, &columns)) {
         end = LAB_INCOMPLETE;
     } else if (end == LAB_DONE) {
         print_table(&folder, &columns, request->format);
+    }
+    for (size_t i = 0; i < 2 * request->metric_count; i++) {
+        text_free(&names[i]);
     }
     vector_free(&columns);
     report_folder_close(&folder);

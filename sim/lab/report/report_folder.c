@@ -12,13 +12,6 @@
 #include "sim/lab/results/reload.h"
 #include "sim/lab/stats/metrics.h"
 
-static void add_cells(const struct cells *file, size_t row, size_t count, struct text *out) {
-    for (size_t column = 0; column < count; column++) {
-        text_add(out, "%s", column > 0 ? "," : "");
-        rows_quoted(out, cells_at(file, row, column));
-    }
-}
-
 /* compare.csv has the order of summary.csv, without the baseline's rows. `*next` is its first unused row. */
 static void add_comparison(const struct cells *summary, size_t row, const struct cells *compare, size_t *next,
                            struct text *out) {
@@ -46,17 +39,73 @@ static void add_prediction(const struct cells *summary, size_t row, const struct
     }
 }
 
+/* The columns of the summary that hold each metric of this build and its spread, in pairs. */
+static size_t *find_metric_columns(const struct cells *summary) {
+    size_t count;
+    const struct metric *metrics = metrics_all(&count);
+    size_t *columns = mem_new(2 * count, sizeof *columns);
+    for (size_t i = 0; i < count; i++) {
+        struct text spread = {0};
+        text_add(&spread, "%s" SUMMARY_SPREAD, metrics[i].name);
+        columns[2 * i] = cells_column(summary, metrics[i].name);
+        columns[2 * i + 1] = cells_column(summary, text_string(&spread));
+        text_free(&spread);
+    }
+    return columns;
+}
+
+/* Adds the row with the columns that this build would write. */
+static void add_current_row(const struct cells *summary, const size_t *columns, size_t row, struct text *out) {
+    csv_add_cells(summary, row, cells_keys(summary) + 1, out);
+    text_add(out, ",");
+    rows_cell_number(out, rows_value(cells_named(summary, row, "sim_seconds")));
+    size_t count;
+    metrics_all(&count);
+    for (size_t i = 0; i < 2 * count; i++) {
+        rows_cell_number(out, rows_value(columns[i] < summary->width ? cells_at(summary, row, columns[i]) : ""));
+    }
+    text_add(out, ",,\n");
+}
+
+/* Finds the warnings that follow from the means, and the cell of the column `range` for each row. */
+static void warnings_make(struct report_folder *folder, const char **ranges) {
+    const struct cells *summary = &folder->summary.parts;
+    const struct experiment_facts *facts = folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL;
+    if (facts == NULL || facts->points != summary->rows - 1 || cells_keys(summary) != facts->axes + 2) {
+        return;
+    }
+    size_t *columns = find_metric_columns(summary);
+    struct advice advice = {0};
+    struct text row = {0};
+    for (size_t point = 0; point < facts->points; point++) {
+        text_clear(&row);
+        add_current_row(summary, columns, point + 1, &row);
+        advice_look(&advice, facts, point, text_string(&row), NULL);
+        ranges[point + 1] = advice_look_at_range(&advice, folder->experiment, point, text_string(&row));
+        advice_look_for_symptoms(&advice, folder->experiment, point, text_string(&row), NULL, 0);
+    }
+    ranges[0] = advice_has_range(facts) ? "range" : NULL;
+    advice_add(&advice, folder->experiment, false, &folder->warnings);
+    mem_free(columns);
+    text_free(&row);
+}
+
 static void table_make(struct report_folder *folder, const struct cells *runs) {
     const struct cells *summary = &folder->summary.parts;
     const struct cells *compare = &folder->compare.parts;
     struct starvation *judged = caption_judge(summary, runs, folder->experiment);
+    const char **ranges = mem_new(summary->rows, sizeof *ranges);
+    warnings_make(folder, ranges);
     for (size_t row = 0, next = 1; row < summary->rows; row++) {
         struct text sentence = {0};
         if (judged[row].kind != STARVATION_NONE) {
             starvation_add_sentence(&judged[row], &sentence);
         }
-        add_cells(summary, row, summary->width, &folder->table);
+        csv_add_cells(summary, row, summary->width, &folder->table);
         rows_cell(&folder->table, row == 0 ? SUMMARY_STARVATION : text_string(&sentence));
+        if (ranges[row] != NULL) {
+            rows_cell(&folder->table, ranges[row]);
+        }
         if (compare->rows > 0) {
             add_comparison(summary, row, compare, &next, &folder->table);
         }
@@ -67,6 +116,7 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
         text_free(&sentence);
     }
     mem_free(judged);
+    mem_free(ranges);
 }
 
 static void method_make(struct report_folder *folder) {
@@ -86,6 +136,18 @@ static void method_make(struct report_folder *folder) {
     text_add(out, ".");
     if (folder->manifest.runs_finished < folder->manifest.runs) {
         text_add(out, " Only %zu of %zu runs finished.", folder->manifest.runs_finished, folder->manifest.runs);
+    }
+}
+
+static void caveats_make(struct report_folder *folder) {
+    if (folder->experiment != NULL && (!manifest_is_measured(&folder->manifest) || folder->prediction.parts.rows > 0)) {
+        advice_add_failed_test(experiment_facts(folder->experiment), &folder->caveats);
+    }
+    folder->sql_has_changed = manifest_sql_has_changed(&folder->manifest, folder->experiment);
+    if (folder->sql_has_changed) {
+        text_add(
+            &folder->caveats,
+            "The SQL files have changed since the run. These numbers belong to the old SQL, and the same command now gives others.\n");
     }
 }
 
@@ -136,6 +198,7 @@ enum lab_exit report_folder_open(struct report_folder *folder, const char *path)
     end = end == LAB_DONE ? reload_optional(&runs, &source, "runs") : end;
     end = end == LAB_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
     end = end == LAB_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
+    end = end == LAB_DONE ? reload_optional(&folder->types, &source, "types") : end;
     if (end == LAB_DONE && manifest_is_measured(&folder->manifest)) {
         end = reload_optional(&folder->prediction, &source, "prediction");
     }
@@ -143,6 +206,7 @@ enum lab_exit report_folder_open(struct report_folder *folder, const char *path)
         command_read(folder);
         table_make(folder, &runs.parts);
         method_make(folder);
+        caveats_make(folder);
     }
     csv_free(&runs);
     return end;
@@ -156,10 +220,13 @@ void report_folder_close(struct report_folder *folder) {
     text_free(&folder->table);
     text_free(&folder->method);
     text_free(&folder->changes);
+    text_free(&folder->caveats);
+    text_free(&folder->warnings);
     text_free(&folder->config_error);
     csv_free(&folder->summary);
     csv_free(&folder->compare);
     csv_free(&folder->waits);
+    csv_free(&folder->types);
     csv_free(&folder->prediction);
     experiment_free(folder->experiment);
     manifest_figures_free(&folder->manifest);
@@ -206,53 +273,4 @@ void report_folder_choose_plotted(const struct report_folder *folder, struct sum
         }
         mem_free(metrics);
     }
-}
-
-/* The columns of the summary that hold each metric of this build and its spread, in pairs. */
-static size_t *find_metric_columns(const struct cells *summary) {
-    size_t count;
-    const struct metric *metrics = metrics_all(&count);
-    size_t *columns = mem_new(2 * count, sizeof *columns);
-    for (size_t i = 0; i < count; i++) {
-        struct text spread = {0};
-        text_add(&spread, "%s" SUMMARY_SPREAD, metrics[i].name);
-        columns[2 * i] = cells_column(summary, metrics[i].name);
-        columns[2 * i + 1] = cells_column(summary, text_string(&spread));
-        text_free(&spread);
-    }
-    return columns;
-}
-
-/* Adds the row with the columns that this build would write. */
-static void add_current_row(const struct cells *summary, const size_t *columns, size_t row, struct text *out) {
-    add_cells(summary, row, cells_keys(summary) + 1, out);
-    text_add(out, ",");
-    rows_cell_number(out, rows_value(cells_named(summary, row, "sim_seconds")));
-    size_t count;
-    metrics_all(&count);
-    for (size_t i = 0; i < 2 * count; i++) {
-        rows_cell_number(out, rows_value(columns[i] < summary->width ? cells_at(summary, row, columns[i]) : ""));
-    }
-    text_add(out, ",,\n");
-}
-
-void report_folder_add_warnings(const struct report_folder *folder, struct text *out) {
-    const struct cells *summary = &folder->summary.parts;
-    const struct experiment_facts *facts = folder->experiment != NULL ? experiment_facts(folder->experiment) : NULL;
-    if (facts == NULL || facts->points != summary->rows - 1 || cells_keys(summary) != facts->axes + 2) {
-        return;
-    }
-    size_t *columns = find_metric_columns(summary);
-    struct advice advice = {0};
-    struct text row = {0};
-    for (size_t point = 0; point < facts->points; point++) {
-        text_clear(&row);
-        add_current_row(summary, columns, point + 1, &row);
-        advice_look(&advice, facts, point, text_string(&row), NULL);
-        advice_look_at_range(&advice, folder->experiment, point, text_string(&row));
-        advice_look_for_symptoms(&advice, folder->experiment, point, text_string(&row), NULL, 0);
-    }
-    advice_add(&advice, folder->experiment, false, out);
-    mem_free(columns);
-    text_free(&row);
 }

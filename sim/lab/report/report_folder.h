@@ -10,12 +10,15 @@
 struct report_folder {
     const char *path;
     struct manifest_figures manifest;
-    struct experiment *experiment;                  /* NULL if this build cannot load the stored config */
-    struct text config_error;                       /* why `experiment` is NULL */
-    struct csv summary, compare, waits, prediction; /* the last three may have 0 rows */
-    VECTOR(char *) command;                         /* the words of the stored command */
-    struct text table;                              /* summary.csv with the extra columns of summary_table.h */
-    struct text method;  /* a sentence about replications, times and seed, and one about missing runs */
+    struct experiment *experiment;                         /* NULL if this build cannot load the stored config */
+    struct text config_error;                              /* why `experiment` is NULL */
+    struct csv summary, compare, waits, types, prediction; /* the last four may have 0 rows */
+    VECTOR(char *) command;                                /* the words of the stored command */
+    struct text table;                                     /* summary.csv with the extra columns of summary_table.h */
+    struct text method;   /* a sentence about replications, times and seed, and one about missing runs */
+    struct text caveats;  /* the lines that stand above every table */
+    struct text warnings; /* the lines of advice.h */
+    bool sql_has_changed;
     struct text changes; /* the run's --set arguments */
 };
 
@@ -30,10 +33,8 @@ bool report_folder_choose(const struct report_folder *folder, const char *name, 
 void report_folder_choose_plotted(const struct report_folder *folder, struct summary_columns *columns);
 
 static inline struct ceiling_source report_folder_source(const struct report_folder *folder) {
-    return (struct ceiling_source){folder->experiment, &folder->summary.parts, &folder->waits.parts};
+    return (struct ceiling_source){folder->sql_has_changed ? NULL : folder->experiment, &folder->summary.parts,
+                                   &folder->waits.parts};
 }
-
-/* Adds the warnings that follow from the means (advice.h), as `ccsim run` prints them. */
-void report_folder_add_warnings(const struct report_folder *folder, struct text *out);
 
 #endif

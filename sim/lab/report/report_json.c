@@ -66,7 +66,7 @@ static json_t *limits_of(const struct report_folder *folder) {
 static void print_facts(const struct report_folder *folder) {
     const struct manifest_figures *manifest = &folder->manifest;
     struct text warnings = {0};
-    report_folder_add_warnings(folder, &warnings);
+    text_add(&warnings, "%s%s", text_string(&folder->caveats), text_string(&folder->warnings));
     json_t *facts = json_pack("{ss ss so sI sI so}", "title", manifest->title, "command", manifest->command, "folder",
                               jsonout_string(folder->path), "runs", (json_int_t)manifest->runs, "runs_finished",
                               (json_int_t)manifest->runs_finished, "warnings", jsonout_lines(text_string(&warnings)));

@@ -11,6 +11,7 @@
 #include "sim/lab/figure/plot.h"
 #include "sim/lab/report/markup.h"
 #include "sim/lab/report/report_folder.h"
+#include "sim/lab/report/report_types.h"
 #include "sim/lab/report/report_waits.h"
 #include "sim/lab/sweep/sweep_sql.h"
 #include "sim/lab/system/outfile.h"
@@ -142,10 +143,7 @@ static void add_precision(const struct report_folder *folder, bool has_intervals
         text_add(out, "<p>There are no error bars, because each point has a single run. Run at least two replications "
                       "to get 95%% confidence intervals.</p>\n");
     }
-    struct text warnings = {0};
-    report_folder_add_warnings(folder, &warnings);
-    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">Warning: ", text_string(&warnings), "</p>\n", out);
-    text_free(&warnings);
+    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">Warning: ", text_string(&folder->warnings), "</p>\n", out);
 }
 
 /* The names point into the header of summary.csv, so their addresses have the order of its columns. */
@@ -177,6 +175,10 @@ static bool add_table_parts(const struct report_folder *folder, const struct sum
     return has_spread;
 }
 
+static void add_caveats(const struct report_folder *folder, struct text *out) {
+    markup_add_lines(MARKUP_HTML, "<p class=\"warning\">", text_string(&folder->caveats), "</p>\n", out);
+}
+
 static void add_table(const struct report_folder *folder, struct text *out) {
     static const char *const usual[] = {"throughput_tps", "throughput_tps_ci95", "abort_rate",
                                         "wait_mean_ms",   "response_p50_ms",     "response_p99_ms"};
@@ -189,7 +191,10 @@ static void add_table(const struct report_folder *folder, struct text *out) {
         qsort(columns.items, columns.count, sizeof *columns.items, by_position);
     }
     text_add(out, "<h2>Table</h2>\n");
-    add_precision(folder, add_table_parts(folder, &columns, out), out);
+    add_caveats(folder, out);
+    bool has_spread = add_table_parts(folder, &columns, out);
+    report_types_add_html(&folder->types.parts, &columns, out);
+    add_precision(folder, has_spread, out);
     vector_free(&columns);
 }
 
@@ -295,6 +300,9 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
             add_server(&folder.manifest.measured, folder.prediction.parts.rows > 0, out);
         }
         add_description(&folder, out);
+        if (folder.manifest.count > 0) {
+            add_caveats(&folder, out);
+        }
     }
     for (size_t i = 0; end == LAB_DONE && i < folder.manifest.count; i++) {
         text_add(out, "%s", i == 0 ? "<h2>Figures</h2>\n" : "");

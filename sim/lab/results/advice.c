@@ -18,7 +18,6 @@
 #define WIDE_SHARE      0.1  /* tolerated relative half-width if `precision` is not set */
 #define DRIFT_SHARE     0.05 /* tolerated difference between the two halves of a run */
 #define SATURATED_SHARE 0.02 /* tolerated growth of the backlog, as a share of the arrivals */
-#define FAILED_ERROR    0.5  /* the price_error of a calibration that failed its test */
 enum { SATURATED_BACKLOG = 10 };
 
 /* The largest half-width that meets `precision`, as a share of the estimated mean. */
@@ -258,11 +257,15 @@ void advice_look_for_symptoms(struct advice *advice, const struct experiment *ex
     close_row(&row);
 }
 
-bool advice_look_at_range(struct advice *advice, const struct experiment *experiment, size_t point,
-                          const char *summary_row) {
+bool advice_has_range(const struct experiment_facts *facts) {
+    return !facts->is_live && (facts->measured_clients > 0 || facts->measured_cpus > 0);
+}
+
+const char *advice_look_at_range(struct advice *advice, const struct experiment *experiment, size_t point,
+                                 const char *summary_row) {
     const struct experiment_facts *facts = experiment_facts(experiment);
-    if (facts->is_live || (facts->measured_clients == 0 && facts->measured_cpus == 0)) {
-        return false;
+    if (!advice_has_range(facts)) {
+        return NULL;
     }
     struct looked_at row;
     struct point settings;
@@ -276,11 +279,11 @@ bool advice_look_at_range(struct advice *advice, const struct experiment *experi
     }
     point_free(&settings);
     close_row(&row);
-    return outside;
+    return outside ? "untested" : advice_test_has_failed(facts) ? "failed" : "calibrated";
 }
 
 bool advice_add_failed_test(const struct experiment_facts *facts, struct text *out) {
-    if (facts->price_error < FAILED_ERROR) {
+    if (!advice_test_has_failed(facts)) {
         return false;
     }
     text_add(
@@ -393,9 +396,9 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
         add_start(advice, kind, experiment, "the prediction is untested", out);
         text_add(out, ": the costs were measured only with ");
         symptom_add_range(facts->measured_clients, facts->measured_cpus, out);
-        text_add(
-            out,
-            ". Outside this range, the error can be far larger than price_error. Run pgbench with the load that you plan for, and calibrate from saved reports with --test.");
+        text_add(out, "%s", facts->measured_cpus == 0 ? ", and for no value of system.cpus" : "");
+        text_add(out,
+                 ". Outside this range, the error can be far larger than price_error. Measure these points with --on.");
     } else if (kind == ADVICE_BURST) {
         add_start(advice, kind, experiment, "the burst did not end", out);
         text_add(out, ": only %.9g transactions ended on average, and burst_s omits such runs. Set a longer duration.",

@@ -49,12 +49,15 @@ void advice_look_for_starvation(struct advice *advice, const struct experiment *
 /* Notes stuck work and free work (symptom.h). Without rows of runs, the means are judged. */
 void advice_look_for_symptoms(struct advice *advice, const struct experiment *experiment, size_t point,
                               const char *summary_row, char *const *run_rows, size_t run_count);
-/* Notes a warning and returns true if the point lies outside the range in which the costs were measured. */
-bool advice_look_at_range(struct advice *advice, const struct experiment *experiment, size_t point,
-                          const char *summary_row);
+/* Whether the table has the column `range`: the points are simulated with costs that were measured in a stated range. */
+bool advice_has_range(const struct experiment_facts *facts);
+/* Returns the point's cell in that column, or NULL without the column. Notes a warning outside the range. */
+const char *advice_look_at_range(struct advice *advice, const struct experiment *experiment, size_t point,
+                                 const char *summary_row);
 /* If the calibration of the costs failed its test, adds a warning of one line and returns true. Print it above every
- * table or answer that is simulated with these costs. A price_error of 50% or more marks such a config. */
+ * table or answer that is simulated with these costs. */
 bool advice_add_failed_test(const struct experiment_facts *facts, struct text *out);
+static inline bool advice_test_has_failed(const struct experiment_facts *facts) { return facts->price_error >= 0.5; }
 void advice_unsettled(struct advice *advice, size_t point, double pilot_seconds);
 
 /* Adds one line for each kind of warning that was found. With `labelled`, it begins with `ccsim: warning:` or

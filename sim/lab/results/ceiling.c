@@ -105,6 +105,11 @@ static struct limit_verdict judge(const struct ceiling_source *source, size_t ro
         evidence.rows_change = is_typical && !limit_same_rows(result.toll, second.toll);
         verdict = limit_judge(&evidence, &point->spec);
     }
+    /* A calibration fails if the server has a limit that the model lacks. */
+    if ((verdict.cause == CAUSE_CLIENTS || verdict.cause == CAUSE_ARRIVALS) &&
+        advice_test_has_failed(experiment_facts(source->experiment))) {
+        verdict.cause = CAUSE_UNCLEAR;
+    }
     run_result_free(&second);
     run_result_free(&result);
     blames_free(&blames);

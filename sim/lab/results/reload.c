@@ -19,12 +19,12 @@ static const struct reload_kind {
 } kinds[] = {{"summary", rows_summary_header, false},      {"runs", rows_runs_header, false},
              {"compare", rows_compare_header, false},      {"series", rows_series_header, true},
              {"histograms", rows_histograms_header, true}, {"waits", rows_waits_header, true},
-             {"prediction", rows_summary_header, false}};
+             {"prediction", rows_summary_header, false},   {"types", rows_types_header, true}};
 
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
     static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",    "audit",
                                         "digest",          "kind",     "place",       "statement", "other_place",
-                                        "other_statement", "cause"};
+                                        "other_statement", "cause",    "type"};
     const struct manifest_figures *manifest = context;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(name, texts[i]) == 0) {

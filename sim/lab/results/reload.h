@@ -13,7 +13,7 @@ struct reload_source {
     const struct experiment *experiment; /* NULL if this build cannot load the config: the rows then keep their order */
 };
 
-/* Reads FOLDER/NAME.csv, unless `csv` is loaded already. NAME is summary, runs, compare, series, histograms, waits or
+/* Reads FOLDER/NAME.csv, unless `csv` is loaded already. NAME is summary, runs, types, compare, series, histograms, waits or
  * prediction. Returns the result of csv_read. */
 enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, const char *name);
 /* Like reload_table, but a missing file gives 0 rows. */

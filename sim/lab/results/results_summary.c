@@ -59,7 +59,7 @@ static void report_line(struct results *results, const struct text *row, const c
     const struct experiment_facts *facts = experiment_facts(results->experiment);
     text_add_bytes(&results->report, row->bytes, row->length - 1); /* without the line's end */
     rows_cell(&results->report, starvation);
-    if (facts->measured_clients > 0 || facts->measured_cpus > 0) {
+    if (advice_has_range(facts)) {
         rows_cell(&results->report, range);
     }
     if (facts->compare != NULL) {
@@ -99,9 +99,9 @@ static void point_write(struct results *results, size_t point, const struct poin
     struct text starvation = {0};
     advice_look_for_starvation(&results->advice, results->experiment, point, text_string(&row), rows->items,
                                rows->count, &starvation);
-    bool outside = advice_look_at_range(&results->advice, results->experiment, point, text_string(&row));
+    const char *range = advice_look_at_range(&results->advice, results->experiment, point, text_string(&row));
     if (point < RESULTS_REPORT_POINTS) {
-        report_line(results, &row, text_string(&starvation), outside ? "untested" : "measured", text_string(&words));
+        report_line(results, &row, text_string(&starvation), range, text_string(&words));
     }
     text_free(&starvation);
     text_free(&row);

@@ -15,6 +15,7 @@
 #include "sim/cc/product.h"
 #include "sim/lab/csv/csv.h"
 #include "sim/lab/figure/plot.h"
+#include "sim/lab/report/report_types.h"
 #include "sim/lab/report/report_waits.h"
 #include "sim/lab/results/ceiling.h"
 #include "sim/lab/results/folder.h"
@@ -240,9 +241,26 @@ static void print_files(const struct lab *lab) {
     printf("%s/summary.csv\n%s/manifest.json\n", lab->folder, lab->folder);
 }
 
+static void add_types(const struct lab *lab, struct text *out) {
+    const char *path = lab->results.tables[OUTCOME_TYPES].path;
+    char *content = path != NULL && strcmp(lab->workload, workload_sql.name) == 0 ? outfile_load(path) : NULL;
+    struct csv types = {0};
+    if (content != NULL && csv_parse(&types, content, path)) {
+        report_types_add_lines(&types.parts, false, out);
+    }
+    csv_free(&types);
+    mem_free(content);
+}
+
 static void print_simulated(const struct lab *lab) {
     struct text table = {0};
+    if (advice_add_failed_test(lab->facts, &table)) {
+        print_beside_table(table.bytes, 0);
+        text_clear(&table);
+        text_add(&table, "\n");
+    }
     summary_add(lab->results.report.bytes, false, &table);
+    add_types(lab, &table);
     fputs(text_string(&table), stdout);
     text_free(&table);
     if (lab->facts->points > RESULTS_REPORT_POINTS) {

@@ -193,7 +193,7 @@ static struct limit_verdict judge_losses(const struct limit_evidence *evidence, 
     if (is_pool_full) {
         return verdict_of(CAUSE_POOL, queued_ms / all_ms);
     }
-    bool may_rise = cycles && queued_ms < SMALL_BELOW * all_ms && !(evidence->growth < FLAT_BELOW);
+    bool may_rise = cycles && !demand.has_own && queued_ms < SMALL_BELOW * all_ms && !(evidence->growth < FLAT_BELOW);
     return verdict_of(may_rise ? CAUSE_CLIENTS : CAUSE_UNCLEAR, 0);
 }
 
