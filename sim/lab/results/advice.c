@@ -376,6 +376,14 @@ static double arrival_rate(const struct experiment *experiment, size_t number, d
     return arrivals / window_s;
 }
 
+static const char *rate_keys(const struct experiment *experiment, size_t number) {
+    struct point point;
+    experiment_point(experiment, number, &point);
+    bool has_own = demand_of(&point.spec).own_per_second > 0;
+    point_free(&point);
+    return has_own ? "the rates of the types" : "system.arrival_rate";
+}
+
 static void add_symptom(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
                         struct text *out) {
     double worst = advice->kinds[kind].worst;
@@ -453,9 +461,9 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
         text_add(
             out,
             ": %.6g transactions arrive per second, and the backlog grows by %.3g per second. The response time "
-            "there depends on the length of the run. Lower system.arrival_rate, or remove the bottleneck.",
+            "there depends on the length of the run. Lower %s, or remove the bottleneck.",
             statistics_round(arrival_rate(experiment, advice->kinds[kind].worst_point, advice->kinds[kind].remedy), 4),
-            worst);
+            worst, rate_keys(experiment, advice->kinds[kind].worst_point));
         break;
     case ADVICE_CORRELATED:
         add_start(advice, kind, experiment, "the batches are correlated", out);
