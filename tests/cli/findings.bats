@@ -63,6 +63,17 @@ colour() { sed -n "s/.*linecolor rgb '\([^']*\)'.* title '$1'.*/\1/p" out/f.gp; 
     shows '99.9% abort'
 }
 
+@test "a difference within the noise is no finding" {
+    claim='figure.f.finding=Two are best {if throughput_tps(occ, 2) > throughput_tps(occ, 1)}'
+    sed -i '1s/$/,throughput_tps_ci95/; 2,$s/$/,700000/' out/summary.csv
+    "$ccsim" plot out --set "$claim"
+    shows 'Two are best'
+    sed -i 's/,700000$/,710000/' out/summary.csv
+    run -0 "$ccsim" plot out --set "$claim"
+    [[ "$output" == *'within the noise'* ]]
+    shows Plain
+}
+
 @test "an untrue finding gives way to the title, and an untrue note disappears" {
     sed -i 's/6000000,0.25/16000000,0.75/' out/summary.csv
     run -0 "$ccsim" plot out

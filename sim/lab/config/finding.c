@@ -14,8 +14,9 @@ struct finding_reader {
     const char *at;
     const struct cells *summary; /* NULL: only the syntax is checked */
     struct text *error;
-    bool failed;
+    bool failed, is_noise;
     size_t conditions;
+    double mean, half_width; /* of the metric that was read last */
 };
 
 /* Only the first failure is reported. */
@@ -45,12 +46,16 @@ static double value_at(struct finding_reader *finding, const char *metric, const
     finding->failed = !selection_add(&selection, summary, point, finding->error);
     size_t column = cells_column(summary, metric), count = 0;
     double value = (double)NAN;
+    struct text spread = {0};
+    text_add(&spread, "%s_ci95", metric);
     for (size_t row = 1; column < summary->width && row < summary->rows; row++) {
         if (selection_has(&selection, summary, row)) {
-            value = rows_value(cells_at(summary, row, column));
+            value = finding->mean = rows_value(cells_at(summary, row, column));
+            finding->half_width = rows_value(cells_named(summary, row, spread.bytes));
             count++;
         }
     }
+    text_free(&spread);
     vector_free(&selection.terms);
     return count > 1 ? fail(finding, "several points match", point, strlen(point)) : value;
 }
@@ -121,12 +126,25 @@ static double read_sum(struct finding_reader *finding) {
     return value;
 }
 
-/* A comparison with a missing value is false. */
+/* Reads one side of a comparison. Its half-width is NaN unless the side is the mean of one metric. */
+static double read_side(struct finding_reader *finding, double *half_width) {
+    finding->mean = (double)NAN;
+    double value = read_sum(finding);
+    *half_width = value == finding->mean ? finding->half_width : (double)NAN;
+    return value;
+}
+
+/* A comparison with a missing value is false. So is < or > between two means that differ only by noise. */
 static bool read_condition(struct finding_reader *finding) {
-    double left = read_sum(finding);
+    double left_width, right_width = (double)NAN, left = read_side(finding, &left_width);
     bool less = take(finding, "<"), more = !less && take(finding, ">"), equal = take(finding, "=");
-    double right = less || more || equal ? read_sum(finding) : fail_here(finding, "expected <, > or = at");
+    double right =
+        less || more || equal ? read_side(finding, &right_width) : fail_here(finding, "expected <, > or = at");
     finding->conditions++;
+    if (!equal && (left - right) * (left - right) < left_width * left_width + right_width * right_width) {
+        finding->is_noise = true;
+        return false;
+    }
     return (less && left < right) || (more && left > right) || (equal && left == right);
 }
 
@@ -143,8 +161,11 @@ static void read_braces(struct finding_reader *finding, struct text *out) {
     if (!take(finding, "}")) {
         fail_here(finding, "expected } at");
     } else if (finding->summary != NULL && (is_condition ? value == 0 : !isfinite(value))) {
-        fail(finding, is_condition ? "the results do not meet" : "the results have no value for", start,
-             (size_t)(finding->at - start));
+        fail(finding,
+             finding->is_noise ? "the difference is within the noise in"
+             : is_condition    ? "the results do not meet"
+                               : "the results have no value for",
+             start, (size_t)(finding->at - start));
     } else if (!is_condition && isfinite(value)) {
         add_rounded(value, out);
     }
