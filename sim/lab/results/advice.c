@@ -404,7 +404,7 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
         add_start(advice, kind, experiment, "the prediction is untested", out);
         text_add(out, ": the costs were measured only with ");
         symptom_add_range(facts->measured_clients, facts->measured_cpus, out);
-        text_add(out, "%s", facts->measured_cpus == 0 ? ", and for no value of system.cpus" : "");
+        text_add(out, "%s", facts->measured_cpus == 0 ? ", and say nothing about the number of CPUs" : "");
         text_add(out,
                  ". Outside this range, the error can be far larger than price_error. Measure these points with --on.");
     } else if (kind == ADVICE_BURST) {

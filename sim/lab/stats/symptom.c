@@ -117,7 +117,7 @@ double symptom_clients(starvation_reader *read, const void *row, const struct ru
 
 bool symptom_unmeasured(double clients, int64_t cpus, int64_t measured_clients, int64_t measured_cpus) {
     return (measured_clients > 0 && clients > (double)measured_clients) ||
-           (measured_cpus > 0 ? cpus != measured_cpus : measured_clients > 0 && cpus != OPTION_UNLIMITED);
+           (measured_cpus > 0 ? cpus != measured_cpus : measured_clients > 0 && cpus > 1 && cpus != OPTION_UNLIMITED);
 }
 
 void symptom_add_range(int64_t measured_clients, int64_t measured_cpus, struct text *out) {

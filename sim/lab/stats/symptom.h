@@ -23,7 +23,8 @@ bool symptom_free_polls(starvation_reader *read, const void *row, const struct r
 /* The clients that a point has at the server. In an open system, these are the transactions that run on average. */
 double symptom_clients(starvation_reader *read, const void *row, const struct run_spec *spec);
 /* Whether a point lies outside the range in which the costs were measured. A bound of 0 is not stated. Costs
- * that were measured without a number of CPUs say nothing about limited CPUs. */
+ * that were measured without a number of CPUs model the server as unlimited CPUs or as one fast CPU. They say
+ * nothing about several CPUs. */
 bool symptom_unmeasured(double clients, int64_t cpus, int64_t measured_clients, int64_t measured_cpus);
 /* Adds such words as `up to 8 clients on 1 CPU`. */
 void symptom_add_range(int64_t measured_clients, int64_t measured_cpus, struct text *out);
