@@ -43,7 +43,9 @@ enum step_flag {
     STEP_CONTINUES = 4,
     STEP_FROM_START = 8, /* for a RETRY: the program's own validation failed, and the whole sequence starts again */
     STEP_PART = 16,      /* one of several steps of a statement. An insert of a duplicate then returns no row */
-    STEP_MARK = 32       /* for a part: STEP_UNDO can return to here */
+    STEP_MARK = 32,      /* for a part: STEP_UNDO can return to here */
+    STEP_MESSAGE = 64,   /* for a THINK: it is the round trip of a statement without a table */
+    STEP_SLEEP = 128     /* for a THINK: cost.oversleep is added */
 };
 enum { STEP_SAVEPOINTS_MAX = 8 };
 

@@ -242,3 +242,32 @@ SH
     awk -v kind=ini -f "$BATS_TEST_DIRNAME/../../scripts/doc_blocks.awk" "$BATS_TEST_DIRNAME/../../docs/how-to/calibrate.md" >out.ini
     gives 1 200 1
 }
+
+@test "a misplaced connection string is not printed" {
+    local url=postgresql://user:sesame@/db
+    for words in "$url -- ./absent" "-- ./absent db $url" "-- $url" "--one $url"; do
+        # shellcheck disable=SC2086
+        fails 2 'connection string' hot.sql $words
+        absent sesame errors
+    done
+}
+
+@test "unlimited tries apply only to timed runs, and a variable in quotes gets advice" {
+    fake_pgbench "[[ \$* != *--time=* ]] || { echo 'ERROR:  bind message supplies 1 parameters' >&2; exit 2; }"
+    fails 3 'add -M simple' hot.sql -- ./fake --max-tries=0
+    grep -- '--time=.*--max-tries=0' calls
+    absent -- '--transactions=.*--max-tries' calls
+}
+
+@test "pgbench ends when ccsim is killed" {
+    fake_pgbench "exec 9>alive; flock 9; kill -9 \$PPID; exec sleep 100 3>&-"
+    run -137 "$ccsim" calibrate hot.sql -- ./fake
+    flock -w 50 alive true
+}
+
+@test "a trigger is the first suspect if the prediction is too high" {
+    "$ccsim" calibrate hot.sql --on hot.1.txt | sed -n '/^CREATE TABLE/,/;$/p' >schema.sql
+    echo '-- ccsim does not model the triggers of a table' >>schema.sql
+    sed -i 's/^tps = [0-9]*/tps = 4/' hot.8.txt
+    "$ccsim" calibrate hot.sql --schema schema.sql --one hot.1.txt --test hot.8.txt --json | grep 'first suspect is a trigger'
+}

@@ -7,7 +7,7 @@ load common
 holds() {
     cat >app.sql
     "$ccsim" run app.sql --on "$@" --set experiment.warmup=0 --set experiment.duration=0.5s --set experiment.replications=1 \
-        --set system.terminals=2 -q --no-plot -o out
+        --set system.terminals=2 -q --no-plot --calibrate 0 -o out
     awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) if ($i == "audit") at = i } NR == 2 { exit $at != "ok" }' \
         "$(find out -path '*measured*' -name runs.csv)"
 }

@@ -112,7 +112,7 @@ UPDATE counter SET n = n + 1 WHERE id = 1;
 ${2-}
 END
 }
-briefly=(--no-plot --set 'system.terminals=2' --set experiment.warmup=0 --set experiment.duration=200ms --set experiment.replications=1)
+briefly=(--no-plot --calibrate 0 --set 'system.terminals=2' --set experiment.warmup=0 --set experiment.duration=200ms --set experiment.replications=1)
 
 # in_background COMMAND...: sets $job. The output goes to the file `out`.
 in_background() {

@@ -8,7 +8,7 @@ holds() { [ "$(mlr --icsv --onidx put -q "print ($2)" "out/measured/$1.csv" | so
 
 # experiment NAME PRODUCT: its two curves, with 16 clients.
 experiment() {
-    "$ccsim" run "$configs/$1.ini" --on "$2" --only system.terminals=16 --set experiment.replications=1 -o out
+    "$ccsim" run "$configs/$1.ini" --on "$2" --calibrate 0 --only system.terminals=16 --set experiment.replications=1 -o out
     [ -s out/measured/prediction.csv ] && [ -s out/measured/throughput.svg ]
     holds runs '$audit == "ok" && $commits > 0'
 }
@@ -28,7 +28,7 @@ waits_follow_little() {
     need "$1"
     printf '%s\n' 'CREATE TABLE c (id int PRIMARY KEY, n int); INSERT INTO c VALUES (1, 0);' '-- transaction add' 'BEGIN;' \
         'UPDATE c SET n = n + 1 WHERE id = 1;' '\sleep 50 ms' 'COMMIT;' >app.sql
-    run "$ccsim" run app.sql --on "$1" --set system.terminals=6 --set experiment.replications=1 --set experiment.duration=3s -o out
+    run "$ccsim" run app.sql --on "$1" --calibrate 0 --set system.terminals=6 --set experiment.replications=1 --set experiment.duration=3s -o out
     [ "$status" -eq 0 ]
     [[ "$output" == *"%  app.sql:4  UPDATE c"* ]]
     holds waits '$place == "app.sql:4" ? $share > 0.8 : $share < 0.2'
@@ -42,7 +42,7 @@ deadlock_is_retried() {
         '-- transaction cross' 'BEGIN;' 'UPDATE c SET n = n + 1 WHERE id = :client_id;' '\sleep 1 s' \
         'UPDATE c SET n = n + 1 WHERE id = 1 - :client_id;' 'COMMIT;' 'UPDATE c SET n = 3;' \
         '-- invariant both commit once: SELECT min(n) = 2 AND max(n) = 2 FROM c' >app.sql
-    "$ccsim" run app.sql --on "$1" --set system.terminals=2 --set experiment.replications=1 --set experiment.warmup=0 \
+    "$ccsim" run app.sql --on "$1" --calibrate 0 --set system.terminals=2 --set experiment.replications=1 --set experiment.warmup=0 \
         --set experiment.duration=60s --set system.burst=yes --set restart.delay=500ms --skip-simulation --no-plot -o out
     holds runs '$aborts_deadlock >= 1 && $rollbacks == 2 && $commits == 0 && $audit == "ok"'
 }

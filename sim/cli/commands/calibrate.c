@@ -1,16 +1,22 @@
-/* calibrate.c - ccsim calibrate SCRIPT...: makes a config from pgbench's measurements. */
+/* calibrate.c - ccsim calibrate SCRIPT...: makes a config from measurements of a server. */
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "sim/base/text/terminal.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/commands/calibrate_on.h"
+#include "sim/cli/on_flags.h"
 #include "sim/lab/calibrate/calibration.h"
+#include "sim/lab/calibrate/rate_score.h"
+#include "sim/lab/sweep/sweep_sql.h"
 #include "sim/lab/system/jsonout.h"
 #include "sim/lab/system/outfile.h"
 #include "sim/lab/system/ownership.h"
 #include "sim/lab/system/seal.h"
+#include "sim/live/driver/live_url.h"
 
 enum {
     KEY_ONE = 256,
@@ -26,12 +32,18 @@ enum {
     KEY_PING,
     KEY_BUSY,
     KEY_TPS,
-    KEY_SCHEMA
+    KEY_SCHEMA,
+    KEY_FROM
 };
 enum { SECONDS_DEFAULT = 30, SECONDS_MOST = 3600, CPUS_MOST = 4096 };
 
 static const struct argp_option options[] = {
     {"output", 'o', "FILE", 0, "write the config to FILE (default: standard output)", 0},
+    {"on", ON_TARGET, "TARGET", 0,
+     "measure on a real database: postgres, mysql or mariadb for a temporary server, postgresql://..., mysql://... or env:NAME",
+     0},
+    {"from", KEY_FROM, "DIR", 0,
+     "test the fit of --on with the stored measurements in DIR, and print its predictions as CSV", 0},
     {"one", KEY_ONE, "REPORT", 0, "the output of pgbench -n -r with one client; repeat it in the order of the scripts",
      0},
     {"log", KEY_LOG, "FILE...", 0, "the logs (pgbench -l) of the preceding --one; they show how much the times vary",
@@ -51,10 +63,11 @@ static const struct argp_option options[] = {
      0},
     {"rows", KEY_ROWS, "TABLE=N", 0, "the number of rows of a table", 0},
     {"define", 'D', "NAME=VALUE", 0, "a variable of the scripts, as in pgbench", 0},
-    {"isolation", KEY_ISOLATION, "rc|rr|ser", 0, "with --one: the database's default level, rc (default), rr or ser",
-     0},
+    {"isolation", KEY_ISOLATION, "rc|rr|ser", 0,
+     "with --one: the database's default level, rc (default), rr or ser. With --on: the level to measure", 0},
     {"seconds", KEY_SECONDS, "N", 0,
-     "the length of a pgbench run with one client (default: 30); the other runs scale with it", 0},
+     "the length of a pgbench run with one client (default: 30); the other runs scale with it. With --on: the time for all runs (default: 90)",
+     0},
     {"json", KEY_JSON, NULL, 0, "print the config and its accuracy as one JSON object", 0},
     {0}};
 
@@ -71,10 +84,11 @@ struct report_file {
 };
 
 struct calibrate_arguments {
-    const char *command, *output;
+    const char *command, *output, *stored;
+    struct live_order order;
     VECTOR(struct report_file) reports;
     VECTOR(struct log_file) logs;
-    int seconds;
+    int seconds; /* 0: the default */
     bool json;
     struct calibration calibration;
     struct pgbench_process process; /* its program is NULL if the measurements come from files */
@@ -139,10 +153,24 @@ static void take_logs(struct calibrate_arguments *arguments, const char *first, 
     }
 }
 
+/* A message about a missing file would quote its name. */
+static bool is_secret(const char *word) {
+    return live_url_has_password(word) && (strstr(word, "://") != NULL || !sweep_sql_is_file(word)) &&
+           access(word, F_OK) != 0;
+}
+
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct calibrate_arguments *arguments = state->input;
     const char *command = arguments->command;
+    if (key == ON_TARGET && !live_is_target(text) && access(text, F_OK) == 0) {
+        key = KEY_ONE; /* --on also abbreviates --one */
+    }
+    if (key != ON_TARGET && key != 'D' && text != NULL && is_secret(text)) {
+        cli_bad_usage(command, "a connection string belongs after --on, or after `-- pgbench'");
+    }
     switch (key) {
+    case ON_TARGET: arguments->order.word = text; break;
+    case KEY_FROM: arguments->stored = cli_named(command, "--from: the folder's", text); break;
     case 'o': arguments->output = strcmp(text, "-") == 0 ? NULL : cli_named(command, "-o: the file's", text); break;
     case 'D': vector_push(&arguments->process.defines, text); break;
     case KEY_ONE: take_report(arguments, key, "--one: the file's", text); break;
@@ -165,7 +193,6 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_ISOLATION: arguments->calibration.level = parse_level(command, text); break;
     case KEY_SECONDS: arguments->seconds = (int)cli_whole(command, "--seconds", text, 1, SECONDS_MOST); break;
     case ARGP_KEY_ARG: vector_push(&arguments->calibration.arguments, text); break;
-    case ARGP_KEY_NO_ARGS: cli_bad_usage(command, "no script given");
     default: return ARGP_ERR_UNKNOWN;
     }
     return 0;
@@ -174,12 +201,42 @@ static error_t parse(int key, char *text, struct argp_state *state) {
 const struct argp cli_calibrate_parser = {
     .options = options,
     .parser = parse,
-    .args_doc = "SCRIPT... -- pgbench [FLAG...] DATABASE\nSCRIPT... --one REPORT",
+    .args_doc =
+        "FILE.sql... --on TARGET\nSCRIPT... -- pgbench [FLAG...] DATABASE\nSCRIPT... --one REPORT\n--from DIR [SQL_DIR]",
     .doc =
-        "Makes a config for `ccsim run' and `ccsim plan' from measurements of your PostgreSQL database, and says how "
-        "accurate it is. The first form runs pgbench for about 90 seconds. The second reads pgbench's saved output."
+        "Makes a config for `ccsim run' and `ccsim plan' from measurements of your database, and says how "
+        "accurate it is. The first form measures PostgreSQL, MySQL or MariaDB in a scratch database, and takes about two minutes. "
+        "The second runs pgbench for about 90 seconds. The third reads pgbench's saved output."
         "\vA SCRIPT is a pgbench script, or tpcb-like, simple-update or select-only. order.sql@3 gives it the weight 3. "
         "The scripts really run, so use a copy of your database. See docs/how-to/calibrate.md."};
+
+/* Checks the forms with --on and --from. */
+static void check_without_pgbench(const struct calibrate_arguments *arguments, bool has_pgbench) {
+    const struct calibration *calibration = &arguments->calibration;
+    const char *command = arguments->command;
+    if (has_pgbench || arguments->reports.count + arguments->logs.count + calibration->rows.count > 0 ||
+        calibration->cpus > 0 || calibration->schema_path != NULL) {
+        cli_bad_usage(command, "--on and --from use no pgbench; omit it, its reports, --cpus, --schema and --rows");
+    }
+    if (arguments->stored != NULL) {
+        if (arguments->order.word != NULL || arguments->output != NULL || arguments->json || arguments->seconds > 0 ||
+            arguments->process.defines.count > 0 || calibration->level != LEVEL_OWN ||
+            calibration->arguments.count > 1) {
+            cli_bad_usage(command, "--from takes no other flag, and at most one folder with the SQL files");
+        }
+        return;
+    }
+    on_flags_check(&arguments->order, command);
+    if (live_order_dialect(&arguments->order) == live_sqlite.dialect) {
+        cli_bad_usage(command, "--on: a calibration needs PostgreSQL, MySQL or MariaDB");
+    }
+    for (size_t i = 0; i < calibration->arguments.count; i++) {
+        if (!sweep_sql_is_file(calibration->arguments.items[i])) {
+            cli_bad_usage(
+                command, "--on takes files that end in .sql. For a config, use `ccsim run --on TARGET --calibrate 90'");
+        }
+    }
+}
 
 static void parse_arguments(struct calibrate_arguments *arguments, int argc, char **argv) {
     int own = 1;
@@ -195,15 +252,28 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
             cli_bad_usage(argv[0], "--loaded, --ping, --busy and --tps describe saved runs, and need --cpus");
         }
     }
-    if (own + 1 >= argc) {
+    if (calibration->arguments.count == 0 && arguments->stored == NULL) {
+        cli_bad_usage(argv[0], "no script given");
+    }
+    if (arguments->order.word != NULL || arguments->stored != NULL) {
+        check_without_pgbench(arguments, own + 1 < argc);
+    } else if (own + 1 >= argc) {
         if (count_reports(arguments, KEY_ONE) == 0) {
-            cli_bad_usage(argv[0], "no measurement given; add `-- pgbench DATABASE' or `--one REPORT'");
+            cli_bad_usage(argv[0], "no measurement given; add `--on TARGET', `-- pgbench DATABASE' or `--one REPORT'");
         }
     } else if (arguments->reports.count + arguments->logs.count > 0 || calibration->level != LEVEL_OWN) {
         cli_bad_usage(argv[0],
                       "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
+    } else if (is_secret(argv[own + 1])) {
+        cli_bad_usage(argv[0], "write pgbench between `--' and the connection string");
     } else if (!pgbench_process_parse(&arguments->process, argv + own + 1, &calibration->errors)) {
-        cli_bad_usage(argv[0], "%s", text_string(&calibration->errors));
+        bool quotes_password = false;
+        for (int i = own + 1; i < argc; i++) {
+            quotes_password |= live_url_has_password(argv[i]) && strstr(calibration->errors.bytes, argv[i]) != NULL;
+        }
+        cli_bad_usage(argv[0], "%s",
+                      quotes_password ? "pgbench takes one database; give the connection string in its place"
+                                      : text_string(&calibration->errors));
     }
     for (size_t i = 0; i < arguments->process.defines.count; i++) {
         sql_push(&calibration->arena, &calibration->defines, arguments->process.defines.items[i]);
@@ -330,7 +400,8 @@ static enum lab_exit find_prices(struct calibrate_arguments *arguments) {
         return LAB_USAGE;
     }
     if (is_live) {
-        return calibration_measure(calibration, &arguments->process, arguments->seconds);
+        return calibration_measure(calibration, &arguments->process,
+                                   arguments->seconds > 0 ? arguments->seconds : SECONDS_DEFAULT);
     }
     calibration_set_prices(calibration);
     return LAB_DONE;
@@ -345,41 +416,58 @@ static void print_json(const struct calibration *calibration, const char *config
                             "notes", jsonout_lines(text_string(&calibration->notes))));
 }
 
-static enum lab_exit deliver(struct calibration *calibration, const char *output, bool as_json) {
-    struct text config = {0}, sentence = {0};
-    struct calibration_part all = calibration_part(calibration, 0, calibration->scripts.count);
-    calibration_write(calibration, &all, &config);
-    seal_add(&config, "sql");
-    bool saved = output != NULL && save(output, &config, &calibration->errors);
+static enum lab_exit deliver(struct calibration *calibration, const struct text *config, const char *output,
+                             bool as_json) {
+    struct text sentence = {0};
+    bool saved = output != NULL && save(output, config, &calibration->errors);
     if (!saved && !as_json) {
-        fputs(config.bytes, stdout); /* also after a failure, so that the measurement is not lost */
+        fputs(config->bytes, stdout); /* also after a failure, so that the measurement is not lost */
     }
     terminal_print_wrapped(stderr, text_string(&calibration->notes), 0);
     text_add(&sentence, "%s %s.", saved ? output : "The config", text_string(&calibration->sentence));
     if (as_json) {
-        print_json(calibration, config.bytes, saved ? output : NULL, sentence.bytes);
+        print_json(calibration, config->bytes, saved ? output : NULL, sentence.bytes);
     } else {
         text_add(&sentence, "\n");
         terminal_print_wrapped(saved ? stdout : stderr, sentence.bytes, 0);
     }
-    text_free(&config);
     text_free(&sentence);
     return saved || output == NULL ? LAB_DONE : LAB_INCOMPLETE;
 }
 
-int cli_calibrate(int argc, char **argv) {
-    struct calibrate_arguments arguments = {
-        .command = argv[0], .seconds = SECONDS_DEFAULT, .calibration.level = LEVEL_OWN};
-    parse_arguments(&arguments, argc, argv);
-    enum lab_exit end = find_prices(&arguments);
-    pgbench_process_close(&arguments.process);
+static enum lab_exit make_config(struct calibrate_arguments *arguments, struct text *config) {
+    struct calibration *calibration = &arguments->calibration;
+    if (arguments->order.word != NULL) {
+        return check_output(arguments)
+                   ? calibrate_on(calibration, arguments->order, arguments->seconds, arguments->output, config)
+                   : LAB_USAGE;
+    }
+    enum lab_exit end = find_prices(arguments);
+    pgbench_process_close(&arguments->process);
     if (end == LAB_DONE) {
         fputs("Comparing the measurements with simulations.\n", stderr);
-        end = calibration_fit(&arguments.calibration);
+        end = calibration_fit(calibration);
     }
     if (end == LAB_DONE) {
-        end = deliver(&arguments.calibration, arguments.output, arguments.json);
+        struct calibration_part all = calibration_part(calibration, 0, calibration->scripts.count);
+        calibration_write(calibration, &all, config);
     }
+    return end;
+}
+
+int cli_calibrate(int argc, char **argv) {
+    struct calibrate_arguments arguments = {.command = argv[0], .calibration.level = LEVEL_OWN};
+    parse_arguments(&arguments, argc, argv);
+    struct text config = {0};
+    const char *first = arguments.calibration.arguments.count > 0 ? arguments.calibration.arguments.items[0] : NULL;
+    enum lab_exit end =
+        arguments.stored != NULL ? rate_score(arguments.stored, first) : make_config(&arguments, &config);
+    if (end == LAB_DONE && arguments.stored == NULL) {
+        seal_add(&config, arguments.order.word != NULL ? "ini" : "sql");
+        end = deliver(&arguments.calibration, &config, arguments.output, arguments.json);
+    }
+    text_free(&config);
+    vector_free(&arguments.process.defines);
     fputs(text_string(&arguments.calibration.errors), stderr);
     calibration_free(&arguments.calibration);
     vector_free(&arguments.reports);

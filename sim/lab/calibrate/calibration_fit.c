@@ -2,6 +2,7 @@
  * the checks cover what the user gets. */
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 #include "sim/lab/calibrate/calibration.h"
 #include "sim/lab/preload/preload.h"
@@ -160,6 +161,13 @@ static void compare_failures(struct calibration *calibration, const struct pgben
     }
 }
 
+/* The locks of a trigger are missing from the model, so they are the likeliest cause of a prediction that is too high. */
+static const char *suspect(const struct calibration *calibration, bool is_too_high, const char *otherwise) {
+    return is_too_high && strstr(text_string(&calibration->ddl), CALIBRATION_TRIGGERS) != NULL
+               ? "The first suspect is a trigger, because the model lacks its locks. `ccsim plan --on` measures with triggers."
+               : otherwise;
+}
+
 static double try_waiter(struct calibration *calibration, const struct calibration_part *all, double waiter_ms) {
     calibration->waiter_ms = waiter_ms;
     return simulate(calibration, all, calibration->many.clients);
@@ -188,8 +196,9 @@ static double fit_waiter(struct calibration *calibration, const struct calibrati
         text_add(&calibration->notes,
                  "The config gives %" PRId64 " clients %.1f a second, but %.1f were measured. %s\n", many->clients,
                  simulated, many->tps,
-                 simulated > many->tps ? "Locks do not explain the loss. Check whether the CPUs were the limit."
-                                       : "The run with one client may have been disturbed.");
+                 suspect(calibration, simulated > many->tps,
+                         simulated > many->tps ? "Locks do not explain the loss. Check whether the CPUs were the limit."
+                                               : "The run with one client may have been disturbed."));
     }
     return error;
 }
@@ -212,8 +221,10 @@ static double compare_run(struct calibration *calibration, size_t first, size_t 
     if (error > .1) {
         text_add(&calibration->notes,
                  "The config gives %" PRId64 " client%s %.1f a second, but %.1f were measured. "
-                 "Check --cpus, and whether the clients' machine was the limit.\n",
-                 report->clients, report->clients == 1 ? "" : "s", simulated, report->tps);
+                 "%s\n",
+                 report->clients, report->clients == 1 ? "" : "s", simulated, report->tps,
+                 suspect(calibration, simulated > report->tps,
+                         "Check --cpus, and whether the clients' machine was the limit."));
     }
     return error;
 }
@@ -292,6 +303,10 @@ static double describe_tests(struct calibration *calibration, const struct calib
             lowest = fmin(lowest, calibration->tests.items[i].tps);
             highest = fmax(highest, calibration->tests.items[i].tps);
         }
+    }
+    const char *cause = suspect(calibration, predicted > 1.1 * highest, "");
+    if (strstr(text_string(&calibration->notes), cause) == NULL) {
+        text_add(&calibration->notes, "The prediction is too high. %s\n", cause);
     }
     double percent = fmax(1, round(100 * worst));
     text_add(&calibration->sentence, "predicts %" PRId64 " clients to %.0f%% (%.*f a second, measured %.*f", clients,

@@ -46,6 +46,11 @@ static const struct option experiment_rows[] = {
      "not written"},
     {"histograms", OPTION_BOOL, offsetof(struct experiment_settings, histograms), "no", 0, 0, NULL, 0,
      "write histograms.csv, which holds the distributions of the response time and the wait time"},
+    {"calibrate", OPTION_BOOL, offsetof(struct experiment_settings, calibrate), "no", 0, 0, NULL, OPTION_ADDED,
+     "`ccsim run --on` first fits the costs to the server, as it does for SQL without a config"},
+    {"fitted_to", OPTION_TEXT, offsetof(struct experiment_settings, fitted_to), "8 clients", 0, 0, NULL,
+     OPTION_ADDED | OPTION_OPTIONAL,
+     "the measured points to which the costs were fitted, in words. The captions of figures name them"},
     {"price_error", OPTION_SHARE, offsetof(struct experiment_settings, price_error), "0%", 0, .9, NULL, OPTION_ADDED,
      "share by which the costs may overstate the capacity. `ccsim plan` raises all costs so that the capacity is "
      "lower by this share. Other commands ignore it"},

@@ -30,6 +30,8 @@ struct experiment_settings {
     bool certify;
     int64_t series_ns;
     bool histograms;
+    bool calibrate;
+    char fitted_to[OPTION_TEXT_SIZE];
     double price_error;
     int64_t measured_clients, measured_cpus; /* 0: not stated */
 };

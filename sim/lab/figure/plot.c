@@ -301,6 +301,9 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     } else {
         caption_add_missing_times(figure, summary, &caption);
     }
+    if (plot->experiment != NULL && experiment_facts(plot->experiment)->fitted_to[0] != '\0') {
+        text_add(&caption, "The costs were fitted to %s.\n", experiment_facts(plot->experiment)->fitted_to);
+    }
     add_starved(plot, figure, &caption);
     struct figure filled = *figure;
     filled.finding = sentence_fill(plot, figure, "finding", figure->finding);

@@ -6,10 +6,10 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -202,7 +202,10 @@ static void build_command(const struct pgbench_process *process, const struct pg
         ADD_WORD(words, "--define=%s", process->defines.items[i]);
     }
     for (size_t i = 0; i < process->flags.count; i++) {
-        ADD_WORD(words, "%s", process->flags.items[i]);
+        /* pgbench allows unlimited tries only in a run with a duration. */
+        if (job->seconds > 0 || strcmp(process->flags.items[i], "--max-tries=0") != 0) {
+            ADD_WORD(words, "%s", process->flags.items[i]);
+        }
     }
     if (process->database != NULL) {
         ADD_WORD(words, "%s", process->database);
@@ -210,18 +213,35 @@ static void build_command(const struct pgbench_process *process, const struct pg
     vector_push(words, NULL);
 }
 
-/* Returns 0 or an error number. */
+static bool redirect(int descriptor, const char *path) {
+    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    return file >= 0 && dup2(file, descriptor) >= 0;
+}
+
+/* Returns 0 or an error number. pgbench changes the database, so it must end even if ccsim is killed. */
 static int start(const struct pgbench_process *process, const struct pgbench_job *job, pid_t *child) {
+    int failures[2];
+    if (pipe2(failures, O_CLOEXEC) != 0) {
+        return errno;
+    }
     struct pgbench_words words = {0};
     build_command(process, job, &words);
-    posix_spawn_file_actions_t actions;
-    posix_spawn_file_actions_init(&actions);
-    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, process->output.bytes, O_WRONLY | O_CREAT | O_TRUNC,
-                                     0600);
-    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, process->messages.bytes, O_WRONLY | O_CREAT | O_TRUNC,
-                                     0600);
-    int error = posix_spawnp(child, process->program, &actions, NULL, words.items, environ);
-    posix_spawn_file_actions_destroy(&actions);
+    pid_t parent = getpid();
+    *child = fork();
+    int error = *child < 0 ? errno : 0;
+    if (*child == 0) {
+        if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
+            redirect(STDOUT_FILENO, process->output.bytes) && redirect(STDERR_FILENO, process->messages.bytes)) {
+            execvp(process->program, words.items);
+        }
+        error = errno;
+        _exit(write(failures[1], &error, sizeof error) > 0 ? 127 : 126);
+    }
+    close(failures[1]);
+    if (read(failures[0], &error, sizeof error) > 0) {
+        waitpid(*child, NULL, 0);
+    }
+    close(failures[0]);
     free_words(&words);
     return error;
 }
@@ -267,7 +287,7 @@ static bool run(const struct pgbench_process *process, const struct pgbench_job 
     if (!written) {
         return false;
     }
-    pid_t child;
+    pid_t child = 0;
     int error = start(process, job, &child);
     if (error != 0) {
         text_add(errors, "ccsim: cannot run %s: %s; install PostgreSQL's pgbench, or give its full path after --\n",
@@ -279,6 +299,11 @@ static bool run(const struct pgbench_process *process, const struct pgbench_job 
     }
     char *messages = outfile_load(process->messages.bytes);
     text_add(errors, "ccsim: pgbench failed (%s):\n%.2000s\n", job->title, messages != NULL ? text_trim(messages) : "");
+    if (messages != NULL &&
+        (strstr(messages, "bind message supplies") != NULL || strstr(messages, "type of parameter $") != NULL)) {
+        text_add(errors,
+                 "ccsim: a prepared statement cannot have a variable inside quotes; add -M simple after pgbench\n");
+    }
     mem_free(messages);
     return false;
 }

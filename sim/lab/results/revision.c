@@ -119,6 +119,10 @@ static bool has_sql_savepoints_in_innodb(const struct run_spec *spec) {
            strcasestr(text_string(&options->bundle->text), "savepoint") != NULL;
 }
 
+static bool pays_for_messages_of_sql(const struct run_spec *spec) {
+    return spec->workload == &workload_sql && !distribution_is_zero(&spec->cost.cpu_message);
+}
+
 static bool has_mysql_flavour(const struct run_spec *spec) { return algorithm_has(spec, "flavour", "mysql"); }
 
 /* The other workloads neither scan, nor delete, nor take a value from another row. */
@@ -216,6 +220,8 @@ static const struct correction corrections[] = {
     {"early_savepoint", 1, has_sql_savepoints_in_innodb},
     /* Operators, types, the clock and plans of SQL follow each product. */
     {"sql_meaning", 1, revision_sql_is_corrected},
+    /* A statement without a table, such as SELECT 1, pays for its message. */
+    {"cpu_message", 1, pays_for_messages_of_sql},
     {0},
 };
 

@@ -124,6 +124,8 @@ static void state_facts(struct experiment *sweep, bool is_live) {
         .measured_clients = sweep->own.measured_clients,
         .measured_cpus = sweep->own.measured_cpus,
         .is_live = is_live,
+        .calibrates = sweep->own.calibrate,
+        .fitted_to = sweep->own.fitted_to,
         .certify = sweep->own.certify && !is_live,
         .histograms = sweep->own.histograms,
         .points = points,

@@ -84,6 +84,7 @@ struct experiment {
         size_t count, capacity;
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
+    bool assumes_costs; /* SQL files without a config */
     struct mistakes mistakes;
     struct mistakes notes; /* notes on valid input that the user may have meant differently */
     bool malformed;        /* a syntax error may have dropped lines, so missing keys are not reported */

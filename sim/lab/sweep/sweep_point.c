@@ -159,6 +159,10 @@ static bool has_round_trip(const struct experiment *sweep, const struct candidat
 const char *sweep_own_default(const struct experiment *sweep, const struct candidate *candidate,
                               const struct option *option) {
     const struct engine *engine = candidate->ops->engine;
+    const char *assumed = sweep->assumes_costs ? sweep_sql_assumed_cost(candidate->ops, option) : NULL;
+    if (assumed != NULL) {
+        return assumed;
+    }
     if (option == option_find(&restart_options, "delay")) {
         return (candidate->ops->flags & CC_RESTART_ADAPTIVE) != 0 ? "adaptive" : NULL;
     }

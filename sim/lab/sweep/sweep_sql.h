@@ -15,6 +15,12 @@ bool sweep_sql_needs_files(const struct experiment *sweep);
 /* The config with the default costs, and these costs in words. The config ends in [experiment], without an algorithm. */
 const char *sweep_sql_default_config(void);
 const char *sweep_sql_default_costs(void);
+/* The end of that config: the sweep and the length of the runs. */
+const char *sweep_sql_default_runs(void);
+/* The value that SQL without a config assumes for a cost of this algorithm, or NULL. */
+const char *sweep_sql_assumed_cost(const struct cc_ops *algorithm, const struct option *cost);
+/* Adds a path to a value of workload.file, in which a backslash protects a blank. */
+void sweep_sql_add_path(const char *path, struct text *out);
 /* Adds the config that the request's SQL file number `source` stands for. */
 void sweep_sql_config(const struct experiment_request *request, size_t source, struct text *out);
 /* Takes the section [sql] of a config. It replaces that of an earlier config. */

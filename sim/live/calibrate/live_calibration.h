@@ -7,7 +7,8 @@
 
 enum {
     LIVE_CALIBRATION_CLIENTS = 128, /* the most. A server that admits fewer is calibrated with fewer */
-    LIVE_CALIBRATION_SECONDS = 90   /* the default time for measuring */
+    LIVE_CALIBRATION_CLIENTS_LEAST = 16,
+    LIVE_CALIBRATION_SECONDS = 90 /* the default time for measuring */
 };
 
 struct live_calibration_order {
@@ -15,7 +16,8 @@ struct live_calibration_order {
     struct experiment_request experiment; /* the user's files and --set. The first point is calibrated */
     const char *folder;                   /* of the results. The calibration is stored in its subfolder `calibration` */
     int64_t seconds;                      /* for measuring; 0: the default */
-    bool fresh, quiet;                    /* ignore stored measurements; print no progress */
+    bool fresh, quiet;                    /* ignore a stored calibration; print no progress */
+    bool skips_figure;
 };
 
 struct live_calibration {
@@ -27,7 +29,7 @@ struct live_calibration {
     VECTOR(const char *) files;
 };
 
-/* Calibrates, or reuses the stored measurements of the same server and SQL. Returns LAB_DONE also if there can be no
+/* Calibrates, or reuses the stored calibration of the same server and SQL. Returns LAB_DONE also if there can be no
  * fit, as for SQLite or SQL that the model refuses. Any other exit code follows a message. Free the result in each case. */
 enum lab_exit live_calibrate(const struct live_calibration_order *order, struct live_calibration *calibration);
 void live_calibration_free(struct live_calibration *calibration);

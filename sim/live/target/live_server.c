@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { START_SECONDS = 120, WORDS_MAX = 16, CONNECTIONS_MIN = 100 };
+enum { START_SECONDS = 120, WORDS_MAX = 16, CONNECTIONS_MIN = 150 /* enough for a calibration */ };
 
 /* In a command, @ stands for the folder and # for the number of connections. */
 #define INNODB         " --no-defaults --datadir=@/data --tmpdir=@ --character-set-server=utf8mb4"

@@ -153,7 +153,7 @@ static bool fail(const struct live_target *target, const char *what, struct text
     return false;
 }
 
-static bool has_room(const struct live_target *target, struct text *error) {
+static bool has_room(struct live_target *target, struct text *error) {
     const struct live_answer *answer = &target->control->answer;
     bool stays = target->is_schema || target->order.existing_tables;
     if (!(target->driver == &live_postgres
@@ -165,7 +165,9 @@ static bool has_room(const struct live_target *target, struct text *error) {
     for (size_t row = 1; row <= live_rows(answer); row++) {
         int64_t limit = strtoll(live_cell(answer, row, 1), NULL, 10),
                 taken = strtoll(live_cell(answer, row, 2), NULL, 10);
-        if ((int64_t)target->order.connections + LIVE_SPARE_CONNECTIONS > limit - taken) {
+        int64_t room = limit - taken - LIVE_SPARE_CONNECTIONS;
+        target->room = row == 1 || room < target->room ? room : target->room;
+        if ((int64_t)target->order.connections > room) {
             text_add(error,
                      "too many connections: the clients need %zu and ccsim %d more, but %s is %" PRId64
                      ", with %" PRId64 " in use or reserved. Use fewer clients, or raise the limit",

@@ -33,6 +33,7 @@ struct live_target {
     char scratch[48];     /* also marks ccsim's connections, so it is set with existing tables too */
     bool is_schema;       /* the user may not create a database */
     bool is_created;
+    int64_t room;              /* the most clients that the limits on connections admit; 0 for SQLite */
     VECTOR(char *) others;     /* the names of schemas or databases that the SQL must not reach */
     struct live_link *control; /* only for the owner; NULL for SQLite. It marks the scratch as in use */
     struct live_folder folder; /* of SQLite or a temporary server */

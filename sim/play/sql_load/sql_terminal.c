@@ -129,7 +129,7 @@ static enum sql_turn advance(struct sql_terminal *terminal, const struct reply *
         end_statement(terminal);
         if (terminal->trips_owed > 0 && session->is_open) {
             terminal->trips_owed--;
-            *step = (struct step){.kind = STEP_THINK, .think = terminal->round_trip};
+            *step = (struct step){.kind = STEP_THINK, .flags = STEP_MESSAGE, .think = terminal->round_trip};
             return SQL_TURN_STEP;
         }
     }
@@ -231,7 +231,7 @@ static void fall_asleep(struct sql_terminal *terminal, struct step *step) {
     if (terminal->sleep_surcharge != 0 && !terminal->is_idle) {
         terminal->sleep = distribution_scaled(&terminal->sleep, 1 + terminal->sleep_surcharge);
     }
-    *step = (struct step){.kind = STEP_THINK, .think = &terminal->sleep};
+    *step = (struct step){.kind = STEP_THINK, .flags = STEP_SLEEP, .think = &terminal->sleep};
 }
 
 static void refuse_open_end(struct sql_terminal *terminal) {
@@ -258,7 +258,7 @@ static void next_idle(struct sql_terminal *terminal, struct step *step) {
     }
     if (terminal->trips_owed > 0) {
         terminal->trips_owed--;
-        *step = (struct step){.kind = STEP_THINK, .think = terminal->round_trip};
+        *step = (struct step){.kind = STEP_THINK, .flags = STEP_MESSAGE, .think = terminal->round_trip};
     } else if (terminal->turn == SQL_TURN_SLEEP) {
         fall_asleep(terminal, step);
         terminal->turn = SQL_TURN_STAGE;

@@ -1,0 +1,100 @@
+#include "sim/cli/commands/calibrate_on.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/cli/on_flags.h"
+#include "sim/lab/sweep/sweep_sql.h"
+#include "sim/lab/system/outfile.h"
+#include "sim/live/calibrate/live_calibration.h"
+
+static const char *level_name(int level) { return level == LEVEL_RC ? "rc" : level == LEVEL_RR ? "rr" : "ser"; }
+
+/* A path in a config starts at the config's folder, so it is absolute unless the config is in the current folder. */
+static void add_workload(const struct calibration *calibration, const char *server, const char *output,
+                         struct text *out) {
+    text_add(out, "\n[workload]\nname = sql\nfile =");
+    for (size_t i = 0; i < calibration->arguments.count; i++) {
+        struct text path = {0};
+        if (output != NULL && strchr(output, '/') == NULL) {
+            text_add(&path, "%s", calibration->arguments.items[i]);
+        } else {
+            outfile_resolve(calibration->arguments.items[i], &path);
+        }
+        text_add(out, " ");
+        sweep_sql_add_path(path.bytes, out);
+        text_free(&path);
+    }
+    text_add(out, "\n");
+    for (size_t i = 0; i < calibration->defines.count; i++) {
+        text_add(out, "%s%s\n", i == 0 ? "\n[variables]\n" : "", calibration->defines.items[i]);
+    }
+    if (calibration->level != LEVEL_OWN) {
+        text_add(out, "\n[%s]\nlevel = %s\n", server, level_name(calibration->level));
+    }
+}
+
+static enum lab_exit take_result(struct calibration *calibration, const struct live_calibration *result,
+                                 struct text *config) {
+    if (result->path.length == 0) {
+        text_add(
+            &calibration->errors, "%s\n%s", text_string(&result->sentence),
+            result->is_refused
+                ? "No config can predict SQL that the model refuses. `ccsim plan --on` searches on the server instead.\n"
+                : "");
+        return result->is_refused ? LAB_USAGE : LAB_BROKEN;
+    }
+    struct experiment *experiment = experiment_load(&result->experiment, &calibration->errors);
+    bool good = experiment != NULL && outfile_load_bytes(result->path.bytes, config);
+    if (good) {
+        const struct experiment_facts *facts = experiment_facts(experiment);
+        calibration->margin_percent = (int)lround(100 * facts->price_error);
+        text_add(&calibration->sentence, "is fitted to %s. No other point was tested, so confirm a plan with --on",
+                 facts->fitted_to);
+    }
+    experiment_free(experiment);
+    return good ? LAB_DONE : LAB_INCOMPLETE;
+}
+
+enum lab_exit calibrate_on(struct calibration *calibration, struct live_order order, int seconds, const char *output,
+                           struct text *config) {
+    struct text lines = {0}, folder = {0};
+    VECTOR(const char *) sets = {0};
+    for (size_t i = 0; i < calibration->defines.count; i++) {
+        text_add(&lines, "variables.%s%c", calibration->defines.items[i], '\0');
+    }
+    if (calibration->level != LEVEL_OWN) {
+        text_add(&lines, "level=%s", level_name(calibration->level));
+    }
+    for (size_t at = 0; at < lines.length; at += strlen(lines.bytes + at) + 1) {
+        vector_push(&sets, lines.bytes + at);
+    }
+    struct experiment_request request = {.files = calibration->arguments.items,
+                                         .file_count = calibration->arguments.count,
+                                         .sets = sets.items,
+                                         .set_count = sets.count,
+                                         .is_live = true};
+    struct experiment *experiment = experiment_load(&request, &calibration->errors);
+    enum lab_exit end = LAB_USAGE;
+    if (experiment != NULL) {
+        struct live_target target;
+        struct live_calibration result = {0};
+        lab_folder(experiment, &(struct lab_request){.selection = ""}, &folder);
+        order.connections = LIVE_CALIBRATION_CLIENTS_LEAST;
+        end = (enum lab_exit)on_flags_open(&target, &order);
+        struct live_calibration_order wanted = {
+            .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
+        end = end == LAB_DONE ? live_calibrate(&wanted, &result) : end;
+        end = end == LAB_DONE ? take_result(calibration, &result, config) : end;
+        if (end == LAB_DONE) {
+            add_workload(calibration, live_algorithm(&target), output, config);
+        }
+        live_close(&target);
+        live_calibration_free(&result);
+    }
+    experiment_free(experiment);
+    vector_free(&sets);
+    text_free(&lines);
+    text_free(&folder);
+    return live_interrupted() ? LAB_INTERRUPTED : end;
+}

@@ -1,0 +1,41 @@
+#!/usr/bin/env bats
+# calibrate --on, and the calibration of run --on. The runs are too short for a good fit, so no rate is checked.
+
+load common
+
+setup_file() { start_server postgres; }
+
+@test "calibrate writes a config within the limit on connections, and run reuses the calibration" {
+    counter app.sql
+    # On a busy machine, a very short run may have no commit.
+    for seconds in 1 30 120; do
+        run "$ccsim" calibrate app.sql --on "$url" --seconds $seconds -o app.ini
+        [ "$status" -eq 1 ] || break
+    done
+    [ "$status" -eq 0 ]
+    grep 'fitted_to = .* 1, 8 and 32 clients' app.ini
+    grep ^postgres,hot,32, results/app/calibration/probes.csv
+    grep -q 'your SQL' results/app/calibration/fit.svg
+    "$ccsim" run app.ini "${briefly[@]}" -o simulated
+    run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]:1}" --calibrate 1 --set system.terminals=1,2
+    [[ $output == *'using the calibration'* ]]
+    grep -q 'costs were fitted' results/app/measured/throughput.svg
+
+    # Other SQL is measured anew. It never commits, so the fit fails.
+    counter app.sql 'BEGIN; UPDATE counter SET n = 0; ROLLBACK;'
+    run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]}" --calibrate 1
+    [[ $output == *'No calibration: the fit needs'* ]]
+    grep ^postgres,own,1,0.0, results/app/calibration/curves.csv
+    [ ! -e results/app/calibration/costs.ini ]
+}
+
+@test "SQL with a trigger gets neither a config nor a prediction" {
+    counter app.sql
+    sed -i '2a CREATE TRIGGER same BEFORE UPDATE ON counter FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();' app.sql
+    run -2 "$ccsim" calibrate app.sql --on "$url" -o app.ini
+    [[ ${output,,} == *app.sql:*trigger*'plan --on'* ]]
+    [ ! -e app.ini ]
+    run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]}" --calibrate 90
+    [[ $output == *'no prediction'* ]]
+    [ ! -e results/app/calibration ]
+}
