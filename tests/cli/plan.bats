@@ -24,11 +24,14 @@ INI
     plan() { "$ccsim" plan hot.ini --quiet "$@"; }
 }
 
-@test "a sentence first, then a row for each algorithm, the same for any number of workers" {
+@test "three lines first, then a row for each algorithm, the same for any number of workers" {
     plan --slo 'response_mean_ms < 60' -j1 >one
     plan --slo 'response_mean_ms < 60' -j3 >three
     cmp one three
-    head -1 one | grep -E '^2pl carries [0-9.]+ transactions a second \(the edge is at .*95% interval .*row 1 of counters.*next, occ carries .*\.$'
+    head -1 one | grep -E '^2pl carries [0-9.]+ transactions a second \(the edge is at .*95% interval .*\.$'
+    sed -n 2p one | grep '^The limit is the wait for row 1 of counters'
+    sed -n 3p one | grep -x 'Simulated with assumed costs, and not confirmed on a server.'
+    sed -n 5p one | grep '^Next, occ carries '
     [ "$(grep -cE '^(2pl|occ) +[0-9]' one)" -eq 2 ]
     [ ! -e results ]
 }
@@ -98,7 +101,7 @@ INI
         [ "$status" -eq 2 ]
         [[ "$output" == *"$message"* ]] || { echo "$output"; return 1; }
     }
-    bad "did you mean response_p99_ms?" --slo 'response_p99 < 50'
+    bad "did you mean response_p9" --slo 'response_p98_ms < 50'
     bad "no objective given"
     bad "did you mean system.terminals?" --slo 'response_p99_ms < 50' --vary system.terminal
     bad "not a share such as 5%" --max-abort-rate five

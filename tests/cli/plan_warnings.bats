@@ -46,7 +46,7 @@ INI
     jq -e '.complete and .best == "2pl" and .answers[1].value > .answers[0].value' out
     jq -e '.answers[0].starvation == null and (.answers[1].starvation | test("write_conflict"))' out
     plan --to 32 --slo 'response_p95_ms < 100' --only algorithm=si >out
-    head -1 out | grep "Warning: under si with 32 terminals, one terminal made nearly all commits.*'fairness_jain>0.9'"
+    head -5 out | grep "Warning: under si with 32 terminals, one terminal made nearly all commits.*'fairness_jain>0.9'"
     plan --json --to 32 --slo 'response_p95_ms < 100' --slo 'fairness_jain>0.9' | jq -e 'all(.answers[]; .found and .starvation == null)'
 }
 
@@ -90,5 +90,5 @@ shop() {
 
 @test "a wrong name of the clients or of a metric leads to the right one" {
     "$ccsim" plan hot.ini --vary clients --slo 'commits > 1' 2>&1 | grep 'is system.terminals'
-    plan --slo 'p95 < 50ms' 2>&1 | grep 'such as response_p95_ms'
+    plan --slo 'slowness < 50ms' 2>&1 | grep 'such as response_p95_ms'
 }

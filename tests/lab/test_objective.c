@@ -9,7 +9,7 @@
 static struct planner_objective read_good(const char *words) {
     struct planner_objective objective;
     struct text error = {0};
-    if (!planner_objective_parse(words, &objective, &error)) {
+    if (!planner_objective_parse(words, 0, &objective, &error)) {
         fail_msg("%s", text_string(&error));
     }
     return objective;
@@ -30,7 +30,7 @@ static void good_ones_are_read(void **state) {
         struct planner_objective objective = read_good(rows[i].words);
         size_t count;
         assert_string_equal(objective.text, rows[i].told);
-        assert_string_equal(metrics_all(&count)[objective.metric].name, rows[i].metric);
+        assert_string_equal(metrics_all(&count)[objective.of.metric].name, rows[i].metric);
         assert_near(objective.limit, rows[i].limit, 1e-12);
         planner_objective_free(&objective);
     }
@@ -40,7 +40,7 @@ static void bad_ones_are_explained(void **state) {
     (void)state;
     static const struct {
         const char *words, *part;
-    } rows[] = {{"response_p99 < 50", "did you mean response_p99_ms?"},
+    } rows[] = {{"respons_p99_ms < 50", "did you mean response_p99_ms?"},
                 {"response_p99_ms = 50", "no < or >"},
                 {"response_p99_ms < 5%", "not a value of response_p99_ms (ms)"},
                 {"abort_rate < 5ms", "not a value of abort_rate (share)"},
@@ -52,7 +52,7 @@ static void bad_ones_are_explained(void **state) {
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct planner_objective objective;
         struct text error = {0};
-        assert_true(!planner_objective_parse(rows[i].words, &objective, &error));
+        assert_true(!planner_objective_parse(rows[i].words, 0, &objective, &error));
         assert_contains(text_string(&error), rows[i].part);
         text_free(&error);
     }

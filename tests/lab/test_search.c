@@ -67,7 +67,7 @@ static void bench_ask(struct bench *bench, const char *metric, char sign, double
     struct text error = {0};
     snprintf(words, sizeof words, "%s %c %.17g", metric, sign, limit);
     assert_true(bench->request.objective_count < OBJECTIVES_MOST);
-    assert_true(planner_objective_parse(words, &bench->objectives[bench->request.objective_count++], &error));
+    assert_true(planner_objective_parse(words, 0, &bench->objectives[bench->request.objective_count++], &error));
 }
 
 static void bench_free(struct bench *bench) {

@@ -7,19 +7,33 @@
 #include "sim/base/memory.h"
 #include "sim/base/text/text.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/commands/plan_on.h"
+#include "sim/cli/on_flags.h"
 #include "sim/lab/capacity/planner.h"
 
-enum { KEY_SLO = 256, KEY_MAX_ABORT_RATE, KEY_VARY, KEY_FROM, KEY_TO, KEY_JSON };
+enum {
+    KEY_SLO = 256,
+    KEY_MAX_ABORT_RATE,
+    KEY_VARY,
+    KEY_FROM,
+    KEY_TO,
+    KEY_JSON,
+    KEY_REQUIRE,
+    KEY_SEARCH_TIME,
+    KEY_SKIP_SIMULATION,
+    KEY_RECALIBRATE
+};
+enum { SEARCH_SECONDS = 140 };
 
 static const struct argp_option options[] = {
     {"slo", KEY_SLO, "OBJECTIVE", 0,
-     "an objective such as 'response_p99_ms < 50': a metric, one of < <= > >=, and a value. Repeat "
+     "an objective such as 'p99 < 50ms', or 'order.p99 < 200ms' for one type: a metric, one of < <= > >=, and a value. Repeat "
      "the flag to require several objectives",
      0},
     {"max-abort-rate", KEY_MAX_ABORT_RATE, "SHARE", 0, "the same as --slo 'abort_rate <= SHARE'", 0},
     {"vary", KEY_VARY, "KEY", 0,
      "the key to vary: system.arrival_rate (the default), system.terminals (clients), system.mpl (the pool), "
-     "system.cpus, or any other numeric key, such as cost.round_trip",
+     "system.cpus, rates.TYPE, clients.TYPE, or any other numeric key, such as cost.round_trip",
      0},
     {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
     {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
@@ -28,6 +42,14 @@ static const struct argp_option options[] = {
     {"seed", CLI_SEED, "N", 0, "replace the experiment's seed", 0},
     {"level", CLI_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0, "keep only the points that match: --only algorithm=2pl", 0},
+    ON_FLAGS("confirm the answer on a real database"),
+    {"search-time", KEY_SEARCH_TIME, "TIME", 0, "with --on: search on the server for at most this time (default: 140s)",
+     0},
+    {"skip-simulation", KEY_SKIP_SIMULATION, NULL, 0,
+     "with --on: neither calibrate nor simulate, and search only on the server", 0},
+    {"recalibrate", KEY_RECALIBRATE, NULL, 0, "with --on: do not reuse the stored calibration", 0},
+    {"output", 'o', "DIR", 0, "write the report DIR/plan.html", 0},
+    {"require", KEY_REQUIRE, "met", 0, "exit with 1 if no value meets the objectives", 0},
     {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
     {"quiet", 'q', NULL, 0, "do not show progress", 0},
     {0}};
@@ -37,14 +59,15 @@ struct plan_arguments {
     VECTOR(struct planner_objective) objectives;
     enum planner_variable vary;
     const char *key, *from, *to, *command;
-    int64_t workers;
-    bool quiet, json;
+    struct live_order order;
+    int64_t workers, search_ns;
+    bool quiet, json, requires_met, skips_simulation, recalibrates;
 };
 
 static void take_objective(struct plan_arguments *arguments, const char *option, const char *words) {
     struct planner_objective objective;
     struct text error = {0};
-    if (!planner_objective_parse(words, &objective, &error)) {
+    if (!planner_objective_parse(words, arguments->objectives.count, &objective, &error)) {
         cli_bad_usage(arguments->command, "%s: %s", option, text_string(&error));
     }
     vector_push(&arguments->objectives, objective);
@@ -76,7 +99,24 @@ static void take_variable(struct plan_arguments *arguments, const char *key) {
 
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct plan_arguments *arguments = state->input;
+    key = key == ON_TARGET && on_flags_means_only(text) ? CLI_ONLY : key;
+    if (on_flags_take(&arguments->order, key, text)) {
+        return 0;
+    }
     switch (key) {
+    case KEY_REQUIRE:
+        if (strcmp(text, "met") != 0) {
+            cli_bad_usage(arguments->command, "--require: the only choice is `met', not `%s'", text);
+        }
+        arguments->requires_met = true;
+        break;
+    case KEY_SEARCH_TIME:
+        if (!text_parse_duration(text, &arguments->search_ns) || arguments->search_ns < 1000000000) {
+            cli_bad_usage(arguments->command, "--search-time: `%s' is not a time of at least 1s, such as 5min", text);
+        }
+        break;
+    case KEY_SKIP_SIMULATION: arguments->skips_simulation = true; break;
+    case KEY_RECALIBRATE: arguments->recalibrates = true; break;
     case 'j': arguments->workers = cli_whole(arguments->command, "-j", text, 1, CLI_WORKERS_MOST); break;
     case 'q': arguments->quiet = true; break;
     case KEY_SLO: take_objective(arguments, "--slo", text); break;
@@ -94,13 +134,9 @@ const struct argp cli_plan_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "CONFIG...",
-    .doc = "Finds the highest load that meets the objectives, the fewest workers, connections or CPUs that are "
-           "enough, the best size of a pool, or the limit of any other numeric key. The answer says what was "
-           "assumed and which cost matters most. For "
-           "each algorithm and each point of the sweep, it prints the capacity with its confidence "
-           "interval, the limiting objective, the headroom and the bottlenecks. It also reports if the "
-           "objectives are met only above some value. Each replication is searched separately, with the "
-           "same random numbers for all algorithms." CLI_CONFIG_HELP};
+    .doc =
+        "Finds the highest load that meets the objectives, the fewest workers, connections or CPUs that are "
+        "enough, the best size of a pool, or the limit of any other numeric key. The answer has three lines: the number, what limits it, and how sure it is. The details follow, for each algorithm and each point of the sweep. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
  * flag was not given, or if only the config can tell the unit. */
@@ -119,6 +155,11 @@ static double bound(const struct plan_arguments *arguments, const char *option, 
 }
 
 static void check_arguments(const struct plan_arguments *arguments) {
+    on_flags_check(&arguments->order, arguments->command);
+    if (arguments->order.word == NULL &&
+        (arguments->search_ns > 0 || arguments->skips_simulation || arguments->recalibrates)) {
+        cli_bad_usage(arguments->command, "--search-time, --skip-simulation and --recalibrate need --on");
+    }
     if (arguments->objectives.count == 0) {
         cli_bad_usage(arguments->command,
                       "no objective given. Set one with --slo, for example --slo 'response_p99_ms < 50'");
@@ -149,8 +190,15 @@ static int plan(const struct plan_arguments *arguments) {
                                       .workers = (int)arguments->workers,
                                       .quiet = arguments->quiet,
                                       .json = arguments->json,
+                                      .folder = arguments->config.folder,
+                                      .requires_met = arguments->requires_met,
+                                      .skips_simulation = arguments->skips_simulation,
+                                      .budget_s = arguments->search_ns > 0 ? (double)arguments->search_ns / 1e9
+                                                                           : (double)SEARCH_SECONDS,
                                       .command = text_string(&command)};
-    enum lab_exit end = planner_run(&request);
+    experiment.is_live = arguments->order.word != NULL;
+    enum lab_exit end =
+        experiment.is_live ? plan_on(&request, &arguments->order, arguments->recalibrates) : planner_run(&request);
     text_free(&command);
     return (int)end;
 }

@@ -10,9 +10,13 @@
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
 #include "sim/base/text/terminal.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/lab/capacity/planner_parts.h"
-#include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/statistics.h"
+#include "sim/lab/system/outfile.h"
+#include "sim/lab/system/ownership.h"
+
+#define PAGE_NAME "plan.html"
 
 enum {
     TERMINALS_TO = 128,
@@ -57,15 +61,15 @@ void planner_set_range(struct planner *planner, double least, double most, doubl
 static enum planner_goal choose_goal(const struct planner_request *request) {
     bool needs_throughput = false;
     for (size_t i = 0; i < request->objective_count; i++) {
-        const struct planner_objective *objective = &request->objectives[i];
-        bool is_throughput =
-            objective->metric == metric_number("throughput_tps") || objective->metric == metric_number("commits");
-        needs_throughput = needs_throughput || (is_throughput && !objective->below);
+        needs_throughput = needs_throughput || objective_needs_throughput(&request->objectives[i]);
     }
     switch (request->vary) {
     case PLANNER_CPUS: return GOAL_LEAST;
     case PLANNER_TERMINALS: return needs_throughput ? GOAL_LEAST : GOAL_MOST;
     case PLANNER_MPL: return needs_throughput ? GOAL_LEAST : GOAL_BEST;
+    case PLANNER_OTHER:
+        return needs_throughput && strncasecmp(request->key, "clients.", strlen("clients.")) == 0 ? GOAL_LEAST
+                                                                                                  : GOAL_MOST;
     default: return GOAL_MOST;
     }
 }
@@ -94,14 +98,17 @@ static void set_bounds(struct planner *planner, const struct run_spec *spec, dou
             planner_wants_least(planner)
                 ? planner->least == 1
                 : request->vary == PLANNER_MPL && planner->most == terminals * (double)spec->system.connections;
-        return;
+    } else {
+        planner_set_rates(planner, planner_value_of(PLANNER_ARRIVAL_RATE, spec), request->from, request->to);
     }
+}
+
+void planner_set_rates(struct planner *planner, double current, double from, double to) {
     bool is_auto = planner->facts->warmup_ns == OPTION_AUTO; /* assume a warm-up as long as the duration */
     double window_s = (double)planner->facts->duration_ns / 1e9,
            whole_s = window_s + (is_auto ? window_s : (double)planner->facts->warmup_ns / 1e9);
-    double current = planner_value_of(PLANNER_ARRIVAL_RATE, spec);
     planner_set_range(planner, statistics_round(COMMITS_LEAST / window_s, 2),
-                      statistics_round(COMMITS_MOST / whole_s, 2), request->from, request->to);
+                      statistics_round(COMMITS_MOST / whole_s, 2), from, to);
     planner->start = fmin(fmax(current > 0 ? current : planner->least, planner->least), planner->most);
 }
 
@@ -156,8 +163,9 @@ static void print_mistakes(const struct planner *planner, const char *set, const
     text_free(&own);
 }
 
-/* Loads the configs. `set` is NULL or a KEY=VALUE of the varied key, which then replaces any --only of that key. */
-static struct experiment *load(const struct planner *planner, const char *set, bool silent) {
+/* Loads the configs. `set` is NULL or a KEY=VALUE of the varied key, which then replaces any --only of that key.
+ * The mistakes are printed if `errors` is NULL. */
+static struct experiment *load(const struct planner *planner, const char *set, struct text *errors) {
     struct experiment_request request = *planner->request->experiment;
     VECTOR(const char *) sets = {0}, onlys = {0};
     for (size_t i = 0; i < request.set_count + (set != NULL); i++) {
@@ -174,10 +182,11 @@ static struct experiment *load(const struct planner *planner, const char *set, b
     request.set_count = sets.count;
     request.onlys = onlys.items;
     request.only_count = onlys.count;
-    struct text errors = {0};
-    struct experiment *experiment = experiment_load(&request, &errors);
-    print_mistakes(planner, set, silent ? "" : text_string(&errors));
-    text_free(&errors);
+    request.is_live = planner->is_live;
+    struct text printed = {0};
+    struct experiment *experiment = experiment_load(&request, errors != NULL ? errors : &printed);
+    print_mistakes(planner, set, text_string(&printed));
+    text_free(&printed);
     vector_free(&sets);
     vector_free(&onlys);
     return experiment;
@@ -265,41 +274,38 @@ static bool open_answers(struct planner *planner) {
 
 /* --- the search --- */
 
-/* Returns false with a message if an objective's metric is undefined in a run with commits. Such an objective can
- * never be met. */
 static bool objectives_are_defined(const struct planner *planner) {
-    size_t count, commits = 0;
-    const struct metric *metrics = metrics_all(&count);
-    while (strcmp(metrics[commits].name, "commits") != 0) {
-        commits++;
+    bool all = true;
+    for (size_t i = 0; i < planner->probes.count && all; i++) {
+        all = planner_objectives_are_defined(planner, &planner->probes.items[i].outcome, "here");
     }
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
-        for (size_t k = 0; k < planner->probes.count; k++) {
-            const struct probe_outcome *outcome = &planner->probes.items[k].outcome;
-            if (outcome->end == PROBE_OK && outcome->metrics[commits] > 0 &&
-                isnan(outcome->metrics[objective->metric])) {
-                fprintf(stderr, "ccsim: `%s': %s is not defined here: %s\n", objective->text,
-                        metrics[objective->metric].name, metrics[objective->metric].help);
-                return false;
-            }
-        }
-    }
-    return true;
+    return all;
 }
 
-/* Computes the requested probes. For GOAL_BEST, goes on until every pool has its size. */
+/* Computes the requested probes. Goes on until every pool has its size, and every value meets the objectives. */
 static enum lab_exit settle_values(struct planner *planner) {
     enum lab_exit end = planner_compute(planner);
-    for (bool more = planner->goal == GOAL_BEST; more && end == LAB_DONE;) {
+    bool more = true;
+    for (int round = 0; more && end == LAB_DONE; round++) {
         more = false;
         for (size_t i = 0; i < planner->answers.count; i++) {
             struct answer *answer = &planner->answers.items[i];
-            more = (answer->found && planner_size_pool(planner, answer)) || more;
+            more |= answer->found && ((planner->goal == GOAL_BEST && planner_size_pool(planner, answer)) ||
+                                      planner_retreat(planner, answer, round));
         }
         end = planner_compute(planner);
     }
     return end;
+}
+
+/* The search for a rate tries few values away from the edge, so the figure needs more. */
+static enum lab_exit fill_curve(struct planner *planner, const struct answer *answer) {
+    static const double shares[] = {.2, .4, .6, .75, .9, 1.1, 1.2};
+    for (size_t i = 0; i < sizeof shares / sizeof *shares; i++) {
+        double value = statistics_round(shares[i] * answer->value, 4);
+        planner_ask_all(planner, answer->point, fmin(fmax(value, planner->least), planner->most));
+    }
+    return planner_compute(planner);
 }
 
 static enum lab_exit search_replications(struct planner *planner, uint64_t first, uint64_t last) {
@@ -320,7 +326,7 @@ static enum lab_exit search(struct planner *planner) {
     if (end != LAB_DONE) {
         return end;
     }
-    if (planner->request->vary == PLANNER_OTHER) {
+    if (planner->request->vary == PLANNER_OTHER && !planner->varies_type) {
         learn_goal(planner);
     }
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -332,10 +338,36 @@ static enum lab_exit search(struct planner *planner) {
     }
     const struct answer *best = end == LAB_DONE ? planner_best(planner) : NULL;
     if (best != NULL) {
-        end = planner_weigh_prices(planner, best);
+        end = planner->request->server == NULL ? planner_weigh_prices(planner, best) : end;
+        end = end == LAB_DONE && planner->request->folder != NULL && !planner_is_whole(planner)
+                  ? fill_curve(planner, best)
+                  : end;
         planner_find_failures(planner, &planner->answers.items[best->point]);
     }
     return end;
+}
+
+static enum lab_exit write_page(const struct planner *planner) {
+    struct text path = {0}, page = {0};
+    text_add(&path, "%s/" PAGE_NAME, planner->request->folder);
+    planner_add_page(planner, &page);
+    enum lab_exit end = ownership_save(path.bytes, OWNERSHIP_PAGE, &page);
+    if (end == LAB_DONE && !planner->request->quiet) {
+        fprintf(stderr, "ccsim: wrote %s\n", path.bytes);
+    }
+    text_free(&path);
+    text_free(&page);
+    return end;
+}
+
+/* Fails before the search if the page could not be written after it. */
+static bool open_folder(const char *folder) {
+    bool created;
+    if (folder != NULL && !outfile_make_folder(folder, &created)) {
+        fprintf(stderr, "ccsim: -o %s: %s\n", folder, strerror(errno));
+        return false;
+    }
+    return folder == NULL || ownership_check(folder, PAGE_NAME, OWNERSHIP_PAGE);
 }
 
 static enum lab_exit tell(const struct planner *planner) {
@@ -351,7 +383,11 @@ static enum lab_exit tell(const struct planner *planner) {
         fprintf(stderr, "ccsim: standard output: %s\n", strerror(errno));
         return LAB_INCOMPLETE;
     }
-    return planner->lost ? LAB_INCOMPLETE : planner->broken ? LAB_BROKEN : planner->refused ? LAB_USAGE : LAB_DONE;
+    if ((planner->request->folder != NULL && write_page(planner) != LAB_DONE) || planner->lost) {
+        return LAB_INCOMPLETE;
+    }
+    bool is_unmet = planner->request->requires_met && planner_result(planner) == 0 && !planner->refused;
+    return planner->broken || is_unmet ? LAB_BROKEN : planner->refused ? LAB_USAGE : LAB_DONE;
 }
 
 static void free_parts(struct planner *planner) {
@@ -368,16 +404,37 @@ static void free_parts(struct planner *planner) {
     vector_free(&planner->effects);
 }
 
+/* The server needs no prediction, so a failed simulation does not end the plan. */
+static enum lab_exit search_both(struct planner *planner) {
+    clock_gettime(CLOCK_MONOTONIC, &planner->simulation_began);
+    const struct experiment *live = planner->experiment;
+    planner->experiment = planner->modelled;
+    enum lab_exit end = planner->modelled != NULL ? search(planner) : LAB_INCOMPLETE;
+    planner->experiment = live;
+    if (end == LAB_INTERRUPTED || end == LAB_USAGE) {
+        return end;
+    }
+    if (end != LAB_DONE || !planner_is_complete(planner)) {
+        text_add(&planner->no_prediction, "%s", planner->no_prediction.length == 0 ? "the simulation failed" : "");
+        planner->lost = planner->refused = false;
+        free_parts(planner);
+    }
+    return planner_confirm(planner);
+}
+
 static enum lab_exit search_and_tell(struct planner *planner) {
     enum lab_exit end = LAB_USAGE;
     if (planner->facts->points > PLANNER_POINTS_MAX) {
         fprintf(stderr, "ccsim: the sweep has %zu points, and a plan can compare at most %d. Pick some with --only\n",
                 planner->facts->points, PLANNER_POINTS_MAX);
-    } else if (open_answers(planner)) {
-        end = search(planner);
+    } else if (open_answers(planner) && open_folder(planner->request->folder)) {
+        end = planner->request->server != NULL ? search_both(planner) : search(planner);
         end = end == LAB_DONE ? tell(planner) : end;
     }
     free_parts(planner);
+    vector_free(&planner->confirm.runs);
+    vector_free(&planner->readings);
+    text_free(&planner->no_prediction);
     return end;
 }
 
@@ -386,22 +443,65 @@ static bool open_system_key(struct planner *planner, const struct experiment *pl
     struct point point;
     experiment_point(plain, 0, &point);
     planner->current = current_value(plain, planner->request->vary);
-    planner->is_closed = point.spec.system.terminals > 0;
-    set_bounds(planner, &point.spec, current_value(plain, PLANNER_TERMINALS));
+    planner->is_closed = !demand_of(&point.spec).is_open;
+    if (planner->goal == GOAL_BEST && !planner->is_closed) {
+        planner->goal = GOAL_LEAST; /* every pool that keeps up commits what arrives */
+    }
+    set_bounds(planner, &point.spec, demand_of(&point.spec).has_own ? 0 : current_value(plain, PLANNER_TERMINALS));
     point_free(&point);
     text_add(set, "%s=", planner->key);
     planner_add_setting(planner, 0, planner->start, set);
     return planner->request->vary != PLANNER_CPUS || has_cpu_time(plain);
 }
 
+static bool types_exist(const struct planner_request *request, const struct experiment *experiment) {
+    struct point point;
+    struct text error = {0};
+    bool all = true;
+    experiment_point(experiment, 0, &point);
+    for (size_t i = 0; i < request->objective_count && all; i++) {
+        all = metric_name_check(&request->objectives[i].of, &point.spec, &error);
+    }
+    if (!all) {
+        fprintf(stderr, "ccsim: --slo: %s\n", error.bytes);
+    }
+    text_free(&error);
+    point_free(&point);
+    return all;
+}
+
+/* For a server: returns the experiment as the model reads it, or NULL with the reason in no_prediction. */
+static struct experiment *load_for_model(struct planner *planner, const char *set) {
+    if (planner->request->skips_simulation) {
+        text_add(&planner->no_prediction, "--skip-simulation was given");
+        return NULL;
+    }
+    struct text errors = {0};
+    planner->is_live = false;
+    struct experiment *experiment = load(planner, set, &errors);
+    if (experiment == NULL) {
+        text_add(&planner->no_prediction, "the model refuses the SQL (%.*s)", (int)strcspn(text_string(&errors), "\n"),
+                 text_string(&errors));
+    }
+    text_free(&errors);
+    return experiment;
+}
+
 /* Sets the bounds from the configs, and returns the experiment to search. Returns NULL after a message. */
 static struct experiment *prepare(struct planner *planner) {
     enum planner_variable vary = planner->request->vary;
-    bool sets_load = replaced_key(planner) != NULL;
-    struct experiment *plain = load(planner, NULL, sets_load);
+    bool sets_load = replaced_key(planner) != NULL || planner->varies_type;
+    struct text ignored = {0};
+    struct experiment *plain = load(planner, NULL, sets_load ? &ignored : NULL);
+    text_free(&ignored);
     bool lacks_load = plain == NULL && sets_load;
     if (lacks_load) {
-        plain = load(planner, vary == PLANNER_TERMINALS ? "system.terminals=1" : "system.arrival_rate=1/s", false);
+        struct text any = {0};
+        text_add(&any, "%s=1%s", planner->key,
+                 vary == PLANNER_ARRIVAL_RATE || strncasecmp(planner->key, "rates.", strlen("rates.")) == 0 ? "/s"
+                                                                                                            : "");
+        plain = load(planner, any.bytes, NULL);
+        text_free(&any);
     }
     if (plain == NULL) {
         return NULL;
@@ -410,21 +510,47 @@ static struct experiment *prepare(struct planner *planner) {
     planner->facts = experiment_facts(plain);
     bool sound = vary == PLANNER_OTHER ? planner_open_key(planner, plain, &set) : open_system_key(planner, plain, &set);
     planner->current = lacks_load ? 0 : planner->current;
+    planner->nothing_beyond |= planner->varies_type && planner_wants_least(planner) && planner->least == 1;
+    sound = sound && types_exist(planner->request, plain);
     experiment_free(plain);
-    struct experiment *experiment = sound && bounds_are_sound(planner) ? load(planner, set.bytes, false) : NULL;
+    struct experiment *experiment = sound && bounds_are_sound(planner) ? load(planner, set.bytes, NULL) : NULL;
+    planner->modelled =
+        experiment != NULL && planner->request->server != NULL ? load_for_model(planner, set.bytes) : NULL;
     text_free(&set);
     return experiment;
 }
 
-enum lab_exit planner_run(const struct planner_request *request) {
-    struct planner planner = {
+static struct planner planner_of(const struct planner_request *request) {
+    return (struct planner){
         .request = request,
         .goal = choose_goal(request),
+        .varies_type = request->vary == PLANNER_OTHER && planner_is_type_key(request->key),
+        .is_live = request->experiment->is_live,
         .key = mem_string(request->vary == PLANNER_OTHER ? request->key : planner_keys[request->vary])};
+}
+
+struct experiment *planner_preview(const struct planner_request *request) {
+    struct planner planner = planner_of(request);
+    struct experiment *first = sets_agree(&planner) ? prepare(&planner) : NULL, *last = NULL;
+    planner.experiment = first;
+    if (first != NULL && planner_suits_server(&planner) && open_folder(request->folder)) {
+        struct text set = {0};
+        text_add(&set, "%s=", planner.key);
+        planner_add_setting(&planner, 0, planner.most, &set);
+        last = load(&planner, set.bytes, NULL);
+        text_free(&set);
+    }
+    experiment_free(first);
+    mem_free(planner.key);
+    return last;
+}
+
+enum lab_exit planner_run(const struct planner_request *request) {
+    struct planner planner = planner_of(request);
     struct experiment *experiment = sets_agree(&planner) ? prepare(&planner) : NULL;
     enum lab_exit end = LAB_USAGE;
     if (experiment != NULL) {
-        if (request->vary != PLANNER_ARRIVAL_RATE) {
+        if (!planner_is_rate(&planner)) {
             make_rungs(&planner);
         }
         planner.experiment = experiment;
@@ -432,6 +558,7 @@ enum lab_exit planner_run(const struct planner_request *request) {
         end = search_and_tell(&planner);
     }
     experiment_free(experiment);
+    experiment_free(planner.modelled);
     mem_free(planner.key);
     return end;
 }

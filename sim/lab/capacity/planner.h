@@ -8,7 +8,8 @@
  * Each replication is searched separately by bisection, with the same random numbers for every value and algorithm.
  * The first replication only chooses where the others start (planner_search.c).
  * Each edge is an independent estimate, so Student's t gives a confidence interval for a rate. The recommended value
- * met the objectives in every replication, and the reported metrics were measured at that value.
+ * met the objectives in every replication, and the reported metrics come from that value. With a real server, this
+ * answer is only the start of a second search (confirm.h).
  *
  * Two objectives are implicit. The backlog of an open system must not grow. At most 1% of the transactions may give
  * up, unless an objective names gave_up. A search that reaches its bounds reports this and does not extrapolate.
@@ -20,9 +21,11 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <time.h>
 
 #include "sim/base/text/text.h"
 #include "sim/lab/run/lab.h"
+#include "sim/lab/stats/metric_name.h"
 #include "sim/lab/sweep/experiment.h"
 
 enum planner_variable { PLANNER_ARRIVAL_RATE, PLANNER_TERMINALS, PLANNER_MPL, PLANNER_CPUS, PLANNER_OTHER };
@@ -31,13 +34,16 @@ extern const char *const planner_keys[PLANNER_OTHER];
 
 /* `METRIC < VALUE`, or with <=, > or >=. VALUE is a number in the metric's unit, or has a unit: 50ms, 5%, 100/s. */
 struct planner_objective {
-    size_t metric; /* index in metrics_all */
+    struct metric_name of;
+    size_t slot; /* index in the metrics of a run: of.metric, unless the objective names a type */
+    char *name;  /* of the metric, with any type: "order.response_p99_ms" */
     bool below, strict;
     double limit;
     char *text; /* the objective as it is printed */
 };
-/* Returns false with a message on failure. Free with planner_objective_free. */
-bool planner_objective_parse(const char *words, struct planner_objective *objective, struct text *error);
+/* `position` counts the objectives of a request from 0. Returns false with a message on failure. Free with planner_objective_free. */
+bool planner_objective_parse(const char *words, size_t position, struct planner_objective *objective,
+                             struct text *error);
 void planner_objective_free(struct planner_objective *objective);
 
 struct planner_request {
@@ -50,7 +56,19 @@ struct planner_request {
     int workers;     /* 0: one per processor */
     bool quiet, json;
     const char *command; /* the start of a `ccsim run` command that replays a run, without --only */
+    const char *folder;  /* for plan.html; NULL: none */
+    bool requires_met;   /* exit with 1 if no value meets the objectives */
+
+    const struct lab_server *server; /* confirms the answer; NULL: only simulate. The other fields need it */
+    const char *calibration;         /* a sentence on the origin of the costs, or "" */
+    bool skips_simulation;
+    double budget_s;       /* for the runs on the server */
+    struct timespec began; /* the start of the command, on the monotonic clock */
 };
+
+/* Checks a request before its server starts. Returns the experiment with the varied key at its upper bound, or NULL
+ * after a message. */
+struct experiment *planner_preview(const struct planner_request *request);
 
 /* Runs the search and prints the answer on stdout and messages on stderr. Returns LAB_DONE if there is an answer,
  * even if it is that nothing meets the objectives. */

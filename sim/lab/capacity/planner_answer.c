@@ -8,6 +8,8 @@
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/statistics.h"
 
+#define RETREAT .01 /* the first step back from a value that fails the final check. Each further step doubles */
+
 /* Estimates a rate as the mean of the lanes' edges, with a t interval. A lane that reached the upper bound
  * contributes that bound. */
 static void estimate_rate(const double *edges, size_t count, struct answer *answer) {
@@ -64,42 +66,56 @@ void planner_estimate(struct planner *planner, struct answer *answer) {
         answer->found = false; /* the replications' ranges do not overlap */
     }
     /* Upper limits need no minimum of arrivals. A run with few commits misses them only by chance. */
-    bool is_noise = planner->request->vary == PLANNER_ARRIVAL_RATE && !planner_asks_for_more(planner);
+    bool is_noise = planner_is_rate(planner) && !planner_asks_for_more(planner);
     answer->other_end = answer->found && !is_noise ? answer->other_end : 0;
     if (answer->found && planner_is_whole(planner)) {
         estimate_whole(edges, count, answer);
     } else if (answer->found) {
         estimate_rate(edges, count, answer);
     }
-    for (uint64_t replication = 1; replication <= replications; replication++) {
-        planner_ask(planner, answer->point, replication, answer->value);
-    }
+    planner_ask_all(planner, answer->point, answer->value);
     mem_free(edges);
 }
 
-/* Averages each metric over the replications in which it is defined. */
-static void measure_metrics(const struct planner *planner, struct answer *answer) {
-    size_t metric_count, replications = (size_t)planner->facts->replications;
-    metrics_all(&metric_count);
-    double *values = mem_new(replications, sizeof *values);
-    for (size_t m = 0; m < metric_count; m++) {
-        size_t count = 0;
-        for (size_t r = 1; r <= replications; r++) {
-            const struct probe *probe = planner_find(planner, answer->point, r, answer->value);
-            if (probe->outcome.end == PROBE_OK && !isnan(probe->outcome.metrics[m])) {
-                values[count++] = probe->outcome.metrics[m];
-            }
-        }
-        answer->metrics[m] = statistics_mean(values, count);
+/* A percentile does not rise steadily with the load, so a replication can miss below its own edge. */
+bool planner_retreat(struct planner *planner, struct answer *answer, int round) {
+    if (planner_rung(planner, answer->point, answer->value).met) {
+        return false;
     }
+    double factor = 1 + ldexp(RETREAT, round), value = answer->value;
+    if (planner_wants_least(planner)) {
+        value = planner_is_whole(planner) ? ceil(value * factor) : statistics_round(value * factor, 4);
+        value = fmin(value, answer->other_end > 0 ? answer->other_end : planner->most);
+    } else {
+        value = planner_is_whole(planner) ? floor(value / factor) : statistics_round(value / factor, 4);
+        value = fmax(value, fmax(answer->other_end, planner->least));
+    }
+    answer->found = value != answer->value;
+    answer->open_end = false;
+    answer->value = value;
+    planner_ask_all(planner, answer->point, value);
+    return answer->found;
+}
+
+double planner_mean(const struct planner *planner, size_t point, double value, size_t slot) {
+    size_t count = 0, replications = (size_t)planner->facts->replications;
+    double *values = mem_new(replications, sizeof *values);
+    for (size_t r = 1; r <= replications; r++) {
+        const struct probe *probe = planner_find(planner, point, r, value);
+        if (probe->outcome.end == PROBE_OK && !isnan(probe->outcome.metrics[slot])) {
+            values[count++] = probe->outcome.metrics[slot];
+        }
+    }
+    double mean = statistics_mean(values, count);
     mem_free(values);
+    return mean;
 }
 
 static void find_binding(const struct planner *planner, struct answer *answer) {
     double least = (double)INFINITY;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
-        double margin = objective_margin(objective, answer->metrics[objective->metric]);
+        double margin = objective_margin(objective, answer->metrics[objective->slot]);
         if (margin < least) {
             least = margin;
             answer->binding = i;
@@ -160,6 +176,7 @@ static void find_hidden_delays(const struct planner *planner, struct answer *ans
 
 struct rung planner_rung(const struct planner *planner, size_t point, double value) {
     struct rung rung = {.value = value, .met = true};
+    double *throughputs = mem_new((size_t)planner->facts->replications, sizeof *throughputs);
     size_t throughput = metric_number("throughput_tps"), response = metric_number("response_mean_ms"), count = 0;
     for (size_t r = 1; r <= (size_t)planner->facts->replications; r++) {
         const struct probe *probe = planner_find(planner, point, r, value);
@@ -168,9 +185,11 @@ struct rung planner_rung(const struct planner *planner, size_t point, double val
         if (probe->outcome.end == PROBE_OK) {
             rung.throughput += probe->outcome.metrics[throughput];
             rung.response_ms += probe->outcome.metrics[response];
-            count++;
+            throughputs[count++] = probe->outcome.metrics[throughput];
         }
     }
+    rung.error = count > 1 ? statistics_sd(throughputs, count) / sqrt((double)count) : 0;
+    mem_free(throughputs);
     rung.throughput = count > 0 ? rung.throughput / (double)count : (double)NAN;
     rung.response_ms = count > 0 ? rung.response_ms / (double)count : (double)NAN;
     return rung;
@@ -181,6 +200,21 @@ static double power(const struct rung *rung) { return rung->throughput / rung->r
 /* Returns value > than. NaN, which an overloaded system gives, is less than any number. */
 static bool is_more(double value, double than) { return value > than || (isnan(than) && !isnan(value)); }
 
+/* Two equal rungs may have a peak between them, unless both commit all that arrives. */
+static void find_plateau(const struct planner *planner, struct answer *answer) {
+    const struct rung *peak = &answer->rungs[answer->peak], *first = peak, *last = peak;
+    while (first > answer->rungs && rung_equals_peak(first - 1, peak)) {
+        first--;
+    }
+    while (last + 1 < answer->rungs + answer->rung_count && rung_equals_peak(last + 1, peak)) {
+        last++;
+    }
+    if (last - first >= (planner->is_closed || planner->request->vary == PLANNER_TERMINALS ? 2 : 1)) {
+        answer->flat_from = first->value;
+        answer->flat_to = last->value;
+    }
+}
+
 static void measure_rungs(const struct planner *planner, struct answer *answer) {
     answer->rung_count = planner->rung_count;
     for (size_t i = 0; i < planner->rung_count; i++) {
@@ -190,6 +224,7 @@ static void measure_rungs(const struct planner *planner, struct answer *answer) 
         answer->peak = is_more(rungs[i].throughput, rungs[answer->peak].throughput) ? i : answer->peak;
         answer->knee = is_more(power(&rungs[i]), power(&rungs[answer->knee])) ? i : answer->knee;
     }
+    find_plateau(planner, answer);
     answer->fitted = planner->request->vary != PLANNER_OTHER && planner->rung_count > 0 &&
                      usl_fit(answer->sweep, planner->rung_count, &answer->usl);
 }
@@ -236,7 +271,9 @@ static void find_limits(const struct planner *planner, struct answer *answer) {
 }
 
 void planner_measure(struct planner *planner, struct answer *answer) {
-    measure_metrics(planner, answer);
+    for (size_t slot = 0; slot < PLANNER_METRICS_MAX; slot++) {
+        answer->metrics[slot] = planner_mean(planner, answer->point, answer->value, slot);
+    }
     find_binding(planner, answer);
     measure_rungs(planner, answer);
     find_limits(planner, answer);

@@ -7,6 +7,7 @@
 #include "sim/lab/capacity/planner_parts.h"
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/statistics.h"
+#include "sim/lab/system/jsonout.h"
 
 enum { JSON_DIGITS = 9 };
 
@@ -14,14 +15,18 @@ static json_t *number(double value) {
     return isfinite(value) ? json_real(statistics_round(value, JSON_DIGITS)) : json_null();
 }
 
-static json_t *string(const struct text *text) { return json_string(text_string(text)); }
+static json_t *string(const struct text *text) { return jsonout_string(text_string(text)); }
 
-static json_t *metrics_of(const struct answer *answer) {
+static json_t *metrics_of(const struct planner *planner, const double *values) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     json_t *object = json_object();
     for (size_t i = 0; i < count; i++) {
-        json_object_set_new(object, metrics[i].name, number(answer->metrics[i]));
+        json_object_set_new(object, metrics[i].name, number(values[i]));
+    }
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        json_object_set_new(object, objective->name, number(values[objective->slot]));
     }
     return object;
 }
@@ -76,7 +81,7 @@ static json_t *law_of(const struct answer *answer) {
         json_object_set_new(object, names[i], number(values[i]));
     }
     double peak;
-    bool has_peak = usl_peak(usl, answer->sweep, answer->rung_count, &peak);
+    bool has_peak = answer->flat_to == 0 && usl_peak(usl, answer->sweep, answer->rung_count, &peak);
     json_object_set_new(object, "peak", has_peak ? number(peak) : json_null());
     json_object_set_new(object, "peak_throughput_tps", has_peak ? number(usl_at(usl, peak)) : json_null());
     json_object_set_new(object, "does_not_hold_at", missed);
@@ -117,10 +122,13 @@ static json_t *answer_of(const struct planner *planner, const struct answer *ans
     json_object_set_new(object, "measured_at", number(answer->value));
     json_object_set_new(object, "headroom", number(planner_headroom(planner, answer)));
     json_object_set_new(object, "binding", json_string(planner->request->objectives[answer->binding].text));
-    json_object_set_new(object, "metrics", metrics_of(answer));
+    json_object_set_new(object, "metrics", metrics_of(planner, answer->metrics));
     json_object_set_new(object, "limits", limits_of(answer));
     json_object_set_new(object, "sweep", rungs_of(answer));
-    if (answer->failed == NULL && answer->rung_count > 0 && !isnan(answer->rungs[answer->peak].throughput)) {
+    if (answer->failed == NULL && answer->flat_to > 0) {
+        json_object_set_new(object, "flat_from", number(answer->flat_from));
+        json_object_set_new(object, "flat_to", number(answer->flat_to));
+    } else if (answer->failed == NULL && answer->rung_count > 0 && !isnan(answer->rungs[answer->peak].throughput)) {
         json_object_set_new(object, "peak", number(answer->rungs[answer->peak].value));
         json_object_set_new(object, "knee", number(answer->rungs[answer->knee].value));
     }
@@ -129,15 +137,14 @@ static json_t *answer_of(const struct planner *planner, const struct answer *ans
 }
 
 static void add_basis(const struct planner *planner, const struct answer *best, json_t *object) {
-    size_t count;
     struct text assumed = {0};
     json_t *list = json_array();
     for (size_t i = 0; best != NULL && i < planner->effects.count; i++) {
         const struct effect *effect = &planner->effects.items[i];
-        json_array_append_new(list,
-                              json_pack("{ss so ss so sb}", "price", effect->name, "price_ms", number(effect->price_ms),
-                                        "metric", metrics_all(&count)[planner->effect_metric].name, "value",
-                                        number(effect->value), "met", effect->met));
+        json_array_append_new(list, json_pack("{ss so ss so sb sb}", "price", effect->name, "price_ms",
+                                              number(effect->price_ms), "metric", planner->effect_name, "value",
+                                              effect->is_noise ? json_null() : number(effect->value), "met",
+                                              effect->met, "within_noise", effect->is_noise));
     }
     if (best != NULL) {
         planner_add_assumptions(planner, best, &assumed);
@@ -148,6 +155,23 @@ static void add_basis(const struct planner *planner, const struct answer *best, 
     text_free(&assumed);
 }
 
+static json_t *positive(double value) { return value > 0 ? number(value) : json_null(); }
+
+static json_t *server_of(const struct planner *planner) {
+    const struct confirm *search = &planner->confirm;
+    json_t *runs = json_array();
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        json_array_append_new(runs,
+                              json_pack("{so so sb sb so}", "value", number(run->value), "seconds",
+                                        number(run->duration_s), "check", run->is_check, "met", run->met, "metrics",
+                                        metrics_of(planner, planner->readings.items[i].outcome.metrics)));
+    }
+    return json_pack("{so so so so sb so}", "name", jsonout_string(planner->request->server->facts.server), "predicted",
+                     positive(search->predicted), "missed_at", positive(search->missed), "seconds",
+                     number(planner->took_s), "cut_short", search->is_late, "runs", runs);
+}
+
 static int add_written(const char *bytes, size_t count, void *out) {
     text_add_bytes(out, bytes, count);
     return 0;
@@ -155,7 +179,10 @@ static int add_written(const char *bytes, size_t count, void *out) {
 
 void planner_add_json(const struct planner *planner, struct text *out) {
     struct text sentence = {0};
-    planner_add_sentence(planner, &sentence);
+    struct planner_words words = planner_words_new(planner);
+    text_add(&sentence, "%s %s %s%s", words.number.bytes, words.limit.bytes, words.certainty.bytes,
+             text_string(&words.notes));
+    planner_words_free(&words);
     json_t *object = json_object(), *objectives = json_array(), *answers = json_array();
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         json_array_append_new(objectives, json_string(planner->request->objectives[i].text));
@@ -176,7 +203,12 @@ void planner_add_json(const struct planner *planner, struct text *out) {
         [GOAL_MOST] = "highest", [GOAL_LEAST] = "lowest", [GOAL_BEST] = "best_throughput"};
     json_object_set_new(object, "goal", json_string(goals[planner->goal]));
     json_object_set_new(object, "runs", json_integer((json_int_t)planner->probes.count));
-    add_basis(planner, best, object);
+    add_basis(planner, planner->request->server == NULL ? best : NULL, object);
+    json_object_set_new(object, "value", positive(planner_result(planner)));
+    json_object_set_new(object, "confirmed", json_boolean(planner->confirm.value > 0));
+    if (planner->request->server != NULL) {
+        json_object_set_new(object, "server", server_of(planner));
+    }
     CHECK(json_dump_callback(object, add_written, out, JSON_REAL_PRECISION(JSON_DIGITS)) == 0);
     text_add(out, "\n");
     json_decref(object);

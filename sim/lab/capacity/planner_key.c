@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/base/memory.h"
 #include "sim/lab/capacity/planner_parts.h"
@@ -28,6 +29,10 @@ static struct site site_of(const struct experiment *experiment, size_t number) {
     return site;
 }
 
+bool planner_is_type_key(const char *key) {
+    return strncasecmp(key, "rates.", strlen("rates.")) == 0 || strncasecmp(key, "clients.", strlen("clients.")) == 0;
+}
+
 /* --- reading values --- */
 
 static enum planner_unit unit_of(const struct option *option) {
@@ -36,6 +41,7 @@ static enum planner_unit unit_of(const struct option *option) {
     case OPTION_SIZE: return UNIT_WHOLE;
     case OPTION_NUMBER:
     case OPTION_SHARE: return UNIT_NUMBER;
+    case OPTION_PROFILE: return UNIT_RATE;
     case OPTION_DURATION:
     case OPTION_DISTRIBUTION: return UNIT_MS;
     case OPTION_CALL: return strcmp(option->choices[0], "distribution") == 0 ? UNIT_MS : UNIT_NONE;
@@ -49,6 +55,9 @@ static double read_field(const struct option *option, const void *field, struct 
         *shape = option->type == OPTION_CALL ? ((const struct option_call *)field)->distribution
                                              : *(const struct distribution *)field;
         return (double)shape->mean_ns / 1e6;
+    }
+    if (unit_of(option) == UNIT_RATE) {
+        return ((const struct option_profile *)field)->part[0].per_second;
     }
     if (unit_of(option) == UNIT_NUMBER) {
         return *(const double *)field;
@@ -89,6 +98,9 @@ static double read_site(const struct site *site, const struct axis *key, struct 
     const char *text = swept != NULL     ? swept->values.items[site->positions[swept - site->plan->axes.items]]
                        : setting != NULL ? setting->value
                                          : option->fallback;
+    if (swept == NULL && setting == NULL && planner_is_type_key(key->key)) {
+        return 0;
+    }
     struct text ignored = {0};
     double value = read_text(option, text, shape, &ignored);
     text_free(&ignored);
@@ -118,8 +130,9 @@ static double bound_of(const struct option *option, const char *flag, const char
     struct distribution shape;
     struct text reason = {0}, typed = {0};
     double number;
-    bool means_seconds = text != NULL && unit_of(option) == UNIT_MS && text_parse_number(text, &number);
-    text_add(&typed, "%s%s", text != NULL ? text : "", means_seconds ? "s" : "");
+    const char *unit = unit_of(option) == UNIT_MS ? "s" : unit_of(option) == UNIT_RATE ? "/s" : "";
+    bool is_bare = text != NULL && text_parse_number(text, &number);
+    text_add(&typed, "%s%s", text != NULL ? text : "", is_bare ? unit : "");
     double value = text != NULL ? read_text(option, text_string(&typed), &shape, &reason) : 0;
     text_free(&typed);
     if (text != NULL && value <= 0 && error->length == 0) {
@@ -139,6 +152,10 @@ static void set_range(struct planner *planner, const struct option *option, doub
     most = option->max > 0 ? fmin(most, option->max * scale) : option->type == OPTION_SHARE ? fmin(most, 1) : most;
     double from = bound_of(option, "--from", planner->request->from_text, error);
     double to = bound_of(option, "--to", planner->request->to_text, error);
+    if (planner->unit == UNIT_RATE) {
+        planner_set_rates(planner, around, from, to);
+        return;
+    }
     planner_set_range(planner, fmax(least, option->min * scale), most, from, to);
     planner->start = planner->least;
 }
@@ -161,7 +178,10 @@ bool planner_open_key(struct planner *planner, const struct experiment *experime
         set_range(planner, key.target.option, highest, &error);
     }
     const struct axis *swept = sweep_find_axis(experiment, planner->key);
-    if (swept != NULL) {
+    if (planner->varies_type) {
+        text_add(set, "%s=", planner->key);
+        planner_add_setting(planner, 0, planner->start, set);
+    } else if (swept != NULL) {
         text_add(set, "%s=%s", planner->key, swept->values.items[swept->values.count - 1]);
     }
     bool good = error.length == 0;
@@ -192,7 +212,7 @@ void planner_add_setting(const struct planner *planner, size_t point, double val
     if (planner_is_whole(planner)) {
         text_add(out, "%.0f", value);
     } else if (planner->unit != UNIT_MS) {
-        text_add(out, "%s%s", text_number(number, value), planner->request->vary == PLANNER_ARRIVAL_RATE ? "/s" : "");
+        text_add(out, "%s%s", text_number(number, value), planner_is_rate(planner) ? "/s" : "");
     } else {
         struct site site = site_of(planner->experiment, point);
         struct axis key = {.key = planner->key};
@@ -249,8 +269,7 @@ bool planner_differ_in_choice(const struct planner *planner, size_t first, size_
         const struct axis *axis = &a.plan->axes.items[i];
         if (a.positions[i] != b.positions[i]) {
             differences++;
-            is_choice = i != a.plan->algorithm_axis && unit_of(axis->target.option) == UNIT_NONE &&
-                        axis->target.option->type != OPTION_PROFILE;
+            is_choice = i != a.plan->algorithm_axis && unit_of(axis->target.option) == UNIT_NONE;
             *choice = (struct planner_choice){axis->key, axis->values.items[a.positions[i]],
                                               axis->values.items[b.positions[i]]};
         }

@@ -1,29 +1,11 @@
 /* planner_objective.c - parses objectives and checks results against them. */
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
-#include "sim/base/assertion.h"
 #include "sim/base/memory.h"
 #include "sim/lab/capacity/planner_parts.h"
 #include "sim/lab/stats/metrics.h"
-
-static size_t metric_named(const char *name, struct text *error) {
-    size_t count;
-    const struct metric *metrics = metrics_all(&count);
-    const char *names[PLANNER_METRICS_MAX];
-    CHECK(count <= PLANNER_METRICS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        names[i] = metrics[i].name;
-        if (strcmp(name, names[i]) == 0) {
-            return i;
-        }
-    }
-    char suggestion[128];
-    const char *hint = text_suggestion(suggestion, sizeof suggestion, name, names, count);
-    text_add(error, "there is no metric `%s'%s", name,
-             hint[0] != '\0' ? hint : ". `ccsim list metrics' has the names, such as response_p95_ms");
-    return count;
-}
 
 /* Parses a limit with or without the metric's unit: 50 or 50ms, 0.05 or 5%, 100 or 100/s. */
 static bool parse_limit(const char *words, const char *unit, double *limit) {
@@ -39,7 +21,7 @@ static bool parse_limit(const char *words, const char *unit, double *limit) {
            (strcmp(unit, "commits/s") == 0 && text_parse_rate(words, limit));
 }
 
-static bool parse_parts(char *words, struct planner_objective *objective, struct text *error) {
+static bool parse_parts(char *words, size_t position, struct planner_objective *objective, struct text *error) {
     char *sign = strpbrk(words, "<>");
     if (sign == NULL) {
         text_add(error, "there is no < or > in it; an objective is like `response_p99_ms < 50'");
@@ -52,11 +34,10 @@ static bool parse_parts(char *words, struct planner_objective *objective, struct
     const char *name = text_trim(words);
     size_t count;
     const struct metric *metrics = metrics_all(&count);
-    objective->metric = metric_named(name, error);
-    if (objective->metric == count) {
+    if (!metric_name_parse(name, &objective->of, error)) {
         return false;
     }
-    const char *unit = metrics[objective->metric].unit;
+    const char *unit = metrics[objective->of.metric].unit;
     if (!parse_limit(limit, unit, &objective->limit)) {
         bool known = strcmp(unit, "ms") == 0 || strcmp(unit, "share") == 0 || strcmp(unit, "commits/s") == 0;
         text_add(error, "`%s' is not a value of %s%s%s%s", limit, name, known ? " (" : "", known ? unit : "",
@@ -67,19 +48,27 @@ static bool parse_parts(char *words, struct planner_objective *objective, struct
         text_add(error, "`%s' is more than 100%%; a share is written 5%% or 0.05", limit);
         return false;
     }
+    objective->slot = objective->of.type[0] != '\0' ? count + position : objective->of.metric;
+    if (objective->slot >= PLANNER_METRICS_MAX) {
+        text_add(error, "there are too many objectives");
+        return false;
+    }
     char number[32];
-    struct text shown = {0};
-    text_add(&shown, "%s %c%s %s", name, objective->below ? '<' : '>', objective->strict ? "" : "=",
+    struct text shown = {0}, full = {0};
+    metric_name_add(&objective->of, &full);
+    text_add(&shown, "%s %c%s %s", full.bytes, objective->below ? '<' : '>', objective->strict ? "" : "=",
              text_number(number, objective->limit));
     objective->text = shown.bytes;
+    objective->name = full.bytes;
     return true;
 }
 
-bool planner_objective_parse(const char *words, struct planner_objective *objective, struct text *error) {
+bool planner_objective_parse(const char *words, size_t position, struct planner_objective *objective,
+                             struct text *error) {
     *objective = (struct planner_objective){0};
     char *copy = mem_string(words);
     struct text reason = {0};
-    bool good = parse_parts(copy, objective, &reason);
+    bool good = parse_parts(copy, position, objective, &reason);
     if (!good) {
         text_add(error, "`%s': %s", words, text_string(&reason));
     }
@@ -88,7 +77,31 @@ bool planner_objective_parse(const char *words, struct planner_objective *object
     return good;
 }
 
-void planner_objective_free(struct planner_objective *objective) { mem_free(objective->text); }
+void planner_objective_free(struct planner_objective *objective) {
+    mem_free(objective->text);
+    mem_free(objective->name);
+}
+
+bool objective_needs_throughput(const struct planner_objective *objective) {
+    return !objective->below && (objective->of.metric == metric_number("throughput_tps") ||
+                                 objective->of.metric == metric_number("commits"));
+}
+
+bool planner_objectives_are_defined(const struct planner *planner, const struct probe_outcome *outcome,
+                                    const char *where) {
+    size_t count;
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        if (outcome->end == PROBE_OK && outcome->metrics[metric_number("commits")] > 0 &&
+            isnan(outcome->metrics[objective->of.metric])) {
+            const struct metric *metric = &metrics_all(&count)[objective->of.metric];
+            fprintf(stderr, "ccsim: `%s': %s is not defined %s: %s\n", objective->text, metric->name, where,
+                    metric->help);
+            return false;
+        }
+    }
+    return true;
+}
 
 /* An undefined value (NaN), such as a percentile without commits, meets no objective. */
 bool objective_holds(const struct planner_objective *objective, double value) {
@@ -110,7 +123,7 @@ bool planner_meets(const struct planner *planner, const struct probe_outcome *ou
     bool good = keeps_up(outcome);
     for (size_t i = 0; i < planner->request->objective_count && good; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
-        good = objective_holds(objective, outcome->metrics[objective->metric]);
+        good = objective_holds(objective, outcome->metrics[objective->slot]);
     }
     return good;
 }
@@ -119,7 +132,7 @@ double planner_margin(const struct planner *planner, const struct probe_outcome 
     double least = keeps_up(outcome) ? (double)INFINITY : -(double)INFINITY;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
-        least = fmin(least, objective_margin(objective, outcome->metrics[objective->metric]));
+        least = fmin(least, objective_margin(objective, outcome->metrics[objective->slot]));
     }
     return least;
 }

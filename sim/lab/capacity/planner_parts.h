@@ -6,21 +6,21 @@
 #ifndef CCSIM_LAB_CAPACITY_PLANNER_PARTS_H
 #define CCSIM_LAB_CAPACITY_PLANNER_PARTS_H
 
+#include "sim/lab/capacity/confirm.h"
 #include "sim/lab/capacity/planner.h"
 #include "sim/lab/stats/limit.h"
 #include "sim/lab/stats/starvation.h"
 #include "sim/lab/stats/usl.h"
 #include "sim/lab/system/progress.h"
 
-#define PLANNER_GIVE_UP_MAX .01 /* the share of the transactions that may give up */
+#define PLANNER_GIVE_UP_MAX  .01 /* the share of the transactions that may give up */
+#define PLANNER_SIMULATION_S 25  /* the time for the simulation, if a server follows */
 
-enum { PLANNER_METRICS_MAX = 128, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
+enum { PLANNER_METRICS_MAX = 160, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
 enum { PLANNER_NAME_SIZE = 128 };
 
-/* Which of the values that meet the objectives is the answer. GOAL_BEST: the value with the best throughput. */
-enum planner_goal { GOAL_MOST, GOAL_LEAST, GOAL_BEST };
-enum planner_unit { UNIT_NONE, UNIT_WHOLE, UNIT_NUMBER, UNIT_MS };
+enum planner_unit { UNIT_NONE, UNIT_WHOLE, UNIT_NUMBER, UNIT_MS, UNIT_RATE };
 
 enum probe_end {
     PROBE_OK,
@@ -42,7 +42,7 @@ struct probe_outcome {
     enum probe_end end;
     bool broken;                         /* the run violated a promised isolation level or invariant */
     bool keeps_up;                       /* the backlog did not grow, and few transactions gave up */
-    double metrics[PLANNER_METRICS_MAX]; /* in the order of metrics_all */
+    double metrics[PLANNER_METRICS_MAX]; /* those of metrics_all, then those of single types */
     struct toll toll;
     char hot_row[56]; /* SQL's name of the row with the most waiting time, or empty */
     double hot_row_ns;
@@ -56,6 +56,14 @@ struct probe {
     double value;
     size_t raised; /* 1 + the index in `effects` of the price that is 10% higher; 0: none */
     struct probe_outcome outcome;
+};
+
+/* The result of a run on a server. It is sent as raw bytes too. */
+struct reading {
+    struct probe_outcome outcome;
+    double blocked_share; /* of the time of the admitted transactions; NaN: unknown */
+    char statement[256];  /* with the most waiting time */
+    char message[1024];   /* why the run failed, or lines of warnings */
 };
 
 /* A value that a lane has tried. */
@@ -85,6 +93,7 @@ struct rung {
     bool met;    /* the objectives were met in every replication */
     bool failed; /* a run crashed or was stopped */
     double throughput, response_ms;
+    double error; /* the standard error of `throughput`; 0 with one replication */
 };
 
 struct answer {
@@ -104,6 +113,7 @@ struct answer {
     struct rung rungs[PLANNER_RUNGS_MAX]; /* none for the arrival rate */
     /* peak: index of the rung with the highest throughput; knee: with the highest throughput / response time */
     size_t rung_count, peak, knee;
+    double flat_from, flat_to; /* these rungs commit the same, so there is no peak and no knee; else 0 */
     struct usl_point sweep[PLANNER_RUNGS_MAX]; /* the rungs as input for usl_fit */
     bool fitted;
     struct usl usl;
@@ -120,6 +130,7 @@ struct effect {
     double price_ms; /* the mean in the config; for a mix, the sum over the steps; NaN in SQL */
     double value;    /* the mean of planner.effect_metric; NaN: overloaded */
     bool met;
+    bool is_noise; /* the replications do not show that the metric has changed */
 };
 
 /* A key that is not a number, with its values at two points. */
@@ -130,11 +141,13 @@ struct planner_choice {
 struct planner {
     char *key;              /* the varied key */
     enum planner_unit unit; /* only for PLANNER_OTHER */
+    bool varies_type;       /* the key is the rate or the clients of one transaction type */
     enum planner_goal goal;
     double current;                /* the key's value in the config; 0 if there is none or several */
-    bool is_closed;                /* the config has terminals */
+    bool is_closed;                /* nothing arrives at a rate */
     VECTOR(struct effect) effects; /* for the best answer, the largest first */
     size_t effect_metric;
+    const char *effect_name;
     const struct planner_request *request;
     const struct experiment *experiment; /* with the varied key at `start` */
     const struct experiment_facts *facts;
@@ -158,11 +171,28 @@ struct planner {
     struct progress progress;
     bool broken, refused, lost;
     size_t messages;
+
+    bool is_live;                    /* the configs are loaded for a server, so the model need not accept them */
+    struct experiment *modelled;     /* the same experiment as the model reads it, or NULL */
+    struct confirm confirm;          /* the search on the server */
+    VECTOR(struct reading) readings; /* one for each of its runs */
+    struct text no_prediction;       /* why there are no answers of the simulation, or empty */
+    struct timespec simulation_began;
+    double took_s;
+};
+
+/* The three lines of the answer, and further sentences, each with a blank before it. */
+struct planner_words {
+    struct text number, limit, certainty, notes;
 };
 
 static inline bool planner_is_whole(const struct planner *planner) {
     enum planner_variable vary = planner->request->vary;
     return vary == PLANNER_OTHER ? planner->unit == UNIT_WHOLE : vary != PLANNER_ARRIVAL_RATE;
+}
+
+static inline bool planner_is_rate(const struct planner *planner) {
+    return planner->request->vary == PLANNER_ARRIVAL_RATE || planner->unit == UNIT_RATE;
 }
 
 /* Returns true if the search seeks the lowest value that meets the objectives, as it does for CPUs. */
@@ -175,9 +205,12 @@ static inline bool answer_starves(const struct answer *answer) { return answer->
 /* Sets the bounds to `from` and `to`. For a bound of 0 it takes the default, `least` or `most`, and moves it if the
  * range would be empty. */
 void planner_set_range(struct planner *planner, double least, double most, double from, double to);
+/* The same for a rate, whose default bounds depend on the length of the runs. It also sets `start`. */
+void planner_set_rates(struct planner *planner, double current, double from, double to);
 
 /* --- planner_key.c --- */
 
+bool planner_is_type_key(const char *key); /* rates.TYPE or clients.TYPE */
 /* For PLANNER_OTHER: sets the unit, the current value and the bounds. If the config sweeps the key, `set` receives a
  * KEY=VALUE that leaves one value. Returns false with a message if the key cannot be varied. */
 bool planner_open_key(struct planner *planner, const struct experiment *experiment, struct text *set);
@@ -193,6 +226,16 @@ bool planner_differ_in_choice(const struct planner *planner, size_t first, size_
 
 /* Sets the answer's value to the best size so far. Returns true if it has requested further probes. */
 bool planner_size_pool(struct planner *planner, struct answer *answer);
+
+/* Whether the rung commits as much as the peak, within the noise. */
+bool rung_equals_peak(const struct rung *rung, const struct rung *peak);
+
+/* --- planner_server.c --- */
+
+/* Returns false with a message if a server cannot answer the question. */
+bool planner_suits_server(const struct planner *planner);
+/* Fills planner->confirm and planner->readings. Any result but LAB_DONE follows a message. */
+enum lab_exit planner_confirm(struct planner *planner);
 
 /* --- planner_price.c --- */
 
@@ -218,9 +261,19 @@ void planner_ask(struct planner *planner, size_t point, uint64_t replication, do
 /* Computes the requested probes. Returns LAB_DONE, LAB_INTERRUPTED or LAB_INCOMPLETE. */
 enum lab_exit planner_compute(struct planner *planner);
 const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value);
+/* Returns true for one probe of each value that all replications of the point have tried. */
+bool planner_is_tried(const struct planner *planner, size_t point, const struct probe *probe);
+void planner_ask_all(struct planner *planner, size_t point, double value); /* in all replications */
+void planner_summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
+                       struct probe_outcome *outcome);
+void planner_copy_name(char *buffer, size_t size, const char *name); /* a long name ends with ... */
 
 /* --- planner_objective.c --- */
 
+/* Returns false with a message if an objective's metric is undefined in a run with commits, and so can never be met. */
+bool planner_objectives_are_defined(const struct planner *planner, const struct probe_outcome *outcome,
+                                    const char *where);
+bool objective_needs_throughput(const struct planner_objective *objective);
 bool planner_meets(const struct planner *planner, const struct probe_outcome *outcome);
 /* Returns the smallest objective_margin of the run, or minus infinity if the system did not keep up. */
 double planner_margin(const struct planner *planner, const struct probe_outcome *outcome);
@@ -245,12 +298,16 @@ struct planner_edge lane_edge(const struct lane *lane, bool upper);
 
 void planner_estimate(struct planner *planner,
                       struct answer *answer); /* combines the lanes; requests probes at the result */
+/* Moves the value to the safe side if it misses the objectives in a replication. Returns true if it has requested probes. */
+bool planner_retreat(struct planner *planner, struct answer *answer, int round);
+/* The mean over the replications in which the metric is defined. */
+double planner_mean(const struct planner *planner, size_t point, double value, size_t slot);
 void planner_measure(struct planner *planner, struct answer *answer);
 struct rung planner_rung(const struct planner *planner, size_t point, double value);
 void planner_find_failures(const struct planner *planner, struct answer *answer);
 double answer_metric(const struct answer *answer, const char *name);
 
-/* --- planner_sentence.c, planner_report.c, planner_json.c --- */
+/* --- planner_sentence.c, planner_verdict.c, planner_report.c, planner_page.c, planner_json.c --- */
 
 void planner_add_number(double value, struct text *out);
 bool planner_repeats_metric(const struct planner *planner, size_t objective);
@@ -260,7 +317,17 @@ bool planner_is_complete(const struct planner *planner); /* no run crashed or wa
 void planner_add_value(const struct planner *planner, double value, struct text *out); /* "98.2/s", "12 CPUs" */
 /* NAN without an answer or a configured value */
 double planner_headroom(const struct planner *planner, const struct answer *answer);
-void planner_add_sentence(const struct planner *planner, struct text *out);
+double planner_result(const struct planner *planner); /* the value to plan with, or 0. A server has the last word */
+void planner_add_objectives(const struct planner *planner, struct text *out);
+/* Adds " (a = 1, b = 2)" for the objectives' metrics. */
+void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out);
+void planner_add_limit(const struct answer *answer, struct text *out);
+void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out);
+void planner_word_verdict(const struct planner *planner, struct planner_words *words);
+struct planner_words planner_words_new(const struct planner *planner);
+void planner_words_free(struct planner_words *words);
+void planner_add_details(const struct planner *planner, size_t width, struct text *out);
+void planner_add_page(const struct planner *planner, struct text *out);
 void planner_add_report(const struct planner *planner, size_t width, struct text *out);
 void planner_add_json(const struct planner *planner, struct text *out);
 

@@ -9,13 +9,9 @@
 #define EQUAL .99 /* a throughput counts as equal to the best from this share of it */
 #define CLOSE 1.1 /* the peak is not sought between two sizes that are within this ratio */
 
-/* Returns true for one probe of each size that all replications of the point have tried. */
-static bool is_size(const struct planner *planner, size_t point, const struct probe *probe) {
-    bool all = probe->point == point && probe->replication == 1;
-    for (uint64_t r = 2; all && r <= (uint64_t)planner->facts->replications; r++) {
-        all = planner_find(planner, point, r, probe->value) != NULL;
-    }
-    return all;
+bool rung_equals_peak(const struct rung *rung, const struct rung *peak) {
+    double noise = 2 * sqrt(rung->error * rung->error + peak->error * peak->error);
+    return rung->throughput >= fmin(EQUAL * peak->throughput, peak->throughput - noise);
 }
 
 /* Returns the smallest size that meets the objectives with the throughput `enough`. If there is none, returns the
@@ -23,7 +19,7 @@ static bool is_size(const struct planner *planner, size_t point, const struct pr
 static struct rung pick(const struct planner *planner, const struct answer *answer, double enough) {
     struct rung best = {.value = answer->value, .throughput = -1};
     for (size_t i = 0; i < planner->probes.count; i++) {
-        if (is_size(planner, answer->point, &planner->probes.items[i])) {
+        if (planner_is_tried(planner, answer->point, &planner->probes.items[i])) {
             struct rung rung = planner_rung(planner, answer->point, planner->probes.items[i].value);
             double gain = fmin(rung.throughput, enough) - fmin(best.throughput, enough);
             best = rung.met && (gain > 0 || (gain == 0 && rung.value < best.value)) ? rung : best;
@@ -38,7 +34,7 @@ static double halfway(const struct planner *planner, size_t point, double size, 
     for (size_t i = 0; i < planner->probes.count; i++) {
         const struct probe *probe = &planner->probes.items[i];
         double distance = up ? probe->value - size : size - probe->value;
-        gap = distance > 0 && distance < gap && is_size(planner, point, probe) ? distance : gap;
+        gap = distance > 0 && distance < gap && planner_is_tried(planner, point, probe) ? distance : gap;
     }
     return isinf(gap) || gap <= fmax(1, size * (ratio - 1)) ? 0 : floor(size + (up ? gap : -gap) / 2);
 }
@@ -49,8 +45,8 @@ bool planner_size_pool(struct planner *planner, struct answer *answer) {
     double next = halfway(planner, answer->point, peak.value, true, CLOSE);
     next = next > 0 ? next : halfway(planner, answer->point, peak.value, false, CLOSE);
     next = next > 0 ? next : halfway(planner, answer->point, answer->value, false, 1);
-    for (uint64_t r = 1; next > 0 && r <= (uint64_t)planner->facts->replications; r++) {
-        planner_ask(planner, answer->point, r, next);
+    if (next > 0) {
+        planner_ask_all(planner, answer->point, next);
     }
     return next > 0;
 }

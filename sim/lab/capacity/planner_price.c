@@ -9,9 +9,11 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/exec/spec/geography.h"
 #include "sim/lab/capacity/planner_parts.h"
 #include "sim/lab/stats/metrics.h"
+#include "sim/lab/stats/statistics.h"
 #include "sim/lab/stats/symptom.h"
 #include "sim/play/sql_load/sql_load.h"
 #include "workloads/mix/mix.h"
@@ -145,7 +147,7 @@ static void list_effects(struct planner *planner, struct point *point) {
 }
 
 static double change_of(const struct effect *effect, double base) {
-    return isnan(effect->value) ? (double)INFINITY : fabs(effect->value - base);
+    return effect->is_noise ? 0 : isnan(effect->value) ? (double)INFINITY : fabs(effect->value - base);
 }
 
 /* Sorts the largest change first. Equal changes keep their order. */
@@ -159,15 +161,29 @@ static void sort_effects(struct effect *effects, size_t count, double base) {
     }
 }
 
+/* A paired t test of the relative changes, because the spread near the edge grows with the value. */
+static bool is_noise(const struct planner *planner, const struct probe *raised) {
+    size_t count = (size_t)planner->facts->replications, slot = planner->effect_metric;
+    double *changes = mem_new(count, sizeof *changes);
+    for (size_t i = 0; i < count; i++) {
+        double after = raised[i].outcome.metrics[slot];
+        double before = planner_find(planner, raised->point, i + 1, raised->value)->outcome.metrics[slot];
+        changes[i] = after == before ? 0 : (after - before) / (fabs(after) + fabs(before));
+    }
+    bool is_within = fabs(statistics_mean(changes, count)) <= statistics_half_width95(changes, count);
+    mem_free(changes);
+    return is_within;
+}
+
 enum lab_exit planner_weigh_prices(struct planner *planner, const struct answer *answer) {
     struct point point;
     if (planner_point(planner, answer->point, answer->value, &point)) {
         list_effects(planner, &point);
     }
     point_free(&point);
-    planner->effect_metric = planner->goal == GOAL_BEST && planner->is_closed
-                                 ? metric_number("throughput_tps")
-                                 : planner->request->objectives[answer->binding].metric;
+    const struct planner_objective *binding = &planner->request->objectives[answer->binding];
+    planner->effect_metric = planner->goal == GOAL_BEST ? metric_number("throughput_tps") : binding->slot;
+    planner->effect_name = planner->goal == GOAL_BEST ? "throughput_tps" : binding->name;
     size_t first = planner->probes.count;
     for (size_t i = 0; i < planner->effects.count; i++) {
         for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
@@ -184,14 +200,24 @@ enum lab_exit planner_weigh_prices(struct planner *planner, const struct answer 
             keeps_up ? outcome->metrics[planner->effect_metric] / (double)planner->facts->replications : (double)NAN;
         effect->met = effect->met && planner_meets(planner, outcome);
     }
+    for (size_t i = 0; i < planner->effects.count; i++) {
+        planner->effects.items[i].is_noise =
+            !isnan(planner->effects.items[i].value) &&
+            is_noise(planner, &planner->probes.items[first + i * (size_t)planner->facts->replications]);
+    }
     sort_effects(planner->effects.items, planner->effects.count, answer->metrics[planner->effect_metric]);
     return end;
 }
 
 /* --- in words --- */
 
-static void add_system(const struct system_settings *system, uint32_t sites, struct text *out) {
-    if (system->terminals > 0) {
+static void add_system(const struct run_spec *spec, uint32_t sites, struct text *out) {
+    const struct system_settings *system = &spec->system;
+    struct demand demand = demand_of(spec);
+    if (demand.has_own && demand.clients > 0) {
+        text_add(out, "%" PRId64 " client%s%s", demand.clients, demand.clients == 1 ? "" : "s",
+                 demand.is_open ? " beside Poisson arrivals" : "");
+    } else if (system->terminals > 0) {
         text_add(out, "%" PRId64 " terminal%s with ", system->terminals, system->terminals == 1 ? "" : "s");
         planner_add_number((double)system->think_time.mean_ns / 1e6, out);
         text_add(out, " ms of think time");
@@ -214,7 +240,7 @@ static void add_system(const struct system_settings *system, uint32_t sites, str
 void planner_add_assumptions(const struct planner *planner, const struct answer *answer, struct text *out) {
     struct point point;
     if (planner_point(planner, answer->point, answer->value, &point)) {
-        add_system(&point.spec.system, geography_count(&point.spec), out);
+        add_system(&point.spec, geography_count(&point.spec), out);
     }
     for (size_t i = 0; i < planner->effects.count; i++) {
         const struct effect *effect = &planner->effects.items[i];
@@ -239,13 +265,18 @@ void planner_add_assumptions(const struct planner *planner, const struct answer 
 }
 
 void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out) {
-    size_t count;
-    text_add(out, "+%.0f%% on one cost takes %s from ", 100 * (RAISE - 1),
-             metrics_all(&count)[planner->effect_metric].name);
-    planner_add_number(answer->metrics[planner->effect_metric], out);
+    size_t shown = 0;
+    text_add(out, "+%.0f%% on one cost ", 100 * (RAISE - 1));
     for (size_t i = 0; i < planner->effects.count; i++) {
         const struct effect *effect = &planner->effects.items[i];
-        text_add(out, "%s to ", i > 0 ? "," : "");
+        if (effect->is_noise) {
+            continue;
+        }
+        if (shown++ == 0) {
+            text_add(out, "takes %s from ", planner->effect_name);
+            planner_add_number(answer->metrics[planner->effect_metric], out);
+        }
+        text_add(out, "%s to ", shown > 1 ? "," : "");
         if (isnan(effect->value)) {
             text_add(out, "overload");
         } else {
@@ -253,5 +284,12 @@ void planner_add_effects(const struct planner *planner, const struct answer *ans
         }
         text_add(out, " (%s%s)", effect->name, effect->met ? "" : ": a replication misses the objective");
     }
-    text_add(out, ".");
+    if (shown == 0) {
+        text_add(out, "changes %s by no more than the noise. More replications would show smaller changes",
+                 planner->effect_name);
+    } else if (shown < planner->effects.count) {
+        text_add(out, ". The other costs change it by no more than the noise");
+    }
+    text_add(out, ".%s",
+             planner->facts->replications == 1 ? " One replication cannot tell these changes from noise." : "");
 }

@@ -9,6 +9,7 @@
 #include "sim/base/assertion.h"
 #include "sim/base/memory.h"
 #include "sim/base/text/encoding.h"
+#include "sim/exec/spec/demand.h"
 #include "sim/lab/capacity/planner_parts.h"
 #include "sim/lab/preload/preload.h"
 #include "sim/lab/stats/metrics.h"
@@ -16,7 +17,7 @@
 #include "sim/lab/system/workers.h"
 #include "workloads/workload.h"
 
-enum { MESSAGES_MOST = 20, PILE_LEAST = 20 };
+enum { MESSAGES_MOST = 20, PILE_LEAST = 20, ROUGH_ARRIVALS = 10000, ROUGH_SECONDS = 2 };
 
 const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
                                                  "system.cpus"};
@@ -67,7 +68,25 @@ void planner_ask(struct planner *planner, size_t point, uint64_t replication, do
     }
 }
 
+void planner_ask_all(struct planner *planner, size_t point, double value) {
+    for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
+        planner_ask(planner, point, r, value);
+    }
+}
+
+bool planner_is_tried(const struct planner *planner, size_t point, const struct probe *probe) {
+    bool all = probe->point == point && probe->replication == 1 && probe->raised == 0;
+    for (uint64_t r = 2; all && r <= (uint64_t)planner->facts->replications; r++) {
+        all = planner_find(planner, point, r, probe->value) != NULL;
+    }
+    return all;
+}
+
 /* --- in a worker --- */
+
+static double rate_of(const struct run_spec *spec) {
+    return planner_value_of(PLANNER_ARRIVAL_RATE, spec) + demand_of(spec).own_per_second;
+}
 
 /* Returns the multiple of a response time limit beyond which the objective is almost certainly missed. With
  * exponential response times, 2 in 10^9 exceed 20 times the mean, and 1 in 10^10 exceeds 5 times the 99th
@@ -79,7 +98,18 @@ static double patience_of(const char *metric) {
 
 static bool limits_response(const struct planner_objective *objective) {
     size_t count;
-    return objective->below && strncmp(metrics_all(&count)[objective->metric].name, "response_", 9) == 0;
+    return objective->below && strncmp(metrics_all(&count)[objective->of.metric].name, "response_", 9) == 0;
+}
+
+/* Whether all arrivals are of this type. Otherwise its objective says nothing about the backlog. */
+static bool is_only_rate(const struct run_spec *spec, const char *type) {
+    const struct workload_types *types = &spec->workload->types;
+    bool found = false;
+    for (size_t t = 0; types->load != NULL && t < types->count(spec->workload_options); t++) {
+        found |= strcmp(types->name(spec->workload_options, t), type) == 0 &&
+                 types->load(spec->workload_options, t).per_second == rate_of(spec);
+    }
+    return found;
 }
 
 /* Returns the number of live transactions at which an open system is stopped as overloaded. By Little's law, it is
@@ -90,12 +120,12 @@ static uint64_t live_max(const struct planner *planner, const struct run_spec *s
     double patience_ms = 10e3;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
-        if (limits_response(objective)) {
-            patience_ms = fmin(patience_ms, patience_of(metrics[objective->metric].name) * objective->limit);
+        if (limits_response(objective) && (objective->of.type[0] == '\0' || is_only_rate(spec, objective->of.type))) {
+            patience_ms = fmin(patience_ms, patience_of(metrics[objective->of.metric].name) * objective->limit);
         }
     }
-    double rate = planner_value_of(PLANNER_ARRIVAL_RATE, spec);
-    return (uint64_t)fmin(200 + rate * patience_ms / 1e3, 1e6);
+    double rate = rate_of(spec);
+    return (uint64_t)fmin(200 + (double)demand_of(spec).clients + rate * patience_ms / 1e3, 1e6);
 }
 
 /* Returns true if an objective sets its own limit on gave_up. */
@@ -103,7 +133,7 @@ static bool allows_giving_up(const struct planner *planner) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        if (strcmp(metrics[planner->request->objectives[i].metric].name, "gave_up") == 0) {
+        if (strcmp(metrics[planner->request->objectives[i].of.metric].name, "gave_up") == 0) {
             return true;
         }
     }
@@ -117,10 +147,10 @@ static bool keeps_up(const struct planner *planner, const struct run_spec *spec,
     if ((double)result->gave_up > PLANNER_GIVE_UP_MAX * ended && !allows_giving_up(planner)) {
         return false;
     }
-    if (spec->system.terminals > 0) {
+    if (!demand_of(spec).is_open) {
         return true;
     }
-    double arrivals = planner_value_of(PLANNER_ARRIVAL_RATE, spec) * result->sim_seconds;
+    double arrivals = rate_of(spec) * result->sim_seconds;
     return (double)result->live_change <= .01 * arrivals + 2 * sqrt(arrivals) + 10;
 }
 
@@ -153,7 +183,7 @@ static void add_replay(const struct planner *planner, const struct probe *probe,
     text_free(&set);
     planner_add_selection(planner, probe->point, out);
     text_add(out, " --only replication=%" PRIu64, probe->replication);
-    if (planner->facts->price_error > 0) {
+    if (planner->facts->price_error > 0 && planner->request->server == NULL) {
         text_add(out, " # and divide all costs by %g", 1 - planner->facts->price_error);
     }
     if (probe->raised > 0) {
@@ -161,7 +191,7 @@ static void add_replay(const struct planner *planner, const struct probe *probe,
     }
 }
 
-static void copy_name(char *buffer, size_t size, const char *name) {
+void planner_copy_name(char *buffer, size_t size, const char *name) {
     size_t length = encoding_prefix_length(name, strlen(name), size - sizeof "...");
     snprintf(buffer, size, "%.*s%s", (int)length, name, name[length] != '\0' ? "..." : "");
 }
@@ -169,7 +199,7 @@ static void copy_name(char *buffer, size_t size, const char *name) {
 static void name_hot_row(const struct blames *blames, struct probe_outcome *outcome) {
     const struct blame_entry *row = blames_next_of(blames, NULL, BLAME_ROW);
     if (row != NULL) {
-        copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
+        planner_copy_name(outcome->hot_row, sizeof outcome->hot_row, row->words[BLAME_CAUSE]);
         outcome->hot_row_ns = row->wait_ns;
     }
 }
@@ -181,20 +211,20 @@ static struct slow_type find_slow_type(const struct planner *planner, const stru
     struct slow_type slow = {0};
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
-        const struct metric *metric = &metrics[objective->metric];
-        for (size_t t = 0; t < result->type_count && limits_response(objective); t++) {
+        const struct metric *metric = &metrics[objective->of.metric];
+        for (size_t t = 0; t < result->type_count && limits_response(objective) && objective->of.type[0] == '\0'; t++) {
             double value = metric->get(&result->types[t], metric->argument);
             if (!isnan(value) && objective_margin(objective, value) < slow.margin) {
                 slow = (struct slow_type){.objective = i, .value = value, .margin = objective_margin(objective, value)};
-                copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
+                planner_copy_name(slow.name, sizeof slow.name, spec->workload->types.name(spec->workload_options, t));
             }
         }
     }
     return slow;
 }
 
-static void summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
-                      struct probe_outcome *outcome) {
+void planner_summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
+                       struct probe_outcome *outcome) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     CHECK(count <= PLANNER_METRICS_MAX);
@@ -207,10 +237,25 @@ static void summarize(const struct planner *planner, const struct run_spec *spec
     for (size_t i = 0; i < count; i++) {
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
     }
-    outcome->toll = *result->toll;
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
+    }
+    if (result->toll != NULL) {
+        outcome->toll = *result->toll;
+    }
     outcome->slow_type = find_slow_type(planner, spec, result);
     outcome->piles_up =
-        spec->system.terminals == 0 && result->live_change >= PILE_LEAST && result->live_change > result->live_before;
+        demand_of(spec).is_open && result->live_change >= PILE_LEAST && result->live_change > result->live_before;
+}
+
+/* A server will check the answer, so a rough one is enough. */
+static void shorten(struct run_spec *spec) {
+    double rate = rate_of(spec);
+    int64_t enough_ns =
+        (int64_t)(1e9 * (demand_of(spec).clients == 0 ? ROUGH_ARRIVALS / fmax(rate, 1) : ROUGH_SECONDS));
+    spec->duration_ns = spec->duration_ns < enough_ns ? spec->duration_ns : enough_ns;
+    spec->warmup_ns = spec->warmup_ns < enough_ns / 4 ? spec->warmup_ns : enough_ns / 4;
 }
 
 /* Runs a probe. The reply is a struct probe_outcome, followed by a message if the run was stopped or broke a
@@ -227,15 +272,19 @@ static void simulate(void *context, size_t job, struct text *out) {
         return;
     }
     add_replay(planner, probe, &replay);
-    planner_raise_prices(planner, raised_by(planner, probe), &point);
+    if (planner->request->server != NULL) {
+        shorten(&point.spec);
+    } else {
+        planner_raise_prices(planner, raised_by(planner, probe), &point);
+    }
     point.spec.replication = probe->replication;
     point.spec.replay = text_string(&replay);
     point.spec.asks_toll = true;
-    point.spec.live_max = point.spec.system.terminals > 0 ? 0 : live_max(planner, &point.spec);
+    point.spec.live_max = !demand_of(&point.spec).is_open ? 0 : live_max(planner, &point.spec);
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
     struct run_result result;
     preload_simulate(&point.spec, &result);
-    summarize(planner, &point.spec, &result, &outcome);
+    planner_summarize(planner, &point.spec, &result, &outcome);
     name_hot_row(&result.blames, &outcome);
     if (probe->raised > 0 && outcome.end == PROBE_REFUSED) {
         outcome.end = PROBE_SATURATED; /* the user did not ask for this price, so the answer stands */
@@ -274,7 +323,8 @@ static bool done(void *context, size_t job, const char *answer, size_t length) {
         tell(planner, probe, answer + sizeof probe->outcome, length - sizeof probe->outcome);
     }
     planner->settled++;
-    return true;
+    return planner->request->server == NULL ||
+           progress_seconds_since(&planner->simulation_began) < PLANNER_SIMULATION_S;
 }
 
 static void lost(void *context, size_t job, int wait_status) {
@@ -313,8 +363,10 @@ enum lab_exit planner_compute(struct planner *planner) {
     planner->first_new = planner->probes.count;
     switch (end) {
     case WORKERS_DONE: return LAB_DONE;
-    case WORKERS_INTERRUPTED:
-    case WORKERS_STOPPED: break;
+    case WORKERS_INTERRUPTED: break;
+    case WORKERS_STOPPED:
+        text_add(&planner->no_prediction, "the simulation took more than %d s", PLANNER_SIMULATION_S);
+        return LAB_INCOMPLETE;
     case WORKERS_NO_PROCESS:
         fprintf(stderr, "ccsim: cannot start a worker process: %s\n", strerror(failure));
         return LAB_INCOMPLETE;

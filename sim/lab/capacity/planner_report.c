@@ -1,4 +1,4 @@
-/* planner_report.c - prints the planner's answer: a summary sentence, a table of the points and their bottlenecks.
+/* planner_report.c - prints the planner's answer: three lines, a table of the points and their bottlenecks.
  * Except for a rate it adds the sweep, and for terminals, pools and CPUs the fitted scalability law. */
 #include <inttypes.h>
 #include <math.h>
@@ -8,7 +8,6 @@
 #include "sim/base/memory.h"
 #include "sim/base/text/terminal.h"
 #include "sim/lab/capacity/planner_parts.h"
-#include "sim/lab/stats/metrics.h"
 #include "sim/lab/terminal/grid.h"
 
 enum { LIST_INDENT = 4 };
@@ -41,8 +40,7 @@ static void flush_prose(struct text *prose, size_t indent, size_t width, struct 
 
 /* Returns true if the objective's metric needs an extra column in the table. */
 static bool has_column(const struct planner *planner, size_t objective) {
-    size_t count, metric = planner->request->objectives[objective].metric;
-    const char *name = metrics_all(&count)[metric].name;
+    const char *name = planner->request->objectives[objective].name;
     return strcmp(name, "throughput_tps") != 0 && strcmp(name, "abort_rate") != 0 &&
            !planner_repeats_metric(planner, objective);
 }
@@ -59,8 +57,6 @@ static bool shows_other_end(const struct planner *planner) {
 static void add_heading(const struct planner *planner, struct grid_rows *table) {
     static const char *const before[] = {"plan with", "edge", "95% interval", "headroom", "commits/s"};
     static const char *const behind[] = {"aborted", "CPU busy", "CPU useful", "limit"};
-    size_t count;
-    const struct metric *metrics = metrics_all(&count);
     grid_rows_add(table, "point");
     if (shows_other_end(planner)) {
         grid_rows_add(table, planner_wants_least(planner) ? "met up to" : "met from");
@@ -71,7 +67,7 @@ static void add_heading(const struct planner *planner, struct grid_rows *table) 
     }
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (has_column(planner, i)) {
-            grid_rows_add(table, metrics[planner->request->objectives[i].metric].name);
+            grid_rows_add(table, planner->request->objectives[i].name);
         }
     }
     for (size_t i = 0; i < sizeof behind / sizeof behind[0]; i++) {
@@ -132,7 +128,7 @@ static void add_row(const struct planner *planner, const struct answer *answer, 
     add_cell(table, &scratch);
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (has_column(planner, i)) {
-            planner_add_number(answer->metrics[planner->request->objectives[i].metric], cell(&scratch));
+            planner_add_number(answer->metrics[planner->request->objectives[i].slot], cell(&scratch));
             add_cell(table, &scratch);
         }
     }
@@ -180,7 +176,7 @@ static double tidy(double value) { return fabs(value) < 1e-9 ? 0 : value; }
 
 static char sign_of(double value) { return tidy(value) < 0 ? '-' : '+'; }
 
-static void add_law(const struct answer *answer, struct text *out) {
+static void add_law(const struct planner *planner, const struct answer *answer, struct text *out) {
     const struct usl *usl = &answer->usl;
     if (answer->failed != NULL) {
         text_add(out, "  %s: no law is fitted, because runs failed (?)\n", text_string(&answer->place));
@@ -188,6 +184,15 @@ static void add_law(const struct answer *answer, struct text *out) {
     }
     if (isnan(answer->rungs[answer->peak].throughput)) {
         text_add(out, "  %s: overloaded at every value that was tried\n", text_string(&answer->place));
+        return;
+    }
+    if (answer->flat_to > 0) {
+        enum planner_variable vary = planner->request->vary;
+        text_add(out, "  %s: %g to %g %s commit the same, so the curve has no peak and no knee\n",
+                 text_string(&answer->place), answer->flat_from, answer->flat_to,
+                 vary == PLANNER_MPL    ? "connections"
+                 : vary == PLANNER_CPUS ? "CPUs"
+                                        : "terminals");
         return;
     }
     text_add(out, "  %s: most throughput, ", text_string(&answer->place));
@@ -220,8 +225,9 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
     struct grid_rows table = {.columns = planner->answers.count + 1};
     struct text scratch = {0}, prose = {0};
     bool has_law = planner->request->vary != PLANNER_OTHER;
-    text_add(&prose, "\nCommits/s over %s (* meets the objective)%s:\n", planner->key,
-             has_law ? ", and the universal scalability law" : "");
+    const struct planner_objective *first = planner->request->objectives;
+    bool is_fixed = planner->request->vary == PLANNER_MPL && !planner->is_closed; /* each pool commits what arrives */
+    text_add(&prose, "\n%s over %s (* meets the objective):\n", is_fixed ? first->name : "Commits/s", planner->key);
     grid_rows_add(&table, has_law ? "N" : planner->unit == UNIT_MS ? "ms" : "value");
     for (size_t i = 0; i < planner->answers.count; i++) {
         add_cell(&table, &planner->answers.items[i].place);
@@ -231,7 +237,8 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
         add_cell(&table, &scratch);
         for (size_t i = 0; i < planner->answers.count; i++) {
             const struct rung *rung = &planner->answers.items[i].rungs[r];
-            planner_add_number(rung->throughput, cell(&scratch));
+            planner_add_number(is_fixed ? planner_mean(planner, i, rung->value, first->slot) : rung->throughput,
+                               cell(&scratch));
             text_add(&scratch, "%s", rung->failed ? " ?" : rung->met ? " *" : "  ");
             add_cell(&table, &scratch);
         }
@@ -239,7 +246,7 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
     flush_prose(&prose, 0, width, out);
     grid_rows_end(&table, width, out);
     for (size_t i = 0; i < planner->answers.count && has_law; i++) {
-        add_law(&planner->answers.items[i], &prose);
+        add_law(planner, &planner->answers.items[i], &prose);
     }
     flush_prose(&prose, LIST_INDENT, width, out);
     text_free(&scratch);
@@ -250,28 +257,28 @@ static void add_basis(const struct planner *planner, struct text *out) {
     if (best == NULL) {
         return;
     }
-    text_add(out, "\n\nAssumed: ");
+    text_add(out, "Assumed: ");
     planner_add_assumptions(planner, best, out);
     if (planner->effects.count > 0) {
         text_add(out, "\nSensitivity: ");
         planner_add_effects(planner, best, out);
     }
+    text_add(out, "\n\n");
 }
 
-void planner_add_report(const struct planner *planner, size_t width, struct text *out) {
+static void add_simulated(const struct planner *planner, size_t width, struct text *out) {
     const struct experiment_facts *facts = planner->facts;
     char warmup[64] = "an automatic warm-up";
     if (facts->warmup_ns != OPTION_AUTO) {
         snprintf(warmup, sizeof warmup, "%g s of warm-up", (double)facts->warmup_ns / 1e9);
     }
     struct text prose = {0};
-    planner_add_sentence(planner, &prose);
     add_basis(planner, &prose);
-    text_add(
-        &prose, "\n\n%s\nvaried: %s, %g to %g%s; %" PRId64 " replication%s of %g s after %s, seed %" PRIu64 "%s\n\n",
-        facts->title, planner->key, planner->least, planner->most, planner->unit == UNIT_MS ? " ms" : "",
-        facts->replications, facts->replications == 1 ? "" : "s", (double)facts->duration_ns / 1e9, warmup, facts->seed,
-        facts->replications == 1 ? "; no interval from one replication: --set experiment.replications=5" : "");
+    text_add(&prose, "%s\nvaried: %s, %g to %g%s; %" PRId64 " replication%s of %g s after %s, seed %" PRIu64 "%s\n\n",
+             facts->title, planner->key, planner->least, planner->most, planner->unit == UNIT_MS ? " ms" : "",
+             facts->replications, facts->replications == 1 ? "" : "s", (double)facts->duration_ns / 1e9, warmup,
+             facts->seed,
+             facts->replications == 1 ? "; no interval from one replication: --set experiment.replications=5" : "");
     struct grid_rows table = {0};
     add_heading(planner, &table);
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -289,4 +296,61 @@ void planner_add_report(const struct planner *planner, size_t width, struct text
     if (planner->rung_count > 0) {
         add_sweep(planner, width, out);
     }
+}
+
+static void add_figure(double value, struct grid_rows *table) {
+    struct text number = {0};
+    planner_add_number(value, &number);
+    add_cell(table, &number);
+    text_free(&number);
+}
+
+static void add_measured(const struct planner *planner, size_t width, struct text *out) {
+    const struct planner_request *request = planner->request;
+    struct grid_rows table = {0};
+    grid_rows_add(&table, planner->key);
+    grid_rows_add(&table, "seconds");
+    grid_rows_add(&table, "commits/s");
+    for (size_t k = 0; k < request->objective_count; k++) {
+        grid_rows_add(&table, request->objectives[k].name);
+    }
+    grid_rows_add(&table, "objective");
+    table.columns = table.cells.count;
+    table.text_column = table.columns - 1;
+    for (size_t i = 0; i < planner->readings.count; i++) {
+        const struct confirm_run *run = &planner->confirm.runs.items[i];
+        char verdict[32];
+        add_figure(run->value, &table);
+        add_figure(run->duration_s, &table);
+        add_figure(run->throughput, &table);
+        for (size_t k = 0; k < request->objective_count; k++) {
+            add_figure(planner->readings.items[i].outcome.metrics[request->objectives[k].slot], &table);
+        }
+        snprintf(verdict, sizeof verdict, "%s%s",
+                 run->met        ? "met"
+                 : run->keeps_up ? "missed"
+                                 : "overload",
+                 run->is_check ? " (check)" : "");
+        grid_rows_add(&table, verdict);
+    }
+    text_add(out, "Measured on the server, in this order:\n");
+    grid_rows_end(&table, width, out);
+}
+
+void planner_add_details(const struct planner *planner, size_t width, struct text *out) {
+    (planner->request->server != NULL ? add_measured : add_simulated)(planner, width, out);
+}
+
+void planner_add_report(const struct planner *planner, size_t width, struct text *out) {
+    struct planner_words words = planner_words_new(planner);
+    struct text prose = {0};
+    text_add(&prose, "%s\n%s\n%s\n", words.number.bytes, words.limit.bytes, words.certainty.bytes);
+    flush_prose(&prose, 2, width, out);
+    text_add(&prose, "\n");
+    if (words.notes.length > 0) {
+        text_add(&prose, "%s\n\n", text_trim(words.notes.bytes));
+    }
+    flush_prose(&prose, 0, width, out);
+    planner_add_details(planner, width, out);
+    planner_words_free(&words);
 }

@@ -1,4 +1,5 @@
-/* planner_sentence.c - ranks the answers and sums them up in one sentence. */
+/* planner_sentence.c - ranks the answers and sums them up in three lines. */
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
@@ -6,6 +7,7 @@
 #include "sim/lab/stats/metrics.h"
 #include "sim/lab/stats/statistics.h"
 #include "sim/lab/stats/symptom.h"
+#include "sim/lab/sweep/sweep_sql.h"
 
 enum { SHOWN_DIGITS = 4 };
 
@@ -24,14 +26,17 @@ void planner_add_value(const struct planner *planner, double value, struct text 
     } else {
         planner_add_number(value, out);
     }
-    if (planner->request->vary == PLANNER_OTHER) {
+    if (planner->varies_type) {
+        text_add(out, planner_is_rate(planner) ? " transaction%s a second of type %s" : " client%s of type %s",
+                 value == 1 ? "" : "s", strchr(planner->key, '.') + 1);
+    } else if (planner->request->vary == PLANNER_OTHER) {
         text_add(out, "%s for %s", planner->unit == UNIT_MS ? " ms" : "", planner->key);
     } else {
         text_add(out, " %s", (value == 1 ? one : nouns)[planner->request->vary]);
     }
 }
 
-static void add_objectives(const struct planner *planner, struct text *out) {
+void planner_add_objectives(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         text_add(out, "%s%s", i > 0 ? " and " : "", planner->request->objectives[i].text);
     }
@@ -41,7 +46,7 @@ static void add_objectives(const struct planner *planner, struct text *out) {
 bool planner_repeats_metric(const struct planner *planner, size_t objective) {
     const struct planner_objective *all = planner->request->objectives;
     size_t first = 0;
-    while (all[first].metric != all[objective].metric) {
+    while (strcmp(all[first].name, all[objective].name) != 0) {
         first++;
     }
     return first < objective;
@@ -50,13 +55,13 @@ bool planner_repeats_metric(const struct planner *planner, size_t objective) {
 /* --- the summary sentence --- */
 
 /* Ranks two answers at their recommended values. An answer without starvation wins. Then the goal decides, and then
- * the throughput. In an open system all pools commit what arrives, so the smaller pool wins. */
+ * the throughput. */
 static bool is_better(const struct planner *planner, const struct answer *first, const struct answer *second) {
     if (answer_starves(first) != answer_starves(second)) {
         return answer_starves(second);
     }
     double a = first->value, b = second->value;
-    if (a != b && (planner->goal != GOAL_BEST || !planner->is_closed)) {
+    if (a != b && planner->goal != GOAL_BEST) {
         return planner->goal == GOAL_MOST ? a > b : a < b;
     }
     return answer_metric(first, "throughput_tps") > answer_metric(second, "throughput_tps");
@@ -80,6 +85,11 @@ bool planner_is_complete(const struct planner *planner) { return !planner->lost 
 
 const struct answer *planner_best(const struct planner *planner) {
     return planner_is_complete(planner) ? best_but(planner, NULL, NULL) : NULL;
+}
+
+double planner_result(const struct planner *planner) {
+    const struct answer *best = planner_best(planner);
+    return planner->request->server != NULL ? planner->confirm.value : best != NULL ? best->value : 0;
 }
 
 /* Returns the spare capacity of the configured system as a share. It is negative if the config has too much load or
@@ -119,7 +129,7 @@ static void add_most(const struct planner *planner, const struct answer *answer,
     double other = answer->other_end > 0 ? answer->other_end : answer->value;
     if (answer->other_end > 0) {
         text_add(out, "meets the objective with ");
-    } else if (vary == PLANNER_OTHER) {
+    } else if (vary == PLANNER_OTHER && !planner->varies_type) {
         text_add(out, "allows %s ", answer->open_end ? "at least" : "up to");
     } else {
         text_add(out, "%s %s", vary == PLANNER_TERMINALS ? "serves" : "carries", answer->open_end ? "at least " : "");
@@ -133,7 +143,10 @@ static void add_most(const struct planner *planner, const struct answer *answer,
 }
 
 static void add_least(const struct planner *planner, const struct answer *answer, struct text *out) {
-    text_add(out, "needs %s", answer->open_end ? "no more than " : "");
+    text_add(out, "needs %s",
+             answer->open_end                        ? "no more than "
+             : planner->request->vary == PLANNER_MPL ? "at least "
+                                                     : "");
     planner_add_value(planner, answer->value, out);
     add_interval(planner, answer, out);
     if (answer->other_end > 0) {
@@ -142,11 +155,15 @@ static void add_least(const struct planner *planner, const struct answer *answer
 }
 
 static void add_best_pool(const struct planner *planner, const struct answer *answer, struct text *out) {
-    text_add(out, "does best with ");
+    text_add(out, "does %s with ", answer->flat_to > 0 ? "well" : "best");
     planner_add_value(planner, answer->value, out);
     text_add(out, " (");
     planner_add_number(answer_metric(answer, "throughput_tps"), out);
-    text_add(out, " commits a second)");
+    text_add(out, " commits a second");
+    if (answer->flat_to > 0) {
+        text_add(out, "; %g to %g connections commit the same", answer->flat_from, answer->flat_to);
+    }
+    text_add(out, ")");
     if (answer->open_end && answer->value > .98 * planner->most) {
         add_interval(planner, answer, out);
     }
@@ -213,30 +230,31 @@ static void add_comparisons(const struct planner *planner, const struct answer *
     }
 }
 
-/* Adds the value that came closest: "2pl with 111 transactions a second (throughput_tps = 110.9)". */
-static void add_closest(const struct planner *planner, const struct answer *answer, struct text *out) {
-    size_t count;
-    const struct metric *metrics = metrics_all(&count);
-    text_add(out, "%s with ", text_string(&answer->place));
-    planner_add_value(planner, answer->value, out);
-    if (isnan(answer->metrics[planner->request->objectives[answer->binding].metric])) {
-        text_add(out, " (which it cannot keep up with)");
-        return;
-    }
+void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        size_t metric = planner->request->objectives[i].metric;
         if (!planner_repeats_metric(planner, i)) {
-            text_add(out, "%s%s = ", i > 0 ? ", " : " (", metrics[metric].name);
-            planner_add_number(answer->metrics[metric], out);
+            text_add(out, "%s%s = ", i > 0 ? ", " : " (", planner->request->objectives[i].name);
+            planner_add_number(metrics[planner->request->objectives[i].slot], out);
         }
     }
-    double gave_up = answer_metric(answer, "gave_up");
-    double share = gave_up / (gave_up + answer_metric(answer, "commits") + answer_metric(answer, "rollbacks"));
+    double gave_up = metrics[metric_number("gave_up")];
+    double share = gave_up / (gave_up + metrics[metric_number("commits")] + metrics[metric_number("rollbacks")]);
     if (share > PLANNER_GIVE_UP_MAX) {
         text_add(out, ", and %.1f%% of the transactions give up; the default limit is %g%%", 100 * share,
                  100 * PLANNER_GIVE_UP_MAX);
     }
     text_add(out, ")");
+}
+
+/* Adds the value that came closest: "2pl with 111 transactions a second (throughput_tps = 110.9)". */
+static void add_closest(const struct planner *planner, const struct answer *answer, struct text *out) {
+    text_add(out, "%s with ", text_string(&answer->place));
+    planner_add_value(planner, answer->value, out);
+    if (isnan(answer->metrics[planner->request->objectives[answer->binding].slot])) {
+        text_add(out, " (which it cannot keep up with)");
+    } else {
+        planner_add_metrics(planner, answer->metrics, out);
+    }
 }
 
 static void add_nothing_found(const struct planner *planner, struct text *out) {
@@ -245,7 +263,7 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
         found_once = found_once || planner->answers.items[i].found_once;
     }
     text_add(out, "Nothing that was tried meets ");
-    add_objectives(planner, out);
+    planner_add_objectives(planner, out);
     text_add(out, "%s", found_once ? " in every replication" : "");
     for (size_t i = 0; i < planner->answers.count; i++) {
         text_add(out, "%s", i > 0 ? ", " : "; closest: ");
@@ -254,8 +272,7 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
     text_add(out, "; the search covered %g to ", planner->least);
     planner_add_value(planner, planner->most, out);
     text_add(out, " (--from, --to).");
-    if (planner->request->vary == PLANNER_ARRIVAL_RATE && !planner_asks_for_more(planner) &&
-        planner->request->from == 0) {
+    if (planner_is_rate(planner) && !planner_asks_for_more(planner) && planner->request->from == 0) {
         text_add(out, " A longer experiment.duration lets the search start at a lower rate.");
     }
 }
@@ -291,15 +308,17 @@ static void add_starvation(const struct planner *planner, struct text *out) {
     }
 }
 
-static void add_hidden_delays(const struct planner *planner, const struct answer *best, struct text *out) {
-    size_t count;
-    const struct slow_type *slow = &best->slow_type;
+void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out) {
     if (slow->name[0] != '\0') {
         text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
-                 metrics_all(&count)[planner->request->objectives[slow->objective].metric].name);
+                 planner->request->objectives[slow->objective].name);
         planner_add_number(slow->value, out);
         text_add(out, ".");
     }
+}
+
+static void add_hidden_delays(const struct planner *planner, const struct answer *best, struct text *out) {
+    planner_add_slow_type(planner, &best->slow_type, out);
     if (best->piles_up) {
         text_add(out, " Warning: the backlog grows by ");
         planner_add_number(statistics_round(answer_metric(best, "backlog_growth_tps"), 2), out);
@@ -322,55 +341,82 @@ static void add_unmeasured(const struct planner *planner, struct text *out) {
     }
 }
 
-static void add_recommendation(const struct planner *planner, struct text *out) {
-    const struct answer *best = planner_best(planner);
-    if (best == NULL) {
-        add_nothing_found(planner, out);
-        return;
+void planner_add_limit(const struct answer *answer, struct text *out) {
+    if (answer->limits.count == 0) {
+        text_add(out, "nothing queues or waits there");
+    } else if (answer->limits.items[0].ms < .01 * answer_metric(answer, "response_mean_ms")) {
+        text_add(out, "hardly anything queues or waits there");
+    } else {
+        text_add(out, "the limit is the %s, ", answer->limits.items[0].name);
+        planner_add_number(answer->limits.items[0].ms, out);
+        text_add(out, " ms per commit");
     }
+}
+
+static void word_recommendation(const struct planner *planner, const struct answer *best, struct planner_words *words) {
+    struct text *out = &words->number;
     add_comparisons(planner, best, out);
     add_carries(planner, best, out);
     text_add(out, " with ");
-    add_objectives(planner, out);
-    if (best->limits.count > 0 && best->limits.items[0].ms < .01 * answer_metric(best, "response_mean_ms")) {
-        text_add(out, "; hardly anything queues or waits there");
-    } else if (best->limits.count > 0) {
-        text_add(out, "; the limit is the %s, ", best->limits.items[0].name);
-        planner_add_number(best->limits.items[0].ms, out);
-        text_add(out, " ms per commit");
-    } else {
-        text_add(out, "; nothing queues or waits there");
-    }
+    planner_add_objectives(planner, out);
     if (best->current > 0 && planner->goal == GOAL_MOST) {
         text_add(out, "; that is %.2f times the %g%s of the config", best->value / best->current, best->current,
                  planner->unit == UNIT_MS ? " ms" : "");
     }
+    text_add(out, ".");
+    planner_add_limit(best, &words->limit);
+    text_add(&words->limit, ".");
+    words->limit.bytes[0] = (char)toupper(words->limit.bytes[0]);
     const struct answer *next = best_but(planner, best, best->algorithm);
     next = next != NULL ? next : best_but(planner, best, NULL);
     if (next != NULL) {
-        text_add(out, "; next, ");
-        add_carries(planner, next, out);
+        text_add(&words->notes, " Next, ");
+        add_carries(planner, next, &words->notes);
+        text_add(&words->notes, ".");
     } else if (planner->answers.count > 1) {
-        text_add(out, "; no other point meets the objective");
+        text_add(&words->notes, " No other point meets the objective.");
     }
-    text_add(out, ".");
 }
 
-void planner_add_sentence(const struct planner *planner, struct text *out) {
-    if (planner_is_complete(planner)) {
-        add_recommendation(planner, out);
-        if (planner->facts->price_error > 0) {
-            text_add(out, " This allows for %g%% less capacity (price_error).", 100 * planner->facts->price_error);
-        }
-        if (planner->facts->price_error >= .5) {
-            text_add(out, " Warning: that is the highest margin, so the costs are too uncertain for planning.");
-        }
+static void add_certainty(const struct planner *planner, struct text *out) {
+    const struct experiment_facts *facts = planner->facts;
+    bool is_calibrated = facts->measured_clients > 0 || facts->measured_cpus > 0;
+    text_add(out, "Simulated with %s costs, and not confirmed on a server%s.", is_calibrated ? "calibrated" : "assumed",
+             sweep_sql_is_used(planner->experiment) ? " (add --on)" : "");
+    if (planner->request->vary == PLANNER_MPL && !is_calibrated && planner_best(planner) != NULL) {
+        text_add(out, " Without measurements, the pool size is a guess.");
+    }
+    if (facts->price_error > 0) {
+        text_add(out, " This allows for %g%% less capacity (price_error).", 100 * facts->price_error);
+    }
+    if (facts->price_error >= .5) {
+        text_add(out, " Warning: the calibration failed its test, so the costs are too uncertain for planning.");
+    }
+}
+
+struct planner_words planner_words_new(const struct planner *planner) {
+    struct planner_words words = {0};
+    const struct answer *best = planner_best(planner);
+    if (planner->request->server != NULL) {
+        planner_word_verdict(planner, &words);
+        return words;
+    }
+    add_certainty(planner, &words.certainty);
+    if (best != NULL) {
+        word_recommendation(planner, best, &words);
+        add_hidden_delays(planner, best, &words.certainty);
     } else {
-        add_failures(planner, out);
+        (planner_is_complete(planner) ? add_nothing_found : add_failures)(planner, &words.number);
+        text_add(&words.limit, "No limit can be named without a value that meets the objective.");
     }
-    if (planner_best(planner) != NULL) {
-        add_hidden_delays(planner, planner_best(planner), out);
-    }
-    add_unmeasured(planner, out);
-    add_starvation(planner, out);
+    add_unmeasured(planner, &words.certainty);
+    add_starvation(planner, &words.notes);
+    return words;
+}
+
+void planner_words_free(struct planner_words *words) {
+    text_free(&words->number);
+    text_free(&words->limit);
+    text_free(&words->certainty);
+    text_free(&words->notes);
 }

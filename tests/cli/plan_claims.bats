@@ -1,0 +1,72 @@
+# ccsim plan: single types, claims within the noise, the report and --require. The SQL is that of the tutorial.
+
+bats_require_minimum_version 1.5.0
+
+load common
+
+setup() {
+    cd "$BATS_TEST_TMPDIR" || return 1
+    sed -n '/^```sql/,/^```$/{/^```/!p}' "$root/docs/tutorials/how-much-load.md" >shop.sql
+}
+
+plan() { "$ccsim" plan shop.sql -q --set experiment.duration=2s --set experiment.warmup=200ms "$@"; }
+orders() { plan --vary rates.order --set clients.report=4 "$@"; }
+
+@test "an objective and the varied load belong to one type" {
+    # Two rows are held for at least 4 ms each. A report takes 10 ms, which the objective must not see.
+    orders --slo 'order.p50 < 8ms' --json >out
+    jq -e '(.answers | length) == 1 and .value > 100 and .value < 500 and .confirmed == false' out
+    jq -e '.answers[0].metrics | .["order.response_p50_ms"] < 8 and .response_p50_ms > 10' out
+    plan --vary clients.report --to 8 --set rates.order=100/s --slo 'report.throughput > 300' | grep 'needs 4 clients of type report'
+    run -2 orders --slo 'ordre.p99 < 1s'
+    [[ $output == *"The types are order, report"* ]]
+}
+
+@test "the value to plan with meets the objective in every replication" {
+    for seed in 6 7; do
+        rate=$(orders --slo 'p99 < 25ms' --seed "$seed" --json | jq .value)
+        orders --slo 'p99 < 25ms' --seed "$seed" --from "$rate" --to "$rate" --require met
+    done
+}
+
+@test "a flat curve has no best pool, and a pool without measurements is a guess" {
+    plan --vary system.mpl --set system.arrival_rate=200/s --to 32 --slo 'p99 < 200ms' >out
+    grep 'needs at least 2 ' out
+    grep 'the pool size is a guess' out
+    grep '^response_p99_ms over system.mpl' out
+    grep '2 to 32 connections commit the same' out
+    plan --vary system.mpl --set system.terminals=16 --set weights.report=0 --set system.think_time=200ms --slo 'p99 < 1s' --json |
+        jq -e '(.sentence | test("does well .* commit the same")) and (.answers[0] | .flat_to == 16 and .peak == null and .knee == null)'
+}
+
+@test "the sensitivity leaves out a change within the noise" {
+    orders --slo 'order.response_mean < 30ms' --json >out
+    jq -e '.sensitivity | (first | .price == "the sleeps inside transactions" and .within_noise == false) and
+        (last | .within_noise and .value == null)' out
+}
+
+@test "the report keeps text as text, and replaces only itself" {
+    orders --slo 'order.p99 < 50ms' -o out --set 'experiment.title=<script>'
+    grep 'objective: order.response_p99_ms &lt; 50' out/plan.html
+    grep 'class="curve" d="M.*L' out/plan.html
+    run -1 grep -E '<script|<circle|nan' out/plan.html
+    run -0 orders --slo 'p99 < 1ms' -o out
+    run -1 orders --slo 'p99 < 1ms' -o out --require met
+    echo mine >out/plan.html
+    run -2 orders --slo 'p99 < 1ms' -o out
+    [ "$(cat out/plan.html)" = mine ]
+}
+
+@test "questions that a server cannot answer are refused before it starts" {
+    while IFS='|' read -r arguments message; do
+        read -ra words <<<"$arguments"
+        run -2 plan --slo 'p99 < 1s' "${words[@]}"
+        [[ $output == *"$message"* ]] || { echo "$output" && false; }
+    done <<'CASES'
+--on postgres --vary cost.log_force|cannot vary cost.log_force
+--on postgres --vary system.mpl|Add --set system.terminals=VALUE
+--on postgres --search-time 0|at least 1s
+--search-time 9s|need --on
+--require safe|the only choice
+CASES
+}
