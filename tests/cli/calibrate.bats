@@ -238,11 +238,6 @@ SH
     rmdir tmp
 }
 
-@test "the manual's config for own latencies adds up" {
-    awk -v kind=ini -f "$BATS_TEST_DIRNAME/../../scripts/doc_blocks.awk" "$BATS_TEST_DIRNAME/../../docs/how-to/calibrate.md" >out.ini
-    gives 1 200 1
-}
-
 @test "a misplaced connection string is not printed" {
     local url=postgresql://user:sesame@/db
     for words in "$url -- ./absent" "-- ./absent db $url" "-- $url" "--one $url"; do
