@@ -162,10 +162,14 @@ static bool is_secret(const char *word) {
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct calibrate_arguments *arguments = state->input;
     const char *command = arguments->command;
+    if (text == NULL) {
+        arguments->json |= key == KEY_JSON;
+        return key == KEY_JSON ? 0 : ARGP_ERR_UNKNOWN;
+    }
     if (key == ON_TARGET && !live_is_target(text) && access(text, F_OK) == 0) {
         key = KEY_ONE; /* --on also abbreviates --one */
     }
-    if (key != ON_TARGET && key != 'D' && text != NULL && is_secret(text)) {
+    if (key != ON_TARGET && key != 'D' && is_secret(text)) {
         cli_bad_usage(command, "a connection string belongs after --on, or after `-- pgbench'");
     }
     switch (key) {
@@ -188,7 +192,6 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         break;
     case KEY_TEST: take_report(arguments, key, "--test: the file's", text); break;
     case KEY_SCHEMA: arguments->calibration.schema_path = cli_named(command, "--schema: the file's", text); break;
-    case KEY_JSON: arguments->json = true; break;
     case KEY_ROWS: vector_push(&arguments->calibration.rows, text); break;
     case KEY_ISOLATION: arguments->calibration.level = parse_level(command, text); break;
     case KEY_SECONDS: arguments->seconds = (int)cli_whole(command, "--seconds", text, 1, SECONDS_MOST); break;
