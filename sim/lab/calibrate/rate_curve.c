@@ -39,7 +39,7 @@ void rate_curve_load_probes(struct rate_curve *curves, const char *server, int64
     for (enum rate_kind kind = 0; kind < RATE_OWN; kind++) {
         struct text config = {0}, errors = {0};
         text_add(&config,
-                 "[experiment]\nalgorithm = %s\n" RATE_SYSTEM "terminals = 1\n[workload]\nname = sql\n[sql]\n"
+                 "[experiment]\nalgorithm = %s\n" RATE_SYSTEM RATE_LOG "terminals = 1\n[workload]\nname = sql\n[sql]\n"
                  "CREATE TABLE probe (id int PRIMARY KEY, n bigint NOT NULL);\nINSERT INTO probe VALUES (1, 0)",
                  server);
         for (int id = 2; id <= kinds[kind].rows; id++) {

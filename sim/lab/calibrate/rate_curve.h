@@ -9,7 +9,8 @@
 
 #define RATE_HEADER "server,variant,clients,commits_s,rollbacks_s"
 /* The server is modelled as one fast CPU, which also does the clients' work. */
-#define RATE_SYSTEM "[system]\ncpus = 1\nkeeps_cpu = yes\nstart_within = 1ms\nlog_devices = 1\nlog_group = yes\n"
+#define RATE_SYSTEM "[system]\ncpus = 1\nkeeps_cpu = yes\nstart_within = 1ms\n"
+#define RATE_LOG    "log_devices = 1\nlog_group = yes\n"
 
 /* The curves of a calibration: the probes, then the user's SQL. */
 enum rate_kind { RATE_PING, RATE_COLD, RATE_UNDO, RATE_HOT, RATE_NAP, RATE_CLASH, RATE_OWN, RATE_KINDS };

@@ -27,7 +27,8 @@ void rate_fit_write(const struct rate_fit *fit, struct text *out) {
     text_add(
         out,
         "; One fast CPU stands for the whole machine, so this config cannot predict the effect of more CPUs.\n" RATE_SYSTEM
-        "\n[cost]\n");
+        "%s\n[cost]\n",
+        fit->us[RATE_LOG_FORCE] > 0 ? RATE_LOG : "");
     for (enum rate_cost cost = 0; cost < RATE_COSTS; cost++) {
         text_add(out, "%-13s = %s\n", names[cost], format_cost(value, fit, cost));
     }
