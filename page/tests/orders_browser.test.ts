@@ -53,9 +53,9 @@ inBrowsers(() => {
       await waitForText(page, "h1", "are safe");
       assert.match(await shown(page, ".change ins"), /FOR NO KEY UPDATE/);
       await press(page, ".tiles .safe");
-      await waitForText(page, ".scheduler .stage", "FOR UPDATE");
+      await waitForText(page, ".scheduler .stage", "FOR NO KEY UPDATE");
       await page.evaluate("history.back()");
-      await waitForText(page, ".change", "FOR UPDATE");
+      await waitForText(page, ".change", "FOR NO KEY UPDATE");
       await page.select(".foot select", "mysql");
       await waitForText(page, ".bands", "READ UNCOMMITTED");
       await page.select("#chooser select", "opposite_transfers.sql");

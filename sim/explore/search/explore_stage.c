@@ -17,9 +17,9 @@ static const struct explore_stage {
     {{.grain = EXPLORE_ORDERS}, WORK, 0},
     {{.grain = EXPLORE_WAKES}, 32 * WORK, 0},
     {{.grain = EXPLORE_ORDERS}, 0, 12},
+    /* A state without a count of switches merges more walks, so most inputs need no stage with a bound. */
+    {{.grain = EXPLORE_STEPS}, 2 * WORK, 16},
     {{.grain = EXPLORE_STEPS, .bound = 1}, 8 * WORK, 16},
-    /* A state without a count of switches merges more walks, so most inputs need less work here than with two. */
-    {{.grain = EXPLORE_STEPS}, 2 * WORK, 8},
     {{.grain = EXPLORE_STEPS, .bound = EXPLORE_BOUND_MOST}, 8 * WORK, 8},
     {{.grain = EXPLORE_STEPS, .bound = 1, .variant = EXPLORE_LATE_PURGE}, 2 * WORK, 2},
     {{.grain = EXPLORE_ORDERS, .variant = EXPLORE_OTHER_PLAN}, 2 * WORK, 2},
@@ -110,6 +110,8 @@ static void note_reach(struct explore *search, bool is_whole) {
     } else if (rules.grain == EXPLORE_STEPS || !has_steps(search)) {
         answer->bound = rules.bound > 0 ? rules.bound : answer->bound;
         search->has_all_switches = rules.bound == 0 || !explore_has_mark(search, EXPLORE_MARK_BOUNDS + rules.bound);
+    } else {
+        answer->has_all_wakes = true;
     }
 }
 
