@@ -71,7 +71,10 @@ drawn() {
     [ "$(drawn 1)" = '1 300 270 330;2 600 500 700;' ]
 }
 
-@test "the finding comes from the measured values, and a false one is left out silently" {
+@test "the finding comes from the measured values, and a false or noisy one is left out silently" {
+    "$ccsim" plot $m
+    grep -q '>Plain<' $m/f.svg
+    sed -i 's/,600,900,/,600,90,/' $m/summary.csv
     "$ccsim" plot $m
     grep -q 'Large is 3 times as fast' $m/f.svg
     sed -i 's/,2,2,2,600,/,2,2,2,150,/' $m/summary.csv
