@@ -59,7 +59,7 @@ struct probe {
 };
 
 /* The result of a run on a server. It is sent as raw bytes too. */
-struct reading {
+struct planner_reading {
     struct probe_outcome outcome;
     double blocked_share; /* of the time of the admitted transactions; NaN: unknown */
     char statement[256];  /* with the most waiting time */
@@ -172,11 +172,11 @@ struct planner {
     bool broken, refused, lost;
     size_t messages;
 
-    bool is_live;                    /* the configs are loaded for a server, so the model need not accept them */
-    struct experiment *modelled;     /* the same experiment as the model reads it, or NULL */
-    struct confirm confirm;          /* the search on the server */
-    VECTOR(struct reading) readings; /* one for each of its runs */
-    struct text no_prediction;       /* why there are no answers of the simulation, or empty */
+    bool is_live;                /* the configs are loaded for a server, so the model need not accept them */
+    struct experiment *modelled; /* the same experiment as the model reads it, or NULL */
+    struct confirm confirm;      /* the search on the server */
+    VECTOR(struct planner_reading) readings; /* one for each of its runs */
+    struct text no_prediction;               /* why there are no answers of the simulation, or empty */
     struct timespec simulation_began;
     double took_s;
 };

@@ -14,10 +14,10 @@
 
 enum { STATEMENT_BYTES = 60 };
 
-struct visit {
+struct planner_visit {
     struct planner *planner;
     const struct confirm_run *run;
-    struct reading reading;
+    struct planner_reading reading;
     enum lab_exit end;
 };
 
@@ -40,7 +40,7 @@ bool planner_suits_server(const struct planner *planner) {
     return true;
 }
 
-static void name_statement(const struct run_result *result, struct reading *reading) {
+static void name_statement(const struct run_result *result, struct planner_reading *reading) {
     const struct blame_entry *blame = blames_next_of(&result->blames, NULL, BLAME_STATEMENT);
     reading->blocked_share = result->blocked_area_ns / result->active_area_ns;
     if (blame != NULL) {
@@ -55,10 +55,10 @@ static void name_statement(const struct run_result *result, struct reading *read
 
 /* Runs in a worker. Each run draws other transactions. */
 static void run_on_server(void *context, size_t job, struct text *out) {
-    const struct visit *visit = context;
+    const struct planner_visit *visit = context;
     const struct planner *planner = visit->planner;
     const struct lab_server *server = planner->request->server;
-    struct reading reading = {.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
+    struct planner_reading reading = {.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
     struct point point;
     if (planner_point(planner, job, visit->run->value, &point)) {
         struct run_result result = {0};
@@ -80,7 +80,7 @@ static void run_on_server(void *context, size_t job, struct text *out) {
 }
 
 static bool done(void *context, size_t job, const char *answer, size_t length) {
-    struct visit *visit = context;
+    struct planner_visit *visit = context;
     CHECK(job == 0 && length == sizeof visit->reading);
     memcpy(&visit->reading, answer, length);
     return true;
@@ -106,11 +106,12 @@ static bool is_beyond(const struct planner *planner, const struct probe_outcome 
 }
 
 static bool measure(void *context, struct confirm_run *run) {
-    struct visit *visit = context;
+    struct planner_visit *visit = context;
     struct planner *planner = visit->planner;
     const struct probe_outcome *outcome = &visit->reading.outcome;
     visit->run = run;
-    visit->reading = (struct reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
+    visit->reading =
+        (struct planner_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
     progress_start(&planner->progress, 1, planner->request->quiet);
     if (planner->progress.on) {
         fprintf(stderr, "ccsim: %s %s=%g for %.2g s\n", run->is_check ? "checking" : "trying", planner->key, run->value,
@@ -142,7 +143,7 @@ static bool measure(void *context, struct confirm_run *run) {
 enum lab_exit planner_confirm(struct planner *planner) {
     const struct planner_request *request = planner->request;
     const struct answer *best = planner_best(planner);
-    struct visit visit = {.planner = planner};
+    struct planner_visit visit = {.planner = planner};
     bool is_whole = planner_is_whole(planner);
     planner->confirm =
         (struct confirm){.goal = planner->goal,

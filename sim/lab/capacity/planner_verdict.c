@@ -61,7 +61,7 @@ static void add_number(const struct planner *planner, struct text *out) {
 
 static void add_limit(const struct planner *planner, struct text *out) {
     const struct confirm *search = &planner->confirm;
-    const struct reading *reading = &planner->readings.items[limited_run(search)];
+    const struct planner_reading *reading = &planner->readings.items[limited_run(search)];
     if (search->goal != GOAL_BEST && search->value > 0 && search->missed == 0) {
         text_add(out, "The search did not reach the limit.");
         return;

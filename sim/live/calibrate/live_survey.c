@@ -13,7 +13,7 @@ enum {
     WINDOW_LEAST_NS = 50000000
 };
 
-struct live_survey {
+struct live_surveyor {
     const struct live_target *target;
     struct run_spec spec;
     const char *name;
@@ -24,7 +24,7 @@ struct live_survey {
 /* The answer is the exit code as a digit, and then a row of CSV or a message. */
 static void measure_run(void *context, size_t job, struct text *answer) {
     (void)job;
-    const struct live_survey *survey = context;
+    const struct live_surveyor *survey = context;
     struct run_result result = {0};
     struct lab_remarks remarks = {0};
     live_measure(survey->target, &survey->spec, &result, &remarks);
@@ -41,7 +41,7 @@ static void measure_run(void *context, size_t job, struct text *answer) {
 
 static bool take_run(void *context, size_t job, const char *answer, size_t length) {
     (void)job;
-    struct live_survey *survey = context;
+    struct live_surveyor *survey = context;
     survey->end = (enum lab_exit)(answer[0] - '0');
     if (survey->end == LAB_DONE) {
         text_add_bytes(survey->rows, answer + 1, length - 1);
@@ -53,12 +53,12 @@ static bool take_run(void *context, size_t job, const char *answer, size_t lengt
 
 static void lose_run(void *context, size_t job, int wait_status) {
     (void)job;
-    struct live_survey *survey = context;
+    struct live_surveyor *survey = context;
     fprintf(stderr, "ccsim: the process that measures `%s` failed with status %d\n", survey->name, wait_status);
     survey->end = LAB_INCOMPLETE;
 }
 
-static void measure(struct live_survey *survey) {
+static void measure(struct live_surveyor *survey) {
     enum workers_end end = workers_run(&(struct workers_order){1, 1, survey, measure_run, take_run, lose_run, NULL});
     if (end == WORKERS_INTERRUPTED) {
         survey->end = LAB_INTERRUPTED;
@@ -69,7 +69,7 @@ static void measure(struct live_survey *survey) {
 
 enum lab_exit live_survey(const struct live_target *target, const struct rate_curve *curves, int64_t seconds,
                           struct text *probes, struct text *own) {
-    struct live_survey survey = {.target = target};
+    struct live_surveyor survey = {.target = target};
     int64_t end_ns = live_now_ns() + seconds * LIVE_SECOND_NS, window_ns = seconds * LIVE_SECOND_NS / WINDOWS;
     window_ns = window_ns > WINDOW_LEAST_NS ? window_ns : WINDOW_LEAST_NS;
     text_add(probes, RATE_HEADER "\n");
