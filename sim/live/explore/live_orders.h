@@ -35,7 +35,7 @@ struct live_orders {
     bool is_cut; /* the list lacks some orders */
 };
 
-/* Lists at least `most` orders, if there are so many. The script was read verbatim. */
+/* Lists orders until the list has more than `most`, or no order is left. The script must be read verbatim. */
 void live_orders_init(struct live_orders *orders, struct sql_script *script, size_t most);
 void live_orders_free(struct live_orders *orders);
 /* NULL if each listed order was played with all its combinations. */

@@ -137,24 +137,6 @@ static void note_conflict(struct live_player *player, const struct sql_play_stat
                            live_error_judge(step->code, step->message, &reason) == LIVE_CONFLICT;
 }
 
-/* Returns whether the session omits the step. A COMMIT may become a ROLLBACK. */
-static bool drops(struct sql_play *play, struct live_participant *client, struct sql_play_statement *step) {
-    enum sql_command command = step->statement->command;
-    bool ends = command == SQL_COMMIT || command == SQL_ROLLBACK;
-    if (!client->has_given_up || command >= SQL_ASSIGN || sql_session_skips(&client->session)) {
-        return false;
-    }
-    client->has_given_up = !ends && command != SQL_BEGIN;
-    if (ends && play->is_open[step->statement->session]) {
-        struct sql_statement *rollback = sql_arena_copy(&play->arena, step->statement, sizeof *rollback);
-        rollback->command = SQL_ROLLBACK;
-        rollback->text = "ROLLBACK";
-        step->statement = rollback;
-        return false;
-    }
-    return command != SQL_BEGIN;
-}
-
 /* ---- Events ---- */
 
 static void note_wait(struct live_player *player, int session) {
@@ -230,7 +212,8 @@ static void start(struct live_player *player, uint32_t number) {
     struct live_participant *client = &player->clients[session];
     struct live_seat *seat = &player->seats.items[session];
     struct text sql = {0};
-    step->is_dropped = drops(play, client, step);
+    step->is_dropped = !sql_session_skips(&client->session) &&
+                       sql_play_drops(play, step, play->is_open[session], &client->has_given_up);
     enum live_turn turn = step->is_dropped ? LIVE_SKIPPED : live_client_start(&client->session, step->statement, &sql);
     step->ran_after = number < player->now ? player->now : step->ran_after;
     if (turn == LIVE_SENDS) {

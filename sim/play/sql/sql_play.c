@@ -143,15 +143,14 @@ void sql_player_advance(struct sql_player *player, struct sql_client *client) {
     player->pausing = player->pausing != NULL && player->pausing->holds_step ? player->pausing : NULL;
 }
 
-/* Returns whether a session that has given its transaction up omits the statement. A COMMIT may become a ROLLBACK. */
-static bool drops(struct sql_play *play, struct sql_client *client, struct sql_play_statement *record) {
+bool sql_play_drops(struct sql_play *play, struct sql_play_statement *record, bool in_block, bool *has_given_up) {
     enum sql_command command = record->statement->command;
     bool ends = command == SQL_COMMIT || command == SQL_ROLLBACK;
-    if (!client->has_given_up || command >= SQL_ASSIGN) {
+    if (!*has_given_up || command >= SQL_ASSIGN) {
         return false;
     }
-    client->has_given_up = !ends && command != SQL_BEGIN;
-    if (ends && client->session.transaction.in_block) {
+    *has_given_up = !ends && command != SQL_BEGIN;
+    if (ends && in_block) {
         struct sql_statement *rollback = sql_arena_copy(&play->arena, record->statement, sizeof *rollback);
         rollback->command = SQL_ROLLBACK;
         rollback->text = "ROLLBACK";
@@ -167,7 +166,9 @@ static void start(struct sql_player *player, struct sql_client *client) {
     uint32_t index = client->next;
     struct sql_play_statement *record = record_of(player, index);
     client->next = player->sequels.items[index];
-    record->is_dropped = !client->skips_step && drops(player->play, client, record);
+    record->is_dropped =
+        !client->skips_step &&
+        sql_play_drops(player->play, record, client->session.transaction.in_block, &client->has_given_up);
     record->ran_after = record->step < player->now ? player->now : record->ran_after;
     if (client->skips_step || record->is_dropped) {
         client->skips_step &= has_sequel(player, index);

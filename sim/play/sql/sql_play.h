@@ -257,6 +257,9 @@ enum sql_dialect sql_play_dialect(const struct cc_ops *algorithm, const void *op
 /* Returns false after a mistake. Free the record in either case. */
 bool sql_play_run(struct sql_play *play, const struct sql_play_request *request, struct sql_mistake *mistake);
 void sql_play_free(struct sql_play *play);
+/* Returns whether a session that has given its transaction up omits the statement. A COMMIT may become a ROLLBACK.
+ * The end of that transaction clears *has_given_up. */
+bool sql_play_drops(struct sql_play *play, struct sql_play_statement *record, bool in_block, bool *has_given_up);
 /* Copies the result of the session's latest statement into its record. */
 void sql_play_take_result(struct sql_play *play, struct sql_play_statement *record, const struct sql_session *session);
 
