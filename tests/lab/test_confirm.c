@@ -12,7 +12,8 @@ struct mock {
     double long_edge;                    /* the edge in a check, if it differs */
     double peak;                         /* the best pool; 0: all from 4 on are equal */
     uint64_t state;
-    int runs_left; /* until the connection is lost; 0: never */
+    int stalled_checks; /* the first checks miss at any load */
+    int runs_left;      /* until the connection is lost; 0: never */
 };
 
 static double uniform(struct mock *mock) {
@@ -29,7 +30,7 @@ static bool serve(void *context, struct confirm_run *run) {
     double speed = 1 + mock->noise * (2 * uniform(mock) - 1);
     double edge = speed * (run->is_check && mock->long_edge > 0 ? mock->long_edge : mock->edge);
     double load = mock->goal == GOAL_LEAST ? edge / run->value : run->value / edge;
-    run->met = load <= 1 && (run->is_check || uniform(mock) >= mock->stalls);
+    run->met = load <= 1 && (run->is_check ? mock->stalled_checks-- <= 0 : uniform(mock) >= mock->stalls);
     run->is_beyond = !run->met;
     run->backlog_per_second = fmax(0, run->value - edge);
     run->keeps_up = load < 1.15;
@@ -54,7 +55,7 @@ static struct confirm search(struct mock mock, double predicted) {
     for (size_t i = 0; i < found.runs.count && found.value > 0; i++) {
         const struct confirm_run *run = &found.runs.items[i];
         assert_true(i != found.check || (run->is_check && run->met && run->value == found.value));
-        assert_true(is_whole || !run->is_check || run->met || run->value > found.value);
+        assert_true(is_whole || !run->is_check || run->met || run->value > found.value || run->value == found.repeated);
     }
     vector_free(&found.runs);
     found.context = NULL;
@@ -80,6 +81,14 @@ static void a_check_overrules_the_short_runs(void **state) {
     assert_in_range(search((struct mock){.edge = 1000, .long_edge = 700}, 1000).value, 540, 700);
     assert_in_range(search((struct mock){.edge = 1000, .long_edge = 250}, 1000).value, 193, 250);
     assert_in_range(search((struct mock){.edge = 1000, .long_edge = 1250}, 1000).value, 962, 1250);
+}
+
+static void one_stall_does_not_lower_the_answer_but_two_do(void **state) {
+    (void)state;
+    double calm = search((struct mock){.edge = 1000}, 1000).value;
+    struct confirm once = search((struct mock){.edge = 1000, .stalled_checks = 1}, 1000);
+    assert_true(once.value == calm && once.repeated == calm);
+    assert_in_range(search((struct mock){.edge = 1000, .stalled_checks = 2}, 1000).value, 1, calm / 1.1);
 }
 
 static void the_search_ends_at_bounds_failures_and_its_time(void **state) {
@@ -114,6 +123,7 @@ static void the_pool_is_near_the_best_and_meets_the_objective(void **state) {
 
 TEST_GROUP(confirm, cmocka_unit_test(the_rate_holds_and_a_third_more_does_not),
            cmocka_unit_test(a_check_overrules_the_short_runs),
+           cmocka_unit_test(one_stall_does_not_lower_the_answer_but_two_do),
            cmocka_unit_test(the_search_ends_at_bounds_failures_and_its_time),
            cmocka_unit_test(the_fewest_workers_have_a_reserve),
            cmocka_unit_test(the_pool_is_near_the_best_and_meets_the_objective))

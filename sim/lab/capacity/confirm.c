@@ -137,6 +137,8 @@ static void search_edge(struct confirm *search, double start) {
         if (run->met) {
             accept_latest(search);
             value = check_neighbour(search);
+        } else if (run->is_beyond && run->keeps_up && search->repeated == 0 && is_harder(search, inside, value)) {
+            search->repeated = value; /* a harder value has passed a short run, so a stall may have caused the miss */
         } else if (run->is_beyond) {
             search->missed = value;
             /* A second overload is no accident, so the next rate lies below what the server has served. */

@@ -6,7 +6,7 @@
  *
  * Invariants
  *  1. `value` has met the objectives in a check. The runs that chose a value never count as its check.
- *  2. No check with less load than `value` has been overloaded.
+ *  2. No check with at most the load of `value` has failed, except for the first check of `repeated`.
  *  3. Only the first run may start without enough time left for it. */
 #ifndef CCSIM_LAB_CAPACITY_CONFIRM_H
 #define CCSIM_LAB_CAPACITY_CONFIRM_H
@@ -41,6 +41,7 @@ struct confirm {
     double value;                    /* 0: no value has passed a check */
     size_t check;                    /* the index of that check */
     double missed;                   /* the nearest value beyond `value` that failed a check, or 0 */
+    double repeated;                 /* the only value that got a second check after a miss, or 0 */
     double same_from, same_to;       /* the pools that commit as much as the best, within the noise */
     bool is_erratic;                 /* one check failed, and a check with more load passed */
     bool is_late, has_failed;        /* the time ran out; `measure` returned false */

@@ -119,6 +119,11 @@ static void add_warnings(const struct planner *planner, size_t run, struct text 
 static void add_doubts(const struct planner *planner, struct text *out) {
     const struct confirm *search = &planner->confirm;
     const struct probe_outcome *checked = &planner->readings.items[search->check].outcome;
+    if (search->repeated > 0 &&
+        (planner_wants_least(planner) ? search->repeated >= search->value : search->repeated <= search->value)) {
+        text_add(out, " Warning: %g passed only the second of two checks. The server may stall now and then.",
+                 search->repeated);
+    }
     if (search->is_erratic) {
         text_add(out,
                  " Warning: the server is erratic, because %g failed its check and a harder value passed. Plan "
