@@ -179,6 +179,7 @@ static void add_own_defaults(const struct experiment *sweep, const struct candid
     add_own_default(sweep, candidate, AREA_COST, "cost.wake", out);
     add_own_default(sweep, candidate, AREA_COST, "cost.deadlock", out);
     add_own_default(sweep, candidate, AREA_COST, "cost.cpu_waiter", out);
+    add_own_default(sweep, candidate, AREA_COST, "cost.cpu_resume", out);
     add_own_default(sweep, candidate, AREA_RESTART, "restart.delay", out);
 }
 
