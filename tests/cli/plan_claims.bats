@@ -22,6 +22,29 @@ orders() { plan --vary rates.order --set clients.report=4 "$@"; }
     [[ $output == *"The types are order, report"* ]]
 }
 
+# rare STATEMENT: an order holds one row for 100 ms, beside frequent reports.
+rare() {
+    printf '%s\n' 'CREATE TABLE stock (id int PRIMARY KEY, n int CHECK (n >= 0)); INSERT INTO stock VALUES (1, 1);' \
+        '-- transaction order' "BEGIN; $1;" '\sleep 100 ms' 'COMMIT;' '-- transaction report' 'SELECT n FROM stock;' >shop.sql
+}
+at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s --slo 'report.p99 < 1s' --require met "${@:2}"; }
+
+@test "a frequent type hides neither the backlog, nor the failures, nor the rollbacks of a rare type" {
+    rare 'UPDATE stock SET n = n + 1'
+    run -0 at 5
+    [[ $output != *'includes rollbacks'* ]]
+    run -1 at 60
+    rare 'SELECT n FROM stock FOR UPDATE NOWAIT'
+    run -1 at 10 --set restart.max_attempts=1
+    rare 'UPDATE stock SET n = n - 1'
+    at 10 | grep 'includes rollbacks'
+}
+
+@test "a pool for arrivals and clients does not starve the clients" {
+    plan --vary system.mpl --to 32 --set clients.report=16 --set rates.order=5/s --slo 'order.p99 < 1s' --json |
+        jq -e '.goal == "best_throughput" and .value >= 16'
+}
+
 @test "the value to plan with meets the objective in every replication" {
     for seed in 6 7; do
         rate=$(orders --slo 'p99 < 25ms' --seed "$seed" --json | jq .value)

@@ -51,6 +51,7 @@ static struct confirm search(struct mock mock, double predicted) {
                             .context = &mock,
                             .measure = serve};
     confirm_search(&found);
+    assert_true(mock.goal != GOAL_LEAST || predicted > 0 || found.runs.items[0].value == 1);
     assert_true(found.spent_s <= BUDGET_S + 1e-6);
     for (size_t i = 0; i < found.runs.count && found.value > 0; i++) {
         const struct confirm_run *run = &found.runs.items[i];
@@ -118,7 +119,8 @@ static void the_pool_is_near_the_best_and_meets_the_objective(void **state) {
     assert_in_range(good, SEEDS * 95 / 100, SEEDS);
     assert_int_equal(search((struct mock){.goal = GOAL_BEST, .edge = 20, .long_edge = 12, .peak = 64}, 8).value, 11);
     struct confirm flat = search((struct mock){.goal = GOAL_BEST, .edge = 1e9, .noise = .01}, 32);
-    assert_true(flat.value == 4 && flat.same_from == 4 && flat.same_to == 128);
+    assert_true(flat.value == 4 && flat.same_from == 4 && flat.same_to == 128 && !flat.is_noisy);
+    assert_true(search((struct mock){.goal = GOAL_BEST, .edge = 1e9, .noise = .3}, 32).is_noisy);
 }
 
 TEST_GROUP(confirm, cmocka_unit_test(the_rate_holds_and_a_third_more_does_not),

@@ -71,8 +71,9 @@ static void share_clients(struct sql_load_options *options) {
     for (size_t i = 0; i < options->types.count; i++) {
         struct sql_load_type *type = &options->types.items[i];
         if (type->load.is_own) {
+            bool runs = type->load.clients > 0 || type->load.per_second > 0;
             *type = options->outline->types.items[i];
-            type->weight += type->weight == 0;
+            type->weight = runs ? type->weight + (type->weight == 0) : 0;
         }
     }
 }

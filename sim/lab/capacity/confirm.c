@@ -21,6 +21,7 @@
 #define STEP_MAX  4
 
 #define CONTENDER .75 /* a pool with this share of the best throughput stays for the next round */
+#define NOISY     .1
 #define EQUAL     .97
 
 enum { ROUNDS = 5, SIZES_MAX = 32, FIRST_RATE = 200, FIRST_COUNT = 8, ENOUGH_ARRIVALS = 400 };
@@ -215,6 +216,7 @@ static void find_same(struct confirm *search, const struct contenders *pools, co
         if (is_eligible(pool) && pool->median >= fmin(EQUAL * best->median, best->median - noise)) {
             search->same_from = fmin(search->same_from, pool->size);
             search->same_to = fmax(search->same_to, pool->size);
+            search->is_noisy |= noise > NOISY * best->median;
         }
         search->is_late = search->is_late || pool->runs < 2;
     }
@@ -248,6 +250,8 @@ static void search_pool(struct confirm *search, double start) {
 }
 
 void confirm_search(struct confirm *search) {
-    double start = search->predicted > 0 ? search->predicted : search->is_whole ? FIRST_COUNT : FIRST_RATE;
+    /* The fewest clients are sought from below, because more clients may commit less. */
+    double first = search->goal == GOAL_LEAST ? search->least : search->is_whole ? FIRST_COUNT : FIRST_RATE;
+    double start = search->predicted > 0 ? search->predicted : first;
     (search->goal == GOAL_BEST ? search_pool : search_edge)(search, allowed(search, start));
 }

@@ -443,7 +443,7 @@ static bool open_system_key(struct planner *planner, const struct experiment *pl
     struct point point;
     experiment_point(plain, 0, &point);
     planner->current = current_value(plain, planner->request->vary);
-    planner->is_closed = !demand_of(&point.spec).is_open;
+    planner->is_closed = !demand_of(&point.spec).is_open || demand_of(&point.spec).clients > 0;
     if (planner->goal == GOAL_BEST && !planner->is_closed) {
         planner->goal = GOAL_LEAST; /* every pool that keeps up commits what arrives */
     }

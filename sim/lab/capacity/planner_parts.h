@@ -47,7 +47,9 @@ struct probe_outcome {
     char hot_row[56]; /* SQL's name of the row with the most waiting time, or empty */
     double hot_row_ns;
     struct slow_type slow_type;
-    bool piles_up; /* the backlog of an open system has clearly grown, even if `keeps_up` tolerates that */
+    bool piles_up;         /* the backlog of an open system has clearly grown, even if `keeps_up` tolerates that */
+    double fewest_commits; /* of the types that an objective names, or else of all */
+    double rollback_share; /* the highest: of all types together, or of a type with its own load or objective */
 };
 
 struct probe {
@@ -144,7 +146,7 @@ struct planner {
     bool varies_type;       /* the key is the rate or the clients of one transaction type */
     enum planner_goal goal;
     double current;                /* the key's value in the config; 0 if there is none or several */
-    bool is_closed;                /* nothing arrives at a rate */
+    bool is_closed;                /* some of the load comes from clients that wait for their answers */
     VECTOR(struct effect) effects; /* for the best answer, the largest first */
     size_t effect_metric;
     const char *effect_name;
@@ -322,6 +324,7 @@ void planner_add_objectives(const struct planner *planner, struct text *out);
 /* Adds " (a = 1, b = 2)" for the objectives' metrics. */
 void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out);
 void planner_add_limit(const struct answer *answer, struct text *out);
+void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
 void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out);
 void planner_word_verdict(const struct planner *planner, struct planner_words *words);
 struct planner_words planner_words_new(const struct planner *planner);

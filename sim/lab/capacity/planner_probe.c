@@ -140,18 +140,50 @@ static bool allows_giving_up(const struct planner *planner) {
     return false;
 }
 
+static double ended_of(const struct run_result *result) {
+    return (double)(result->commits + result->rollbacks + result->gave_up);
+}
+
+static bool gives_up(const struct planner *planner, const struct run_result *result) {
+    return (double)result->gave_up > PLANNER_GIVE_UP_MAX * ended_of(result) && !allows_giving_up(planner);
+}
+
 /* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up. The
  * backlog may grow by at most 1% of the arrivals plus random variation. */
 static bool keeps_up(const struct planner *planner, const struct run_spec *spec, const struct run_result *result) {
-    double ended = (double)(result->commits + result->rollbacks + result->gave_up);
-    if ((double)result->gave_up > PLANNER_GIVE_UP_MAX * ended && !allows_giving_up(planner)) {
-        return false;
-    }
-    if (!demand_of(spec).is_open) {
-        return true;
-    }
     double arrivals = rate_of(spec) * result->sim_seconds;
-    return (double)result->live_change <= .01 * arrivals + 2 * sqrt(arrivals) + 10;
+    return !gives_up(planner, result) &&
+           (!demand_of(spec).is_open || (double)result->live_change <= .01 * arrivals + 2 * sqrt(arrivals) + 10);
+}
+
+static bool has_objective(const struct planner *planner, const char *type) {
+    bool found = false;
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        found |= strcmp(planner->request->objectives[i].of.type, type) == 0;
+    }
+    return found;
+}
+
+/* A frequent type hides a rare one in the totals. So a type with its own load or objective is also judged alone. Only
+ * the expected number of its arrivals is known, so its backlog gets a wider allowance. */
+static void judge_types(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
+                        struct probe_outcome *outcome) {
+    const struct workload_types *types = &spec->workload->types;
+    outcome->fewest_commits = (double)result->commits;
+    outcome->rollback_share = (double)result->rollbacks / fmax(1, ended_of(result));
+    for (size_t t = 0; t < result->type_count; t++) {
+        const struct run_result *own = &result->types[t];
+        struct type_load load = types->load != NULL ? types->load(spec->workload_options, t) : (struct type_load){0};
+        bool is_named = has_objective(planner, types->name(spec->workload_options, t));
+        if (load.is_own || is_named) {
+            double arrivals = load.per_second * result->sim_seconds;
+            outcome->keeps_up &= !gives_up(planner, own) && ended_of(own) >= .99 * arrivals - 4 * sqrt(arrivals) - 10;
+            outcome->rollback_share = fmax(outcome->rollback_share, (double)own->rollbacks / fmax(1, ended_of(own)));
+        }
+        if (is_named) {
+            outcome->fewest_commits = fmin(outcome->fewest_commits, (double)own->commits);
+        }
+    }
 }
 
 void planner_add_selection(const struct planner *planner, size_t point, struct text *out) {
@@ -234,6 +266,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
     outcome->broken = outcome->end == PROBE_OK &&
                       ((result->audit == RUN_AUDIT_BROKEN && result->audit_promised) || result->promise_broken);
     outcome->keeps_up = keeps_up(planner, spec, result);
+    judge_types(planner, spec, result, outcome);
     for (size_t i = 0; i < count; i++) {
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
     }

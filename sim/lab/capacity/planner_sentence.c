@@ -317,8 +317,17 @@ void planner_add_slow_type(const struct planner *planner, const struct slow_type
     }
 }
 
+/* A rollback is often much cheaper than a commit, as when the stock of the set-up is sold out. */
+void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out) {
+    if (outcome->rollback_share > .1) {
+        text_add(out, " Warning: this load includes rollbacks, at least %.0f%% of one transaction type.",
+                 floor(100 * outcome->rollback_share));
+    }
+}
+
 static void add_hidden_delays(const struct planner *planner, const struct answer *best, struct text *out) {
     planner_add_slow_type(planner, &best->slow_type, out);
+    planner_add_rollbacks(&planner_find(planner, best->point, 1, best->value)->outcome, out);
     if (best->piles_up) {
         text_add(out, " Warning: the backlog grows by ");
         planner_add_number(statistics_round(answer_metric(best, "backlog_growth_tps"), 2), out);

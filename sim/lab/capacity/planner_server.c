@@ -99,6 +99,10 @@ static bool is_beyond(const struct planner *planner, const struct probe_outcome 
         *(is_throughput ? &lacks_throughput : &is_overloaded) |=
             !objective_holds(objective, outcome->metrics[objective->slot]);
     }
+    if (planner->request->vary == PLANNER_ARRIVAL_RATE && outcome->keeps_up && outcome->fewest_commits == 0 &&
+        outcome->metrics[metric_number("commits")] > 0) {
+        return false; /* a rare type did not occur, and less load would make it rarer */
+    }
     if (!planner_wants_least(planner)) {
         return is_overloaded;
     }

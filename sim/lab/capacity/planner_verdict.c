@@ -7,6 +7,7 @@
 
 #define AGREES      1.5 /* the simulation explains the limit only if its answer is within this ratio */
 #define LOCK_BOUND  .25 /* the share of the time in lock waits from which they count as the limit */
+#define PILING      .05 /* a backlog that grows by this share of the throughput gets a warning */
 #define FEW_COMMITS 500
 
 /* Returns the latest run at this value, or else the latest of all. */
@@ -54,7 +55,10 @@ static void add_number(const struct planner *planner, struct text *out) {
     }
     planner_add_objectives(planner, out);
     if (search->same_from < search->same_to) {
-        text_add(out, "; %g to %g connections commit the same, within the noise", search->same_from, search->same_to);
+        text_add(out,
+                 search->is_noisy ? "; the runs were too noisy to choose among %g to %g connections"
+                                  : "; %g to %g connections commit the same, within the noise",
+                 search->same_from, search->same_to);
     }
     text_add(out, ".");
 }
@@ -134,10 +138,16 @@ static void add_doubts(const struct planner *planner, struct text *out) {
         !planner->nothing_beyond) {
         text_add(out, " The range ends there: extend it with %s.", planner_wants_least(planner) ? "--from" : "--to");
     }
-    if (checked->metrics[metric_number("commits")] < FEW_COMMITS) {
-        text_add(out, " Warning: the check had only %.0f commits. Raise --search-time.",
-                 checked->metrics[metric_number("commits")]);
+    if (checked->fewest_commits < FEW_COMMITS) {
+        text_add(out, " Warning: the check had only %.0f commits to judge by. Raise --search-time.",
+                 checked->fewest_commits);
     }
+    const struct confirm_run *check = &search->runs.items[search->check];
+    if (checked->piles_up && check->backlog_per_second > PILING * check->throughput) {
+        text_add(out, " Warning: the backlog grew by %.3g a second, so this load may not be sustainable.",
+                 check->backlog_per_second);
+    }
+    planner_add_rollbacks(checked, out);
     planner_add_slow_type(planner, &checked->slow_type, out);
     add_warnings(planner, search->check, out);
     if (search->predicted > 0 && !simulation_agrees(planner)) {
@@ -154,7 +164,7 @@ void planner_word_verdict(const struct planner *planner, struct planner_words *w
         text_add(&words->notes, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
     }
     if (search->value > 0) {
-        add_doubts(planner, &words->notes);
+        add_doubts(planner, &words->certainty);
     }
     if (search->value == 0 || search->missed > 0) {
         add_warnings(planner, limited_run(search), &words->notes);
