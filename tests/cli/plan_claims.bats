@@ -80,6 +80,11 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
     [ "$(cat out/plan.html)" = mine ]
 }
 
+@test "a missing config is the only mistake that is reported" {
+    run -2 plan --slo 'p99 < 1s' missing.ini
+    [[ $output == 'missing.ini: cannot be opened'* && ${#lines[@]} -eq 1 ]]
+}
+
 @test "questions that a server cannot answer are refused before it starts" {
     while IFS='|' read -r arguments message; do
         read -ra words <<<"$arguments"

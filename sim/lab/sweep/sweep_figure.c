@@ -414,6 +414,9 @@ static void make_figure(struct experiment *sweep, const struct sweep_section *se
 }
 
 void sweep_make_figures(struct experiment *sweep) {
+    if (sweep->has_default_figures && sweep->mistakes.count > 0) {
+        return; /* they would add mistakes about lines that the user never wrote */
+    }
     sweep_complete_default_figures(sweep);
     for (size_t i = 0; i < sweep->sections.count; i++) {
         const struct sweep_section *section = &sweep->sections.items[i];
