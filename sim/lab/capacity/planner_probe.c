@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/wait.h>
 
 #include "sim/base/assertion.h"
@@ -159,7 +160,7 @@ static bool keeps_up(const struct planner *planner, const struct run_spec *spec,
 static bool has_objective(const struct planner *planner, const char *type) {
     bool found = false;
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        found |= strcmp(planner->request->objectives[i].of.type, type) == 0;
+        found |= strcasecmp(planner->request->objectives[i].of.type, type) == 0;
     }
     return found;
 }
