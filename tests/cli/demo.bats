@@ -33,7 +33,10 @@ setup() {
     cp -r "$root/results/reference/sql_hot_row/measured" .
     run -0 "$ccsim" report measured --table csv
     [[ "$output" == *simulated_throughput_tps* ]]
-    "$ccsim" run sql_hot_row --only system.terminals=1 --only variables.optimistic=0 -q --no-plot -o out
+    "$ccsim" plot measured --size slide
+    grep -q 'fitted to .* 128 clients' measured/throughput.gp
+    "$ccsim" run sql_hot_row "$root/results/reference/sql_hot_row/calibration/costs.ini" \
+        --only system.terminals=1 --only variables.optimistic=0 -q --no-plot -o out
     head -n 2 measured/prediction.csv | cmp - out/summary.csv
 }
 

@@ -19,7 +19,7 @@ setup_file() { start_server postgres; }
     "$ccsim" run app.ini "${briefly[@]}" -o simulated
     run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]:1}" --calibrate 1 --set system.terminals=1,2
     [[ $output == *'using the calibration'* ]]
-    grep -q 'costs were fitted' results/app/measured/throughput.svg
+    grep -q 'Costs fitted to' results/app/measured/throughput.svg
 
     # Other SQL is measured anew. It never commits, so the fit fails.
     counter app.sql 'BEGIN; UPDATE counter SET n = 0; ROLLBACK;'

@@ -193,7 +193,11 @@ static double add_caption(const struct figure *figure, const struct cells *data,
         text_add(&origin, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
         explanation = origin.bytes;
     }
-    if (canvas->is_slide) {
+    if (canvas->is_slide && origin.length > 0 && warnings[0] != '\0') {
+        add_one_line(canvas, origin.bytes, &shown);
+        add_one_line(canvas, warnings, &whole);
+        text_add(&shown, "\n%s", text_string(&whole));
+    } else if (canvas->is_slide) {
         text_add(&whole, "%s%s%s%s", text_string(&origin), warnings, own,
                  own[0] == '\0' && origin.length == 0 ? explanation : "");
         add_one_line(canvas, text_string(&whole), &shown);

@@ -302,7 +302,7 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
         caption_add_missing_times(figure, summary, &caption);
     }
     if (plot->experiment != NULL && experiment_facts(plot->experiment)->fitted_to[0] != '\0') {
-        text_add(&caption, "The costs were fitted to %s.\n", experiment_facts(plot->experiment)->fitted_to);
+        text_add(&caption, "Costs fitted to %s.\n", experiment_facts(plot->experiment)->fitted_to);
     }
     add_starved(plot, figure, &caption);
     struct figure filled = *figure;
