@@ -45,14 +45,14 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
     grep 'deadlock.*900us' config
 }
 
-@test "the fit predicts a pause under a lock from a counter without one" {
+@test "the fit predicts shards and a pause under the lock from a plain counter" {
     mkdir few
-    grep -E '^(variant|counter.(base|pause)),' "$stored/variants.csv" >few/variants.csv
-    for file in probes curves; do grep -E '^(server|postgres,[a-z.]*,[18]),' "$stored/$file.csv" >few/$file.csv; done
+    grep -E '^(variant|counter.(base|pause|shard4)),' "$stored/variants.csv" >few/variants.csv
+    for file in probes curves; do grep -E '^(server|postgres,[a-z.4]*,[18]),' "$stored/$file.csv" >few/$file.csv; done
     "$ccsim" calibrate --from few "$stored/sql" >points.csv 2>said
-    [ "$(within 15)" -eq 2 ]
-    grep 'fit puts 2 of 2 points within 15%' said
-    grep 'curve puts 0 of 2' said
+    [ "$(within 15)" -eq 4 ]
+    grep 'fit puts 4 of 4 points within 15%' said
+    grep 'curve puts 2 of 4' said
 }
 
 @test "the fit predicts most of the 112 stored points" {
