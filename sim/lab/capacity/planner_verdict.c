@@ -143,7 +143,7 @@ static void add_doubts(const struct planner *planner, struct text *out) {
                  checked->fewest_commits);
     }
     const struct confirm_run *check = &search->runs.items[search->check];
-    if (checked->piles_up && check->backlog_per_second > PILING * check->throughput) {
+    if (planner_is_rate(planner) && check->backlog_per_second > PILING * check->throughput) {
         text_add(out, " Warning: the backlog grew by %.3g a second, so this load may not be sustainable.",
                  check->backlog_per_second);
     }
