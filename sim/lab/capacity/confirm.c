@@ -21,7 +21,7 @@
 #define STEP_MAX  4
 
 #define CONTENDER .75 /* a pool with this share of the best throughput stays for the next round */
-#define NOISY     .1
+#define NOISY     .1  /* noise above this share of the best throughput makes the comparison unreliable */
 #define EQUAL     .97
 
 enum { ROUNDS = 5, SIZES_MAX = 32, FIRST_RATE = 200, FIRST_COUNT = 8, ENOUGH_ARRIVALS = 400 };

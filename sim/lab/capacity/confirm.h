@@ -43,7 +43,7 @@ struct confirm {
     double missed;                   /* the nearest value beyond `value` that failed a check, or 0 */
     double repeated;                 /* the only value that got a second check after a miss, or 0 */
     double same_from, same_to;       /* the pools that commit as much as the best, within the noise */
-    bool is_noisy;                   /* that noise could hide a difference of over a tenth */
+    bool is_noisy;                   /* the noise could hide a difference of 10% between two pools */
     bool is_erratic;                 /* one check failed, and a check with more load passed */
     bool is_late, has_failed;        /* the time ran out; `measure` returned false */
     double spent_s, setup_s;
