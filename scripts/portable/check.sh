@@ -56,7 +56,7 @@ write_answers() ( # FOLDER
     for schedule in "$tree"/configs/schedules/*.txt; do
         ccsim play "$schedule" -a all --json >>play.txt
     done
-    ccsim check 'r1(x) r2(y) w1(y) w2(x) c1 c2' >check.txt
+    ccsim check --all 'r1(x) r2(y) w1(y) w2(x) c1 c2' >check.txt
     ccsim plan "$tree/configs/plan/counter.ini" --slo 'response_p95_ms < 50' --set experiment.warmup=1s \
         --set experiment.duration=5s --json >plan.txt
     ccsim trace "$tree/configs/trace/two_phase_commit.ini" -o trace --no-plot >trace.txt

@@ -25,8 +25,28 @@ unwrapped() { tr -s ' \n' ' ' <out; }
 # field NAME: of the first JSON object in `out`, as compact JSON.
 field() { sed -n "s/\"conflicts\":.*//; 1s/.*\"$1\": \(\[[^]]*\]\|[^,}]*\).*/\1/p" out; }
 
-@test "the verdict for a person" {
-    "$ccsim" check 'r1(x) r2(y) w1(y) w2(x) c1 c2' >out
+@test "the summary has the verdicts, the graph and the anomalies, and no phenomena or levels" {
+    "$ccsim" check 'r1(x) r2(x) w1(x) w2(x) c1 c2' >out
+    unwrapped | grep -F 'conflict-serializable no, cycle T1 -> T2 -> T1 view-serializable no'
+    unwrapped | grep -F 'recoverable, cascadeless, not strict T2 overwrote x'
+    unwrapped | grep -F 'T2 -> T1: r2(x) before w1(x) anomalies lost update (P4, G-single): T2 read x'
+    absent 'P0\|COMMITTED' out
+    "$ccsim" check 'sl1(x) r1(x) u1(x) xl1(y) w1(y) c1' >out
+    unwrapped | grep -F 'locking legal, not two-phase T1 locks y (xl1(y), step 4)'
+}
+
+@test "the summary drops reasons to fit 15 lines of 80 columns, and keeps every edge" {
+    for steps in 'sl1(x) r1(x) u1(x) xl2(x) w2(x) w2(y) u2(x) sl1(y) r1(y) r3(y) w3(x) w1(x)' \
+        "$(echo r{1..5}'(x)' w{1..5}'(x)' w{5..1}'(y)' r{1..5}'(y)')"; do
+        "$ccsim" check "$steps" >out
+        [ "$(wc -l <out)" -le 15 ]
+        [ "$(wc -L <out)" -le 80 ]
+    done
+    unwrapped | grep -F 'T1->T2,T3,T4,T5; T2->T1,T3,T4,T5; T3->T1,T2,T4,T5; T4->T1,T2,T3,T5; T5->T1,T2,T3,T4 '
+}
+
+@test "the whole report for a person" {
+    "$ccsim" check --all 'r1(x) r2(y) w1(y) w2(x) c1 c2' >out
     grep -Fx 'r1(x) r2(y) w1(y) w2(x) c1 c2' out
     grep -Fx '2 committed' out
     unwrapped | grep -F 'conflict-serializable no the cycle T1 -> T2 -> T1: write skew (A5B, G2-item), see below'
@@ -38,17 +58,17 @@ field() { sed -n "s/\"conflicts\":.*//; 1s/.*\"$1\": \(\[[^]]*\]\|[^,}]*\).*/\1/
 }
 
 @test "reasons name who did what to whom" {
-    "$ccsim" check 'w1(x) r2(x) c2 a1' >out
+    "$ccsim" check --all 'w1(x) r2(x) c2 a1' >out
     unwrapped | grep -F 'recoverable no T2 read x from T1 and committed, but T1 was rolled back'
     unwrapped | grep -F 'cascadeless no T2 read x from T1, which had not committed (r2(x), step 2)'
-    "$ccsim" check 'w1(x) r2(x) c2 c1' >out
+    "$ccsim" check --all 'w1(x) r2(x) c2 c1' >out
     unwrapped | grep -F 'recoverable no T2 read x from T1 and committed before T1 did'
 }
 
 @test "view-serializability speaks of transactions, not of single writes" {
-    "$ccsim" check 'w1(x) r2(x) w1(x) c1 c2' >out
+    "$ccsim" check --all 'w1(x) r2(x) w1(x) c1 c2' >out
     unwrapped | grep -F 'view-serializable yes in the serial order T1 T2, every read sees the same writer'
-    "$ccsim" check 'r1(x) r2(x) w1(x) w2(x)' >out
+    "$ccsim" check --all 'r1(x) r2(x) w1(x) w2(x)' >out
     unwrapped | grep -F 'view-serializable no no serial order has the same reads and the same last writes'
     "$ccsim" help view-serializable >out
     unwrapped | grep -F 'can be so only with blind writes'
@@ -149,7 +169,7 @@ END
     printf 'r1(x) c1\nw1(x) r2(x) c2 a1\n' >two.txt
     run "$ccsim" check --require rc two.txt
     [ "$status" -eq 1 ]
-    grep -q 'READ COMMITTED, as required, does not allow it: aborted read' <<<"$output"
+    grep -q 'READ COMMITTED does not allow it' <<<"$output"
 }
 
 @test "mistakes are all told, with file, line and column" {
@@ -167,7 +187,7 @@ bad.txt:4:4: y is a row, and q needs a predicate; did you mean r1(y)?' bad.txt
     says 2 'schedule:1:10: T1 has committed. Use another transaction number for later steps' 'r1(x) c1 r1(x)'
     says 2 'schedule:1:10: T1 has been rolled back. To restart it, write b1' 'r1(x) a1 r1(x) c1 w2(y) a2 b2 c2'
     says 2 'schedule:1:7: T1 has begun already' 'r1(x) b1 c1'
-    "$ccsim" check 'w1(x) a1 b1 w1(x) c1' | grep -Fx '1 committed, 1 rolled back'
+    "$ccsim" check --all 'w1(x) a1 b1 w1(x) c1' | grep -Fx '1 committed, 1 rolled back'
 }
 
 @test "bad usage" {

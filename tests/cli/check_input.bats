@@ -13,10 +13,10 @@ gives() {
 }
 
 @test "textbook exercises get the textbook's answers" {
-    gives 1 'conflict-serializable no the cycle T1 -> T2 -> T1' check --require ser 'w1(X) w2(X) w2(Y) w1(Y)'
-    gives 0 'no the cycle T1 -> T2 -> T1' check 'r1(A) r2(A) r1(B) r2(B) r3(B) w1(A) w2(B)'
+    gives 1 'conflict-serializable no, cycle T1 -> T2 -> T1' check --require ser 'w1(X) w2(X) w2(Y) w1(Y)'
+    gives 0 'no, cycle T1 -> T2 -> T1' check 'r1(A) r2(A) r1(B) r2(B) r3(B) w1(A) w2(B)'
     gives 0 'warning: the predicate A matches no row' check 'q1(A) q2(A) q1(B) q2(B) q3(B) w1(A) w2(B)'
-    gives 0 'strict yes' check 'r1(X); r2(Z); r1(Z); r3(X); r3(Y); w1(X); c1; w3(Y); c3; r2(Y); w2(Z); w2(Y); c2;'
+    gives 0 'cascadeless, strict' check 'r1(X); r2(Z); r1(Z); r3(X); r3(Y); w1(X); c1; w3(Y); c3; r2(Y); w2(Z); w2(Y); c2;'
 }
 
 @test "check and play read the same forms and show how" {
@@ -55,7 +55,7 @@ gives() {
 @test "skipped rows are not judged, and fail a required level" {
     steps='u1(x) u2(x):skip c1 c2'
     gives 0 'conflict-serializable not judged' check "$steps"
-    gives 1 'SERIALIZABLE is required, but was not judged' check --require ser "$steps"
+    gives 1 'SERIALIZABLE is required, but was not judged' check --all --require ser "$steps"
     gives 0 'u2(x):skip skipped locked rows' check --require rc "$steps"
     gives 0 '"conflict_serializable": null' check --json "$steps"
     gives 1 '"levels_not_judged": ["rr", "si", "ser"], "required": "si", "satisfied": false' \
@@ -63,8 +63,8 @@ gives() {
 }
 
 @test "a yes names its assumption" {
-    gives 0 'recoverable yes assuming that the commits come last' check --require ser 'w1(x) r2(x)'
-    gives 0 'serializable yes assuming that T2 never commits' check 'r1(x) r2(x) w1(x) w2(x) c1'
+    gives 0 'recoverable yes assuming that the commits come last' check --all --require ser 'w1(x) r2(x)'
+    gives 0 'serializable yes assuming that T2 never commits' check --all 'r1(x) r2(x) w1(x) w2(x) c1'
     gives 0 'Note: T2 never ended' check 'r1(x) r2(x) c1'
     gives 0 '"caveats": [{"kind": "unfinished"' check --json 'r1(x) r2(x) c1'
 }
@@ -85,7 +85,7 @@ gives() {
 
 @test "the report and its warnings fit 80 columns" {
     for steps in 'r1(x) c1' 'r1(x) r2(y) w1(y) w2(x) d3(P)' 'u1(x) u2(x):skip w3(y) a3 r4(x) c1 c2'; do
-        COLUMNS=80 "$ccsim" check "$steps" >out 2>&1
+        COLUMNS=80 "$ccsim" check --all "$steps" >out 2>&1
         [ "$(wc -L <out)" -le 80 ]
     done
 }

@@ -16,7 +16,7 @@ says() { "$ccsim" "$@" | tr -s ' \n' ' '; }
 chances() { "$ccsim" play "$@" --json | jq -r '[.depends_on[].kind] | join(" ")'; }
 
 @test "the levels have one answer by locks and one by outcome" {
-    says check 'w1(A) r2(A) w2(A) c1 c2' --require ser >out
+    says check --all 'w1(A) r2(A) w2(A) c1 c2' --require ser >out
     grep -F 'by locks (Berenson et al.): none. The locks of every level prevent the dirty write (P0).' out
     grep -F 'by outcome (Adya): READ UNCOMMITTED, READ COMMITTED, REPEATABLE READ, SERIALIZABLE.' out
     printf '%s\n' 'w1(x) r2(x) c1 c2' 'r1(x) w2(x) c1 c2' 'q1(P) i2(z) c1 c2' 'w1(x) c1 w2(x) c2' >all.txt
@@ -26,7 +26,7 @@ chances() { "$ccsim" play "$@" --json | jq -r '[.depends_on[].kind] | join(" ")'
 @test "a write that builds on the previous value loses no update" {
     for write in 'w2(x,-=1)' 'w2(x,@x-1)' 'r2(x) w2(x,$x-1)' 'p2(s) w2(x,5) f2(s) w2(x,-=1)' 'w2(x,-=1) w2(x,-=1)'; do
         schedule="r1(x) r2(x) w1(x,-=1) c1 $write c2"
-        says check "$schedule" >out
+        says check --all "$schedule" >out
         grep -F 'both updates count, but T2 acted on a stale read' out
         [ "$(grep -c 'lost update' out)" -eq 0 ]
         says play "$schedule" -a postgres-rc | grep -F 'update after a stale read (G-single)'
@@ -38,7 +38,7 @@ chances() { "$ccsim" play "$@" --json | jq -r '[.depends_on[].kind] | join(" ")'
 @test "a write that replaces the value still loses an update" {
     for write in 'w2(x,$x-1)' 'w2(x,5) w2(x,-=1)' 'w2(x,-=1) w2(x,$x)' 'w2(x,@y)'; do
         schedule="r1(x) r2(x) w1(x,-=1) c1 $write c2"
-        says check "$schedule" | grep -F 'lost update (P4, G-single): T2 read x'
+        says check --all "$schedule" | grep -F 'lost update (P4, G-single): T2 read x'
         says play "$schedule" -a postgres-rc | grep -F 'lost update (P4, G-single): T2 read x'
     done
     says play 'r2(x) w1(x,5) c1 r2(x) w2(x,$x+1) c2' -a innodb-rr | grep -F 'lost update (P4'
@@ -79,15 +79,15 @@ END
 }
 
 @test "an answer that depends on added commits says when it would change" {
-    says check 'w1(x) r2(x) r1(y)' >out
+    says check --all 'w1(x) r2(x) r1(y)' >out
     grep 'recoverable no assuming that the commits come last: [^;]*; yes if T1 commits before T2' out
     grep -F 'no other placing of the commits makes it cascadeless' out
-    says check 'w1(x) r2(x)' >out
+    says check --all 'w1(x) r2(x)' >out
     grep -F 'no if T2 commits before T1' out
     grep 'cascadeless no assuming [^;]*; yes if each transaction commits right after its last step' out
-    says check 'w1(x) w2(y) r1(y) r2(x)' | grep -F 'no other placing of the commits makes it recoverable'
+    says check --all 'w1(x) w2(y) r1(y) r2(x)' | grep -F 'no other placing of the commits makes it recoverable'
     says play 'w1(x) r2(x) w3(y) r1(y)' -a none | grep -F 'recoverable: yes if the commits come in the order T3 T1 T2'
-    [ "$(says check 'w1(x) r2(x) c2 c1' | grep -c 'assuming\|yes if')" -eq 0 ]
+    [ "$(says check --all 'w1(x) r2(x) c2 c1' | grep -c 'assuming\|yes if')" -eq 0 ]
 }
 
 @test "a play says both outcomes if the pace decides" {
@@ -106,10 +106,10 @@ END
 
 @test "a required level names the anomaly by its most specific name" {
     for level in rr si ser; do
-        says check 'r1(x) r2(x) w1(x) c1 w2(x) c2' --require "$level" | grep 'does not allow it: lost update (P4, G-single): '
+        says check --all 'r1(x) r2(x) w1(x) c1 w2(x) c2' --require "$level" | grep 'does not allow it: lost update (P4, G-single): '
     done
-    says check 'r1(x) r2(y) w1(y) w2(x) c1 c2' --require ser | grep 'does not allow it: write skew (A5B, G2-item): '
-    says check 'r1(x) w2(x) w2(y) c2 r1(y) c1' --require ser | grep 'does not allow it: read skew (A5A, G-single): '
+    says check --all 'r1(x) r2(y) w1(y) w2(x) c1 c2' --require ser | grep 'does not allow it: write skew (A5B, G2-item): '
+    says check --all 'r1(x) w2(x) w2(y) c2 r1(y) c1' --require ser | grep 'does not allow it: read skew (A5A, G-single): '
 }
 
 @test "a play says if the order of wakes or purge decides" {

@@ -18,7 +18,7 @@ refused() {
 
 @test "lock steps: the offending step is named, and all steps are counted" {
     schedule='sl1(A) r1(A) u1(A) xl2(A) w2(A) xl2(B) w2(B) c2 sl1(B) r1(B) c1'
-    "$ccsim" check "$schedule" >out
+    "$ccsim" check --all "$schedule" >out
     has "$schedule"
     has 'legal yes'
     has 'two-phase no T1 locks B (sl1(B), step 9) after it has released a lock (u1(A), step 3)'
@@ -63,7 +63,7 @@ END
 }
 
 @test "all serial orders, up to 24" {
-    "$ccsim" check 'w1(x) r2(y) r3(x)' >out
+    "$ccsim" check --all 'w1(x) r2(y) r3(x)' >out
     has 'serial orders: 3 T1 T2 T3 T1 T3 T2 T2 T1 T3'
     "$ccsim" check --json 'r1(x) r2(x) r3(x) r4(x) r5(x)' >out
     [ "$(jq -c '[(.equivalent_orders | length), .more_orders]' out)" = '[24,true]' ]

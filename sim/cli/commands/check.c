@@ -24,6 +24,7 @@ enum {
     KEY_JSON = 256,
     KEY_DOT,
     KEY_BRIEF,
+    KEY_ALL,
     KEY_REQUIRE,
     KEY_INIT,
     KEY_PRED,
@@ -34,7 +35,7 @@ enum {
 
 struct check {
     const char *command, *argument;
-    bool as_json, as_dot, is_brief, show_input;
+    bool as_json, as_dot, is_brief, shows_all, show_input;
     int required; /* enum judge_level, or -1 */
     VECTOR(const char *) inits;
     VECTOR(const char *) predicates;
@@ -226,8 +227,10 @@ static int judge_one(const struct check *check, const struct schedule_book *book
         }
         if (check->is_brief) {
             check_brief(schedule, &verdict, &out);
-        } else {
+        } else if (check->shows_all) {
             check_text(schedule, text_string(&written), &verdict, check->required, &out);
+        } else {
+            check_summary(schedule, text_string(&written), &verdict, check->required, &out);
         }
         fputs(text_string(&out), stdout);
     }
@@ -245,7 +248,8 @@ static int judge_book(const struct check *check, const struct schedule_book *boo
         result = one > result ? one : result;
     }
     if (result != LAB_USAGE && !check->as_json && !check->as_dot && !check->is_brief) {
-        puts("\n`ccsim help WORD' explains a word or a code, such as cascadeless or P2.");
+        puts(check->shows_all ? "\n`ccsim help WORD' explains a word or a code, such as cascadeless or P2."
+                              : "--all adds reasons, phenomena and levels. `ccsim help WORD' explains a word.");
     }
     return result;
 }
@@ -302,6 +306,7 @@ static error_t take(int key, char *argument, struct argp_state *state) {
     case KEY_JSON: check->as_json = true; return 0;
     case KEY_SHOW_INPUT: check->show_input = true; return 0;
     case KEY_BRIEF: check->is_brief = true; return 0;
+    case KEY_ALL: check->shows_all = true; return 0;
     case KEY_DOT: check->as_dot = true; return 0;
     case KEY_REQUIRE: take_level(check, argument); return 0;
     case KEY_INIT: vector_push(&check->inits, argument); return 0;
@@ -318,6 +323,9 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option check_options[] = {
+    {.name = "all",
+     .key = KEY_ALL,
+     .doc = "also print every reason, the serial orders, the phenomena and the isolation levels"},
     {.name = "brief", .key = KEY_BRIEF, .doc = "answer in three lines"},
     {.name = "json", .key = KEY_JSON, .doc = "print one line of JSON for each schedule"},
     {.name = "dot",
@@ -341,7 +349,7 @@ const struct argp cli_check_parser = {
     .parser = take,
     .args_doc = "SCHEDULE|NAME|FILE|-",
     .doc = "Judges whether a written schedule is serializable, recoverable and strict, and names its "
-           "anomalies. Each answer comes with its reason. `-' reads standard input; a file holds one "
+           "anomalies. --all gives the reason for each answer. `-' reads standard input; a file holds one "
            "schedule on each line, one step on each line, or a table with one column per transaction. "
            "`ccsim list schedules' shows the names of the prepared schedules."
            "\v"
@@ -367,6 +375,9 @@ int cli_check(int argc, char **argv) {
     }
     if (check.is_brief && (check.as_json || check.as_dot || check.show_input)) {
         cli_bad_usage(check.command, "use --brief without --json, --dot and --show-input");
+    }
+    if (check.is_brief && check.shows_all) {
+        cli_bad_usage(check.command, "use --brief or --all, not both");
     }
     if (check.show_input && (check.as_json || check.as_dot || check.required >= 0)) {
         cli_bad_usage(check.command, "--show-input judges nothing. Use it without --json, --dot and --require");

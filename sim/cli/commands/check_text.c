@@ -173,6 +173,8 @@ static void add_locking(struct text *out, const struct schedule *schedule) {
 struct edges {
     struct text *out;
     size_t count;
+    bool has_steps; /* in the summary */
+    int64_t from;   /* of the summary's last edge */
 };
 
 static void add_edge(int64_t from, int64_t to, const char *steps, void *user) {
@@ -355,15 +357,17 @@ static void add_brief_order(struct text *out, const struct verdict *verdict) {
     vector_free(&orders.numbers);
 }
 
-/* Each class implies the one before it, so the list ends at the first "not". */
-static void add_brief_rollbacks(struct text *out, const struct verdict *verdict) {
-    bool holds = true, depends = false;
-    for (enum judge_property p = JUDGE_RECOVERABLE; p < JUDGE_PROPERTIES && holds; p++) {
-        holds = verdict->properties[p] == JUDGE_YES;
+/* Each class implies the one before it, so the list ends at the first "not". Returns that class, or JUDGE_PROPERTIES. */
+static enum judge_property add_brief_rollbacks(struct text *out, const struct verdict *verdict) {
+    enum judge_property broken = JUDGE_PROPERTIES;
+    bool depends = false;
+    for (enum judge_property p = JUDGE_RECOVERABLE; p < broken; p++) {
+        broken = verdict->properties[p] == JUDGE_YES ? broken : p;
         depends |= verdict->otherwise[p].length > 0;
-        text_add(out, "%s%s%s", p > JUDGE_RECOVERABLE ? ", " : "", holds ? "" : "not ", property_texts[p].name);
+        text_add(out, "%s%s%s", p > JUDGE_RECOVERABLE ? ", " : "", p == broken ? "not " : "", property_texts[p].name);
     }
     text_add(out, depends ? " (assuming that the commits come last)" : "");
+    return broken;
 }
 
 static void add_brief_locks(struct text *out, const struct schedule *schedule, bool has_added_commits) {
@@ -411,4 +415,112 @@ void check_brief(const struct schedule *schedule, const struct verdict *verdict,
         add_brief_anomalies(out, verdict);
     }
     text_add(out, "\n");
+}
+
+/* --- the summary --- */
+
+enum { SUMMARY_LINES = 14, SUMMARY_MARGIN = 23 }; /* the command adds a 15th line */
+
+/* Each level adds to the one before it. The summary has the highest level that fits. */
+enum detail { DETAIL_ANSWERS, DETAIL_INPUT, DETAIL_LOCKS, DETAIL_ANOMALIES, DETAIL_ROLLBACKS, DETAIL_EDGES };
+
+/* Adds the lines of `words` beside the label, and frees them. */
+static void add_row(struct text *out, const char *label, struct text *words) {
+    for (char *rest = words->bytes, *line; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0'; label = "") {
+        text_add(out, "%s", label);
+        add_wrapped(out, strlen(label), SUMMARY_MARGIN, line);
+    }
+    text_free(words);
+}
+
+static void add_summary_edge(int64_t from, int64_t to, const char *steps, void *user) {
+    struct edges *edges = user;
+    if (edges->count++ >= EDGES_SHOWN) {
+        text_add(edges->out, edges->count == EDGES_SHOWN + 1 ? " ... (--dot prints all edges)" : "");
+    } else if (edges->has_steps) {
+        text_add(edges->out, "T%" PRId64 " -> T%" PRId64 ": %s\n", from, to, steps);
+    } else if (edges->count > 1 && from == edges->from) {
+        text_add(edges->out, ",T%" PRId64, to);
+    } else {
+        text_add(edges->out, "%sT%" PRId64 "->T%" PRId64, edges->count > 1 ? "; " : "", from, to);
+    }
+    edges->from = from;
+}
+
+static void add_summary_locks(struct text *out, const struct schedule *schedule, enum detail detail) {
+    struct lock_verdict locks;
+    struct text reasons = {0};
+    lock_steps_judge(&locks, schedule);
+    for (int rule = LOCK_RULE_LEGAL; rule < LOCK_RULES; rule++) {
+        if ((rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS) && locks.broken_at[rule - 1] > 0) {
+            continue;
+        }
+        bool holds = locks.broken_at[rule] == 0;
+        text_add(out, "%s%s%s", rule > LOCK_RULE_LEGAL ? ", " : "", holds ? "" : "not ", lock_rule_names[rule]);
+        if (!holds && detail >= DETAIL_LOCKS) {
+            text_add(&reasons, "\n%s", text_string(&locks.reasons[rule]));
+        } else if (!holds) {
+            text_add(out, " (step %" PRIu32 ")", locks.broken_at[rule]);
+        }
+    }
+    text_add(out, "%s", text_string(&reasons));
+    text_free(&reasons);
+    lock_verdict_free(&locks);
+}
+
+static void add_summary(struct text *out, const struct schedule *schedule, const struct verdict *verdict, int required,
+                        enum detail detail) {
+    static const char *const answers[] = {"no", "yes", "not judged"};
+    struct text words = {0};
+    add_brief_order(&words, verdict);
+    add_row(out, "conflict-serializable", &words);
+    text_add(&words, "%s", answers[verdict_answer(verdict, JUDGE_VIEW_SERIALIZABLE)]);
+    add_row(out, "view-serializable", &words);
+    enum judge_property broken = add_brief_rollbacks(&words, verdict);
+    if (broken < JUDGE_PROPERTIES && detail >= DETAIL_ROLLBACKS) {
+        text_add(&words, "\n%s", check_reason(verdict, broken));
+    }
+    add_row(out, "rollbacks", &words);
+    if (schedule->lock_count > 0) {
+        add_summary_locks(&words, schedule, detail);
+        add_row(out, "locking", &words);
+    }
+    judge_each_conflict(schedule, add_summary_edge,
+                        &(struct edges){.out = &words, .has_steps = detail >= DETAIL_EDGES});
+    text_add(&words, words.length == 0 ? "no conflicts" : "");
+    add_row(out, schedule->step_count > JUDGE_PAIRS_MAX ? "adjacent conflicts" : "conflict graph", &words);
+    if (detail >= DETAIL_ANOMALIES) {
+        findings_add_anomalies(verdict, &words);
+    }
+    if (words.length == 0) {
+        add_brief_anomalies(&words, verdict);
+    }
+    add_row(out, "anomalies", &words);
+    if (required >= 0) {
+        static const char *const endings[] = {"does not allow it", "allows it", "was not judged"};
+        text_add(&words, "%s %s", level_titles[required],
+                 endings[check_level_answer(verdict, (enum judge_level)required)]);
+        add_row(out, "required level", &words);
+    }
+}
+
+void check_summary(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
+                   struct text *out) {
+    size_t lines = SIZE_MAX;
+    /* Each try searches the conflicts again, and the steps of a long schedule never fit. */
+    int detail = schedule->step_count > JUDGE_PAIRS_MAX ? DETAIL_ANSWERS : DETAIL_EDGES;
+    for (; detail >= DETAIL_ANSWERS && lines > SUMMARY_LINES; detail--) {
+        text_clear(out);
+        if (detail >= DETAIL_INPUT) {
+            add_wrapped(out, 0, 0, written);
+        }
+        add_summary(out, schedule, verdict, required, (enum detail)detail);
+        if (detail >= DETAIL_INPUT) {
+            add_caveats(out, &verdict->caveats);
+        }
+        lines = 0;
+        for (size_t i = 0; i < out->length; i++) {
+            lines += out->bytes[i] == '\n';
+        }
+    }
 }

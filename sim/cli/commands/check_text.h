@@ -19,6 +19,9 @@ const char *check_reason(const struct verdict *verdict, enum judge_property prop
 /* Adds the whole report. `written` holds the steps. `required` is an enum judge_level, or -1. */
 void check_text(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
                 struct text *out);
+/* Fills `out` with the verdicts, the conflict graph and the anomalies, and with the reasons that fit into 14 lines. */
+void check_summary(const struct schedule *schedule, const char *written, const struct verdict *verdict, int required,
+                   struct text *out);
 
 /* Adds three lines: serializability, rollbacks, and the lock steps or else the anomalies. */
 void check_brief(const struct schedule *schedule, const struct verdict *verdict, struct text *out);

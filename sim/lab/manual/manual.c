@@ -342,7 +342,7 @@ static void add_judged(const struct anomaly_text *judged, struct text *out) {
     struct text example = {0};
     text_add(out, "%s, %s\n", judged->name, judged->title);
     manual_add_paragraph(judged->paragraph, out);
-    text_add(&example, "Example: ccsim check '%s'", judged->example);
+    text_add(&example, "Example: ccsim check --all '%s'", judged->example);
     manual_add_paragraph(text_string(&example), out);
     text_free(&example);
 }
