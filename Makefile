@@ -83,14 +83,14 @@ test check-long: ## install what is missing, build, run the test suite (check-lo
 page: ## install what is missing, build the simulator as one web page: page/ccsim.html
 	@scripts/setup.sh page
 	@+$(MAKE) --no-print-directory page/ccsim.html
-check-page: page ## compare the page with the program, and test it in Chromium and Firefox
+check-page: page/node_modules/.tools ## compare the page with the program, and test it in Chromium and Firefox
 	@scripts/setup.sh browsers
 	@+$(MAKE) --no-print-directory all
 	@scripts/test_page.sh $(BUILD)
-bench-page: page ## measure the speed of the page against its limits
+bench-page: page/node_modules/.tools ## measure the speed of the page against its limits
 	@scripts/setup.sh browsers
 	page/node_modules/.bin/tsx page/tests/browser_bench.ts
-lint-page: page ## tsc, eslint and prettier on the page's sources and tests
+lint-page: page/node_modules/.tools ## tsc, eslint and prettier on the page's sources and tests
 	cd page && npm run --silent lint
 
 .PHONY: programs runner

@@ -21,9 +21,13 @@ PAGE_FILES := $(filter-out page/tests/%,$(foreach kind,ts css mjs,$(call below,p
 page/ccsim.html: $(WASM_BUILD)/ccsim.wasm $(PAGE_FILES) $(WASM_BUILD)/files page/node_modules/.installed
 	$(call say,bundle)node page/bundle.mjs $< $@
 # A copy of the lock file records what is installed. A checkout that changes only its time installs nothing.
+# $(call npm_install,FLAG) replaces node_modules. The linters and browser drivers are the devDependencies.
+npm_install = @cmp -s page/package-lock.json $@ || { rm -rf $(@D) && (cd page && npm ci $(1) --ignore-scripts --no-audit --no-fund) && \
+              cp page/package-lock.json $(@D)/.installed && cp page/package-lock.json $@; }
 page/node_modules/.installed: force
-	@cmp -s page/package-lock.json $@ || { rm -rf $(@D) && (cd page && npm ci --ignore-scripts --no-audit --no-fund) && \
-	    cp page/package-lock.json $@; }
+	$(call npm_install,--omit=dev)
+page/node_modules/.tools: page
+	$(call npm_install,--include=dev)
 $(WASM_BUILD)/files: force
 	$(call remember,$(PAGE_FILES))
 

@@ -16,8 +16,8 @@
 # Works as root or through sudo. Asks first when a person is at the terminal.
 set -eu
 
-build=(gcc libc6-dev make libgsl-dev libinih-dev libjansson-dev uthash-dev gnuplot-nox fonts-dejavu-core fontconfig
-    libpq-dev libsqlite3-dev)
+base=(make libc6-dev libgsl-dev libinih-dev libjansson-dev uthash-dev)
+build=(gcc "${base[@]}" gnuplot-nox fonts-dejavu-core fontconfig libpq-dev libsqlite3-dev)
 # Installing MariaDB's header would remove Oracle's.
 [ -e /usr/include/mysql/mysql.h ] && [ ! -e /usr/include/mariadb/mysql.h ] || build+=(libmariadb-dev)
 test=(libcmocka-dev bats datamash miller shellcheck clang clang-tidy clang-format cppcheck valgrind gcovr graphviz
@@ -54,7 +54,7 @@ install_mysql() {
 case "${1-}" in
 build) wanted=("${build[@]}") ;;
 test) wanted=("${build[@]}" "${test[@]}") ;;
-page) wanted=("${build[@]}" "${page[@]}") ;;
+page) wanted=("${base[@]}" "${page[@]}") ;;
 browsers) wanted=("${build[@]}" "${browsers[@]}") ;;
 cluster) wanted=("${build[@]}" "${cluster[@]}") ;;
 postgres) wanted=("${build[@]}" "${postgres[@]}") ;;

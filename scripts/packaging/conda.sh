@@ -18,7 +18,11 @@ trap 'rm -rf "$scratch"' EXIT
 mkdir "$scratch/extras"
 cp /usr/include/{ini,uthash}.h "$(gcc -print-file-name=libinih.a)" "$scratch/extras"
 cp /usr/share/doc/libinih-dev/copyright "$scratch/extras/LICENSE.inih"
-[ ! -e page/ccsim.html ] || cp page/ccsim.html "$scratch/extras"
+export CCSIM_HAS_PAGE=no
+if [ -e page/ccsim.html ]; then
+    cp page/ccsim.html "$scratch/extras"
+    CCSIM_HAS_PAGE=yes
+fi
 
 # The variables of the calling make must not reach the recipe's make.
 unset MAKEFLAGS MFLAGS MAKELEVEL

@@ -20,16 +20,17 @@ conda: all ## build and test a conda package in build/packages/conda; needs ratt
 
 check-packages: ## install ccsim from the Debian package, the archive and a git URL, and compare the results
 	@scripts/setup.sh check-packages
+	@+$(MAKE) --no-print-directory page
 	@+$(MAKE) --no-print-directory deb archive
 	@scripts/test.sh $(BUILD) $(JOBS) $(addprefix tests/packages/,git_url.bats deb.bats archive.bats)
 check-promises: ## check that the interface and the stored results of the last release still work
 	@scripts/setup.sh test
 	@+$(MAKE) --no-print-directory all
 	@scripts/test.sh $(BUILD) $(JOBS) tests/release/*.bats
-release: all ## check versions, promises, docs and packages; publishes and tags nothing
+release: all ## check versions, promises, docs and packages, each with the web page; publishes and tags nothing
 	@scripts/packaging/check_version.sh $(BUILD)/ccsim
 	@rm -rf $(PACKAGES)
-	@+set -e; for target in check-promises test page check-packages conda; do $(MAKE) --no-print-directory $$target; done
+	@+set -e; for target in check-promises test check-packages conda; do $(MAKE) --no-print-directory $$target; done
 	@cd $(PACKAGES) && sha256sum *.deb *.tar.gz conda/*/*.conda > SHA256SUMS && cat SHA256SUMS
 	@echo "$$($(BUILD)/ccsim --version) passed all checks. The packages are in $(PACKAGES). Nothing was published or tagged."
 

@@ -15,6 +15,7 @@ installed() { env -i -C "$folder" PATH="$prefix/bin:$PATH" "$@"; }
 @test "hot_row gives the table, CSV files and figures of the checkout" { hot_row_equals_checkout; }
 @test "schedules and experiments are found by name" { finds_schedules_and_experiments; }
 @test "SQL examples are played and explored" { plays_and_explores_sql_examples; }
+@test "the web page is installed, and --html finds it" { has_web_page; }
 @test "man pages and completion are installed" { has_man_pages_and_completion; }
 
 @test "the program loads no library" {

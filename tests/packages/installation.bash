@@ -43,6 +43,11 @@ plays_and_explores_sql_examples() {
     done
 }
 
+has_web_page() {
+    cmp "$checkout/page/ccsim.html" "$prefix/share/ccsim/ccsim.html"
+    installed ccsim play last_seat --html lesson.html
+}
+
 has_man_pages_and_completion() {
     local page
     for page in ccsim ccsim-{run,plan,play,check,list,copy}; do

@@ -1,4 +1,4 @@
-# The recipe for rattler-build. `make conda` sets the two variables and builds it.
+# The recipe for rattler-build. `make conda` sets the variables and builds it.
 package:
   name: ccsim
   version: ${{ env.get("CCSIM_VERSION") }}
@@ -37,6 +37,8 @@ tests:
       files:
         - share/man/man1/ccsim-run.1
         - share/bash-completion/completions/ccsim
+        - if: env.get("CCSIM_HAS_PAGE") == "yes"
+          then: share/ccsim/ccsim.html
   - files:
       source:
         - tests/golden/hot_row.*
