@@ -30,7 +30,7 @@ cell() { awk -F, -v name="$1" 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i } 
 @test "the wait-for graph finds a cycle over several sites" {
     "$ccsim" trace "${config%/*}/timeline.ini" -o out --no-plot --set sites.count=8 --set sites.round_trip=2ms \
         --set '2pl.detect=after(10s)' --from 8s
-    [ "$(grep -c penwidth out/waits.dot)" -ge 2 ]
+    [ "$(grep -c 'penwidth=4]' out/waits.dot)" -ge 2 ]
 }
 
 @test "the metrics of several sites are empty with one site" {

@@ -14,6 +14,11 @@ refused() {
     [ ! -e results ]
 }
 
+@test "markup in a title stays text in the wait-for graph" {
+    "$ccsim" trace timeline -o out -f svg --set 'experiment.title=<i> &lt; \G'
+    grep -F '&lt;i&gt; &amp;lt; \G' out/waits.svg
+}
+
 @test "timeline and graph, each as svg and png, the same every time" {
     trace -o one >list
     trace -o two --no-plot >/dev/null
@@ -30,8 +35,8 @@ refused() {
 
 @test "the deadlock that the config promises is on the graph" {
     trace -o out --no-plot >/dev/null
-    [ "$(grep -c penwidth out/waits.dot)" -ge 2 ]
-    [ "$(grep -c deadlocked out/timeline.gp)" -eq "$(grep -c penwidth out/waits.dot)" ]
+    [ "$(grep -c 'penwidth=4]' out/waits.dot)" -ge 2 ]
+    [ "$(grep -c deadlocked out/timeline.gp)" -eq "$(grep -c 'penwidth=4]' out/waits.dot)" ]
     grep -q ',abort,.*deadlock$' out/trace.csv
 }
 

@@ -40,7 +40,7 @@ static void two_take_turns_at_a_row(void **state) {
                                            "2,T2.1,1,commit,4.000000,4.000000,,,,\n"
                                            "1,T1.2,1,wait,2.000000,4.000000,counters 1,T2.1,2,\n");
     timeline_graph(&trace, &graph);
-    assert_contains(text_string(&graph), "\"T2.1\" -> \"T1.1\" [label=\"counters 1\"]");
+    assert_contains(text_string(&graph), "\"T2.1\" ->  \"counters 1 of T1.1\"");
     assert_int_equal(trace.edges.count, 1);
     text_free(&csv);
     text_free(&graph);
@@ -84,7 +84,7 @@ static void too_many_spans_are_said(void **state) {
     trace_free(&trace);
 }
 
-/* Two wait for each other; a third, behind them, is on no cycle. */
+/* Two wait for each other; a third, behind them, is on no cycle. Its wait within the queue is left out. */
 static void a_cycle_is_thick(void **state) {
     (void)state;
     struct trace trace = {.at_ns = 0};
@@ -93,14 +93,19 @@ static void a_cycle_is_thick(void **state) {
                             c = {.terminal = 3, .number = 9, .lane = 3};
     vector_push(&trace.edges, ((struct trace_edge){a, b, "rows", 1}));
     vector_push(&trace.edges, ((struct trace_edge){b, a, "rows", 2}));
+    vector_push(&trace.edges, ((struct trace_edge){c, b, "rows", 1}));
     vector_push(&trace.edges, ((struct trace_edge){c, a, "rows", 1}));
     for (int lane = 0; lane < 3; lane++) {
         vector_push(&trace.open, (struct trace_open){0});
     }
     timeline_graph(&trace, &graph);
-    assert_contains(text_string(&graph), "\"T1.7\" -> \"T2.8\" [label=\"rows 1\", style=bold");
-    assert_contains(text_string(&graph), "\"T2.8\" -> \"T1.7\" [label=\"rows 2\", style=bold");
-    assert_contains(text_string(&graph), "\"T3.9\" -> \"T1.7\" [label=\"rows 1\"];");
+    const char *dot = text_string(&graph);
+    assert_contains(dot, "\"T1.7\" ->  \"rows 1 of T2.8\" [color=\"#0072b2\", dir=none, penwidth=4]");
+    assert_contains(dot, "\"rows 1 of T2.8\" [label=\"rows 1\", color=\"#6236c9\"]");
+    assert_contains(dot, "\"rows 1 of T2.8\" ->  \"T2.8\" [penwidth=4, color=\"#0072b2\"]");
+    assert_contains(dot, "\"T3.9\" ->  \"rows 1 of T2.8\" [color=\"#9c5c00\"]");
+    assert_contains(dot, "<b>deadlock</b>");
+    assert_null(strstr(dot, "rows 1 of T1.7"));
     text_free(&graph);
     trace_free(&trace);
 }

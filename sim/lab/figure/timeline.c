@@ -2,8 +2,11 @@
 #include "sim/lab/figure/timeline.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "sim/lab/config/look.h"
 #include "sim/lab/csv/rows.h"
 #include "sim/play/sql_show/sql_show.h"
 
@@ -104,53 +107,127 @@ static bool on_cycle(const struct trace *trace, const struct trace_edge *edge, u
     return found;
 }
 
-static void add_node(const struct trace_name *name, bool waits, struct text *out) {
-    struct text word = {0};
-    add_name(name, &word);
-    text_add(out, "  \"%s\"%s;\n", text_string(&word),
-             waits ? " [style=filled, fillcolor=\"#F6C7A6\"]" : " [style=\"filled,bold\", fillcolor=\"#A6CEE3\"]");
-    text_free(&word);
+/* A transaction of the graph, indexed by lane. */
+struct timeline_node {
+    const struct trace_name *name;
+    const struct trace_edge *wait, *cycle; /* one of its edges, and one that is on a cycle */
+    bool has_holder;                       /* one of its blockers does not wait for the same row */
+};
+
+static bool same_row(const struct trace_edge *a, const struct trace_edge *b) {
+    return b != NULL && a->table != NULL && b->table != NULL && a->key == b->key && strcmp(a->table, b->table) == 0;
 }
 
-/* Adds a node for each transaction: first the waiters, then the blockers that do not wait. */
-static void add_nodes(const struct trace *trace, uint32_t lanes, struct text *out) {
-    char *state = mem_new(lanes + 1, 1);
-    for (size_t i = 0; i < trace->edges.count; i++) {
-        const struct trace_name *from = &trace->edges.items[i].from;
-        if (state[from->lane] == 0) {
-            state[from->lane] = 1;
-            add_node(from, true, out);
-        }
-    }
-    for (size_t i = 0; i < trace->edges.count; i++) {
-        const struct trace_name *to = &trace->edges.items[i].to;
-        if (state[to->lane] == 0) {
-            state[to->lane] = 1;
-            add_node(to, false, out);
-        }
-    }
-    mem_free(state);
+static const char *colour_of(const struct trace_name *name) {
+    static const enum look_hue hues[] = {LOOK_GREEN, LOOK_BLUE, LOOK_VIOLET, LOOK_AMBER, LOOK_PINK, LOOK_GREY};
+    return look_colours[hues[(name->terminal > 0 ? name->terminal : name->lane) % (sizeof hues / sizeof *hues)]].text;
 }
 
-static void add_edge(const struct trace *trace, const struct trace_edge *edge, uint32_t lanes, struct text *out) {
-    struct text from = {0}, to = {0}, row = {0};
-    add_name(&edge->from, &from);
-    add_name(&edge->to, &to);
-    add_row(edge->table, edge->key, &row);
-    text_add(out, "  \"%s\" -> \"%s\" [label=", text_string(&from), text_string(&to));
-    sql_show_add_label(text_string(&row), out);
-    text_add(out, "%s];\n", on_cycle(trace, edge, lanes) ? ", style=bold, color=\"#D55E00\", penwidth=4" : "");
-    text_free(&from);
-    text_free(&to);
+static void add_node(const struct trace_name *name, struct text *out) {
+    text_add(out, "  \"");
+    add_name(name, out);
+    text_add(out, "\"");
+}
+
+/* Adds the name of the box that the edge passes. Waits for the same row and blocker share a box. */
+static void add_box(const struct trace_edge *edge, struct text *out) {
+    struct text words = {0};
+    add_row(edge->table, edge->key, &words);
+    text_add(&words, " of ");
+    add_name(&edge->to, &words);
+    text_add(out, "  ");
+    sql_show_add_label(text_string(&words), out);
+    text_free(&words);
+}
+
+/* The first wait for a box continues to the blocker. Later waits end at the box. */
+static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_queued, struct text *out) {
+    struct text box = {0}, row = {0};
+    add_box(edge, &box);
+    bool is_first = strstr(text_string(out), text_string(&box)) == NULL;
+    add_node(&edge->from, out);
+    text_add(out, " ->%s [color=\"%s\"%s%s];\n", text_string(&box), colour_of(&edge->from),
+             is_first ? ", dir=none" : "", is_on_cycle ? ", penwidth=4" : "");
+    if (is_first) {
+        add_row(edge->table, edge->key, &row);
+        text_add(out, "%s [label=", text_string(&box));
+        sql_show_add_label(row.length > 0 ? text_string(&row) : "waits for", out);
+        text_add(out, ", color=\"%s\"%s];\n%s ->", colour_of(&edge->to), is_queued ? ", style=\"rounded,dashed\"" : "",
+                 text_string(&box));
+        add_node(&edge->to, out);
+        text_add(out, " [%scolor=\"%s\"];\n", is_on_cycle ? "penwidth=4, " : "", colour_of(&edge->from));
+    }
+    text_free(&box);
     text_free(&row);
 }
 
-void timeline_graph(const struct trace *trace, struct text *out) {
-    uint32_t lanes = (uint32_t)trace->open.count;
-    add_nodes(trace, lanes, out);
-    for (size_t i = 0; i < trace->edges.count; i++) {
-        add_edge(trace, &trace->edges.items[i], lanes, out);
+/* Pins a cycle that follows the edge to a ring. A box is on the left, so that further waiters fill the sides. */
+static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const struct trace_edge *edge,
+                     struct text *out) {
+    for (uint32_t i = 0; i < lanes; i++) { /* after so many steps, the walk repeats itself */
+        edge = nodes[edge->to.lane].cycle;
     }
+    int places = 2;
+    for (uint32_t lane = edge->to.lane; lane != edge->from.lane; lane = nodes[lane].cycle->to.lane) {
+        places += 2;
+    }
+    text_add(out, "  layout=neato; overlap=false; sep=\"+12\"; splines=true;\n"
+                  "  deadlock [shape=plain, label=<<b>deadlock</b>>, fontsize=22, pos=\"0,0!\"];\n");
+    for (int i = 0; i < places; i++) {
+        double angle = 2 * M_PI * i / places, inches = 0.6 + 0.25 * places;
+        if (i % 2 == 0) {
+            add_box(edge, out);
+        } else {
+            add_node(&edge->to, out);
+            edge = nodes[edge->to.lane].cycle;
+        }
+        text_add(out, " [pos=\"%.2f,%.2f!\"];\n", -1.35 * inches * cos(angle), inches * sin(angle));
+    }
+}
+
+void timeline_graph(const struct trace *trace, struct text *out) {
+    enum { RING_NODES_MOST = 8 }; /* a larger graph is easier to read in layers */
+    uint32_t lanes = (uint32_t)trace->open.count, count = 0;
+    struct timeline_node *nodes = mem_new(lanes + 1, sizeof *nodes);
+    bool *is_drawn = mem_new(trace->edges.count + 1, sizeof *is_drawn);
+    const struct trace_edge *edges = trace->edges.items, *ring = NULL;
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        nodes[edges[i].from.lane] = (struct timeline_node){.name = &edges[i].from, .wait = &edges[i]};
+        nodes[edges[i].to.lane].name = &edges[i].to;
+    }
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        struct timeline_node *waiter = &nodes[edges[i].from.lane];
+        bool is_queued = same_row(&edges[i], nodes[edges[i].to.lane].wait);
+        waiter->has_holder |= !is_queued;
+        is_drawn[i] = on_cycle(trace, &edges[i], lanes);
+        if (is_drawn[i]) {
+            ring = waiter->cycle = waiter->cycle != NULL ? waiter->cycle : &edges[i];
+            add_edge(&edges[i], true, is_queued, out);
+        }
+    }
+    for (size_t i = 0; i < trace->edges.count; i++) {
+        bool is_queued = same_row(&edges[i], nodes[edges[i].to.lane].wait);
+        if (!is_drawn[i] && !(is_queued && nodes[edges[i].from.lane].has_holder)) {
+            add_edge(&edges[i], false, is_queued, out);
+        }
+    }
+    for (uint32_t lane = 0; lane <= lanes; lane++) {
+        const struct trace_name *name = nodes[lane].name;
+        if (name != NULL) {
+            count++;
+            add_node(name, out);
+            text_add(out,
+                     " [label=<<b>%s%" PRIu64
+                     "</b>>, shape=circle, style=filled, width=1.1, margin=0, fontcolor=white, color=\"%s\"];\n",
+                     name->terminal > 0 ? "Client<br/>" : "T", name->terminal > 0 ? name->terminal : name->number,
+                     colour_of(name));
+        }
+    }
+    if (ring != NULL && count <= RING_NODES_MOST) {
+        add_ring(nodes, lanes, ring, out);
+    }
+    mem_free(nodes);
+    mem_free(is_drawn);
 }
 
 /* ---- The busiest instant ---- */

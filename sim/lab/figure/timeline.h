@@ -5,7 +5,8 @@
  *   `role` (coordinator or branch), `message` and `receiver` (a lane).
  * - trace.json holds a timeline_view, from which `ccsim plot` writes the two scripts for any size.
  * - timeline.gp draws trace.csv with a lane for each terminal and a colour for each state.
- * - waits.dot is the wait-for graph at one instant. Cycles are drawn thick. */
+ * - waits.dot is the wait-for graph at one instant. A dashed arrow in the waiter's colour passes the row, which has the
+ *   blocker's colour. Cycles are drawn thick. Other waits within a row's queue are left out if a holder blocks too. */
 #ifndef CCSIM_LAB_FIGURE_TIMELINE_H
 #define CCSIM_LAB_FIGURE_TIMELINE_H
 

@@ -220,15 +220,23 @@ void timeline_script(const struct timeline_view *view, struct text *out) {
 
 /* ---- The wait-for graph ---- */
 
-enum { GRAPH_FONT = 16, GRAPH_TITLE_WIDTH = 640 };
+enum { GRAPH_FONT = 16, GRAPH_TITLE_FONT = 24, GRAPH_TITLE_WIDTH = 760 };
 
-static void add_label_lines(const char *words, struct text *out) {
+/* Adds a row to the heading, which is a table in dot's HTML. */
+static void add_heading(const char *words, bool is_title, struct text *out) {
     struct text lines = {0};
-    if (canvas_wrap(words, GRAPH_FONT, GRAPH_TITLE_WIDTH, &lines) > 0) {
-        text_add(&lines, "\n");
-    }
-    for (const char *at = text_string(&lines); *at != '\0'; at++) {
-        text_add(out, "%s%c", *at == '"' || *at == '\\' || *at == '\n' ? "\\" : "", *at == '\n' ? 'n' : *at);
+    int font = is_title ? GRAPH_TITLE_FONT : GRAPH_FONT;
+    if (canvas_wrap(words, font, GRAPH_TITLE_WIDTH, &lines) > 0) {
+        text_add(out, "<tr><td><font point-size=\"%d\"%s", font, is_title ? "><b>" : " color=\"#565d69\">");
+        for (const char *at = text_string(&lines); *at != '\0'; at++) {
+            text_add(out,
+                     *at == '\n'                    ? "<br/>"
+                     : *at == '\\'                  ? "\\\\"
+                     : strchr("<>&[]", *at) != NULL ? "&#%d;"
+                                                    : "%c",
+                     (unsigned char)*at < ' ' ? ' ' : *at);
+        }
+        text_add(out, "%s</font></td></tr>", is_title ? "</b>" : "");
     }
     text_free(&lines);
 }
@@ -236,24 +244,25 @@ static void add_label_lines(const char *words, struct text *out) {
 void timeline_graph_script(const struct timeline_view *view, struct text *out) {
     const struct canvas *canvas = &view->canvas;
     bool is_empty = view->graph[0] == '\0';
+    double scale = view->to_ms - view->from_ms >= 10 ? 10 : 1e6; /* a long trace needs only tenths of a millisecond */
     struct text instant = {0};
-    text_add(&instant, "%s, at %.10g ms: %s", view->words.algorithm, view->at_ms,
-             is_empty ? "no transaction waits" : "wait-for graph");
-    text_add(out, "digraph waits {\n  label=\"");
-    add_label_lines(canvas->has_title ? view->words.title : "", out);
-    add_label_lines(view->words.changes, out);
-    add_label_lines(canvas->has_title || is_empty ? text_string(&instant) : "", out);
-    if (canvas->has_title && !is_empty) {
-        add_label_lines(view->is_closed ? "T6.117 means client 6, transaction 117." : "", out);
-        add_label_lines("An arrow points to the blocker, and names the table and the row.", out);
-        add_label_lines(strstr(view->graph, ", penwidth=4]") != NULL ? "The thick arrows are a deadlock." : "", out);
-    }
-    text_add(out, "\";\n  labelloc=t; fontname=Helvetica; fontsize=%d; rankdir=%s;\n", GRAPH_FONT,
+    text_add(&instant, "Wait-for graph of %s at %.10g ms%s", view->words.algorithm, round(view->at_ms * scale) / scale,
+             is_empty ? ": no transaction waits" : "");
+    text_add(&instant, strstr(view->graph, ", penwidth=4]") != NULL ? ". The thick arrows are a deadlock." : "");
+    text_add(out, "digraph waits {\n  label=<<table border=\"0\">");
+    add_heading(canvas->has_title ? view->words.title : "", true, out);
+    add_heading(view->words.changes, false, out);
+    add_heading(canvas->has_title || is_empty ? text_string(&instant) : "", false, out);
+    text_add(out,
+             "<tr><td height=\"12\"></td></tr></table>>;\n  labelloc=t; fontname=Helvetica; pad=0.2; rankdir=%s;\n",
              canvas->width < 1.4 * canvas->height ? "TB" : "LR");
     if (view->has_size) {
         text_add(out, "  size=\"%.3f,%.3f!\"; margin=0;\n", canvas->width * canvas->pdf_inches,
                  canvas->height * canvas->pdf_inches);
     }
-    text_add(out, "  node [fontname=Helvetica]; edge [fontname=Helvetica, fontsize=11];\n%s}\n", view->graph);
+    text_add(out,
+             "  node [fontname=Helvetica, fontsize=%d, shape=box, style=rounded, penwidth=2.5, margin=0.14];\n"
+             "  edge [fontname=Helvetica, style=dashed, penwidth=2, len=2.1];\n%s}\n",
+             GRAPH_FONT, view->graph);
     text_free(&instant);
 }
