@@ -70,14 +70,17 @@ static void show_locks(const struct schedule *schedule) {
     static const char *const meanings[] = {[SCHEDULE_TAKE_SHARED] = "takes a shared lock",
                                            [SCHEDULE_TAKE_UPDATE] = "takes an update lock",
                                            [SCHEDULE_TAKE_EXCLUSIVE] = "takes an exclusive lock",
+                                           [SCHEDULE_TAKE_IS] = "takes an intention-shared lock",
+                                           [SCHEDULE_TAKE_IX] = "takes an intention-exclusive lock",
+                                           [SCHEDULE_TAKE_SIX] = "takes a shared and intention-exclusive lock",
                                            [SCHEDULE_UPGRADE] = "upgrades to an exclusive lock",
                                            [SCHEDULE_DOWNGRADE] = "downgrades to a shared lock",
                                            [SCHEDULE_RELEASE] = "unlocks",
                                            [SCHEDULE_RELEASE_SHARED] = "releases a shared lock",
                                            [SCHEDULE_RELEASE_EXCLUSIVE] = "releases an exclusive lock"};
-    unsigned shown = 0;
-    for (size_t i = 0; i < schedule->lock_count; i++) {
-        const struct schedule_step *step = &schedule->locks[i];
+    unsigned shown = 1u << SCHEDULE_NO_LOCK;
+    struct schedule_cursor cursor = {0};
+    for (const struct schedule_step *step; (step = schedule_next_step(schedule, &cursor)) != NULL;) {
         if ((shown & 1u << step->lock) == 0) {
             printf("# %.*s %s\n", (int)step->length, step->text, meanings[step->lock]);
         }

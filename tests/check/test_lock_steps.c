@@ -131,7 +131,7 @@ static void random_lock_steps_agree(void **state) {
         draw(&stream, &naive);
         parse_naive(&book, &naive, &text);
         lock_steps_judge(&locks, &book.schedules[0]);
-        for (int rule = 0; rule < LOCK_RULES; rule++) {
+        for (int rule = 0; rule <= LOCK_RULE_RIGOROUS; rule++) {
             int at = 0;
             while (at < naive.count && !breaks(&naive, at, rule)) {
                 at++;
@@ -152,8 +152,46 @@ static void random_lock_steps_agree(void **state) {
         schedule_book_free(&book);
         text_free(&text);
     }
-    for (int rule = 0; rule < LOCK_RULES; rule++) {
+    for (int rule = 0; rule <= LOCK_RULE_RIGOROUS; rule++) {
         assert_in_range(kept[rule], count / 20, count - count / 20);
+    }
+}
+
+static void a_hierarchy_has_its_own_rules(void **state) {
+    (void)state;
+    static const struct {
+        const char *steps;
+        uint32_t well_formed, no_conflict, hierarchy; /* the offending steps */
+    } cases[] = {
+        {"IX1(db) SIX1(Table A) X1(a1) r1(a2) w1(a1) u1(a1) u1(Table A) u1(db)", 0, 0, 0},
+        {"X1(db) w1(Row 7)", 0, 0, 0},
+        {"SIX1(db) w1(a1)", 2, 0, 0},
+        {"IX1(db) IX1(Table A) r1(a1)", 3, 0, 0},
+        {"IX1(db) X1(Table A) r1(Row 7)", 3, 0, 0},
+        {"IX1(db) X1(a1)", 0, 0, 2},
+        {"S1(db) IX1(Table A)", 0, 0, 2},
+        {"S1(db) IX1(db) X1(Table A) IS2(db) IX3(db)", 0, 5, 0},
+        {"IX1(db) IS2(Table A)", 0, 0, 2},
+        {"IS1(db) S1(Table A) S1(Table B) u1(Table A) u1(db)", 0, 0, 5},
+        {"X1(db) X1(Table A) downgrade1(db)", 0, 0, 3},
+        {"IX1(db) a1 b1 X1(Table B)", 0, 0, 4},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct schedule_book book;
+        struct lock_verdict locks;
+        struct text text = {0};
+        text_add(&text, "tree db: Table A, Table B\ntree Table A: a1 a2\ntree Table B: Row 7\n%s", cases[i].steps);
+        parse(&book, text.bytes);
+        lock_steps_judge(&locks, &book.schedules[0]);
+        if (locks.broken_at[LOCK_RULE_WELL_FORMED] != cases[i].well_formed ||
+            locks.broken_at[LOCK_RULE_NO_CONFLICT] != cases[i].no_conflict ||
+            locks.broken_at[LOCK_RULE_HIERARCHY] != cases[i].hierarchy) {
+            fail_msg("%s: %s; %s", cases[i].steps, locks.reasons[LOCK_RULE_LEGAL].bytes,
+                     locks.reasons[LOCK_RULE_HIERARCHY].bytes);
+        }
+        lock_verdict_free(&locks);
+        schedule_book_free(&book);
+        text_free(&text);
     }
 }
 
@@ -186,7 +224,7 @@ static void spellings_and_special_cases(void **state) {
         parse(&book, cases[i].text);
         lock_steps_judge(&locks, &book.schedules[0]);
         uint32_t wanted[] = {cases[i].legal, cases[i].two_phase, cases[i].strict, cases[i].rigorous};
-        for (int rule = LOCK_RULE_LEGAL; rule < LOCK_RULES; rule++) {
+        for (int rule = LOCK_RULE_LEGAL; rule <= LOCK_RULE_RIGOROUS; rule++) {
             if (locks.broken_at[rule] != wanted[rule - LOCK_RULE_LEGAL]) {
                 fail_msg("%s: %s: %s", cases[i].text, lock_rule_names[rule], text_string(&locks.reasons[rule]));
             }
@@ -259,5 +297,6 @@ static void serial_orders_are_the_equivalent_permutations(void **state) {
     assert_true(cut > 10 && several > 100);
 }
 
-TEST_GROUP(lock_steps, cmocka_unit_test(random_lock_steps_agree), cmocka_unit_test(spellings_and_special_cases),
+TEST_GROUP(lock_steps, cmocka_unit_test(random_lock_steps_agree), cmocka_unit_test(a_hierarchy_has_its_own_rules),
+           cmocka_unit_test(spellings_and_special_cases),
            cmocka_unit_test(serial_orders_are_the_equivalent_permutations))

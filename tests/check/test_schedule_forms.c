@@ -15,7 +15,7 @@ struct example {
 static void spell(const struct schedule *schedule, struct text *out) {
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
-        text_add(out, "%s%c%d", i > 0 ? " " : "", "brwusqidpfca"[step->kind], (int)schedule -> txns[step->txn]);
+        text_add(out, "%s%c%d", i > 0 ? " " : "", "brwusqidpfcalvL"[step->kind], (int)schedule -> txns[step->txn]);
         for (uint32_t k = 0; k < step->row_count; k++) {
             text_add(out, "(%s)", schedule->rows[schedule->row_list[step->first_row + k]].name);
         }
@@ -166,7 +166,7 @@ static void doubtful_steps_are_named(void **state) {
     static const struct example examples[] = {
         {"r1(x) u1(x)", "r1(x) u1(x) ! u1(x) was read as SELECT ... FOR UPDATE*"},
         {"r1(x) u1(x) w1(x)", "r1(x) u1(x) w1(x)"},
-        {"r1(x) xl1(x)", "1:7: xl1(x) is a lock step*"},
+        {"r1(x) xl1(x)", "r1(x) L1(x)"},
         {"r1xw1x", "1:3: expected `(' after r1"},
         {"w1(x,+1)", "1:6: a value is missing before `+'. In double quotes*"},
         {"i1(x,)", "1:6: a value is missing before `)'*"},
@@ -190,7 +190,7 @@ static void doubtful_steps_are_named(void **state) {
         {"r1(A)         w1(A)\n       w2(A)", "1:1: these lines look like a table without titles*"},
         {"r1(A)  w1(A)\n              w2(A)  c2", "r1(A) w1(A) w2(A) c2"},
         {"T1|T2\nR(A)|W(A)", "r1(A) w2(A) ! several transactions*"},
-        {"T1|T2\nR(A)|\nA := A - 50|\n|W(A)", "r1(A) w2(A) ! assignments*"},
+        {"T1|T2\nR(A)|\nA := A - N|\n|W(A)", "r1(A) w2(A) ! assignments*"},
         {"T1|T2\nR(A)|\n|w1(A)", "3:2: this step of T1 is listed under T2"},
         {"T1\tT2\nR(A)\nW(A)", "1:1: the column of T2 has no steps*"},
         {"T1\tT2\nR(A)\n\t\tW(A)", "3:3: this cell is not in the column*"},
@@ -207,8 +207,8 @@ static void no_cell_is_dropped_and_no_order_is_guessed(void **state) {
         {"time|t1|t2|t3\nAlice|R(A)||W(A)\nBob||W(A)|", "2:1: this cell is neither a time nor a transaction*"},
         {"time|1|2|3\nT1|R(A)||W(A)\nBob||W(A)|", "3:1: this line does not fit the table*"},
         {"T1|R(A)||W(A)\nT2||W(A)|\nT3,,,,W(A)", "3:1: this line does not fit the table*"},
-        {"T1|R(A)|W(A)\nT2|R(A)|", "2:4: T1 and T2 have a step in the same column*"},
-        {"T1  R(A)    W(A)\nT2    R(A)", "2:7: T1 and T2 have a step in the same column*"},
+        {"T1|R(A)|W(A)\nT2|R(A)|", "r1(A) r2(A) w1(A) ! several transactions have a step in this column*"},
+        {"T1  R(A)    W(A)\nT2    R(A)", "r1(A) r2(A) w1(A) ! several*"},
         {"time|2|1\nT1|R(A)|\nT2||W(A)", "1:1: the times of this table do not rise*"},
         {"time|t1|t2\nt1||R(A)\nt2|W(A)|", "1:1: time can run down or across*"},
         {"time|1|2\nT1|R(A)|\nT2||w1(A)", "3:5: this step of T1 is listed under T2"},
@@ -243,6 +243,35 @@ static void scripts_and_formulas_are_split_into_schedules(void **state) {
     expect_all(examples);
 }
 
+static void exams_are_read_as_printed(void **state) {
+    (void)state;
+    static const struct example examples[] = {
+        {"time | t1 | t2\nT1 | X(A) |\nT2 | | S(A)\nLM | g | b\nTable 2: requests of T1, T2, T3", "L1(A) L2(A)"},
+        {"time  t1    t2\nT1    X(A)\nT2          S(A)\nLM    g     a", "L1(A) L2(A)"},
+        {"T1 | T2 | concurrency-control manager\nlock-X(B) | |\n | | grant-X(B, T1)\n | c |", "L1(B) c2"},
+        {"T1|T2\nR(A)|\n|W(A)\nFig. 1.2 First\nT1|T2\n|R(A)\nW(A)|", "r1(A) w2(A) / r2(A) w1(A)"},
+        {"Figure 3: r1(x) w2(x)\nr1(y) c1", "1:1: *"},
+        {"Txn 1:  R(A)  (1)\nTxn 2:  W(A)  (2)\nTxn 1:  commit  (3)", "r1(A) w2(A) c1"},
+        {"Txn 1: R(A) (1)\nTxn 1: W(A) (3)\nTxn 2: W(A) (2)", "3:13: this number is not higher*"},
+        {"s1; s2; s1(x) s2 y", "b1 b2 s1(x) s2(y)"},
+        {"time  t1     t2\nT1     R(A)\nT2    W(AB)  C", "r1(A) w2(AB) c2 ! several*"},
+        {"time  t1    t2\nT1    R(A)  W(A)\nT2       R(B)", "2:13: a step overlaps two columns*"},
+        {"IS1(db) lock-IX1(Table Item) SIX-Lock(T1, P1:2) r1(B4.2)", "L1(db) L1(Table Item) L1(P1:2) r1(B4.2)"},
+        {"r1(x y)", "1:6: expected `,' or `)'"},
+        {"T1|T2|Notes|Version\nR(A)||is blocked (for now)|v1\n|W(A)|six|v2", "r1(A) w2(A)"},
+        {"T1: R(A)\nT1: V\nT1: W(A,B)", "r1(A) v1 w1(A)(B)"},
+        {"V1: r1(x) validate(T1) c1", "r1(x) v1 c1"},
+        {"r1(x) v1 r1(y)", "1:10: r1(y) follows a validation*"},
+        {"r1(x) v1 a1", "1:10: a1 follows a validation*"},
+        {"T1|T2\nR(A1)|\nS := A1 + 2|\n|R(A); A := (A + 1) * 2; W(A)", "r1(A1) r2(A) w2(A)"},
+        {"T1|T2\nR(A)|\nA := A mod 2|\n|W(A)", "r1(A) w2(A) ! assignments*"},
+        {"tree A: B\ntree B: A\nX1(A) c1", "3:1: the `tree' lines form a cycle*"},
+        {"tree A: Row 1 Row 2\nX1(Row 1) c1", "L1(Row 1) c1 ! no `tree' line names Row 1*"},
+        {"tree A: B\nX1(A) w1(A) r2(B)", "L1(A) w1(A) r2(B) ! in the precedence graph*"},
+        {0}};
+    expect_all(examples);
+}
+
 static void foreign_input_gets_one_mistake(void **state) {
     (void)state;
     static const struct example examples[] = {
@@ -269,7 +298,7 @@ static void foreign_input_gets_one_mistake(void **state) {
 }
 
 TEST_GROUP(schedule_forms, cmocka_unit_test(no_cell_is_dropped_and_no_order_is_guessed),
-           cmocka_unit_test(scripts_and_formulas_are_split_into_schedules),
+           cmocka_unit_test(scripts_and_formulas_are_split_into_schedules), cmocka_unit_test(exams_are_read_as_printed),
            cmocka_unit_test(foreign_input_gets_one_mistake), cmocka_unit_test(every_form_gives_the_same_schedule),
            cmocka_unit_test(a_truncated_form_gives_steps_or_a_mistake),
            cmocka_unit_test(capital_names_are_rows_except_in_four_cases),

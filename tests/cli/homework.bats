@@ -29,13 +29,13 @@ refused() {
     has 'T2 locks A (lock-S2(A), step 2) while T1 holds an exclusive lock on it (lock-X1(A), step 1)'
 }
 
-@test "u1(x) unlocks only beside lock steps, and only check takes them" {
+@test "u1(x) unlocks only beside lock steps, and explore refuses them" {
     "$ccsim" check --json 'u1(x) w2(x) c2 w1(x) c1' >out
     [ "$(jq -c '[.locking, .conflict_serializable]' out)" = '[null,false]' ]
     "$ccsim" check --show-input 'l1(x) w1(x) u1(x)' >out
     has '# u1(x) unlocks'
-    refused 'xl1(x) is a lock step' play 'xl1(x) w1(x) c1'
-    refused 'xl1(x) is a lock step' explore 'xl1(x) w1(x) c1'
+    refused 'xl1(x) is a lock step' play 'xl1(x) w1(x) c1' -a si
+    refused 'neither lock steps' explore 'xl1(x) w1(x) c1'
     refused 'lock steps lock only rows' check 'xl1(x) q1(P)'
     refused 'For LOCK TABLE, declare the table' check 'l1(a,X)'
 }

@@ -141,7 +141,7 @@ TABLE
 }
 
 @test "malformed schedules: the column, and no crash" {
-    refused 'schedule:1:7: ' 'r1(x) x2(y)'
+    refused 'schedule:1:7: ' 'r1(x) z2(y)'
     refused 'schedule:1:4: ' 'r1()'
     refused 'schedule:1:13: ' 'r1(x) w2(x,5'
     refused 'schedule:1:1: ' 'f1(s)'

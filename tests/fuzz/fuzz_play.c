@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/option/option.h"
 #include "sim/cc/cc.h"
-#include "sim/play/player/player.h"
+#include "sim/play/show/play_refusal.h"
 
 enum { SIZE_MAX_PLAYED = 600 };
 
@@ -12,7 +12,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void check_play(const struct play *play) {
     bool serializable = play->verdict.properties[JUDGE_CONFLICT_SERIALIZABLE] == JUDGE_YES;
-    bool promised = play->algorithm->level == LEVEL_SER && play->algorithm != cc_find("none");
+    bool promised =
+        play->algorithm->level == LEVEL_SER && play->algorithm != cc_find("none") && !play->schedule->has_lock_steps;
     CHECK(!play->judged || !promised || serializable);
 }
 
@@ -32,6 +33,12 @@ static void play_all(const struct schedule *schedule) {
         if (algorithm->options != NULL) {
             options = mem_new(1, algorithm->options->size);
             options_default(algorithm->options, options);
+        }
+        struct play_refusal refusal = play_refusal_of(schedule, algorithm, options);
+        if (refusal.sentence.length > 0) {
+            text_free(&refusal.sentence);
+            mem_free(options);
+            continue;
         }
         play_record(&once, schedule, algorithm, options, PLAY_RECORD_MOMENTS | PLAY_RECORD_STORY);
         play_record(&again, schedule, algorithm, options, 0);

@@ -6,6 +6,7 @@
 #include "sim/base/assertion.h"
 #include "sim/check/judge/judge.h"
 #include "sim/check/judge/operations.h"
+#include "sim/check/locks/lock_steps.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -37,13 +38,16 @@ static void judge_one(const struct schedule *schedule) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct schedule_book book = {0};
-    schedule_parse(&book, "fuzz", (const char *)data, size, NULL);
+    schedule_parse(&book, "fuzz", (const char *)data, size, &(struct schedule_header){.takes_locks = true});
     for (size_t i = 0; i < book.mistake_count; i++) {
         CHECK(book.mistakes[i].line >= 1 && book.mistakes[i].column >= 1);
         CHECK(book.mistakes[i].line <= size + 1 && book.mistakes[i].column <= size + 1);
     }
     for (size_t i = 0; i < book.count && book.mistake_count == 0; i++) {
         if (operations_order(&book, "fuzz", &book.schedules[i])) {
+            struct lock_verdict locks;
+            lock_steps_judge(&locks, &book.schedules[i]);
+            lock_verdict_free(&locks);
             judge_one(&book.schedules[i]);
         }
     }

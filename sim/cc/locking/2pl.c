@@ -134,5 +134,5 @@ static const struct cc_ops *variant(const void *chosen) {
 }
 
 const struct cc_ops cc_2pl = {
-    TWO_PHASE_OPS, .flags = CC_SITES, .variant = variant, .ignores_versions = true, LOCKING_OPS,
+    TWO_PHASE_OPS, .flags = CC_SITES | CC_LOCK_STEPS, .variant = variant, .ignores_versions = true, LOCKING_OPS,
 };

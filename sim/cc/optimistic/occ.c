@@ -157,7 +157,7 @@ const struct cc_ops cc_occ = {
     .paper = "Kung, Robinson 1981",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,
-    .flags = CC_PRIVATE_WRITES | CC_KEEPS_TOMBSTONES,
+    .flags = CC_PRIVATE_WRITES | CC_VALIDATION_STEPS | CC_KEEPS_TOMBSTONES,
     .options = &table,
     .display = &(const struct display){.validation = validation},
     .state_size = sizeof(struct occ_state),

@@ -13,6 +13,7 @@
  * Differs from the paper: validation is atomic, so no member of the active set can still fail. A transaction starts
  * with its first statement. Locking reads are plain reads. */
 #include "sim/cc/cc.h"
+#include "sim/kit/txn/cause.h"
 #include "sim/kit/txn/roster.h"
 #include "sim/kit/validate/overlap.h"
 #include "sim/kit/validate/validation.h"
@@ -25,7 +26,7 @@ struct parallel_head {
 
 static struct parallel_head *head_of(struct record *record) { return record_tail(record); }
 
-static enum cc_status rosterment(struct cc *cc, struct txn *txn, enum intent intent) {
+static enum cc_status parallel_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     (void)intent;
     snapshot_open(cc, txn);
     return CC_OK;
@@ -50,11 +51,13 @@ static void set_writer(const struct txn *txn, struct txn *writer) {
 }
 
 /* Whether a member of the active set writes a row that `txn` has read, scanned or written. */
-static bool conflicts_with_active_set(const struct roster *state, struct txn *txn) {
+static bool conflicts_with_active_set(const struct cc *cc, struct txn *txn) {
+    const struct roster *state = cc->state;
     for (size_t i = 0; i < txn->rows.count; i++) {
         const struct row *row = &txn->rows.items[i];
         bool counts = row->read_statement != 0 || row->note != 0 || row->own != NULL;
         if (counts && head_of(row->record)->writer != NULL) {
+            txn_blame(cc, txn, head_of(row->record)->writer->id, CAUSE_VALIDATED, row);
             return true;
         }
     }
@@ -62,7 +65,10 @@ static bool conflicts_with_active_set(const struct roster *state, struct txn *tx
         const struct scan *scan = &txn->scans.items[i];
         for (const struct txn *active = state->first; active != NULL; active = roster_next(active)) {
             txn->work.validated++;
-            if (overlap_write(active, scan->table, scan->first, scan->last) != NULL) {
+            const struct row *written = overlap_write(active, scan->table, scan->first, scan->last);
+            if (written != NULL) {
+                CAUSE_REPORT(cc, .kind = CAUSE_VALIDATED, .txn = txn->id, .other = active->id, .row = written,
+                             .scope = SCOPE_RANGE);
                 return true;
             }
         }
@@ -71,7 +77,7 @@ static bool conflicts_with_active_set(const struct roster *state, struct txn *tx
 }
 
 static enum cc_status parallel_prepare(struct cc *cc, struct txn *txn) {
-    if (!validation_passes(cc, txn, false, NULL) || conflicts_with_active_set(cc->state, txn)) {
+    if (!validation_passes(cc, txn, false, NULL) || conflicts_with_active_set(cc, txn)) {
         return txn_refuse(txn, REASON_VALIDATION);
     }
     roster_join(cc->state, txn);
@@ -100,12 +106,12 @@ const struct cc_ops cc_occ_parallel = {
     .paper = "Kung, Robinson 1981",
     .levels = 1u << LEVEL_SER,
     .level = LEVEL_SER,
-    .flags = CC_PRIVATE_WRITES | CC_KEEPS_TOMBSTONES | CC_RESTART_ADAPTIVE,
+    .flags = CC_PRIVATE_WRITES | CC_VALIDATION_STEPS | CC_KEEPS_TOMBSTONES | CC_RESTART_ADAPTIVE,
     .display = &(const struct display){.validation = validation},
     .state_size = sizeof(struct roster), /* the active set */
     .txn_size = sizeof(struct roster_link),
     .record_size = sizeof(struct parallel_head),
-    .statement = rosterment,
+    .statement = parallel_statement,
     .read = parallel_read,
     .claim = validation_claim,
     .prepare = parallel_prepare,

@@ -20,7 +20,7 @@ void judge_add_step(const struct operations *history, uint32_t op, struct text *
     uint32_t index = history->ops[op].step;
     const struct schedule_step *step = &history->schedule->steps[index];
     text_add(out, "%.*s, step %" PRIu32, (int)encoding_prefix_length(step->text, step->length, SHOWN_MAX), step->text,
-             history->schedule->lock_count > 0 ? step->number : index + 1); /* `explore` reorders the steps */
+             history->schedule->has_lock_steps ? step->number : index + 1); /* `explore` reorders the steps */
 }
 
 static void add_word(const struct operations *history, char what, uint32_t op, struct text *out) {

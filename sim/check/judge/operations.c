@@ -406,6 +406,7 @@ static void build_step(struct builder *builder, const struct schedule_step *step
     switch (step->kind) {
     case SCHEDULE_BEGIN:
     case SCHEDULE_LOCK_TABLE:
+    case SCHEDULE_VALIDATE:
     case SCHEDULE_SAVEPOINT: return;
     case SCHEDULE_COMMIT: end_life(builder, life, OPERATIONS_COMMITTED); return;
     case SCHEDULE_ROLLBACK: end_life(builder, life, OPERATIONS_ABORTED); return;

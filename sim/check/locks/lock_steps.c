@@ -1,7 +1,7 @@
 /* lock_steps.c - replays the lock steps of a schedule on a lock table (lock_steps.h).
  *
  * The update lock is that of Garcia-Molina, Ullman and Widom: it is granted beside shared locks, and then blocks every
- * request. */
+ * request except IS. */
 #include "sim/check/locks/lock_steps.h"
 
 #include <inttypes.h>
@@ -10,19 +10,22 @@
 #include "sim/base/assertion.h"
 #include "sim/check/schedule/names.h"
 
-const char *const lock_rule_keys[LOCK_RULES] = {"well_formed", "no_conflict", "legal",
-                                                "two_phase",   "strict",      "rigorous"};
-const char *const lock_rule_names[LOCK_RULES] = {"well-formed", "no conflicting locks", "legal",
-                                                 "two-phase",   "strict two-phase",     "rigorous two-phase"};
+const char *const lock_rule_keys[LOCK_RULES] = {"well_formed", "no_conflict", "legal",    "two_phase",
+                                                "strict",      "rigorous",    "hierarchy"};
+const char *const lock_rule_names[LOCK_RULES] = {"well-formed",      "no conflicting locks", "legal",    "two-phase",
+                                                 "strict two-phase", "rigorous two-phase",   "hierarchy"};
 
-enum { MODE_SHARED, MODE_UPDATE, MODE_EXCLUSIVE, MODES };
-static const char *const mode_names[MODES] = {"a shared", "an update", "an exclusive"};
+static const char *const mode_names[MODE_COUNT] = {
+    [MODE_S] = "a shared", [MODE_U] = "an update", [MODE_X] = "an exclusive",
+    [MODE_IS] = "an IS",   [MODE_IX] = "an IX",    [MODE_SIX] = "a SIX"};
 
 /* The locks of one attempt of a transaction on one row. */
 struct lock_claim {
     uint32_t txn, row;
-    const struct schedule_step *held[MODES];    /* the step that took the lock, or NULL */
-    uint32_t last_release, last_shared_release; /* step numbers, or 0; known before the replay */
+    const struct schedule_step *held[MODE_COUNT]; /* the step that took the lock, or NULL */
+    uint32_t parent;                              /* the index of the claim on the parent row, or SCHEDULE_NONE */
+    uint32_t children[MODE_COUNT];                /* the number of locks on children that need IS or IX here */
+    uint32_t last_release, last_shared_release;   /* step numbers, or 0; known before the replay */
 };
 
 struct lock_owner {
@@ -40,7 +43,7 @@ struct lock_replay {
     struct names keys; /* numbers the claims */
     VECTOR(struct lock_claim) claims;
     struct lock_owner *owners;
-    uint32_t (*holders)[MODES]; /* their number, for each row */
+    uint32_t (*holders)[MODE_COUNT]; /* their number, for each row */
     bool has_ends;
     bool works_after_release[LOCK_RULES]; /* no place of the commits satisfies the rule */
 };
@@ -52,21 +55,35 @@ static struct lock_claim *claim_of(struct lock_replay *replay, uint32_t row) {
     int length = snprintf(key, sizeof key, "%" PRIu32 " %" PRIu32 " %" PRIu32, txn, owner->attempt, row);
     uint32_t number = names_add(&replay->keys, key, (size_t)length);
     if (number == replay->claims.count) {
-        vector_push(&replay->claims, ((struct lock_claim){.txn = txn, .row = row}));
+        vector_push(&replay->claims, ((struct lock_claim){.txn = txn, .row = row, .parent = SCHEDULE_NONE}));
+        if (replay->schedule->rows[row].parent != SCHEDULE_NONE) {
+            const struct lock_claim *parent = claim_of(replay, replay->schedule->rows[row].parent);
+            replay->claims.items[number].parent = (uint32_t)(parent - replay->claims.items);
+        }
     }
     return &replay->claims.items[number];
 }
 
-/* Returns the strongest mode that the claim holds, or -1. */
-static int strongest(const struct lock_claim *claim) {
-    int mode = MODE_EXCLUSIVE;
-    while (mode >= 0 && claim->held[mode] == NULL) {
-        mode--;
+/* Returns the weakest mode that covers all locks of the claim. */
+static enum lock_mode mode_of(const struct lock_claim *claim) {
+    enum lock_mode joined = MODE_NONE;
+    for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
+        joined = claim->held[mode] != NULL ? lock_join(joined, mode) : joined;
     }
-    return mode;
+    return joined;
 }
 
-static void set_held(struct lock_replay *replay, struct lock_claim *claim, int mode, const struct schedule_step *step) {
+static struct lock_claim *parent_of(const struct lock_replay *replay, const struct lock_claim *claim) {
+    return claim->parent != SCHEDULE_NONE ? &replay->claims.items[claim->parent] : NULL;
+}
+
+static void set_held(struct lock_replay *replay, struct lock_claim *claim, enum lock_mode mode,
+                     const struct schedule_step *step) {
+    struct lock_claim *parent = parent_of(replay, claim);
+    if (parent != NULL) {
+        parent->children[lock_intention(mode)] -= claim->held[mode] != NULL;
+        parent->children[lock_intention(mode)] += step != NULL;
+    }
     replay->holders[claim->row][mode] -= claim->held[mode] != NULL;
     replay->holders[claim->row][mode] += step != NULL;
     claim->held[mode] = step;
@@ -92,20 +109,35 @@ static struct text *offend(struct lock_replay *replay, enum lock_rule rule, cons
     return reason;
 }
 
-static void check_conflict(struct lock_replay *replay, const struct lock_claim *claim, int wanted) {
-    int weakest = wanted == MODE_EXCLUSIVE ? MODE_SHARED : MODE_UPDATE;
+static bool blocks(enum lock_mode held, enum lock_mode wanted) {
+    return lock_conflict(held, wanted) || (held == MODE_U && wanted == MODE_S);
+}
+
+static void check_conflict(struct lock_replay *replay, const struct lock_claim *claim, enum lock_mode wanted) {
     bool is_blocked = false;
-    for (int mode = weakest; mode < MODES; mode++) {
-        is_blocked |= replay->holders[claim->row][mode] > (claim->held[mode] != NULL ? 1u : 0u);
+    for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
+        is_blocked |= blocks(mode, wanted) && replay->holders[claim->row][mode] > (claim->held[mode] != NULL ? 1u : 0u);
     }
     struct text *reason = is_blocked ? offend(replay, LOCK_RULE_NO_CONFLICT, "locks", claim->row, "while") : NULL;
     for (const struct lock_claim *other = replay->claims.items; reason != NULL; other++) {
-        int mode = strongest(other);
-        if (other != claim && other->row == claim->row && mode >= weakest) {
-            text_add(reason, " T%" PRId64 " holds %s lock on it", replay->schedule->txns[other->txn], mode_names[mode]);
-            add_step(other->held[mode], reason);
-            return;
+        for (enum lock_mode mode = MODE_COUNT - 1; mode != MODE_NONE; mode--) {
+            if (other != claim && other->row == claim->row && other->held[mode] != NULL && blocks(mode, wanted)) {
+                text_add(reason, " T%" PRId64 " holds %s lock on it", replay->schedule->txns[other->txn],
+                         mode_names[mode]);
+                add_step(other->held[mode], reason);
+                return;
+            }
         }
+    }
+}
+
+static void check_parent(struct lock_replay *replay, const struct lock_claim *claim, enum lock_mode wanted) {
+    const struct lock_claim *parent = parent_of(replay, claim);
+    bool is_announced = parent == NULL || lock_covers(mode_of(parent), lock_intention(wanted));
+    struct text *reason = is_announced ? NULL : offend(replay, LOCK_RULE_HIERARCHY, "locks", claim->row, "without");
+    if (reason != NULL) {
+        text_add(reason, " %s on its parent %s", lock_intention(wanted) == MODE_IS ? "a lock" : "IX, SIX or X",
+                 replay->schedule->rows[parent->row].name);
     }
 }
 
@@ -123,26 +155,27 @@ static void check_phase(struct lock_replay *replay, struct lock_owner *owner, co
     }
 }
 
-static void acquire(struct lock_replay *replay, struct lock_claim *claim, int mode) {
+static void acquire(struct lock_replay *replay, struct lock_claim *claim, enum lock_mode mode) {
     struct lock_owner *owner = &replay->owners[claim->txn];
     if (owner->has_ended) {
         offend(replay, LOCK_RULE_WELL_FORMED, "locks", claim->row, "after it has ended");
     } else if (claim->held[mode] != NULL) {
         offend(replay, LOCK_RULE_WELL_FORMED, "locks", claim->row, "although it already holds that lock");
-    } else if (replay->step->lock == SCHEDULE_UPGRADE && strongest(claim) < 0) {
+    } else if (replay->step->lock == SCHEDULE_UPGRADE && mode_of(claim) == MODE_NONE) {
         offend(replay, LOCK_RULE_WELL_FORMED, "upgrades", claim->row, "without holding a lock on it");
     }
     check_conflict(replay, claim, mode);
+    check_parent(replay, claim, mode);
     check_phase(replay, owner, claim);
     set_held(replay, claim, mode, replay->step);
     vector_push(&owner->claims, (uint32_t)(claim - replay->claims.items));
 }
 
-/* Releases the modes from `weakest` to `last`. */
-static void release(struct lock_replay *replay, struct lock_claim *claim, int weakest, int last) {
+/* Releases the modes of a bit set. */
+static void release(struct lock_replay *replay, struct lock_claim *claim, unsigned modes) {
     struct lock_owner *owner = &replay->owners[claim->txn];
-    for (int mode = weakest; mode <= last; mode++) {
-        if (claim->held[mode] == NULL) {
+    for (enum lock_mode mode = MODE_S; mode < MODE_COUNT; mode++) {
+        if (claim->held[mode] == NULL || (modes & 1u << mode) == 0) {
             continue;
         }
         set_held(replay, claim, mode, NULL);
@@ -151,7 +184,7 @@ static void release(struct lock_replay *replay, struct lock_claim *claim, int we
             offend(replay, LOCK_RULE_RIGOROUS, "releases its lock on", claim->row, "before it ends");
             owner->has_released[LOCK_RULE_RIGOROUS] = true;
         }
-        if (!owner->has_ended && mode == MODE_EXCLUSIVE) {
+        if (!owner->has_ended && mode == MODE_X) {
             offend(replay, LOCK_RULE_STRICT, "releases its exclusive lock on", claim->row, "before it ends");
             owner->has_released[LOCK_RULE_STRICT] = true;
         }
@@ -160,29 +193,38 @@ static void release(struct lock_replay *replay, struct lock_claim *claim, int we
 
 static void unlock(struct lock_replay *replay, struct lock_claim *claim) {
     enum schedule_lock lock = (enum schedule_lock)replay->step->lock;
-    int named = lock == SCHEDULE_RELEASE_SHARED ? MODE_SHARED : MODE_EXCLUSIVE;
-    if (lock == SCHEDULE_RELEASE ? strongest(claim) < 0 : claim->held[named] == NULL) {
+    enum lock_mode named = lock == SCHEDULE_RELEASE_SHARED ? MODE_S : MODE_X;
+    if (lock == SCHEDULE_RELEASE ? mode_of(claim) == MODE_NONE : claim->held[named] == NULL) {
         offend(replay, LOCK_RULE_WELL_FORMED, lock == SCHEDULE_DOWNGRADE ? "downgrades" : "unlocks", claim->row,
                lock == SCHEDULE_RELEASE ? "without holding a lock on it"
-               : named == MODE_SHARED   ? "without holding a shared lock on it"
+               : named == MODE_S        ? "without holding a shared lock on it"
                                         : "without holding an exclusive lock on it");
         return;
     }
     /* After an upgrade, wu1(x) also releases the shared lock, unless ru1(x) follows. */
     bool keeps_shared = lock == SCHEDULE_DOWNGRADE ||
                         (lock == SCHEDULE_RELEASE_EXCLUSIVE && claim->last_shared_release > replay->step->number);
-    release(replay, claim, keeps_shared ? MODE_UPDATE : MODE_SHARED, named);
+    release(replay, claim, named == MODE_S ? 1u << MODE_S : keeps_shared ? ~(1u << MODE_S) : ~0u);
     if (lock == SCHEDULE_DOWNGRADE) {
-        set_held(replay, claim, MODE_SHARED, replay->step);
+        set_held(replay, claim, MODE_S, replay->step);
+    }
+    enum lock_mode needed = claim->children[MODE_IX] > 0 ? MODE_IX : claim->children[MODE_IS] > 0 ? MODE_IS : MODE_NONE;
+    if (!lock_covers(mode_of(claim), needed)) {
+        offend(replay, LOCK_RULE_HIERARCHY, "releases its lock on", claim->row, "before it unlocks the children");
     }
 }
 
+/* A lock on an ancestor covers the access too. An intention covers no access. */
 static void check_access(struct lock_replay *replay, uint32_t row, bool writes) {
-    int mode = strongest(claim_of(replay, row));
-    if (writes && mode != MODE_EXCLUSIVE) {
+    enum lock_mode mode = MODE_NONE;
+    for (const struct lock_claim *claim = claim_of(replay, row); claim != NULL; claim = parent_of(replay, claim)) {
+        mode = lock_join(mode, mode_of(claim));
+    }
+    if (writes && mode != MODE_X) {
         offend(replay, LOCK_RULE_WELL_FORMED, "writes", row, "without an exclusive lock on it");
-    } else if (mode < 0) {
-        offend(replay, LOCK_RULE_WELL_FORMED, "reads", row, "without a lock on it");
+    } else if (lock_direct(mode) == MODE_NONE) {
+        offend(replay, LOCK_RULE_WELL_FORMED, "reads", row,
+               mode == MODE_NONE ? "without a lock on it" : "with only an intention lock");
     }
     for (int rule = LOCK_RULE_STRICT; rule < LOCK_RULES; rule++) {
         replay->works_after_release[rule] |= replay->owners[replay->step->txn].has_released[rule];
@@ -191,15 +233,13 @@ static void check_access(struct lock_replay *replay, uint32_t row, bool writes) 
 
 static void replay_row(struct lock_replay *replay, uint32_t row) {
     enum schedule_kind kind = replay->step->kind;
-    switch (replay->step->lock) {
-    case SCHEDULE_NO_LOCK:
+    enum lock_mode mode = schedule_lock_modes[replay->step->lock];
+    if (kind != SCHEDULE_LOCK_STEP) {
         check_access(replay, row, kind == SCHEDULE_WRITE || kind == SCHEDULE_INSERT || kind == SCHEDULE_DELETE);
-        break;
-    case SCHEDULE_TAKE_SHARED: acquire(replay, claim_of(replay, row), MODE_SHARED); break;
-    case SCHEDULE_TAKE_UPDATE: acquire(replay, claim_of(replay, row), MODE_UPDATE); break;
-    case SCHEDULE_TAKE_EXCLUSIVE:
-    case SCHEDULE_UPGRADE: acquire(replay, claim_of(replay, row), MODE_EXCLUSIVE); break;
-    default: unlock(replay, claim_of(replay, row)); break;
+    } else if (mode != MODE_NONE) {
+        acquire(replay, claim_of(replay, row), mode);
+    } else {
+        unlock(replay, claim_of(replay, row));
     }
 }
 
@@ -217,7 +257,8 @@ static void release_rest(struct lock_replay *replay, struct lock_owner *owner, b
     for (size_t i = 0; i < owner->claims.count; i++) {
         CHECK(replay->claims.items != NULL);
         struct lock_claim *claim = &replay->claims.items[owner->claims.items[i]];
-        for (int mode = 0; mode < MODES && (all || claim->last_release < replay->step->number); mode++) {
+        for (enum lock_mode mode = MODE_S; mode < MODE_COUNT && (all || claim->last_release < replay->step->number);
+             mode++) {
             set_held(replay, claim, mode, NULL);
         }
     }
@@ -263,16 +304,18 @@ static void inherit(struct lock_verdict *verdict, enum lock_rule rule, enum lock
 }
 
 static void explain(const struct lock_replay *replay) {
-    static const char *const kept[LOCK_RULES] = {"each read and write has its lock, and only held locks are released",
-                                                 "no lock is taken while another transaction holds a conflicting one",
-                                                 "each read and write has its lock, and no locks conflict",
-                                                 "no transaction takes a lock after it has released one",
-                                                 "no transaction releases an exclusive lock before it ends",
-                                                 "no transaction releases a lock before it ends"};
+    static const char *const kept[LOCK_RULES] = {
+        "each read and write has its lock, and only held locks are released",
+        "no lock is taken while another transaction holds a conflicting one",
+        "each read and write has its lock, and no locks conflict",
+        "no transaction takes a lock after it has released one",
+        "no transaction releases an exclusive lock before it ends",
+        "no transaction releases a lock before it ends",
+        "each lock is announced on its parent, and children are unlocked first"};
     struct lock_verdict *verdict = replay->verdict;
     for (size_t i = 0; i < replay->claims.count && verdict->broken_at[LOCK_RULE_WELL_FORMED] == 0; i++) {
         const struct lock_claim *claim = &replay->claims.items[i];
-        if (strongest(claim) >= 0) {
+        if (mode_of(claim) != MODE_NONE) {
             text_add(&verdict->reasons[LOCK_RULE_LEGAL],
                      "assuming that T%" PRId64 " unlocks %s later: ", replay->schedule->txns[claim->txn],
                      replay->schedule->rows[claim->row].name);
@@ -284,10 +327,12 @@ static void explain(const struct lock_replay *replay) {
     inherit(verdict, LOCK_RULE_STRICT, LOCK_RULE_TWO_PHASE);
     inherit(verdict, LOCK_RULE_RIGOROUS, LOCK_RULE_TWO_PHASE);
     for (int rule = 0; rule < LOCK_RULES; rule++) {
-        if (verdict->broken_at[rule] == 0) {
+        if (rule == LOCK_RULE_HIERARCHY && !replay->schedule->has_tree) {
+            text_add(&verdict->reasons[rule], "no `tree' line gives a hierarchy");
+        } else if (verdict->broken_at[rule] == 0) {
             text_add(&verdict->reasons[rule], "%s", kept[rule]);
-        } else if (rule >= LOCK_RULE_STRICT && !replay->has_ends && !replay->works_after_release[rule] &&
-                   verdict->broken_at[LOCK_RULE_TWO_PHASE] == 0) {
+        } else if ((rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS) && !replay->has_ends &&
+                   !replay->works_after_release[rule] && verdict->broken_at[LOCK_RULE_TWO_PHASE] == 0) {
             text_add(&verdict->reasons[rule], "; yes if each transaction commits right after its last read or write");
         }
     }

@@ -16,6 +16,7 @@ enum lock_rule {
     LOCK_RULE_TWO_PHASE,   /* no transaction takes a lock after it has released one */
     LOCK_RULE_STRICT,      /* two-phase, and exclusive locks are held until the commit or rollback */
     LOCK_RULE_RIGOROUS,    /* two-phase, and all locks are held until the commit or rollback */
+    LOCK_RULE_HIERARCHY,   /* each lock is announced on its parent, from its request until its release */
     LOCK_RULES
 };
 extern const char *const lock_rule_keys[LOCK_RULES];  /* for JSON: "well_formed", ... */

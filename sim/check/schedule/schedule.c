@@ -154,6 +154,7 @@ static void make_rows(struct schedule_parser *parser, struct schedule *schedule)
         bool listed = i < parser->inits.count;
         schedule->rows[i] = (struct schedule_row){.name = parser->rows.items[i],
                                                   .table = schedule_home_of(parser, parser->rows.items[i]),
+                                                  .parent = SCHEDULE_NONE,
                                                   .present = listed || !parser->with_init,
                                                   .value = listed ? parser->inits.items[i].value : 0};
     }
@@ -212,12 +213,15 @@ void schedule_close(struct schedule_parser *parser) {
         return;
     }
     struct schedule_book *book = parser->book;
-    struct schedule schedule = {.with_init = parser->with_init, .line = parser->first_line};
+    struct schedule schedule = {
+        .with_init = parser->with_init, .has_validation = parser->has_validation, .line = parser->first_line};
     size_t rows, predicates;
     schedule_table_close(parser);
     schedule_merge_ends(parser);
     schedule_resolve_names(parser);
+    schedule_add_ancestors(parser);
     make_rows(parser, &schedule);
+    schedule_assign_parents(parser, &schedule);
     make_predicates(parser, &schedule);
     make_txns(parser, &schedule);
     mem_free(take_names(&parser->rows, &rows)); /* the strings belong to the rows now */
@@ -226,7 +230,11 @@ void schedule_close(struct schedule_parser *parser) {
     schedule.row_list = parser->row_list.items;
     schedule.steps = parser->steps.items;
     schedule.step_count = parser->steps.count;
+    schedule_assign_values(parser, &schedule);
     schedule_separate_locks(parser, &schedule);
+    if (parser->has_validation && !parser->takes_locks) {
+        schedule_follow_validations(parser, &schedule);
+    }
     if (book->mistake_count == 0) {
         schedule_assign_tables(parser, &schedule);
         schedule_assign_sites(parser, &schedule);
@@ -240,6 +248,7 @@ void schedule_close(struct schedule_parser *parser) {
     parser->steps.count = parser->steps.capacity = 0;
     free_marks(parser);
     parser->open = parser->follows = parser->prefixed = parser->after_across = parser->has_ends = false;
+    parser->has_lock_steps = parser->has_validation = false;
     if (book->count == book->capacity) {
         book->schedules = mem_vector_grow(book->schedules, &book->capacity, sizeof *book->schedules);
     }
@@ -309,6 +318,20 @@ static void follow_savepoints(struct schedule_parser *parser, uint32_t index) {
 
 /* --- texts --- */
 
+/* After a mistake, reading continues at the next blank. */
+static void add_step(struct schedule_parser *parser) {
+    if (!schedule_read_step(parser)) {
+        while (parser->at < parser->end && !schedule_blank(*parser->at)) {
+            parser->at++;
+        }
+        return;
+    }
+    follow_savepoints(parser, (uint32_t)parser->steps.count - 1);
+    if (parser->in_cell) {
+        schedule_follow_variables(parser, &parser->steps.items[parser->steps.count - 1]);
+    }
+}
+
 void schedule_read_steps(struct schedule_parser *parser) {
     parser->at = schedule_after_separators(parser->at, parser->end);
     for (bool first = true; parser->at < parser->end; first = false) {
@@ -320,12 +343,8 @@ void schedule_read_steps(struct schedule_parser *parser) {
             schedule_note(parser, parser->at, "a schedule has at most %d steps", SCHEDULE_STEPS_MAX);
             return;
         }
-        if (schedule_read_step(parser)) {
-            follow_savepoints(parser, (uint32_t)parser->steps.count - 1);
-        } else {
-            while (parser->at < parser->end && !schedule_blank(*parser->at)) {
-                parser->at++;
-            }
+        if (!parser->in_cell || !schedule_read_formula(parser)) {
+            add_step(parser);
         }
         parser->at = schedule_after_separators(parser->at, parser->end);
     }
@@ -376,6 +395,8 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
         schedule_mistake(parser->book, parser->source, parser->unused_ts_line, 1,
                          "no schedule follows these timestamps. Put them above their schedule");
     }
+    names_free(&parser->tree_names);
+    vector_free(&parser->parents);
     names_free(&parser->stamped);
     vector_free(&parser->timestamps);
     names_free(&parser->setting_names);
@@ -389,9 +410,10 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
 }
 
 /* A trial reading, which stops at the first line with a second step. */
-static bool has_one_step_per_line(const char *source, const char *text, size_t size) {
+static bool has_one_step_per_line(struct schedule_parser parser, const char *text, size_t size) {
     struct schedule_book scratch = {0};
-    struct schedule_parser parser = {.book = &scratch, .source = source, .joins_lines = true};
+    parser.book = &scratch;
+    parser.joins_lines = true;
     read_text(&parser, text, size, NULL);
     schedule_book_free(&scratch);
     return !parser.crowded;
@@ -404,8 +426,9 @@ void schedule_parse(struct schedule_book *book, const char *source, const char *
         schedule_mistake(book, source, 1, 1, "%s", problem);
         return;
     }
-    struct schedule_parser parser = {
-        .book = book, .source = source, .joins_lines = has_one_step_per_line(source, text, size)};
+    struct schedule_parser parser = {.book = book, .source = source};
+    parser.has_lock_words = (header != NULL && header->has_long_names) || schedule_has_lock_words(text, size);
+    parser.joins_lines = has_one_step_per_line(parser, text, size);
     size_t schedules_before = book->count, mistakes_before = book->mistake_count, texts_before = book->text_count;
     read_text(&parser, text, size, header);
     if (book->count == schedules_before && book->mistake_count == mistakes_before) {
@@ -434,6 +457,8 @@ void schedule_book_free(struct schedule_book *book) {
         mem_free(schedule->row_list);
         mem_free(schedule->steps);
         mem_free(schedule->locks);
+        vector_free(&schedule->values.formulas);
+        vector_free(&schedule->values.prints);
         mem_free(schedule->timestamps);
     }
     for (size_t i = 0; i < book->mistake_count; i++) {

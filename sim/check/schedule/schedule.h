@@ -1,7 +1,7 @@
 /* schedule.h - parses the written schedules for `ccsim check` and `ccsim play`.
  *
  * Each line of a text is a `# comment`, a header line (`init x=10 y=20`, `pred P: v>=10` or `P: v>=10`, `id x=7`,
- * `table u: k P`, `index v`, `site B: y`, `ts T1=150`) or a schedule. An indented line continues the schedule above it. A header line applies to
+ * `table u: k P`, `index v`, `site B: y`, `ts T1=150`, `tree Book: B4`) or a schedule. An indented line continues the schedule above it. A header line applies to
  * the schedules below it until another line of the same kind and name replaces it.
  *
  * Textbook spellings, tables and files with one step on each line are read too (docs/reference/schedules.md).
@@ -16,8 +16,10 @@
 #include <stdint.h>
 
 #include "sim/base/condition.h"
+#include "sim/base/lock_mode.h"
 #include "sim/base/memory.h"
 #include "sim/base/table_mode.h"
+#include "sim/check/schedule/formula.h"
 
 /* Limits of the input. Constants and steps are limited so that no sum of constants overflows int64_t. */
 enum {
@@ -46,25 +48,33 @@ enum schedule_kind {
     SCHEDULE_COMMIT,      /* c1 */
     SCHEDULE_ROLLBACK,    /* a1 */
     SCHEDULE_LOCK_TABLE,  /* l1(a,AX) */
+    SCHEDULE_VALIDATE,    /* v1 */
+    SCHEDULE_LOCK_STEP,   /* xl1(x) unlock1(x) */
     SCHEDULE_KINDS
 };
 
-/* What a lock step does to its rows. Lock steps are kept apart from the other steps, in schedule.locks. */
+/* What a lock step does to its rows. */
 enum schedule_lock {
     SCHEDULE_NO_LOCK,
     SCHEDULE_TAKE_SHARED,       /* sl1(x) */
     SCHEDULE_TAKE_UPDATE,       /* ul1(x), in a schedule that unlocks with u1(x) */
     SCHEDULE_TAKE_EXCLUSIVE,    /* xl1(x) l1(x) */
+    SCHEDULE_TAKE_IS,           /* IS1(x) */
+    SCHEDULE_TAKE_IX,           /* IX1(x) */
+    SCHEDULE_TAKE_SIX,          /* SIX1(x) */
     SCHEDULE_UPGRADE,           /* upgrade1(x) */
     SCHEDULE_DOWNGRADE,         /* downgrade1(x) */
     SCHEDULE_RELEASE,           /* u1(x) */
     SCHEDULE_RELEASE_SHARED,    /* ru1(x) */
     SCHEDULE_RELEASE_EXCLUSIVE, /* wu1(x) */
+    SCHEDULE_LOCKS
 };
+/* The mode that a lock step requests. It is MODE_NONE for an unlock or a downgrade. */
+extern const enum lock_mode schedule_lock_modes[SCHEDULE_LOCKS];
 
 /* What a write or insert puts into its row. */
 enum schedule_form {
-    SCHEDULE_ANY,       /* w1(x): an unspecified value */
+    SCHEDULE_ANY,       /* w1(x): the result of `formula`, or else an unspecified value */
     SCHEDULE_CONSTANT,  /* w1(x,5): constant */
     SCHEDULE_ADD,       /* w1(x,+=5) w1(x,-=5): the row's current value + constant, in one statement */
     SCHEDULE_LAST_READ, /* w1(x,$y+1): the value of `row` that the transaction last read, + constant */
@@ -75,6 +85,7 @@ struct schedule_value {
     enum schedule_form form;
     uint32_t row; /* set for SCHEDULE_LAST_READ and SCHEDULE_INSIDE, otherwise SCHEDULE_NONE */
     int64_t constant;
+    uint32_t formula; /* index into values.formulas, or FORMULA_UNKNOWN */
 };
 
 struct schedule_step {
@@ -90,6 +101,7 @@ struct schedule_step {
     bool read_only, deferrable, immediate; /* flags of a begin step; deferrable implies read_only */
     bool snapshot;                         /* for a begin step: WITH CONSISTENT SNAPSHOT */
     bool is_end;                           /* a commit that was written as e1 or end(T1) */
+    bool is_validated, commits;            /* a write that follows its validation; that write also commits */
     bool weak_lock;                        /* s1(x):key, u1(x):nokey */
     bool holds_range;                      /* :range, SQL Server's HOLDLOCK */
     uint8_t table;                         /* index into tables: the table that the step accesses or locks */
@@ -98,6 +110,7 @@ struct schedule_step {
     uint8_t site;                          /* for a begin step: the index into sites + 1, or 0 if it names no site */
     uint8_t lock;                          /* enum schedule_lock */
     uint32_t number;                       /* the place among all steps, including lock steps, from 1 */
+    uint32_t place;                        /* the number of steps that were read before it; prints refer to it */
     uint32_t savepoint;                    /* for p and f steps: index into savepoints */
     uint32_t target;                       /* for an f step: the index of the p step that set its savepoint */
     const char *text;                      /* in the standard notation, `length` bytes, not terminated */
@@ -111,6 +124,8 @@ struct schedule_row {
     int64_t id;   /* unique within the table */
     bool present; /* the row exists at the start; without `init`, all rows exist with value 0 */
     int64_t value;
+    uint32_t parent; /* from a `tree` line: an index into rows, or SCHEDULE_NONE */
+    bool has_children;
 };
 
 struct schedule_predicate {
@@ -138,6 +153,21 @@ static inline bool schedule_is_filter(const struct condition *test) {
     return test->operator!= CONDITION_TRUE &&(!test->of_id || test->modulus > 0 || test->operator== CONDITION_NE);
 }
 
+/* print(A + B) or display(A + B) in a table. It is no step. */
+struct schedule_print {
+    int64_t txn; /* the written number */
+    uint32_t formula;
+    uint32_t place; /* the number of steps that were read before it */
+    const char *text;
+    uint32_t line, column;
+};
+
+struct schedule_values {
+    bool are_computed; /* the table has an assignment or a print whose value is known */
+    VECTOR(struct formula) formulas;
+    VECTOR(struct schedule_print) prints;
+};
+
 struct schedule {
     struct schedule_row *rows;
     size_t row_count;
@@ -150,8 +180,11 @@ struct schedule {
     uint32_t *row_list;
     struct schedule_step *steps;
     size_t step_count;
-    struct schedule_step *locks; /* the lock and unlock steps; their `kind` has no meaning */
+    struct schedule_step *locks; /* the lock steps, if schedule_header.takes_locks has moved them out of `steps` */
     size_t lock_count;
+    bool has_lock_steps, has_validation, has_tree;
+    bool has_only_locks; /* it has lock steps, but neither reads nor writes */
+    struct schedule_values values;
     int64_t *timestamps;                     /* of each transaction, from a `ts` line; NULL without one */
     const char *tables[SCHEDULE_TABLES_MAX]; /* their names; tables[0] is NULL, the unnamed table */
     size_t table_count;
@@ -185,7 +218,8 @@ struct schedule_header {
     size_t init_count;
     const char *const *predicates; /* "P: v%3=0" */
     size_t predicate_count;
-    bool takes_locks; /* otherwise lock steps are a mistake */
+    bool takes_locks;    /* the schedule is judged, not played: its lock steps move to schedule.locks */
+    bool has_long_names; /* names may contain dots, colons and blanks, even without a lock step */
 };
 
 /* Parses a copy of `size` bytes and adds the schedules or mistakes to the book. `source` names the text in messages

@@ -2,7 +2,7 @@
  *
  * The order of the steps is known only after the last line, so the whole table is collected first. A step's time is
  * the index of its cell, or its position on the screen if blanks align the cells. A line of times above the table is
- * optional. Two steps at the same time are a mistake.
+ * optional. Steps at the same time run from top to bottom.
  *
  * Two other forms look similar, and keep their meaning:
  * - A list with one step on each line (`T1: R(A)`). Without a line of times, a table needs an empty cell before a step.
@@ -156,10 +156,13 @@ static void add_row(struct across_table *table, const struct schedule_line *line
     table->has_idle_row |= filled == 0;
 }
 
-/* Whether the line has a title such as `Notes` or `A`, and no cell that could be a step. */
+/* Whether the line is that of the lock manager, or has a title such as `Notes` or `A`, and no cell that could be a step. */
 static bool is_remark(const struct schedule_line *line, char delimiter) {
     const char *at;
     struct cell title = title_of(line, delimiter, &at);
+    if (cell_names_lock_manager(cell_trimmed(title.at, cell_end(title.at, line->end, delimiter)))) {
+        return true;
+    }
     bool is_word = delimiter != ' ' && title.at < title.end && !cell_names_time(title);
     for (const char *letter = title.at; letter < title.end; letter++) {
         is_word &= schedule_letter(*letter);
@@ -214,6 +217,29 @@ static const struct across_cell *find_clash(const struct across_table *table) {
         if (table->cells.items[i].from < table->cells.items[i - 1].until) {
             return &table->cells.items[i];
         }
+    }
+    return NULL;
+}
+
+static int by_line(const void *a, const void *b) {
+    const struct across_cell *left = a, *right = b;
+    return (left->line.start > right->line.start) - (left->line.start < right->line.start);
+}
+
+/* Sorts the cells of each column from top to bottom. Aligned cells form a column if they all overlap. Returns a cell
+ * that overlaps only some cells of a column, or NULL. */
+static const struct across_cell *sort_columns(struct across_table *table) {
+    struct across_cell *cells = table->cells.items;
+    for (size_t first = 0, end; first < table->cells.count; first = end) {
+        size_t least = cells[first].until, most = least;
+        for (end = first + 1; end < table->cells.count && cells[end].from < most; end++) {
+            if (cells[end].from >= least) {
+                return &cells[end];
+            }
+            least = cells[end].until < least ? cells[end].until : least;
+            most = cells[end].until > most ? cells[end].until : most;
+        }
+        sort_stable(&cells[first], end - first, sizeof *cells, by_line);
     }
     return NULL;
 }
@@ -322,23 +348,26 @@ bool schedule_across_begins(const struct schedule_line *line) {
     return found;
 }
 
-static void read_cells(struct schedule_parser *parser, const struct across_table *table) {
-    const struct across_cell *clash = find_clash(table);
+static void read_cells(struct schedule_parser *parser, struct across_table *table) {
+    const struct across_cell *stray = sort_columns(table), *clash = find_clash(table);
     if (table->times.unordered && !is_symmetric(table)) {
         schedule_note(parser, parser->line_start, "the times of this table do not rise from left to right. Sort them");
     } else if (titles_may_be_times(table) ||
                (is_symmetric(table) && (table->times.unordered || clash != NULL || !table->has_long_row))) {
         schedule_note(parser, parser->line_start, SCHEDULE_EITHER_DIRECTION);
-    } else if (clash != NULL) {
-        schedule_enter_line(parser, &clash->line);
-        schedule_note(parser, clash->cell.at,
-                      "T%" PRId64 " and T%" PRId64 " have a step in the same column, so their order is unknown. Give "
-                      "each step its own column",
-                      clash[-1].txn, clash->txn);
-    } else if (table->repeats && table->times.count == 0 && goes_upwards(table)) {
+    } else if (stray != NULL) {
+        schedule_enter_line(parser, &stray->line);
+        schedule_note(parser, stray->cell.at,
+                      "a step overlaps two columns here, so the order is unknown. Align the steps");
+    } else if (table->repeats && (clash != NULL || (table->times.count == 0 && goes_upwards(table)))) {
         schedule_note(parser, parser->line_start,
                       "a transaction has several lines in this table, so the order of the steps is unknown. Give each "
                       "transaction one line, or add a line of times");
+    } else if (clash != NULL) {
+        schedule_enter_line(parser, &clash->line);
+        schedule_warn(parser, SCHEDULE_WARN_SAME_LINE, parser->line, schedule_column_of(parser, clash->cell.at),
+                      "several transactions have a step in this column of the table. The steps were read from top to "
+                      "bottom. For another order, give each step its own column.");
     }
     for (size_t i = 0; i < table->cells.count; i++) {
         const struct across_cell *item = &table->cells.items[i];

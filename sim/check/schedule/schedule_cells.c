@@ -105,7 +105,7 @@ bool cell_may_hold_step(struct cell cell) {
         struct schedule_head head = schedule_read_head(at, cell.end, false);
         const char *next = schedule_after_blanks(head.end, cell.end);
         bool has_rows = next < cell.end && schedule_one_of(*next, "([");
-        bool is_word = head.word_end - head.word > 2 && head.letter != SCHEDULE_LOCKING;
+        bool is_word = head.word_end - head.word > 2 && head.letter != SCHEDULE_LOCKING && head.letter != 'v';
         bool ends = schedule_one_of(head.letter, "ca") && head.number != SCHEDULE_NO_TXN && !schedule_upper(*at);
         if (head.letter != 0 && (has_rows || is_word || ends)) {
             return true;
@@ -114,25 +114,8 @@ bool cell_may_hold_step(struct cell cell) {
     return cell_is_step(cell) || cell_txn(cell) != SCHEDULE_NO_TXN;
 }
 
-/* Whether the cell only computes a local variable, as in `A := A - 50`. */
-static bool is_assignment(struct cell cell) {
-    const char *at = cell.at;
-    while (at < cell.end && (schedule_letter(*at) || schedule_digit(*at) || *at == '_')) {
-        at++;
-    }
-    at = schedule_after_blanks(at, cell.end);
-    at += at < cell.end && *at == ':';
-    return at < cell.end && *at == '=' && !cell_may_hold_step(cell) && !cell_has_bracket(cell) &&
-           cell_end(at, cell.end, ';') >= cell.end - 1;
-}
-
 bool cell_read_steps(struct schedule_parser *parser, struct cell cell, int64_t txn) {
-    if (is_assignment(cell)) {
-        schedule_warn(parser, SCHEDULE_WARN_ASSIGNMENT, parser->line, schedule_column_of(parser, cell.at),
-                      "assignments in the table were skipped, because they compute local variables. To write a "
-                      "computed value, use a step such as w1(A,$A-50).");
-        return false;
-    }
+    size_t before = parser->steps.count + parser->book->mistake_count;
     const char *line_end = parser->end;
     parser->at = cell.at;
     parser->end = cell.end;
@@ -141,5 +124,5 @@ bool cell_read_steps(struct schedule_parser *parser, struct cell cell, int64_t t
     schedule_read_steps(parser);
     parser->in_cell = false;
     parser->end = line_end;
-    return true;
+    return parser->steps.count + parser->book->mistake_count > before;
 }

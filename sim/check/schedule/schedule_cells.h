@@ -30,12 +30,14 @@ bool cell_is_time(struct cell cell, int64_t *time);
 /* Whether the cell is a title such as `Time`, or such as `Notes`. */
 bool cell_names_time(struct cell cell);
 bool cell_names_remarks(struct cell cell);
+/* Whether the cell is a title such as `LM`. Its cells hold the answers to lock requests. */
+bool cell_names_lock_manager(struct cell cell);
 /* Whether the cell begins with a step. */
 bool cell_is_step(struct cell cell);
 /* Whether any word of the cell could be a step, or the whole cell a transaction. Such a cell must not be skipped. */
 bool cell_may_hold_step(struct cell cell);
 
-/* Reads the cell, which is in the parser's current line. Returns false if it only has an assignment. */
+/* Reads the cell, which is in the parser's current line. Returns false if it has only assignments and prints. */
 bool cell_read_steps(struct schedule_parser *parser, struct cell cell, int64_t txn);
 
 #endif

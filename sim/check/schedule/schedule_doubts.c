@@ -21,6 +21,20 @@ static void warn_of_no_rows(struct schedule_parser *parser, const struct schedul
     }
 }
 
+static void warn_of_parents(struct schedule_parser *parser, const struct schedule *schedule) {
+    for (size_t i = 0; i < schedule->step_count && schedule->has_tree; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        for (uint32_t k = 0; k < step->row_count && step->kind != SCHEDULE_LOCK_STEP; k++) {
+            const struct schedule_row *row = &schedule->rows[schedule->row_list[step->first_row + k]];
+            if (row->has_children) {
+                schedule_warn(parser, SCHEDULE_WARN_PARENT_ACCESS, step->line, step->column,
+                              "in the precedence graph, %.*s accesses only %s itself, and not its children.",
+                              (int)step->length, step->text, row->name);
+            }
+        }
+    }
+}
+
 /* The steps of one transaction that name one row. */
 struct doubt_span {
     size_t first, last;
@@ -159,8 +173,9 @@ static void warn_of_split(struct schedule_parser *parser, const struct schedule 
 
 void schedule_raise_doubts(struct schedule_parser *parser, const struct schedule *schedule) {
     warn_of_no_rows(parser, schedule);
+    warn_of_parents(parser, schedule);
     warn_of_steps(parser, schedule);
-    if (!parser->is_script) {
+    if (!parser->is_script && !schedule->has_tree) {
         warn_of_versions(parser, schedule);
     }
     if (!parser->follows) {

@@ -15,13 +15,33 @@ void schedule_skip_blanks(struct schedule_parser *parser) {
     parser->at = schedule_after_blanks(parser->at, parser->end);
 }
 
-size_t schedule_name_length(const struct schedule_parser *parser) {
-    const char *at = parser->at;
-    for (size_t length = 1; at < parser->end && length > 0; at += length) {
-        bool ascii = schedule_letter(*at) || (at > parser->at && (schedule_digit(*at) || *at == '_'));
-        length = ascii ? 1 : encoding_letter_length(at, (size_t)(parser->end - at));
+static const char *after_name_characters(const char *at, const char *end) {
+    for (size_t length = 1; at < end && length > 0; at += length) {
+        bool ascii = schedule_letter(*at) || schedule_digit(*at) || *at == '_';
+        length = ascii ? 1 : encoding_letter_length(at, (size_t)(end - at));
     }
-    return (size_t)(at - parser->at);
+    return at;
+}
+
+const char *schedule_after_name(const char *start, const char *end) {
+    return start < end && !schedule_digit(*start) && *start != '_' ? after_name_characters(start, end) : start;
+}
+
+const char *schedule_after_long_name(const char *start, const char *end) {
+    const char *at = schedule_after_name(start, end);
+    while (at > start && at < end && schedule_one_of(*at, ".: ") && after_name_characters(at + 1, end) > at + 1) {
+        at = after_name_characters(at + 1, end);
+    }
+    return at;
+}
+
+size_t schedule_name_length(const struct schedule_parser *parser) {
+    return (size_t)(schedule_after_name(parser->at, parser->end) - parser->at);
+}
+
+size_t schedule_row_length(const struct schedule_parser *parser) {
+    return parser->has_lock_words ? (size_t)(schedule_after_long_name(parser->at, parser->end) - parser->at)
+                                  : schedule_name_length(parser);
 }
 
 bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t *value) {
@@ -52,7 +72,7 @@ static bool end_of_header(struct schedule_parser *parser) {
 /* Reads a pair such as `x=10`. `what` names the number in messages. */
 static bool read_setting(struct schedule_parser *parser, const char *what, struct schedule_setting *setting) {
     const char *start = parser->at;
-    size_t length = schedule_name_length(parser);
+    size_t length = schedule_row_length(parser);
     if (length == 0) {
         return schedule_fail(parser, start, "expected a row and its %s, such as x=10", what);
     }

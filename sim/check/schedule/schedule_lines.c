@@ -7,8 +7,18 @@
 
 #include "sim/base/text/text.h"
 
-static const char *const keywords[] = {"init", "pred", "id", "table", "index", "site", "ts"};
-enum { KEYWORD_INIT, KEYWORD_PRED, KEYWORD_ID, KEYWORD_TABLE, KEYWORD_INDEX, KEYWORD_SITE, KEYWORD_TS, KEYWORDS };
+static const char *const keywords[] = {"init", "pred", "id", "table", "index", "site", "tree", "ts"};
+enum {
+    KEYWORD_INIT,
+    KEYWORD_PRED,
+    KEYWORD_ID,
+    KEYWORD_TABLE,
+    KEYWORD_INDEX,
+    KEYWORD_SITE,
+    KEYWORD_TREE,
+    KEYWORD_TS,
+    KEYWORDS
+};
 
 /* Whether the line begins like `P: v>1`. `T1: R(A)`, `B1:ro` and `A := 5` do not. */
 static bool at_short_predicate(const struct schedule_parser *parser) {
@@ -20,7 +30,9 @@ static bool at_short_predicate(const struct schedule_parser *parser) {
     for (at = subject; at < parser->end && schedule_letter(*at);) {
         at++;
     }
-    return schedule_word_is(subject, at, "v") || schedule_word_is(subject, at, "id") ||
+    bool validates = schedule_begins_step(parser->at, parser->end) &&
+                     !schedule_one_of(*schedule_after_blanks(at, parser->end), "=!<>%"); /* T1: V */
+    return (schedule_word_is(subject, at, "v") && !validates) || schedule_word_is(subject, at, "id") ||
            schedule_word_is(subject, at, "true") ||
            (parser->table.count == 0 && !schedule_begins_step(parser->at, parser->end));
 }
@@ -50,6 +62,7 @@ static bool read_header(struct schedule_parser *parser, const struct schedule_li
     case KEYWORD_TABLE: schedule_members_line(parser); break;
     case KEYWORD_INDEX: schedule_index_line(parser); break;
     case KEYWORD_SITE: schedule_site_line(parser); break;
+    case KEYWORD_TREE: schedule_tree_line(parser); break;
     default: schedule_id_line(parser); break;
     }
     return true;
@@ -151,6 +164,11 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
         first++;
     }
     parser->at = first;
+    if (parser->table.count > 0 &&
+        schedule_is_assignment(parser, first, cell_end(first, parser->end, parser->table.delimiter))) {
+        schedule_table_line(parser); /* `S := A1 + A2` looks like a label */
+        return;
+    }
     if (schedule_word_is(first, first + schedule_name_length(parser), keywords[KEYWORD_TS])) {
         schedule_close(parser);
         schedule_timestamp_line(parser);
@@ -232,6 +250,7 @@ void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size
     if (!schedule_survey_script(parser, line)) {
         return;
     }
+    schedule_remove_step_numbers(parser, text, line);
     while (!parser->crowded && schedule_next_line(&line)) {
         struct schedule_line first = line;
         if (parser->table.count > 0) {
@@ -239,7 +258,8 @@ void schedule_read_lines(struct schedule_parser *parser, char *text, size_t size
         }
         schedule_enter_line(parser, &line);
         parser->new_block |= line.begins_block;
-        if (schedule_is_script_output(parser) || schedule_is_rule(line.start, line.end)) {
+        if (schedule_is_script_output(parser) || schedule_is_rule(line.start, line.end) ||
+            schedule_skip_caption(parser)) {
             continue;
         }
         if (schedule_read_across(parser, &line)) {

@@ -1,11 +1,16 @@
 /* schedule_locks.c - the lock and unlock steps of textbooks.
  *
- * They are read like other steps, and then moved to schedule.locks, so that the judge sees only reads, writes and ends.
+ * They are read like other steps. For the judge, which sees only reads, writes and ends, they then move to schedule.locks.
  * Three spellings depend on the rest of the schedule. Beside a lock step, u1(x) unlocks and s1(x) takes a shared lock.
  * ul1(x) unlocks too, but beside u1(x) it takes an update lock, as in Garcia-Molina, Ullman and Widom. */
 #include "sim/check/schedule/schedule_parser.h"
 
 #include <string.h>
+
+const enum lock_mode schedule_lock_modes[SCHEDULE_LOCKS] = {
+    [SCHEDULE_TAKE_SHARED] = MODE_S, [SCHEDULE_TAKE_UPDATE] = MODE_U, [SCHEDULE_TAKE_EXCLUSIVE] = MODE_X,
+    [SCHEDULE_TAKE_IS] = MODE_IS,    [SCHEDULE_TAKE_IX] = MODE_IX,    [SCHEDULE_TAKE_SIX] = MODE_SIX,
+    [SCHEDULE_UPGRADE] = MODE_X};
 
 static const struct {
     const char *words; /* each word stands between blanks; `-` also stands for `_` */
@@ -15,6 +20,9 @@ static const struct {
     {" ul ", SCHEDULE_TAKE_UPDATE},
     {" l x xl lx wl lw lock xlock x-lock lock-x wlock w-lock writelock write-lock lock-item exclusive-lock ",
      SCHEDULE_TAKE_EXCLUSIVE},
+    {" is isl islock is-lock lock-is ", SCHEDULE_TAKE_IS},
+    {" ix ixl ixlock ix-lock lock-ix ", SCHEDULE_TAKE_IX},
+    {" six sixl sixlock six-lock lock-six ", SCHEDULE_TAKE_SIX},
     {" upgrade ", SCHEDULE_UPGRADE},
     {" downgrade ", SCHEDULE_DOWNGRADE},
     {" unlock unlock-item ", SCHEDULE_RELEASE},
@@ -49,6 +57,28 @@ enum schedule_lock schedule_take_lock_word(const char **from, const char *end) {
     return SCHEDULE_NO_LOCK;
 }
 
+bool schedule_has_lock_words(const char *text, size_t size) {
+    const char *end = text + size;
+    bool in_comment = false;
+    for (const char *at = text; at < end; at++) {
+        in_comment = *at == '#' || (in_comment && *at != '\n' && *at != '\r');
+        if (in_comment || !schedule_letter(*at) || (at > text && schedule_letter(at[-1]))) {
+            continue;
+        }
+        struct schedule_head head = schedule_read_head(at, end, false);
+        const char *next = schedule_after_blanks(head.end, end);
+        if (head.letter != SCHEDULE_LOCKING || next == end) {
+            continue;
+        }
+        const char *after_row = schedule_after_blanks(schedule_after_name(next + 1, end), end);
+        bool locks_table = schedule_one_of(*head.word, "lL") && after_row < end && *after_row == ','; /* l1(u,S) */
+        if (head.in_brackets || (schedule_one_of(*next, "([") && !locks_table)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void resolve_spellings(struct schedule *schedule) {
     struct schedule_step *end = schedule->steps + schedule->step_count;
     bool unlocks_with_u = false;
@@ -61,8 +91,9 @@ static void resolve_spellings(struct schedule *schedule) {
             step->lock = SCHEDULE_TAKE_SHARED;
         }
     }
-    for (struct schedule_step *step = schedule->steps; step < end && !unlocks_with_u; step++) {
-        step->lock = step->lock == SCHEDULE_TAKE_UPDATE ? SCHEDULE_RELEASE : step->lock;
+    for (struct schedule_step *step = schedule->steps; step < end; step++) {
+        step->lock = step->lock == SCHEDULE_TAKE_UPDATE && !unlocks_with_u ? SCHEDULE_RELEASE : step->lock;
+        step->kind = step->lock != SCHEDULE_NO_LOCK ? SCHEDULE_LOCK_STEP : step->kind;
     }
 }
 
@@ -72,10 +103,13 @@ static bool survey_steps(struct schedule_parser *parser, const struct schedule *
         const struct schedule_step *step = &schedule->steps[i];
         if (step->predicate != SCHEDULE_NONE) {
             schedule_mistake(parser->book, parser->source, step->line, step->column,
-                             "%.*s has a predicate, but lock steps lock only rows. If %s is a row, write all rows in "
-                             "the same case",
-                             (int)step->length, step->text, schedule->predicates[step->predicate].name);
+                             "%.*s has a predicate, but lock steps lock only rows", (int)step->length, step->text);
             return false;
+        }
+        if (step->lock == SCHEDULE_TAKE_UPDATE && !parser->takes_locks) {
+            schedule_warn(parser, SCHEDULE_WARN_UPDATE_LOCK, step->line, step->column,
+                          "in `play', an update lock admits new shared locks. In some textbooks, and in `check', it "
+                          "blocks them.");
         }
         *has_accesses |= step->lock == SCHEDULE_NO_LOCK && step->row_count > 0;
     }
@@ -89,10 +123,11 @@ static void move_locks(struct schedule *schedule, bool has_accesses) {
         struct schedule_step step = schedule->steps[i];
         if (step.lock != SCHEDULE_NO_LOCK) {
             schedule->locks[schedule->lock_count++] = step;
-            if (has_accesses || step.lock > SCHEDULE_UPGRADE) {
+            enum lock_mode mode = lock_direct(schedule_lock_modes[step.lock]);
+            if (has_accesses || mode == MODE_NONE) {
                 continue;
             }
-            step.kind = step.lock >= SCHEDULE_TAKE_EXCLUSIVE ? SCHEDULE_WRITE : SCHEDULE_READ;
+            step.kind = mode == MODE_X ? SCHEDULE_WRITE : SCHEDULE_READ;
             step.lock = SCHEDULE_NO_LOCK;
         }
         places[i] = kept;
@@ -112,16 +147,14 @@ void schedule_separate_locks(struct schedule_parser *parser, struct schedule *sc
     if (first == NULL) {
         return;
     }
-    if (!parser->takes_locks) {
-        schedule_mistake(parser->book, parser->source, first->line, first->column,
-                         "%.*s is a lock step, but the algorithms take their own locks. `ccsim check' judges lock "
-                         "steps. To play the schedule, remove them, including u1(x) if it means \"unlock\"",
-                         (int)first->length, first->text);
-        return;
-    }
     bool has_accesses = false;
     resolve_spellings(schedule);
     if (!survey_steps(parser, schedule, &has_accesses)) {
+        return;
+    }
+    schedule->has_lock_steps = true;
+    schedule->has_only_locks = !has_accesses;
+    if (!parser->takes_locks) {
         return;
     }
     if (!has_accesses) {

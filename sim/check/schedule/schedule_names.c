@@ -2,7 +2,7 @@
  *
  * The decision depends on the whole schedule, so the steps are first read as if every name were a row. A capital name
  * is a predicate if a header declares it, a q step reads it, or a step gives it a limit. It is also a predicate if the
- * schedule names rows in lower case, unless an init or id line lists it as a row. Every other name is a row. */
+ * schedule names rows in lower case and has no lock steps, unless an init or id line lists it as a row. Every other name is a row. */
 #include "sim/check/schedule/schedule_parser.h"
 
 #include <string.h>
@@ -36,7 +36,7 @@ static bool has_id(const struct schedule_parser *parser, const char *name) {
 
 static void assign_roles(struct schedule_parser *parser, struct meaning *meanings) {
     bool lower_case = false;
-    for (size_t i = 0; i < parser->rows.count; i++) {
+    for (size_t i = 0; i < parser->rows.count && !parser->has_lock_steps; i++) {
         lower_case = lower_case || (parser->rows.items[i][0] >= 'a' && parser->rows.items[i][0] <= 'z');
     }
     for (size_t i = 0; i < parser->rows.count; i++) {

@@ -9,7 +9,7 @@
 #include "sim/check/schedule/names.h"
 #include "sim/check/schedule/schedule.h"
 
-#define SCHEDULE_LETTERS "brwusqidpfcal" /* by enum schedule_kind */
+#define SCHEDULE_LETTERS "brwusqidpfcalvl" /* by enum schedule_kind */
 enum { SCHEDULE_NO_TXN = -1, SCHEDULE_LOCKING = 'l' /* stands for LOCK TABLE and any lock or unlock step */ };
 
 /* schedule_make_plain puts these in the place of LaTeX's `\\`, and of the start of a formula or an environment. */
@@ -34,6 +34,9 @@ enum schedule_warning {
     SCHEDULE_WARN_SAME_LINE,
     SCHEDULE_WARN_ASSIGNMENT,
     SCHEDULE_WARN_ONLY_LOCKS,
+    SCHEDULE_WARN_UPDATE_LOCK,
+    SCHEDULE_WARN_NO_PARENT,
+    SCHEDULE_WARN_PARENT_ACCESS,
     SCHEDULE_WARNINGS
 };
 
@@ -53,7 +56,7 @@ struct schedule_column {
     size_t last_start, first_end; /* the extreme positions of its steps, in an aligned table */
     bool titled, used;
     bool has_stray; /* a step that names no transaction is only near the title, not below it */
-    bool of_times, of_remarks;
+    bool of_times, of_remarks, of_lock_manager;
 };
 
 struct schedule_table {
@@ -100,6 +103,7 @@ struct schedule_parser {
     bool is_script;           /* the text is a script of RepCRec (schedule_course.c) */
     bool in_output;           /* the lines are a script's expected output */
     bool takes_locks;         /* as in schedule_header */
+    bool has_lock_words;      /* the text has a lock step, so names may be like B4.2 or `Table Item` */
     bool has_ends;            /* a step has is_end */
     bool new_block;           /* a formula of LaTeX has begun since the last step */
     const char *tried_across; /* no table whose time runs across begins before this place */
@@ -119,6 +123,8 @@ struct schedule_parser {
     struct names stamped;          /* the transactions of the `ts` lines */
     VECTOR(int64_t) timestamps;    /* indexed like `stamped` */
     uint32_t unused_ts_line;       /* the last `ts` line, until a schedule follows it; otherwise 0 */
+    struct names tree_names;
+    VECTOR(uint32_t) parents; /* indexed like tree_names; SCHEDULE_NONE for a root */
     bool has_value_index;
     bool with_init, init_fixed; /* init_fixed: --init overrides the init lines */
     size_t declared_fixed;      /* the number of leading entries of `declared` that come from --pred */
@@ -133,11 +139,15 @@ struct schedule_parser {
     bool after_across;           /* the schedule is a table whose time runs across */
     bool has_idle_row;           /* a line of that table has no step */
     int64_t last_time;           /* the last time above that table, or 0 */
+    bool has_lock_steps, has_validation;
     uint32_t first_line;
     struct names rows, predicates, txns, savepoints;
     VECTOR(uint32_t) row_list;
     VECTOR(struct schedule_step) steps;
     VECTOR(struct schedule_marks) marks; /* the savepoints of each transaction */
+    struct schedule_values values;
+    struct names variable_names; /* "1 A" is the variable A of T1 */
+    VECTOR(uint32_t) variables;  /* the formula of each variable */
 };
 
 /* Reports a mistake at position `at` of the current line. */
@@ -165,6 +175,11 @@ static inline bool schedule_one_of(char c, const char *set) {
 void schedule_skip_blanks(struct schedule_parser *parser);
 /* Returns the length of the name at parser->at, or 0. A name is a letter followed by letters, digits and `_`. */
 size_t schedule_name_length(const struct schedule_parser *parser);
+const char *schedule_after_name(const char *start, const char *end);
+/* A long name may also contain dots, colons and single blanks. */
+const char *schedule_after_long_name(const char *start, const char *end);
+/* Like schedule_name_length, but allows a long name in a text with lock steps. */
+size_t schedule_row_length(const struct schedule_parser *parser);
 /* Reads [+-] digits; `what` names it in messages. */
 bool schedule_integer(struct schedule_parser *parser, const char *what, int64_t *value);
 
@@ -303,8 +318,36 @@ void schedule_assign_sites(struct schedule_parser *parser, struct schedule *sche
 
 /* Advances past a word such as `xl` or `lock-S`, and returns its meaning. */
 enum schedule_lock schedule_take_lock_word(const char **from, const char *end);
-/* Numbers the steps, and moves the lock steps to schedule->locks. */
+bool schedule_has_lock_words(const char *text, size_t size);
+/* Numbers the steps, and decides which are lock steps. For the judge, it moves those to schedule->locks. */
 void schedule_separate_locks(struct schedule_parser *parser, struct schedule *schedule);
+
+/* --- schedule_tree.c --- */
+
+/* Reads the rest of a `tree` line. */
+void schedule_tree_line(struct schedule_parser *parser);
+/* Adds the ancestors of the rows to parser->rows. */
+void schedule_add_ancestors(struct schedule_parser *parser);
+void schedule_assign_parents(struct schedule_parser *parser, struct schedule *schedule);
+
+/* schedule_validation.c: marks the writes that follow a validation, and reports other steps there. */
+void schedule_follow_validations(struct schedule_parser *parser, struct schedule *schedule);
+
+/* --- schedule_values.c --- */
+
+bool schedule_is_assignment(struct schedule_parser *parser, const char *at, const char *end);
+/* Reads the assignment or print at parser->at. Returns false if there is none. */
+bool schedule_read_formula(struct schedule_parser *parser);
+/* Call it for each step of a table. */
+void schedule_follow_variables(struct schedule_parser *parser, struct schedule_step *step);
+void schedule_assign_values(struct schedule_parser *parser, struct schedule *schedule);
+
+/* --- schedule_exam.c --- */
+
+/* Whether the current line is a caption such as `Table 2: ...`. A caption ends the table above it. */
+bool schedule_skip_caption(struct schedule_parser *parser);
+/* Replaces the number in each line like `Txn 1: R(A)  (7)` with blanks. The lines after `line` are those of `text`. */
+void schedule_remove_step_numbers(struct schedule_parser *parser, char *text, struct schedule_line line);
 
 /* --- schedule_doubts.c --- */
 

@@ -22,7 +22,7 @@ static size_t simplify_characters(char *text, size_t size) {
     static const struct {
         const char *from;
         char to;
-    } plain[] = {{"−", '-'}, {"–", '-'}, {"—", '-'}, {"｜", '|'}};
+    } plain[] = {{"−", '-'}, {"–", '-'}, {"—", '-'}, {"｜", '|'}, {"×", '*'}, {"∗", '*'}, {"÷", '/'}};
     bool has_newline = memchr(text, '\n', size) != NULL;
     size_t kept = 0;
     for (size_t at = 0; at < size;) {
@@ -76,6 +76,7 @@ static const struct latex_command {
     {" { langle ", '<', 0},
     {" } rangle to rightarrow longrightarrow ", '>', 0},
     {" dots ldots cdots ", '.', 0},
+    {" times cdot ast ", '*', 0},
     {" colon ", ':', 0},
     {" _ ", '_', 0},
 };

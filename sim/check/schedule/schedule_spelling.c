@@ -74,7 +74,7 @@ static char take_operation(const char **from, const char *end) {
     } words[] = {{"read_item", 'r'}, {"write_item", 'w'}, {"read", 'r'},     {"write", 'w'}, {"commit", 'c'},
                  {"com", 'c'},       {"abort", 'a'},      {"rollback", 'a'}, {"begin", 'b'}, {"start", 'b'},
                  {"st", 'b'},        {"insert", 'i'},     {"delete", 'd'},   {"e", 'c'},     {"end", 'c'},
-                 {"beginro", 'b'},   {"begin_ro", 'b'}};
+                 {"beginro", 'b'},   {"begin_ro", 'b'},   {"validate", 'v'}};
     const char *word = *from, *at = word;
     while (at < end &&
            (schedule_letter(*at) || (*at == '_' && end - at > 2 && schedule_letter(at[1]) && schedule_letter(at[2])))) {
@@ -94,7 +94,7 @@ static char take_operation(const char **from, const char *end) {
 
 /* Takes the transaction of `Abort T1`, `commit 1`, `r 1 (A)`, `R_T1(A)`, `commit(T1)` or `read(T1, x)`. */
 static void take_later_txn(struct schedule_head *head, const char *end, bool implied) {
-    bool alone = strchr("bca", head->letter) != NULL;
+    bool alone = strchr("bcav", head->letter) != NULL;
     const char *at = schedule_after_blanks(head->end, end);
     bool bracket = take(&at, end, "(");
     int64_t number = 0;
@@ -117,6 +117,25 @@ static void take_later_txn(struct schedule_head *head, const char *end, bool imp
     head->in_brackets = bracket && !alone;
 }
 
+/* Some operations depend on the text after the head. */
+static void read_context(struct schedule_head *head, const char *end) {
+    const char *next = schedule_after_blanks(head->end, end);
+    if (head->in_brackets || (next < end && schedule_one_of(*next, "(["))) {
+        return;
+    }
+    enum lock_mode mode = schedule_lock_modes[head->lock];
+    if (mode != lock_direct(mode)) { /* the words "is" and "six" in a remark */
+        head->letter = 0;
+        head->number = SCHEDULE_NO_TXN;
+        head->end = head->word_end;
+    } else if (head->letter == 's' && head->number != SCHEDULE_NO_TXN && schedule_after_name(next, end) != next + 1) {
+        head->letter = 'b'; /* s1 without a row starts T1 */
+    } else if (schedule_one_of(head->letter, "vwc") && take(&next, end, "?")) {
+        head->letter = (char)(head->letter == 'v' ? 'v' : 'c'); /* WRITE? is the write phase */
+        head->end = next;
+    }
+}
+
 struct schedule_head schedule_read_head(const char *at, const char *end, bool implied) {
     struct schedule_head head = {.prefix = SCHEDULE_NO_TXN, .number = SCHEDULE_NO_TXN};
     if (schedule_take_txn(&at, end, &head.prefix)) {
@@ -132,6 +151,7 @@ struct schedule_head schedule_read_head(const char *at, const char *end, bool im
     if (head.letter != 0 && !schedule_take_number(&head.end, end, &head.number)) {
         take_later_txn(&head, end, implied);
     }
+    read_context(&head, end);
     return head;
 }
 
@@ -167,6 +187,7 @@ static const char *after_item_letter(const char *start, const char *end) {
 const char *schedule_after_ordinal(const char *start, const char *end) {
     const char *at = start;
     int64_t number;
+    (void)take(&at, end, "(");
     if (!schedule_take_number(&at, end, &number)) {
         return after_item_letter(start, end);
     }
@@ -200,7 +221,7 @@ const char *schedule_after_label(const char *start, const char *end) {
         return start;
     }
     at = schedule_after_separators(at, end);
-    if (!usual && !schedule_one_of(*start, "seE") && schedule_begins_step(start, end)) {
+    if (!usual && !schedule_one_of(*start, "seEvV") && schedule_begins_step(start, end)) {
         return start; /* `c1: r2(x)` must not lose its commit */
     }
     return schedule_begins_step(at, end) || (usual && at == end) ? at : start;

@@ -63,7 +63,7 @@ static bool take_char(struct schedule_parser *parser, char c) {
 
 /* Reads a name and stores its number in *number. `what` describes the name in messages. */
 static bool take_name(struct schedule_parser *parser, const char *what, struct names *names, uint32_t *number) {
-    size_t length = schedule_name_length(parser);
+    size_t length = schedule_row_length(parser);
     if (length == 0) {
         return schedule_fail(parser, parser->at, "expected %s", what);
     }
@@ -191,6 +191,17 @@ static bool is_listed(const struct reading *reading, uint32_t row) {
 
 enum { ROWS_OF_STEP_MAX = 100 };
 
+/* Whether another row follows in a write set such as W1(A,B). Only a schedule with validations has write sets. */
+static bool continues_write_set(const struct reading *reading) {
+    const struct schedule_parser *parser = reading->parser;
+    if (!parser->has_validation || reading->step->kind != SCHEDULE_WRITE || !at_char(parser, ',')) {
+        return false;
+    }
+    const char *name = schedule_after_blanks(parser->at + 1, parser->end),
+               *end = schedule_after_name(name, parser->end);
+    return end > name && !schedule_word_is(name, end, "if");
+}
+
 static bool take_rows(struct reading *reading) {
     struct schedule_parser *parser = reading->parser;
     do {
@@ -207,7 +218,7 @@ static bool take_rows(struct reading *reading) {
         }
         vector_push(&parser->row_list, row);
         reading->step->row_count++;
-    } while ((reading->takes & ONE_ROW) == 0 && take_char(parser, ','));
+    } while (((reading->takes & ONE_ROW) == 0 || continues_write_set(reading)) && take_char(parser, ','));
     return true;
 }
 
@@ -338,6 +349,7 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
     reading->step->kind = (enum schedule_kind)(strchr(SCHEDULE_LETTERS, head->letter) - SCHEDULE_LETTERS);
     reading->letter = head->letter;
     reading->step->is_end = schedule_one_of(*head->word, "eE");
+    parser->has_validation |= reading->step->kind == SCHEDULE_VALIDATE;
     parser->has_ends |= reading->step->is_end;
     reading->says_read_only = head->letter == 'b' && schedule_one_of(head->word_end[-1], "oO"); /* beginRO */
     reading->step->read_only = reading->says_read_only;
@@ -346,6 +358,7 @@ static bool take_head(struct reading *reading, const struct schedule_head *head)
         bool has_no_mode =
             schedule_word_is(head->word, head->word_end, "l") || schedule_word_is(head->word, head->word_end, "lock");
         reading->step->lock = (uint8_t)head->lock;
+        parser->has_lock_steps = true;
         reading->takes = has_no_mode ? ROWS | ONE_ROW : ROWS; /* l1(x,S) must not lock a row S */
     }
     return true;
@@ -357,7 +370,8 @@ static void respell(const struct reading *reading, const struct schedule_head *h
     struct schedule_step *step = reading->step;
     const char *number = parser->txns.items[step->txn];
     struct text text = {0};
-    if (step->lock != SCHEDULE_NO_LOCK) { /* lock steps have no standard spelling */
+    bool may_lock = parser->has_lock_words && !parser->takes_locks && schedule_one_of(reading->letter, "su");
+    if (step->lock != SCHEDULE_NO_LOCK || may_lock) { /* lock steps have no standard spelling */
         text_add_bytes(&text, head->word, (size_t)(head->word_end - head->word));
     } else {
         text_add_bytes(&text, &reading->letter, 1);
@@ -395,6 +409,7 @@ bool schedule_read_step(struct schedule_parser *parser) {
                                  .value.row = SCHEDULE_NONE,
                                  .savepoint = SCHEDULE_NONE,
                                  .target = SCHEDULE_NONE,
+                                 .place = (uint32_t)parser->steps.count,
                                  .text = start,
                                  .line = parser->line,
                                  .column = schedule_column_of(parser, start)};

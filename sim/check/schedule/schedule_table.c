@@ -28,7 +28,8 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
             end = schedule_take_txn(&next, end, &txn) ? blank : end;
         }
         struct cell cell = cell_trimmed(at, end);
-        if (schedule_read_head(cell.at, cell.end, false).letter != 0 && cell.end - cell.at > 1) {
+        char letter = schedule_read_head(cell.at, cell.end, false).letter;
+        if (letter != 0 && letter != 'v' && cell.end - cell.at > 1 && !cell_names_lock_manager(cell)) {
             table->count = 0; /* `T1 commit  T2 commit` is a schedule */
             return;
         }
@@ -37,6 +38,7 @@ static void split_heading(const struct schedule_parser *parser, struct schedule_
         struct schedule_column column = {.txn = txn,
                                          .of_times = cell_names_time(cell),
                                          .of_remarks = cell_names_remarks(cell),
+                                         .of_lock_manager = cell_names_lock_manager(cell),
                                          .first_end = SIZE_MAX,
                                          .titled = cell.at < cell.end,
                                          .left = cell_advance(position, measured, at)};
@@ -142,6 +144,10 @@ static struct schedule_column *column_above(const struct schedule_table *table, 
 
 /* Checks a cell that belongs to no transaction, and is therefore skipped. */
 static void skip_cell(struct schedule_parser *parser, const struct schedule_column *column, struct cell cell) {
+    bool may_be_version = schedule_read_head(cell.at, cell.end, false).letter == 'v'; /* v1 in a column of versions */
+    if (column != NULL && (column->of_lock_manager || (column->titled && !column->of_times && may_be_version))) {
+        return;
+    }
     if (column == NULL || !column->titled || (column->of_remarks ? cell_is_step(cell) : cell_may_hold_step(cell))) {
         schedule_note(parser, cell.at, "this cell is not in the column of one transaction. Move it below a title");
     }

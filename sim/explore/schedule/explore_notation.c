@@ -76,7 +76,8 @@ static void add_site(const struct schedule *schedule, size_t site, struct text *
     text_add(out, "\n");
 }
 
-void explore_notation_add(const struct schedule *schedule, struct text *out) {
+void explore_notation_add(const struct play *play, struct text *out) {
+    const struct schedule *schedule = play->schedule;
     add_rows(schedule, out);
     for (size_t i = 0; i < schedule->predicate_count; i++) {
         add_predicate(&schedule->predicates[i], out);
@@ -89,7 +90,11 @@ void explore_notation_add(const struct schedule *schedule, struct text *out) {
     }
     text_add(out, "%s", schedule->has_value_index ? "index v\n" : "");
     for (size_t i = 0; i < schedule->step_count; i++) {
-        text_add(out, "%.*s%s", (int)schedule->steps[i].length, schedule->steps[i].text,
-                 i + 1 < schedule->step_count ? " " : "\n");
+        if (schedule->steps[i].value.formula != FORMULA_UNKNOWN && play->steps[i].has_operand) {
+            play_add_chosen_write(play, (uint32_t)i, out);
+        } else {
+            text_add_bytes(out, schedule->steps[i].text, schedule->steps[i].length);
+        }
+        text_add(out, i + 1 < schedule->step_count ? " " : "\n");
     }
 }

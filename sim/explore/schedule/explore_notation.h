@@ -3,9 +3,10 @@
 #define CCSIM_EXPLORE_SCHEDULE_EXPLORE_NOTATION_H
 
 #include "sim/base/text/text.h"
-#include "sim/check/schedule/schedule.h"
+#include "sim/play/player/player.h"
 
-/* Adds the header lines and the steps. The header lines fix what would otherwise follow from the order of the steps. */
-void explore_notation_add(const struct schedule *schedule, struct text *out);
+/* Adds the header lines and the steps. The header lines fix what would otherwise follow from the order of the steps.
+ * A value that a table computes becomes a constant. */
+void explore_notation_add(const struct play *play, struct text *out);
 
 #endif

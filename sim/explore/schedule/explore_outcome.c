@@ -96,7 +96,11 @@ void explore_outcome_note(const struct play *play, struct explore_walk *walk) {
         explore_note(walk, EXPLORE_BUG, text_string(&words));
         text_clear(&words);
     }
-    add_final(play, &words);
-    explore_note(walk, EXPLORE_FINAL, text_string(&words));
+    if (play->bad_value.sentence.length > 0) {
+        explore_note(walk, EXPLORE_ERROR, "bad_value");
+    } else {
+        add_final(play, &words);
+        explore_note(walk, EXPLORE_FINAL, text_string(&words));
+    }
     text_free(&words);
 }

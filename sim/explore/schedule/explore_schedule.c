@@ -67,7 +67,7 @@ static bool choose_winner(struct explore_walk *walk, struct player_choices met, 
     return later >= 0;
 }
 
-static void add_example(const struct explore_schedule *self, struct driver_assumption assumption, struct text *out) {
+static void add_example(const struct play *play, struct driver_assumption assumption, struct text *out) {
     if (assumption.purge != PURGE_AFTER_STEP) {
         text_add(out, "# This finding needs a purge that %s. `play' purges after each step.\n",
                  assumption.purge == PURGE_LATE ? "falls behind" : "runs before the waiters wake");
@@ -76,7 +76,7 @@ static void add_example(const struct explore_schedule *self, struct driver_assum
         text_add(out,
                  "# This finding needs a later waiter to run first. `play' wakes them in the order of their waits.\n");
     }
-    explore_notation_add(&self->order.schedule, out);
+    explore_notation_add(play, out);
 }
 
 static void note_turns(const struct explore_order *order, struct explore_walk *walk) {
@@ -118,7 +118,7 @@ static void walk_orders(struct explore_schedule *self, struct explore_walk *walk
         explore_outcome_note(&play, walk);
     }
     if (walk->example != NULL) {
-        add_example(self, assumption, walk->example);
+        add_example(&play, assumption, walk->example);
     }
     if (walk->turns != NULL) {
         note_turns(&self->order, walk);
@@ -168,6 +168,10 @@ static struct play_refusal refusal_of(const struct explore_schedule *self) {
         refusal.line = book->schedules[1].line;
         text_add(&refusal.sentence, "a second schedule begins here, but explore takes only one. To continue the first "
                                     "one, indent this line");
+    } else if (book->schedules[0].has_lock_steps || book->schedules[0].has_validation) {
+        refusal.line = book->schedules[0].line;
+        text_add(&refusal.sentence,
+                 "explore takes neither lock steps nor validation steps. Remove them, or use `ccsim play'");
     } else if (book->schedules[0].timestamps != NULL) {
         refusal.line = book->schedules[0].line;
         text_add(&refusal.sentence, "explore takes the timestamps from the order of the begins. Remove the `ts' line");

@@ -29,8 +29,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "sim/base/lock_mode.h"
 #include "sim/kit/txn/instance.h"
-#include "sim/kit/txn/lock_mode.h"
 
 /* A granted lock or a waiting request. The first cache line holds what every lock needs. The second one is for records
  * that several transactions use. */

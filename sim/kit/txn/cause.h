@@ -6,8 +6,8 @@
 #ifndef CCSIM_KIT_TXN_CAUSE_H
 #define CCSIM_KIT_TXN_CAUSE_H
 
+#include "sim/base/lock_mode.h"
 #include "sim/kit/txn/instance.h"
-#include "sim/kit/txn/lock_mode.h"
 
 enum cause_kind {
     /* What `other` did with the row that `txn` wants. */
@@ -27,6 +27,7 @@ enum cause_kind {
     CAUSE_DIRTY_WRITE,   /* `txn` overwrote such a version */
     CAUSE_COMMITTER,     /* `other` commits a write of the row, on which `txn` relies */
     CAUSE_ACTIVE_READER, /* `other` is running and relies on the row, which `txn` wrote */
+    CAUSE_VALIDATED,     /* `other` is validated and will write the row, which `txn` has read or written */
     CAUSE_PRIORITY,      /* `other` has reserved the row, which `txn` writes, with a higher priority */
     CAUSE_OUTDATED,      /* `other` committed after `txn` took its snapshot */
     CAUSE_REFRESH,       /* `txn` must move to a timestamp at which `other` has changed the row that it read */

@@ -45,6 +45,9 @@ static struct play_step *close_step(struct player *player, uint32_t number, enum
         event = PLAY_RESUMED;
     }
     note(player, event, txn->current, number);
+    for (size_t i = 0; i < step->rows.count; i++) {
+        vector_push(&last_event(player)->rows, step->rows.items[i]);
+    }
     txn->current = PLAY_NONE;
     player_note_ready(player, number);
     return step;
@@ -131,12 +134,13 @@ static void take_rows(struct player *player, uint32_t number, struct play_step *
             remember_read(&player->txns[number], row);
         }
     }
-    for (size_t i = 0; i < step->rows.count; i++) {
-        vector_push(&last_event(player)->rows, step->rows.items[i]);
+    if (player->schedule->values.are_computed) {
+        player_note_read(player, player->txns[number].current);
     }
 }
 
-static void take_writes(struct player *player, const struct txn *txn, uint32_t index) {
+static void take_writes(struct player *player, const struct txn *txn, struct play_step *step) {
+    uint32_t index = player->txns[player_number(actor_seen(txn))].current;
     const struct player_part *part = player_part(player, txn);
     for (size_t i = part->writes_from; part->step == index && i < txn->writes.count; i++) {
         const struct write *write = &txn->writes.items[i];
@@ -147,18 +151,30 @@ static void take_writes(struct player *player, const struct txn *txn, uint32_t i
         struct play_row written = {.row = player_row(player, row->table, row->key),
                                    .absent = write_deletes(write),
                                    .value = write_value(write)};
-        vector_push(&last_event(player)->rows, written);
+        vector_push(&step->rows, written);
+    }
+}
+
+static void take_count(struct player *player, uint32_t number, struct play_step *step, const struct reply *reply) {
+    step->has_count = true;
+    step->count = reply->count - reply->unchanged;
+    for (const struct txn *txn = family_first(&player->txns[number].actor->txn); txn != NULL; txn = txn->sibling) {
+        take_writes(player, txn, step);
     }
 }
 
 void player_step_over(struct player *player, uint32_t number, const struct reply *reply) {
     uint32_t index = player->txns[number].current;
+    if (player->txns[number].early_write != PLAY_NONE) {
+        take_count(player, number, &player->play->steps[player->txns[number].early_write], reply);
+        return;
+    }
     if (reply->status == REPLY_ERROR) {
         note_refusal(player, number, PLAY_ERROR, (enum reason)reply->reason);
         return;
     }
     player_note_limit(player, player->txns[number].actor);
-    struct play_step *step = close_step(player, number, PLAY_OK);
+    struct play_step *step = &player->play->steps[index];
     switch (kind_of(player, index)) {
     case SCHEDULE_READ:
     case SCHEDULE_QUERY:
@@ -166,13 +182,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
     case SCHEDULE_SHARE_LOCK: take_rows(player, number, step, reply); break;
     case SCHEDULE_WRITE:
     case SCHEDULE_INSERT:
-    case SCHEDULE_DELETE:
-        step->has_count = true;
-        step->count = reply->count - reply->unchanged;
-        for (const struct txn *txn = family_first(&player->txns[number].actor->txn); txn != NULL; txn = txn->sibling) {
-            take_writes(player, txn, index);
-        }
-        break;
+    case SCHEDULE_DELETE: take_count(player, number, step, reply); break;
     case SCHEDULE_ROLLBACK_TO:
         player->txns[number].savepoint = player_find_savepoint(player, number, index);
         player->txns[number].has_failed = false;
@@ -184,6 +194,7 @@ void player_step_over(struct player *player, uint32_t number, const struct reply
         break;
     default: break;
     }
+    close_step(player, number, PLAY_OK);
 }
 
 /* Resets a step so that it can run again. It keeps its any_value. */
@@ -217,7 +228,7 @@ void player_sent_back(struct player *player, uint32_t number, uint32_t index) {
     txn->last_reads.count = 0;
     for (uint32_t i = txn->first_step; i < index; i = player->links[i].next) {
         const struct play_step *step = &player->play->steps[i];
-        for (size_t k = 0; k < step->rows.count; k++) {
+        for (size_t k = 0; k < step->rows.count && step->has_rows; k++) {
             if (player->is_referenced[step->rows.items[k].row]) {
                 remember_read(txn, step->rows.items[k]);
             }
@@ -246,7 +257,7 @@ static void note_abort(struct player *player, uint32_t number) {
     note_refusal(player, number, PLAY_ABORT, reason);
     end(player, number, PLAY_ABORTED);
     txn->state = PLAYER_DEAD;
-    txn->given = PLAY_NONE;
+    txn->given = txn->early_write = PLAY_NONE;
     txn->last_reads.count = 0;
 }
 
@@ -318,8 +329,11 @@ static bool is_skipped(const struct player *player, uint32_t number, uint32_t in
     return state == PLAYER_OVER || (state == PLAYER_DEAD && kind_of(player, index) != SCHEDULE_BEGIN);
 }
 
-/* Whether the step is a `b` of a running transaction, which has no effect. */
-static bool is_idle_begin(const struct player *player, uint32_t number, uint32_t index) {
+/* Whether the step has nothing to do: it is a `b` of a running transaction, or a write that the validation has made. */
+static bool is_idle(const struct player *player, uint32_t number, uint32_t index) {
+    if (kind_of(player, index) == SCHEDULE_WRITE) {
+        return player->schedule->steps[index].is_validated && !player->schedule->steps[index].commits;
+    }
     return player->txns[number].state == PLAYER_LIVE && kind_of(player, index) == SCHEDULE_BEGIN;
 }
 
@@ -338,12 +352,13 @@ static void run_step(struct player *player, uint32_t index, bool late) {
     struct play_step *step = &player->play->steps[index];
     if (is_skipped(player, number, index) || lacks_savepoint(player, index) || lacks_table_locks(player, index)) {
         step->outcome = PLAY_SKIP;
+        step->has_count = false; /* a validation that failed has made the write */
         note(player, PLAY_DONE, index, number);
         return;
     }
     step->ran_after = late ? player->now : PLAY_NONE;
     txn->current = index;
-    if (is_idle_begin(player, number, index)) {
+    if (is_idle(player, number, index)) {
         close_step(player, number, PLAY_OK);
         return;
     }
@@ -455,7 +470,9 @@ static void give(struct player *player, uint32_t index) {
         run_step(player, index, false);
     }
     settle(player);
-    let_time_pass(player);
+    if (!player->schedule->has_lock_steps || index + 1 == player->play->step_count) {
+        let_time_pass(player);
+    }
     if (index + 1 < player->play->step_count) {
         pause_between_steps(player);
     }
@@ -468,6 +485,7 @@ static void give(struct player *player, uint32_t index) {
 
 struct player_choices player_play(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
                                   const void *options, unsigned records, const struct player_assumption *assumption) {
+    records |= schedule->has_only_locks ? PLAY_RECORD_STORY : 0; /* its result is its waits and locks */
     *play =
         (struct play){.schedule = schedule, .algorithm = algorithm, .has_story = (records & PLAY_RECORD_STORY) != 0};
     struct player *player = mem_new(1, sizeof *player);
@@ -490,6 +508,7 @@ struct player_choices player_play(struct play *play, const struct schedule *sche
     player_states_close(player);
     player_display_close(player);
     player_final(player);
+    player_list_prints(player);
     if (assumption->verdict != PLAYER_NO_VERDICT) {
         player_judge(player, assumption->verdict == PLAYER_BRIEF_VERDICT);
     }

@@ -16,9 +16,11 @@
  *   - If the engine polls, every waiting call is retried after each step.
  *   - Timers (lock timeouts, delayed deadlock detection) fire only when no further step can run.
  *   - If the schedule has no commit and no rollback, a commit step is appended for each transaction, in the order of
- *     their last steps.
+ *     their last steps. A schedule with only lock steps gets none.
+ *   - With lock steps, reads and writes take no locks (player_locks.c), and timers fire only after the last step.
+ *   - A validation first makes the writes that follow it, and then runs `prepare`. Their own steps only report them.
  *
- * A write without a value, such as w1(x), writes 100 times the transaction's number plus a counter: 101, 102, ... $y
+ * A write without a value, such as w1(x), writes its formula, or else 100 times the transaction's number plus a counter: 101, 102, ... $y
  * is 0 if the transaction has not read y. @y is 0 if y is absent. */
 #ifndef CCSIM_PLAY_PLAYER_PLAYER_H
 #define CCSIM_PLAY_PLAYER_PLAYER_H
@@ -68,13 +70,14 @@ struct play_step {
     bool waited, has_rows, has_count;
     bool partial; /* it skipped a locked row or stopped at its limit */
     struct play_numbers waits_for;
-    uint32_t resumed_after; /* step during which the wait ended, or PLAY_NONE */
-    uint32_t ran_after;     /* for a postponed step: the step after which it ran; otherwise PLAY_NONE */
-    VECTOR(struct play_row) rows;
+    uint32_t resumed_after;       /* step during which the wait ended, or PLAY_NONE */
+    uint32_t ran_after;           /* for a postponed step: the step after which it ran; otherwise PLAY_NONE */
+    VECTOR(struct play_row) rows; /* with has_rows: the rows that it returned. With has_count: the rows that it wrote */
     int64_t count;
     bool begins, restarts; /* the step began an attempt; that attempt follows an abort */
     bool in_savepoint;     /* for PLAY_ABORT: the statement ran after a savepoint */
     bool by_index;         /* the engine chose the index on the value */
+    bool has_released;     /* an unlock or a downgrade found its lock */
     bool has_operand;
     int64_t operand;   /* the constant of a write that was issued, including its $y */
     int64_t any_value; /* the value chosen for a write without a value */
@@ -180,6 +183,20 @@ static inline bool play_span_holds(const struct play_span *span, int32_t event) 
     return span->from <= event && event < span->until;
 }
 
+struct play_print {
+    const struct schedule_print *written;
+    uint32_t event; /* the print follows this event */
+    struct fraction value;
+};
+/* Adds 75, 37.5 or 1/3. */
+void play_add_fraction(struct fraction value, struct text *out);
+
+/* Why a schedule cannot be played. */
+struct play_refusal {
+    uint32_t line, column;
+    struct text sentence; /* empty if it can be played */
+};
+
 struct play_final {
     bool present;
     int64_t value;
@@ -207,7 +224,9 @@ struct play {
     VECTOR(struct play_kill) killed;
     VECTOR(struct play_event) events;
     VECTOR(uint32_t) cycles;
-    struct text lost_wake; /* describes the first wake-up that the algorithm lost; empty if it lost none */
+    struct text lost_wake;             /* describes the first wake-up that the algorithm lost; empty if it lost none */
+    VECTOR(struct play_print) printed; /* in order of time */
+    struct play_refusal bad_value;     /* the first formula without a usable result. Its write stores 0 */
     VECTOR(struct play_lock) locks;
     struct play_moment *moments;          /* the lock table after each step, if has_locks is set */
     bool has_locks;                       /* lock tables were requested, and the algorithm uses the lock table */
@@ -220,9 +239,10 @@ struct play {
     bool is_too_large_to_display;
     VECTOR(struct play_timestamp) timestamps; /* the oldest first */
     VECTOR(struct play_stamps) stamps;        /* those of an event are sorted by row, then by W-TS */
-    /* The executed steps as a schedule, in the order in which they took effect. Refused steps are omitted. Writes
+    /* The executed steps as a schedule, in the order in which they took effect. Refused steps and lock steps are omitted. Writes
      * that the algorithm defers appear at the commit. It does not show which versions were read. */
     struct text ran;
+    VECTOR(uint32_t) ran_steps; /* with lock steps: the written step behind each step of `ran` */
     struct verdict verdict;
     bool judged; /* false: no step ran, or there was too much to judge */
     /* The results of the certifier (sim/check/certifier/certifier.h): */
@@ -243,11 +263,14 @@ enum { PLAY_FEW_BLOCKERS = 207 };
 enum { PLAY_RECORD_DISPLAY = 16, PLAY_DISPLAY_STEPS_MAX = 100, PLAY_DISPLAY_ROWS_MAX = 26 };
 
 /* Plays the schedule. `options` holds the algorithm's options, or is NULL for the defaults. `records` is a set of
- * PLAY_RECORD bits. A level that the algorithm lacks is ignored, and such a LOCK TABLE is skipped: see play_refusal_of.
+ * PLAY_RECORD bits. A level that the algorithm lacks is ignored, and such a LOCK TABLE is skipped. Lock steps and
+ * validations need an algorithm that takes them: see play_refusal_of.
  * Free the result with play_free. */
 void play_record(struct play *play, const struct schedule *schedule, const struct cc_ops *algorithm,
                  const void *options, unsigned records);
 void play_free(struct play *play);
+/* Adds a write that was given without a value, with the value that it got: "w1(x,101)". */
+void play_add_chosen_write(const struct play *play, uint32_t index, struct text *out);
 
 /* Returns false with a message if the schedule has several sites and the algorithm cannot run at them. play_record
  * then uses one site. `options` holds the algorithm's options. */

@@ -87,17 +87,15 @@ static void add_idle_write(struct account *account, uint32_t index, uint32_t txn
     }
 }
 
-/* Appends a write that was given without a value, with the value that the player chose. */
-static void add_any_write(struct account *account, uint32_t index) {
-    const struct schedule_step *written = &account->player->schedule->steps[index];
+void play_add_chosen_write(const struct play *play, uint32_t index, struct text *out) {
+    const struct schedule_step *written = &play->schedule->steps[index];
     size_t head = 0; /* up to the end of the row or predicate */
     while (written->text[head] != ',' && written->text[head] != ')') {
         head++;
     }
-    separate(account);
-    text_add_bytes(account->ran, written->text, head);
-    text_add(account->ran, ",%" PRId64, account->player->play->steps[index].any_value);
-    text_add_bytes(account->ran, &written->text[head], written->length - head);
+    text_add_bytes(out, written->text, head);
+    text_add(out, ",%" PRId64, play->steps[index].any_value);
+    text_add_bytes(out, &written->text[head], written->length - head);
 }
 
 static void add_statement(struct account *account, uint32_t index, uint32_t txn) {
@@ -109,7 +107,8 @@ static void add_statement(struct account *account, uint32_t index, uint32_t txn)
         return;
     }
     if (puts && written->value.form == SCHEDULE_ANY) {
-        add_any_write(account, index);
+        separate(account);
+        play_add_chosen_write(account->player->play, index, account->ran);
         return;
     }
     if (!step->partial) {
@@ -133,6 +132,7 @@ static void add_good_step(struct account *account, uint32_t index, uint32_t txn)
             live(account, txn);
         }
         break;
+    case SCHEDULE_LOCK_STEP: live(account, txn); break;
     case SCHEDULE_COMMIT: add_end(account, txn, true); break;
     case SCHEDULE_ROLLBACK: add_end(account, txn, false); break;
     default: live(account, txn); add_statement(account, index, txn);
@@ -230,7 +230,11 @@ void player_account(struct player *player) {
         add_trace(&account);
     } else {
         for (size_t i = 0; i < play->events.count; i++) {
-            add_event(&account, &play->events.items[i]);
+            const struct play_event *event = &play->events.items[i];
+            add_event(&account, event);
+            while (player->schedule->has_lock_steps && play->ran_steps.count < account.count) {
+                vector_push(&play->ran_steps, event->step != PLAY_NONE ? event->step : event->during);
+            }
         }
     }
     close_account(&account);

@@ -299,6 +299,14 @@ void cause_add_blame(const struct player *player, const struct blame *blame, enu
         add_pair(player, blame->other, blame->life, blame, out);
         text_add(out, "; %s is still running, and the commit would outdate what it saw; ", NAME(blame->other));
         break;
+    case CAUSE_VALIDATED:
+        text_add(out, "%s %s %s, which %s writes; %s has passed its validation, but has not finished its writes; ",
+                 NAME(blame->life),
+                 blame->scope == SCOPE_RANGE                          ? verb_of_read(NULL, SCOPE_RANGE)
+                 : find_read(player, blame->life, blame->row) != NULL ? "read"
+                                                                      : "writes",
+                 ROW(blame->row), NAME(blame->other), NAME(blame->other));
+        break;
     case CAUSE_REFRESH:
         add_pair(player, blame->life, blame->other, blame, out);
         text_add(out, "; %s must move to a later timestamp, at which that change is visible; ", NAME(blame->life));

@@ -214,7 +214,7 @@ static void compare_backward(const struct player *player, const struct txn *txn,
 
 static void compare_forward(const struct player *player, uint32_t number, uint32_t writes) {
     for (uint32_t i = 0; i < player->schedule->txn_count && writes != 0; i++) {
-        if (i != number && player->txns[i].state == PLAYER_LIVE) {
+        if (i != number && player->txns[i].state == PLAYER_LIVE && player->txns[i].actor->txn.state != TXN_SEALED) {
             add_overlap(player, false, number, writes, i, set_of(player, &player->txns[i].actor->txn, false));
         }
     }

@@ -29,7 +29,8 @@ bool player_breaks_read_only(const struct player *player, uint32_t number) {
     switch (player->schedule->steps[txn->current].kind) {
     case SCHEDULE_WRITE:
     case SCHEDULE_INSERT:
-    case SCHEDULE_DELETE: return true;
+    case SCHEDULE_DELETE: return txn->actor->txn.state != TXN_SEALED;
+    case SCHEDULE_VALIDATE: return txn->early_write != PLAY_NONE;
     case SCHEDULE_UPDATE_LOCK: return player->driver.world.engine.read_only_locks != READ_ONLY_ALL_LOCKS;
     case SCHEDULE_SHARE_LOCK: return player->driver.world.engine.read_only_locks == READ_ONLY_NO_LOCKS;
     default: return false;

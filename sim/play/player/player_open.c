@@ -94,6 +94,7 @@ static void open_rows(struct player *player) {
             player->is_referenced[step->value.row] = true;
         }
     }
+    player->reads = mem_new(listed, sizeof *player->reads);
     player->keys = mem_new(listed, sizeof *player->keys);
     for (size_t i = 0; i < schedule->step_count; i++) {
         const struct schedule_step *step = &schedule->steps[i];
@@ -123,7 +124,7 @@ static void open_steps(struct player *player) {
     const struct schedule *schedule = player->schedule;
     struct play *play = player->play;
     size_t most = schedule->step_count + schedule->txn_count;
-    bool ends = false;
+    bool ends = schedule->has_only_locks;
     play->steps = mem_new(most, sizeof *play->steps);
     play->step_txns = mem_new(most, sizeof *play->step_txns);
     player->links = mem_new(most, sizeof *player->links);
@@ -141,7 +142,7 @@ static void open_steps(struct player *player) {
     }
     for (uint32_t i = 0; i < schedule->step_count && !ends; i++) {
         struct player_txn *txn = &player->txns[schedule->steps[i].txn];
-        if (txn->last_step == i) {
+        if (txn->last_step == i && !schedule->steps[i].commits) {
             add_step(player, (uint32_t)play->step_count++, schedule->steps[i].txn);
         }
     }
@@ -169,9 +170,15 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     for (size_t i = 0; i < schedule->txn_count; i++) {
         struct player_txn *txn = &player->txns[i];
         txn->given = txn->current = txn->last_step = txn->last_begin = txn->savepoint = txn->put_off = PLAY_NONE;
+        txn->early_write = PLAY_NONE;
     }
     player->play->algorithm = cc_variant(player->play->algorithm, spec->run.algorithm_options);
-    player->ops = *player->play->algorithm;
+    player->inner = *player->play->algorithm;
+    if (schedule->has_lock_steps) {
+        CHECK((player->inner.flags & CC_LOCK_STEPS) != 0);
+        player_locks_adapt(&player->inner);
+    }
+    player->ops = player->inner;
     player->play->options = options_new(player->ops.options, spec->run.algorithm_options);
     player_watch(player);
     player_cause_open(player);
@@ -185,6 +192,12 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     describe_algorithm(player->play, &player->driver.world);
     if (player->driver.world.engine.errors_abort) {
         player->driver.world.phases[PHASE_ABORT] = player_abort_or_fail;
+    }
+    if (schedule->has_lock_steps) {
+        player->driver.world.phases[PHASE_LOCK_TABLE] = player_lock_phase;
+    }
+    if ((player->ops.flags & CC_VALIDATION_STEPS) != 0) {
+        player->driver.world.phases[PHASE_PREPARE] = player_prepare_phase;
     }
     player->driver.world.waits.on_lost_wake = player_lost_wake;
     player->driver.world.harness.deadlock = harness_deadlock;
@@ -208,6 +221,7 @@ void player_close(struct player *player, struct spec *spec) {
     mem_free(player->marks);
     mem_free(player->is_referenced);
     mem_free(player->keys);
+    mem_free(player->reads);
     vector_free(&player->trace);
     vector_free(&player->lives);
     driver_close(&player->driver);
@@ -237,6 +251,7 @@ void play_free(struct play *play) {
     mem_free(play->final);
     text_free(&play->heading);
     text_free(&play->ran);
+    vector_free(&play->ran_steps);
     verdict_free(&play->verdict);
     text_free(&play->witness);
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
@@ -247,6 +262,8 @@ void play_free(struct play *play) {
     vector_free(&play->events);
     vector_free(&play->cycles);
     text_free(&play->lost_wake);
+    vector_free(&play->printed);
+    text_free(&play->bad_value.sentence);
     vector_free(&play->locks);
     vector_free(&play->timestamps);
     vector_free(&play->stamps);

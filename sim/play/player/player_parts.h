@@ -51,13 +51,14 @@ struct player_outlook {
 
 struct player_txn {
     enum player_state state;
-    struct actor *actor; /* valid in PLAYER_LIVE and PLAYER_DEAD */
-    uint32_t given;      /* the step that the program returns next, or PLAY_NONE */
-    uint32_t current;    /* the step that runs or waits, or PLAY_NONE */
-    uint32_t first_step; /* the first step of the current attempt */
-    uint32_t last_step;  /* the transaction's last step in the schedule */
-    uint32_t last_begin; /* the transaction's last `b` step, or PLAY_NONE */
-    uint32_t put_off;    /* its first postponed step, or PLAY_NONE; its later issued steps follow */
+    struct actor *actor;  /* valid in PLAYER_LIVE and PLAYER_DEAD */
+    uint32_t given;       /* the step that the program returns next, or PLAY_NONE */
+    uint32_t current;     /* the step that runs or waits, or PLAY_NONE */
+    uint32_t early_write; /* the later write that the current validation is making, or PLAY_NONE */
+    uint32_t first_step;  /* the first step of the current attempt */
+    uint32_t last_step;   /* the transaction's last step in the schedule */
+    uint32_t last_begin;  /* the transaction's last `b` step, or PLAY_NONE */
+    uint32_t put_off;     /* its first postponed step, or PLAY_NONE; its later issued steps follow */
     struct player_outlook outlook;
     uint32_t any_writes;                /* the number of its writes without a value so far */
     VECTOR(struct play_row) last_reads; /* the last value read from each row that a $ refers to, sorted by row */
@@ -106,7 +107,8 @@ struct player {
     bool has_timer;                 /* as in struct player_choices */
     bool lists_few_blockers;
     /* for the verdict */
-    struct cc_ops ops;                                  /* the algorithm, wrapped by player_watch */
+    struct cc_ops inner; /* the algorithm; with lock steps, its reads and writes take no locks */
+    struct cc_ops ops;   /* `inner`, wrapped by player_watch */
     void (*publishing)(void *context, struct txn *txn); /* the certifier's hook, called by player_publishing */
     VECTOR(struct trace_event) trace;
     struct trace_index *trace_index;
@@ -115,6 +117,7 @@ struct player {
     /* storage for the steps that the programs return */
     struct step_extra *extras; /* indexed by transaction */
     int64_t *keys;             /* the keys of schedule->row_list; for an engine, sorted within each step */
+    int64_t *reads;            /* the value that each entry of schedule->row_list has read, for the formulas */
 };
 
 /* Each program of this workload returns the step that the player issued to it, or STEP_HOLD if there is none. */
@@ -136,6 +139,21 @@ size_t player_position(const struct player *player, const struct table *table, i
 
 /* Returns PLAY_NONE if the schedule has no such row. */
 uint32_t player_find_row(const struct player *player, const struct table *table, int64_t key);
+
+/* player_locks.c: for a schedule with lock steps. The second function replaces PHASE_LOCK_TABLE. */
+void player_locks_adapt(struct cc_ops *ops);
+bool player_lock_phase(struct world *world, struct actor *actor);
+
+/* player_validation.c */
+/* Returns the step to run for step `index`: the next write that a validation must make first, or else `index`. */
+uint32_t player_advance_validation(struct player *player, uint32_t index);
+/* Replaces PHASE_PREPARE, so that a transaction can pause between its validation and its commit. */
+bool player_prepare_phase(struct world *world, struct actor *actor);
+
+/* player_values.c: for a schedule whose values are computed. */
+void player_note_read(struct player *player, uint32_t index);
+int64_t player_compute_write(struct player *player, const struct schedule_step *step);
+void player_list_prints(struct player *player);
 
 /* player_sites.c. With one site, a transaction is its own only branch. */
 void player_sites_open(struct player *player, struct spec *spec);

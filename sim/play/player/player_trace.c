@@ -36,7 +36,8 @@ static bool is_in_statement(const struct player *player, const struct txn *txn, 
 
 static void push(struct player *player, const struct txn *txn, struct trace_event event) {
     event.life = life_of(txn->id);
-    event.step = txn_of(player, txn)->current;
+    const struct player_txn *program = txn_of(player, txn);
+    event.step = program->early_write != PLAY_NONE ? program->early_write : program->current;
     event.statement = txn->statement;
     player_append(player, event);
 }
@@ -130,7 +131,7 @@ static bool is_below_write(struct player *player, const struct txn *txn, const s
 static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                  enum patience patience, struct version **seen) {
     struct player *player = player_of(cc);
-    enum cc_status status = player->play->algorithm->read(cc, txn, row, intent, patience, seen);
+    enum cc_status status = player->inner.read(cc, txn, row, intent, patience, seen);
     player_display_access(player, txn, row, false, status);
     if (status == CC_OK) {
         push(player, txn, seen_as(player, txn, row, *seen));
@@ -152,7 +153,7 @@ static enum cc_status watch_read(struct cc *cc, struct txn *txn, struct row *row
 static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *row, enum change change,
                                   enum patience patience, struct version **base) {
     struct player *player = player_of(cc);
-    enum cc_status status = player->play->algorithm->claim(cc, txn, row, change, patience, base);
+    enum cc_status status = player->inner.claim(cc, txn, row, change, patience, base);
     player_display_access(player, txn, row, change != LOCK_SHARE && change != LOCK_UPDATE, status);
     if (status == CC_SKIP && actor_seen(txn)->step.patience == PATIENCE_SKIP_LOCKED) {
         struct trace_event *found = find_seen(player, txn, player_row(player, row->table, row->key));
@@ -176,7 +177,7 @@ static enum cc_status watch_claim(struct cc *cc, struct txn *txn, struct row *ro
 
 static enum cc_status watch_statement(struct cc *cc, struct txn *txn, enum intent intent) {
     struct player *player = player_of(cc);
-    const struct cc_ops *ops = player->play->algorithm;
+    const struct cc_ops *ops = &player->inner;
     /* PostgreSQL takes its table lock and its snapshot before it checks READ ONLY, but it scans nothing. */
     bool is_refused = player_breaks_read_only(player, player_number(actor_seen(txn)));
     if (is_refused) {
@@ -390,7 +391,7 @@ static void watch_statement_end(struct cc *cc, struct txn *txn, bool failed) {
             }
         }
     }
-    const struct cc_ops *ops = player->play->algorithm;
+    const struct cc_ops *ops = &player->inner;
     if (ops->statement_end != NULL && (failed || (ops->silent_levels & 1u << txn->level) == 0)) {
         ops->statement_end(cc, txn, failed);
     }
@@ -420,7 +421,7 @@ static bool is_last_member(const struct txn *txn) {
 }
 
 static enum cc_status watch_prepare(struct cc *cc, struct txn *txn) {
-    enum cc_status status = player_of(cc)->play->algorithm->prepare(cc, txn);
+    enum cc_status status = player_of(cc)->inner.prepare(cc, txn);
     if (status != CC_WAIT) {
         player_display_validation(player_of(cc), txn);
     }
@@ -429,7 +430,7 @@ static enum cc_status watch_prepare(struct cc *cc, struct txn *txn) {
 
 static void watch_commit(struct cc *cc, struct txn *txn) {
     struct player *player = player_of(cc);
-    player->play->algorithm->commit(cc, txn);
+    player->inner.commit(cc, txn);
     if (is_last_member(txn)) {
         player->lives.items[life_of(txn->id)].committed = true;
         push(player, txn, (struct trace_event){.kind = TRACE_END, .committed = true});
@@ -468,7 +469,7 @@ void player_publishing(void *context, struct txn *txn) {
 }
 
 static void watch_abort(struct cc *cc, struct txn *txn) {
-    cc_abort(player_of(cc)->play->algorithm, cc, txn);
+    cc_abort(&player_of(cc)->inner, cc, txn);
     if (!txn_is_branch(txn)) {
         push(player_of(cc), txn, (struct trace_event){.kind = TRACE_END});
     }
@@ -483,7 +484,7 @@ static enum cc_status watch_begin(struct cc *cc, struct txn *txn) {
         vector_push(&player->lives, life);
     }
     player_display_begin(player, txn);
-    return cc_begin(player->play->algorithm, cc, txn);
+    return cc_begin(&player->inner, cc, txn);
 }
 
 void player_watch(struct player *player) {

@@ -157,9 +157,14 @@ static bool judge_order(const struct play *play, struct verdict *verdict, struct
     struct text text = {0};
     add_names(play->schedule, &text);
     text_add_bytes(&text, play->ran.bytes, play->ran.length);
-    schedule_parse(&book, "what ran", text.bytes, text.length, NULL);
+    schedule_parse(&book, "what ran", text.bytes, text.length,
+                   &(struct schedule_header){.has_long_names = play->schedule->has_lock_steps});
     CHECK(book.mistake_count == 0 && book.count == 1);
     equip(play->schedule, &book.schedules[0]);
+    book.schedules[0].has_lock_steps = play->schedule->has_lock_steps; /* the sentences then use these numbers */
+    for (size_t i = 0; i < play->ran_steps.count; i++) {
+        book.schedules[0].steps[i].number = play->ran_steps.items[i] + 1;
+    }
     bool judged = judge_with_conflicts(verdict, &book.schedules[0], play->step_count > play->written_count, conflicts);
     caveats_free(&verdict->caveats); /* they describe play->ran, not the schedule that was played */
     schedule_book_free(&book);
@@ -310,7 +315,7 @@ static void take_certificate(struct player *player) {
 
 static bool judge_play(const struct player *player, bool is_brief) {
     struct play *play = player->play;
-    if ((play->algorithm->flags & CC_NO_CERTIFICATE) != 0) {
+    if ((player->ops.flags & CC_NO_CERTIFICATE) != 0) {
         return judge_order(play, &play->verdict, wanted_conflicts(play));
     }
     bool has_order = !play->is_multiversion && !player->read_below_write && !has_overtaken_step(player);
@@ -320,7 +325,8 @@ static bool judge_play(const struct player *player, bool is_brief) {
 
 void player_judge(struct player *player, bool is_brief) {
     player_account(player);
-    player->play->judged = player->play->ran.length > 0 && judge_play(player, is_brief);
+    player->play->judged =
+        player->play->ran.length > 0 && !player->schedule->has_only_locks && judge_play(player, is_brief);
     note_caveats(player);
     take_certificate(player);
 }

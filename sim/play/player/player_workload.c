@@ -58,16 +58,20 @@ static int64_t last_read(const struct player_txn *txn, uint32_t row) {
     return at < txn->last_reads.count && txn->last_reads.items[at].row == row ? txn->last_reads.items[at].value : 0;
 }
 
-static void set_value(struct player *player, uint32_t number, const struct schedule_value *value, struct step *step) {
+static void set_value(struct player *player, uint32_t number, uint32_t index, struct step *step) {
+    const struct schedule_value *value = &player->schedule->steps[index].value;
+    struct play_step *played = &player->play->steps[index];
     struct player_txn *txn = &player->txns[number];
     step->value = value->form == SCHEDULE_ADD ? VALUE_ADD : VALUE_SET;
     step->operand = value->constant;
     switch (value->form) {
     case SCHEDULE_ANY:
-        if (player->play->steps[txn->current].any_value == 0) { /* a repeated step keeps its value */
-            player->play->steps[txn->current].any_value = 100 * player->schedule->txns[number] + ++txn->any_writes;
+        if (value->formula != FORMULA_UNKNOWN) {
+            played->any_value = player_compute_write(player, &player->schedule->steps[index]);
+        } else if (played->any_value == 0) { /* a repeated step keeps its value */
+            played->any_value = 100 * player->schedule->txns[number] + ++txn->any_writes;
         }
-        step->operand = player->play->steps[txn->current].any_value;
+        step->operand = played->any_value;
         break;
     case SCHEDULE_LAST_READ: step->operand += last_read(txn, value->row); break;
     case SCHEDULE_INSIDE:
@@ -117,6 +121,8 @@ static const struct {
     [SCHEDULE_COMMIT] = {STEP_COMMIT, LOCKING_NONE},
     [SCHEDULE_ROLLBACK] = {STEP_ROLLBACK, LOCKING_NONE},
     [SCHEDULE_LOCK_TABLE] = {STEP_LOCK_TABLE, LOCKING_NONE},
+    [SCHEDULE_LOCK_STEP] = {STEP_LOCK_TABLE, LOCKING_NONE}, /* player_lock_phase */
+    [SCHEDULE_VALIDATE] = {STEP_COMMIT, LOCKING_NONE},      /* player_prepare_phase */
 };
 
 /* ---- Looking ahead ---- */
@@ -141,7 +147,8 @@ static bool writes_again(const void *state, const void *arguments, const void *r
 }
 
 static void set_step(struct player *player, uint32_t number, uint32_t index, struct step *step) {
-    if (index >= player->schedule->step_count) { /* an implied commit */
+    /* An appended commit, or the last write of a validated transaction. */
+    if (index >= player->schedule->step_count || player->txns[number].actor->txn.state == TXN_SEALED) {
         *step = (struct step){.kind = STEP_COMMIT};
         return;
     }
@@ -164,7 +171,7 @@ static void set_step(struct player *player, uint32_t number, uint32_t index, str
     step->last_lock = player_is_last_lock(player, index);
     set_rows(player, number, written, step);
     if (step->kind == STEP_UPDATE || step->kind == STEP_INSERT) {
-        set_value(player, number, &written->value, step);
+        set_value(player, number, index, step);
         player->play->steps[index].has_operand = true;
         player->play->steps[index].operand = step->operand;
     }
@@ -192,9 +199,9 @@ static void next(void *state, const void *arguments, void *memory, const struct 
         *step = (struct step){.kind = STEP_HOLD};
         return;
     }
-    set_step(player, number, txn->given, step);
+    set_step(player, number, player_advance_validation(player, txn->given), step);
     registers->step = txn->given;
-    txn->given = PLAY_NONE;
+    txn->given = txn->early_write != PLAY_NONE ? txn->given : PLAY_NONE;
     registers->in_hand = true;
 }
 

@@ -52,6 +52,10 @@ void play_add_resource(const struct play *play, const struct play_lock *lock, st
 
 extern const char *const play_version_state_names[];
 enum schedule_kind play_step_kind(const struct play *play, uint32_t step);
+/* Whether the step is a commit, or the last write of a validated transaction. */
+bool play_step_commits(const struct play *play, uint32_t step);
+/* The result of a successful step that neither reads nor writes, such as "granted", or else `otherwise`. */
+const char *play_step_result(const struct play *play, uint32_t step, const char *otherwise);
 /* Whether a write, such as w1(x,5), spells out its rows and values. */
 bool play_step_names_values(const struct schedule_step *step);
 /* Whether the event is a successful update, insert or delete. */
@@ -63,6 +67,8 @@ void play_add_values(const struct play *play, const struct play_event *event, co
 /* Adds the result of a transaction's event in a few words, such as "seat = 0" or "waits for T1". */
 void play_add_result(const struct play *play, const struct play_event *event, struct text *out);
 void play_add_sentence(const struct play *play, const struct play_event *event, struct text *out);
+/* Adds a sentence for each print that follows the event. `before` precedes each, and `after` follows it. */
+void play_add_prints(const struct play *play, size_t event, const char *before, const char *after, struct text *out);
 /* Adds the verdict in whole sentences. */
 void play_add_conclusion(const struct play *play, struct text *out);
 
@@ -77,6 +83,8 @@ void play_display_add_table(const struct play *play, size_t width, struct text *
 
 /* Adds the event's sentence. The waits, the locks and the versions follow if the event changed them. */
 void play_story_event(const struct play *play, int32_t index, bool sql, size_t width, struct text *out);
+/* Adds the waits after an event to an empty text: "T1 for T2, T3 | T3 for T4". */
+void play_add_waits_after(const struct play *play, int32_t event, struct text *out);
 void play_story_end(const struct play *play, size_t width, struct text *out);
 
 #endif

@@ -133,6 +133,20 @@ static json_t *json_final(const struct play *play) {
     return object;
 }
 
+static json_t *json_printed(const struct play *play) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < play->printed.count; i++) {
+        struct fraction value = play->printed.items[i].value;
+        json_t *pair = json_array();
+        json_array_append_new(pair, json_integer(play->printed.items[i].written->txn));
+        json_array_append_new(pair, value.denominator == 1
+                                        ? json_integer(value.numerator)
+                                        : json_real((double)value.numerator / (double)value.denominator));
+        json_array_append_new(list, pair);
+    }
+    return list;
+}
+
 static json_t *json_sites(const struct schedule *schedule) {
     json_t *object = json_object();
     for (size_t i = 0; i < schedule->row_count; i++) {
@@ -239,14 +253,13 @@ static void set_outcome(const struct play *play, const struct play_event *event,
     }
     if (event->outcome == PLAY_ABORT) {
         json_object_set_new(object, "ends", json_string(play_end_names[PLAY_ABORTED]));
-    } else if (play_event_writes(play, event)) {
+    } else if (event->outcome == PLAY_OK && play_step_commits(play, event->step)) {
+        json_object_set_new(object, "ends", json_string(play_end_names[PLAY_COMMIT]));
+    } else if (event->outcome == PLAY_OK && play_step_kind(play, event->step) == SCHEDULE_ROLLBACK) {
+        json_object_set_new(object, "ends", json_string(play_end_names[PLAY_ROLLBACK]));
+    }
+    if (play_event_writes(play, event)) {
         json_object_set_new(object, "wrote", json_rows(play, event->rows.items, event->rows.count));
-    } else if (event->outcome == PLAY_OK) {
-        enum schedule_kind kind = play_step_kind(play, event->step);
-        if (kind == SCHEDULE_COMMIT || kind == SCHEDULE_ROLLBACK) {
-            json_object_set_new(object, "ends",
-                                json_string(play_end_names[kind == SCHEDULE_COMMIT ? PLAY_COMMIT : PLAY_ROLLBACK]));
-        }
     }
 }
 
@@ -384,6 +397,7 @@ json_t *play_json(const struct play *play, bool locks) {
     json_object_set_new(object, "ends", json_ends(play));
     json_object_set_new(object, "killed", json_killed(play));
     json_object_set_new(object, "final", json_final(play));
+    json_object_set_new(object, "printed", json_printed(play));
     json_object_set_new(object, "ran", json_string(text_string(&play->ran)));
     json_object_set_new(object, "verdict", json_verdict(play));
     json_object_set_new(object, "caveats", play_json_caveats(&play->verdict.caveats));

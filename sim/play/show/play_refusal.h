@@ -4,12 +4,8 @@
 
 #include "sim/play/player/player.h"
 
-struct play_refusal {
-    uint32_t line, column;
-    struct text sentence; /* empty if the algorithm can play the schedule. The caller frees it */
-};
-
-/* Looks for sites, an isolation level or a LOCK TABLE that the algorithm lacks with these options. */
+/* Looks for sites, an isolation level or a kind of step that the algorithm lacks with these options, and for a computed
+ * value that no row can hold. The caller frees the sentence. */
 struct play_refusal play_refusal_of(const struct schedule *schedule, const struct cc_ops *algorithm,
                                     const void *options);
 

@@ -530,8 +530,12 @@ void play_sql_add_step(const struct play *play, uint32_t index, struct text *out
         add_begin(&writer);
         text_add(out, "; ");
     }
+    if (writer.step->kind == SCHEDULE_LOCK_STEP || writer.step->kind == SCHEDULE_VALIDATE) {
+        text_add(out, "-- SQL has no statement for this step");
+        return;
+    }
     add_statement(&writer);
-    text_add(out, ";");
+    text_add(out, writer.step->commits ? "; COMMIT;" : ";");
 }
 
 /* After an error inside a savepoint, PostgreSQL keeps the earlier locks until the client rolls back. */

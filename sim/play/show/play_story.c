@@ -19,7 +19,7 @@ static void add_detail(const char *label, struct text *words, size_t width, stru
     text_clear(words);
 }
 
-static void add_waits(const struct play *play, int32_t event, struct text *out) {
+void play_add_waits_after(const struct play *play, int32_t event, struct text *out) {
     const struct play_spans *spans = &play->spans[PLAY_TOPIC_WAITS];
     struct play_numbers blockers = {0};
     uint32_t waiter = 0;
@@ -75,7 +75,8 @@ static void add_state(const struct play *play, int32_t event, size_t width, stru
     static const struct {
         const char *label;
         void (*add)(const struct play *play, int32_t event, struct text *out);
-    } topics[PLAY_TOPICS] = {{"waits:", add_waits}, {"locks:", play_add_locks_after}, {"versions:", add_versions}};
+    } topics[PLAY_TOPICS] = {
+        {"waits:", play_add_waits_after}, {"locks:", play_add_locks_after}, {"versions:", add_versions}};
     struct text words = {0};
     for (enum play_topic topic = 0; topic < PLAY_TOPICS; topic++) {
         bool changed = false;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/text/terminal.h"
+#include "sim/cc/cc.h"
 #include "sim/check/judge/findings.h"
 #include "sim/play/show/play.h"
 
@@ -14,12 +15,63 @@ static void add_ends(const struct play *play, struct text *out) {
         text_add(out, "%sT%" PRId64 " %s", i > 0 ? ", " : "", play->schedule->txns[play->ends.items[i].txn],
                  play_end_names[play->ends.items[i].kind]);
     }
-    text_add(out, "%s\nfinal state:     ", play->ends.count == 0 ? "none ended" : "");
+    text_add(out, "%s\n", play->ends.count == 0 ? "none ended" : "");
+}
+
+static void add_final(const struct play *play, struct text *out) {
+    text_add(out, "final state:     ");
     play_add_final(play, out);
     text_add(out, "\n");
     for (enum play_chance chance = 0; chance < PLAY_CHANCES; chance++) {
         if (play->depends_on[chance].length > 0) {
             text_add(out, "depends on:      %s\n", text_string(&play->depends_on[chance]));
+        }
+    }
+}
+
+/* ---- Lock steps ---- */
+
+/* Returns the number of events before time passes. */
+static size_t count_untimed(const struct play *play) {
+    size_t count = 0;
+    while (count < play->events.count && play->events.items[count].kind != PLAY_TIMER) {
+        count++;
+    }
+    return count;
+}
+
+/* Adds the parts of `list`, which " | " separates, one on each line. Frees the list. */
+static void add_list(const char *label, struct text *list, struct text *out) {
+    for (const char *at = list->length > 0 ? list->bytes : "none"; at != NULL; label = "") {
+        const char *end = strstr(at, " | ");
+        text_add(out, "%-*s%.*s\n", LABEL_WIDTH, label, end != NULL ? (int)(end - at) : (int)strlen(at), at);
+        at = end != NULL ? end + strlen(" | ") : NULL;
+    }
+    text_free(list);
+}
+
+static void add_waits_and_locks(const struct play *play, struct text *out) {
+    size_t count = count_untimed(play);
+    struct text waits = {0}, locks = {0};
+    if (count > play->recorded_events) {
+        text_add(out, "note:            the schedule is too large to show its waits and locks\n");
+        return;
+    }
+    play_add_waits_after(play, (int32_t)count - 1, &waits);
+    play_add_locks_after(play, (int32_t)count - 1, &locks);
+    text_add(out, count < play->events.count ? "\nAfter the last step, before time passes:\n" : "");
+    add_list("waits:", &waits, out);
+    add_list("locks:", &locks, out);
+}
+
+static void add_deadlock_advice(const struct play *play, struct text *out) {
+    for (size_t i = count_untimed(play); i-- > 0;) {
+        if (play->events.items[i].kind == PLAY_DEADLOCK) {
+            text_add(
+                out,
+                "note:            %s chose a victim at once. If the question has no deadlock policy, add --set 'detect=after(1s)'\n",
+                play->algorithm->name);
+            return;
         }
     }
 }
@@ -150,7 +202,15 @@ static void add_verdict(const struct play *play, struct text *out) {
 void play_add_summary(const struct play *play, size_t width, struct text *out) {
     struct text lines = {0};
     add_ends(play, &lines);
-    add_verdict(play, &lines);
+    if (play->schedule->has_only_locks) {
+        add_waits_and_locks(play, &lines);
+    } else {
+        add_final(play, &lines);
+        add_verdict(play, &lines);
+    }
+    if (play->schedule->has_lock_steps) {
+        add_deadlock_advice(play, &lines);
+    }
     terminal_add_wrapped(out, text_string(&lines), LABEL_WIDTH, width);
     text_free(&lines);
 }

@@ -48,17 +48,12 @@ static void add_rows(const struct play *play, const struct play_step *step, stru
 
 static void add_done(const struct play *play, uint32_t index, struct text *out) {
     const struct play_step *step = &play->steps[index];
-    enum schedule_kind kind = index < play->written_count ? play->schedule->steps[index].kind : SCHEDULE_COMMIT;
     if (step->has_rows) {
         add_rows(play, step, out);
     } else if (step->has_count) {
         text_add(out, "%" PRId64 " row%s", step->count, step->count == 1 ? "" : "s");
-    } else if (kind == SCHEDULE_COMMIT) {
-        text_add(out, "committed");
-    } else if (kind == SCHEDULE_ROLLBACK) {
-        text_add(out, "rolled back");
     } else {
-        text_add(out, "ok");
+        text_add(out, "%s", play_step_result(play, index, "ok"));
     }
 }
 
@@ -113,6 +108,7 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     } else {
         add_outcome(play, event->step, out);
         add_written(play, event, out);
+        text_add(out, play_event_writes(play, event) && play_step_commits(play, event->step) ? ", committed" : "");
     }
 }
 
@@ -250,6 +246,15 @@ static void add_sql_row(const struct play_chart *chart, const char *head, const 
     }
 }
 
+/* The columns stand in the order of the transactions' numbers. */
+static size_t column_of(const struct schedule *schedule, uint32_t txn) {
+    size_t column = 1;
+    for (size_t i = 0; i < schedule->txn_count; i++) {
+        column += schedule->txns[i] < schedule->txns[txn];
+    }
+    return column;
+}
+
 static void measure(struct play_chart *chart) {
     const struct play *play = chart->play;
     size_t count = play->schedule->txn_count;
@@ -269,7 +274,7 @@ static void measure(struct play_chart *chart) {
         if (event->txn != PLAY_NONE) {
             text_clear(&cell);
             add_cell(play, event, &cell);
-            play_column_measure(&chart->columns[1 + event->txn], text_string(&cell));
+            play_column_measure(&chart->columns[column_of(play->schedule, event->txn)], text_string(&cell));
         }
     }
     text_free(&cell);
@@ -283,9 +288,9 @@ static void add_row(const struct play_chart *chart, const char *head, uint32_t t
     text_add(&cells[0], "%*s", chart->step_width, head);
     for (uint32_t i = 0; i < schedule->txn_count; i++) {
         if (txn == PLAY_NONE) {
-            text_add(&cells[1 + i], "T%" PRId64, schedule->txns[i]);
+            text_add(&cells[column_of(schedule, i)], "T%" PRId64, schedule->txns[i]);
         } else {
-            text_add(&cells[1 + i], "%s", i == txn ? cell : chart->waiting[i] ? ":" : "");
+            text_add(&cells[column_of(schedule, i)], "%s", i == txn ? cell : chart->waiting[i] ? ":" : "");
         }
     }
     play_columns_add_row(chart->columns, cells, 1 + schedule->txn_count, chart->out);
@@ -398,7 +403,11 @@ void play_add_sites(const struct schedule *schedule, const char *prefix, struct 
 void play_add_start(const struct play *play, bool sql, size_t width, struct text *out) {
     struct text lines = {0};
     text_add(&lines, "%s\n", text_string(&play->heading));
-    add_initial_rows(play, &lines);
+    if (play->schedule->has_only_locks) {
+        text_add(&lines, "\n");
+    } else {
+        add_initial_rows(play, &lines);
+    }
     if (sql) {
         play_sql_add_setup(play, &lines);
         text_add(&lines, "\n");
@@ -437,6 +446,7 @@ void play_table(const struct play *play, bool locks, bool sql, struct text *out)
         if (event->cause.length > 0) {
             text_add(&lines, "%*s  why: %s\n", chart.step_width, "", text_string(&event->cause));
         }
+        play_add_prints(play, i, "      ", "\n", &lines);
         if (locks && last) {
             add_moment(&chart, event->during);
         }

@@ -13,6 +13,25 @@ enum schedule_kind play_step_kind(const struct play *play, uint32_t step) {
     return step < play->written_count ? play->schedule->steps[step].kind : SCHEDULE_COMMIT;
 }
 
+bool play_step_commits(const struct play *play, uint32_t step) {
+    return play_step_kind(play, step) == SCHEDULE_COMMIT || play->schedule->steps[step].commits;
+}
+
+const char *play_step_result(const struct play *play, uint32_t step, const char *otherwise) {
+    switch (play_step_kind(play, step)) {
+    case SCHEDULE_COMMIT: return "committed";
+    case SCHEDULE_ROLLBACK: return "rolled back";
+    case SCHEDULE_VALIDATE: return "validated";
+    case SCHEDULE_LOCK_STEP: break;
+    default: return otherwise;
+    }
+    uint8_t lock = play->schedule->steps[step].lock;
+    if (schedule_lock_modes[lock] != MODE_NONE) {
+        return "granted";
+    }
+    return !play->steps[step].has_released ? "no effect" : lock == SCHEDULE_DOWNGRADE ? "downgraded" : "released";
+}
+
 static bool is_write(enum schedule_kind kind) {
     return kind == SCHEDULE_WRITE || kind == SCHEDULE_INSERT || kind == SCHEDULE_DELETE;
 }
@@ -91,6 +110,20 @@ static void add_write(const struct schedule *schedule, const struct schedule_ste
     }
 }
 
+static void add_lock_step(const struct schedule *schedule, const struct schedule_step *step, const char *ending,
+                          struct text *out) {
+    enum lock_mode mode = schedule_lock_modes[step->lock];
+    text_add(out, "%s%s ",
+             mode != MODE_NONE                  ? "lock"
+             : step->lock == SCHEDULE_DOWNGRADE ? "downgrade"
+                                                : "unlock",
+             ending);
+    add_target(schedule, step, out);
+    if (mode != MODE_NONE) {
+        text_add(out, " in mode %s", lock_mode_names[mode]);
+    }
+}
+
 static void add_modifiers(const struct schedule_step *step, struct text *out) {
     static const char *const levels[LEVEL_COUNT] = {"READ UNCOMMITTED", "READ COMMITTED", "REPEATABLE READ", "SNAPSHOT",
                                                     "SERIALIZABLE"};
@@ -135,6 +168,8 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
     case SCHEDULE_ROLLBACK_TO:
         text_add(out, "roll%s back to savepoint %s", ending, schedule->savepoints[step->savepoint]);
         break;
+    case SCHEDULE_VALIDATE: text_add(out, "validate%s", ending); break;
+    case SCHEDULE_LOCK_STEP: add_lock_step(schedule, step, ending, out); break;
     case SCHEDULE_LOCK_TABLE:
         text_add(out, "lock%s the table%s%s in %s mode", ending, step->table > 0 ? " " : "",
                  step->table > 0 ? schedule->tables[step->table] : "", table_mode_sql[step->table_mode]);
@@ -150,6 +185,9 @@ static void add_step(const struct play *play, uint32_t index, const char *ending
         add_target(schedule, step, out);
     }
     add_modifiers(step, out);
+    if (step->commits) {
+        text_add(out, " and commit%s", ending);
+    }
     if (step->site != 0) {
         text_add(out, " at site %s", schedule->sites[step->site - 1]);
     }
@@ -196,7 +234,7 @@ void play_add_result(const struct play *play, const struct play_event *event, st
     } else if (is_read(kind) || is_write(kind)) {
         play_add_values(play, event, " = ", out);
     } else {
-        text_add(out, kind == SCHEDULE_COMMIT ? "committed" : kind == SCHEDULE_ROLLBACK ? "rolled back" : "done");
+        text_add(out, "%s", play_step_result(play, event->step, "done"));
     }
 }
 
@@ -278,6 +316,17 @@ static void add_new_blockers(const struct play *play, const struct play_event *e
     }
 }
 
+void play_add_prints(const struct play *play, size_t event, const char *before, const char *after, struct text *out) {
+    for (size_t i = 0; i < play->printed.count; i++) {
+        const struct play_print *print = &play->printed.items[i];
+        if (print->event == event) {
+            text_add(out, "%sIn T%" PRId64 ", %s shows ", before, print->written->txn, print->written->text);
+            play_add_fraction(print->value, out);
+            text_add(out, ".%s", after);
+        }
+    }
+}
+
 void play_add_sentence(const struct play *play, const struct play_event *event, struct text *out) {
     switch (event->kind) {
     case PLAY_DEADLOCK: add_deadlock(play, event, out); break;
@@ -291,6 +340,7 @@ void play_add_sentence(const struct play *play, const struct play_event *event, 
     default: add_outcome(play, event, out);
     }
     add_new_blockers(play, event, out);
+    play_add_prints(play, (size_t)(event - play->events.items), " ", "", out);
 }
 
 /* ---- The verdict ---- */
@@ -332,11 +382,25 @@ static void add_cycle(const struct verdict *verdict, struct text *out) {
     text_free(&name);
 }
 
+static void add_waiting_count(const struct play *play, struct text *out) {
+    size_t count = 0;
+    for (size_t i = 0; i < play->step_count; i++) {
+        count += play->steps[i].waited && play->steps[i].outcome == PLAY_WAIT;
+    }
+    if (count == 0) {
+        text_add(out, "No request waits");
+    } else {
+        text_add(out, count == 1 ? "%zu request still waits" : "%zu requests still wait", count);
+    }
+}
+
 void play_add_conclusion(const struct play *play, struct text *out) {
     const struct verdict *verdict = &play->verdict;
     enum judge_answer answer = play->judged ? verdict_answer(verdict, JUDGE_CONFLICT_SERIALIZABLE) : JUDGE_OPEN;
     add_aborted(play, out);
-    if (answer == JUDGE_OPEN) {
+    if (play->schedule->has_only_locks) {
+        add_waiting_count(play, out);
+    } else if (answer == JUDGE_OPEN) {
         text_add(out, "Serializability is not judged");
     } else if (answer == JUDGE_NO) {
         add_cycle(verdict, out);

@@ -14,8 +14,8 @@
  *
  * Gray, Lorie, Putzolu, Traiger, "Granularity of locks and degrees of consistency in a shared data base" (1976).
  * Differs from the paper: it has no U. In some later books a granted U blocks new readers. Here it admits them. */
-#ifndef CCSIM_KIT_TXN_LOCK_MODE_H
-#define CCSIM_KIT_TXN_LOCK_MODE_H
+#ifndef CCSIM_BASE_LOCK_MODE_H
+#define CCSIM_BASE_LOCK_MODE_H
 
 #include <stdbool.h>
 #include <stdint.h>

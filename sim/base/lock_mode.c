@@ -1,4 +1,4 @@
-#include "sim/kit/txn/lock_mode.h"
+#include "sim/base/lock_mode.h"
 
 enum { BIT_S = 1 << MODE_S, BIT_U = 1 << MODE_U, BIT_X = 1 << MODE_X };
 enum { BIT_IS = 1 << MODE_IS, BIT_IX = 1 << MODE_IX, BIT_SIX = 1 << MODE_SIX };
