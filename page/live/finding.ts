@@ -54,8 +54,7 @@ function raceReason(clients: number, winner: Rates, loser: Rates): string | unde
   const { cpus } = HOT_ROW;
   const races = ({ busyCpus, blocked, failures }: Rates) =>
     busyCpus > 0.85 * Math.min(clients, cpus) && blocked < 0.1 * clients && failures > 0;
-  if (clients <= cpus)
-    return races(winner) && !races(loser) ? "Each has its own CPU, and the fastest commits." : undefined;
+  if (clients <= cpus) return races(winner) && !races(loser) ? "Work times vary, and the luckiest commits." : undefined;
   const losers = Math.round((loser.active - loser.blocked) / cpus) - 1;
   if (!races(loser) || races(winner) || losers < 1 || loser.commits === 0) return undefined;
   return `The winner shares its CPU with ${losers > 1 ? `${losers} losers` : "a loser"}.`;

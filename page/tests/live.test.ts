@@ -35,7 +35,7 @@ async function opensRunning(page: Page): Promise<void> {
     for (let stop = 0; stop < 4; stop++) await page.keyboard.press(key);
   }
   await finished(page);
-  assert.equal(await shown(page, "h1"), "8 clients: optimistic wins. Each has its own CPU, and the fastest commits.");
+  assert.equal(await shown(page, "h1"), "8 clients: optimistic wins. Work times vary, and the luckiest commits.");
   const paused = await picture(page);
   await frames(page);
   assert.equal(await picture(page), paused);

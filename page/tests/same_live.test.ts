@@ -156,10 +156,7 @@ test("the headline follows the results", () => {
     return findingOf(scene, clients, left, right).join(" ");
   };
   assert.equal(headline(hotRow, 1, "2pl", "occ"), "1 client: a draw. A single client has no conflicts.");
-  assert.equal(
-    headline(hotRow, 8, "occ", "2pl"),
-    "8 clients: occ wins. Each has its own CPU, and the fastest commits.",
-  );
+  assert.equal(headline(hotRow, 8, "occ", "2pl"), "8 clients: occ wins. Work times vary, and the luckiest commits.");
   assert.equal(
     headline(hotRow, 16, "2pl", "occ"),
     "16 clients: occ falls behind. The winner shares its CPU with a loser.",

@@ -29,6 +29,15 @@ setup() {
     done
 }
 
+@test "the hot row's lead needs random work times, and its collapse needs quick retries" {
+    small=(lecture_hot_row -q --set 'system.terminals=1 8 128' --set experiment.replications=1 --set experiment.duration=5s)
+    "$ccsim" run "${small[@]}" -o equal --set cost.cpu_access=1ms
+    grep -q collapses equal/throughput.svg
+    absent luckiest equal/throughput.svg
+    "$ccsim" run "${small[@]}" -o delayed --set restart.delay=adaptive
+    absent collapse delayed/throughput.svg
+}
+
 @test "the measured reference opens, and its prediction is still the simulator's" {
     cp -r "$root/results/reference/sql_hot_row/measured" .
     run -0 "$ccsim" report measured --table csv
