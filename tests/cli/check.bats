@@ -33,6 +33,8 @@ field() { sed -n "s/\"conflicts\":.*//; 1s/.*\"$1\": \(\[[^]]*\]\|[^,}]*\).*/\1/
     absent 'P0\|COMMITTED' out
     "$ccsim" check 'sl1(x) r1(x) u1(x) xl1(y) w1(y) c1' >out
     unwrapped | grep -F 'locking legal, not two-phase T1 locks y (xl1(y), step 4)'
+    "$ccsim" check $'tree A: B\nIS1(A) X1(B) W1(B) c1' >out
+    unwrapped | grep -F 'rigorous 2PL, not following the hierarchy T1 locks B'
 }
 
 @test "the summary drops reasons to fit 15 lines of 80 columns, and keeps every edge" {

@@ -148,13 +148,17 @@ static void add_all_orders(struct text *out, const struct verdict *verdict) {
     vector_free(&orders.numbers);
 }
 
+static int count_rules(const struct schedule *schedule) {
+    return schedule->has_tree ? LOCK_RULES : LOCK_RULE_HIERARCHY;
+}
+
 static void add_locking(struct text *out, const struct schedule *schedule) {
     struct lock_verdict locks;
     struct text words = {0};
     lock_steps_judge(&locks, schedule);
     text_add(out, "\nDo the lock steps follow the rules of locking?\n");
     bool is_legal = locks.broken_at[LOCK_RULE_LEGAL] == 0;
-    for (int rule = is_legal ? LOCK_RULE_LEGAL : 0; rule < LOCK_RULES; rule++) {
+    for (int rule = is_legal ? LOCK_RULE_LEGAL : 0; rule < count_rules(schedule); rule++) {
         text_clear(&words);
         text_add(&words, "%s",
                  rule == LOCK_RULE_LEGAL && !is_legal ? "it needs both lines above"
@@ -370,25 +374,37 @@ static enum judge_property add_brief_rollbacks(struct text *out, const struct ve
     return broken;
 }
 
-static void add_brief_locks(struct text *out, const struct schedule *schedule, bool has_added_commits) {
-    static const char *const names[LOCK_RULES] = {
-        [LOCK_RULE_LEGAL] = "legal", "two-phase", "strict 2PL", "rigorous 2PL"};
+/* Names each offending step in brackets, or gives the reasons in further lines. */
+static void add_brief_locks(struct text *out, const struct schedule *schedule, const struct verdict *verdict,
+                            bool has_reasons) {
+    static const char *const names[LOCK_RULES] = {[LOCK_RULE_STRICT] = "strict 2PL",
+                                                  [LOCK_RULE_RIGOROUS] = "rigorous 2PL",
+                                                  [LOCK_RULE_HIERARCHY] = "following the hierarchy"};
     struct lock_verdict locks;
+    struct text reasons = {0};
     lock_steps_judge(&locks, schedule);
-    for (int rule = LOCK_RULE_LEGAL; rule < LOCK_RULES; rule++) {
+    for (int rule = LOCK_RULE_LEGAL; rule < count_rules(schedule); rule++) {
+        bool is_about_end = rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS;
+        if (is_about_end && locks.broken_at[rule - 1] > 0) {
+            continue;
+        }
         const struct schedule_step *step = NULL;
         for (struct schedule_cursor cursor = {0}; locks.broken_at[rule] > (step != NULL ? step->number : 0);) {
             step = schedule_next_step(schedule, &cursor);
         }
-        text_add(out, "%s%s%s", rule > LOCK_RULE_LEGAL ? ", " : "", step != NULL ? "not " : "", names[rule]);
-        if (step != NULL) {
-            text_add(out, " (%.*s, step %" PRIu32 ")", (int)step->length, step->text, step->number);
-        }
-        if (step != NULL && rule > LOCK_RULE_LEGAL) {
-            text_add(out, rule >= LOCK_RULE_STRICT && has_added_commits ? ", assuming that the commits come last" : "");
-            break;
+        text_add(out, "%s%s%s", rule > LOCK_RULE_LEGAL ? ", " : "", step != NULL ? "not " : "",
+                 names[rule] != NULL ? names[rule] : lock_rule_names[rule]);
+        if (step != NULL && has_reasons) {
+            text_add(&reasons, "\n%s", text_string(&locks.reasons[rule]));
+        } else if (step != NULL) {
+            text_add(out, " (%.*s, step %" PRIu32 ")%s", (int)step->length, step->text, step->number,
+                     is_about_end && caveats_have_added_commits(&verdict->caveats)
+                         ? ", assuming that the commits come last"
+                         : "");
         }
     }
+    text_add(out, "%s", text_string(&reasons));
+    text_free(&reasons);
     lock_verdict_free(&locks);
 }
 
@@ -409,7 +425,7 @@ void check_brief(const struct schedule *schedule, const struct verdict *verdict,
     add_brief_rollbacks(out, verdict);
     if (schedule->lock_count > 0) {
         text_add(out, "\nlocking:               ");
-        add_brief_locks(out, schedule, caveats_have_added_commits(&verdict->caveats));
+        add_brief_locks(out, schedule, verdict, false);
     } else {
         text_add(out, "\nanomalies:             ");
         add_brief_anomalies(out, verdict);
@@ -447,27 +463,6 @@ static void add_summary_edge(int64_t from, int64_t to, const char *steps, void *
     edges->from = from;
 }
 
-static void add_summary_locks(struct text *out, const struct schedule *schedule, enum detail detail) {
-    struct lock_verdict locks;
-    struct text reasons = {0};
-    lock_steps_judge(&locks, schedule);
-    for (int rule = LOCK_RULE_LEGAL; rule < LOCK_RULES; rule++) {
-        if ((rule == LOCK_RULE_STRICT || rule == LOCK_RULE_RIGOROUS) && locks.broken_at[rule - 1] > 0) {
-            continue;
-        }
-        bool holds = locks.broken_at[rule] == 0;
-        text_add(out, "%s%s%s", rule > LOCK_RULE_LEGAL ? ", " : "", holds ? "" : "not ", lock_rule_names[rule]);
-        if (!holds && detail >= DETAIL_LOCKS) {
-            text_add(&reasons, "\n%s", text_string(&locks.reasons[rule]));
-        } else if (!holds) {
-            text_add(out, " (step %" PRIu32 ")", locks.broken_at[rule]);
-        }
-    }
-    text_add(out, "%s", text_string(&reasons));
-    text_free(&reasons);
-    lock_verdict_free(&locks);
-}
-
 static void add_summary(struct text *out, const struct schedule *schedule, const struct verdict *verdict, int required,
                         enum detail detail) {
     static const char *const answers[] = {"no", "yes", "not judged"};
@@ -482,7 +477,7 @@ static void add_summary(struct text *out, const struct schedule *schedule, const
     }
     add_row(out, "rollbacks", &words);
     if (schedule->lock_count > 0) {
-        add_summary_locks(&words, schedule, detail);
+        add_brief_locks(&words, schedule, verdict, detail >= DETAIL_LOCKS);
         add_row(out, "locking", &words);
     }
     judge_each_conflict(schedule, add_summary_edge,
