@@ -7,9 +7,11 @@
 static const struct {
     const char *name;
     enum exercise_action action;
-} spellings[] = {{"r", ACT_READ},     {"w", ACT_WRITE},    {"c", ACT_COMMIT},     {"sl", ACT_SHARE},
-                 {"xl", ACT_EXCLUDE}, {"u", ACT_UNLOCK},   {"read", ACT_READ},    {"write", ACT_WRITE},
-                 {"rl", ACT_SHARE},   {"wl", ACT_EXCLUDE}, {"commit", ACT_COMMIT}};
+} spellings[] = {{"r", ACT_READ},     {"w", ACT_WRITE},      {"c", ACT_COMMIT},    {"sl", ACT_SHARE},
+                 {"xl", ACT_EXCLUDE}, {"u", ACT_UNLOCK},     {"S", ACT_S},         {"X", ACT_X},
+                 {"IS", ACT_IS},      {"IX", ACT_IX},        {"SIX", ACT_SIX},     {"SL", ACT_S},
+                 {"XL", ACT_X},       {"read", ACT_READ},    {"write", ACT_WRITE}, {"rl", ACT_SHARE},
+                 {"wl", ACT_EXCLUDE}, {"commit", ACT_COMMIT}};
 
 void exercise_add_step(struct exercise_step step, struct text *out) {
     const char *name = spellings[step.action].name;
@@ -38,7 +40,9 @@ size_t exercise_read_step(const char *text, struct exercise_step *step) {
             return *at >= '0' && *at <= '9' ? 0 : length + 1;
         }
         at += strspn(at, " ");
-        if ((at[0] == '(' || at[0] == '[') && at[1] >= 'a' && at[1] <= 'z' && (at[2] == ')' || at[2] == ']')) {
+        bool is_item =
+            at[0] != '\0' && (step->action >= ACT_S ? at[1] >= 'A' && at[1] <= 'Z' : at[1] >= 'a' && at[1] <= 'z');
+        if ((at[0] == '(' || at[0] == '[') && is_item && (at[2] == ')' || at[2] == ']')) {
             step->item = at[1];
             return (size_t)(at + 3 - text);
         }
@@ -54,6 +58,14 @@ int exercise_find_step(const struct exercise *exercise, struct exercise_step ste
         }
     }
     return -1;
+}
+
+unsigned exercise_txn_set(const struct exercise *exercise) {
+    unsigned set = 0;
+    for (int i = 0; i < exercise->count; i++) {
+        set |= 1U << exercise->steps[i].txn;
+    }
+    return set;
 }
 
 int exercise_start_of(const struct exercise *exercise, int txn) {

@@ -34,8 +34,13 @@ enum exercise_topic {
     EXERCISE_TIMESTAMPS,
     EXERCISE_VALIDATION,
     EXERCISE_SNAPSHOTS,
+    EXERCISE_WAIT_DIE,
+    EXERCISE_WOUND_WAIT,
+    EXERCISE_INTENTION,
     EXERCISE_TOPICS
 };
+/* The bit set for `--topic all'. It never grows, because a command must keep writing the same exercises. */
+enum { EXERCISE_DEFAULT_TOPICS = (1 << EXERCISE_WAIT_DIE) - 1 };
 struct exercise_topic_text {
     const char *name, *title, *conventions;
 };
@@ -61,6 +66,9 @@ enum exercise_kind {
     ASK_VALIDATION,
     ASK_FIRST_COMMITTER,
     ASK_WRITE_SKEW,
+    ASK_WAIT_DIE,
+    ASK_WOUND_WAIT,
+    ASK_INTENTION,
     ASK_KINDS
 };
 struct exercise_question {
@@ -74,7 +82,21 @@ extern const struct exercise_question exercise_questions[ASK_KINDS];
 
 /* ---- Schedules (exercise.c) ---- */
 
-enum exercise_action { ACT_READ, ACT_WRITE, ACT_COMMIT, ACT_SHARE, ACT_EXCLUDE, ACT_UNLOCK, ACT_KINDS };
+/* From ACT_S on, a step is a lock request, which may wait. It is written in capitals: IX1(A). */
+enum exercise_action {
+    ACT_READ,
+    ACT_WRITE,
+    ACT_COMMIT,
+    ACT_SHARE,
+    ACT_EXCLUDE,
+    ACT_UNLOCK,
+    ACT_S,
+    ACT_X,
+    ACT_IS,
+    ACT_IX,
+    ACT_SIX,
+    ACT_KINDS
+};
 struct exercise_step {
     uint8_t action; /* enum exercise_action */
     uint8_t txn;
@@ -94,12 +116,16 @@ struct exercise_sheet {
 void exercise_add_step(struct exercise_step step, struct text *out);
 /* Adds the first `count` steps, with blanks between them. */
 void exercise_add_steps(const struct exercise *exercise, int count, struct text *out);
-/* Reads a step such as r1(x), r1[x] or c2 in lower case. Returns its length, or 0 if `text` starts with no step. */
+/* Reads a step such as r1(x), r1[x], c2 or X1(A). Returns its length, or 0 if `text` starts with no step. */
 size_t exercise_read_step(const char *text, struct exercise_step *step);
 /* Returns the index of the step, or -1. */
 int exercise_find_step(const struct exercise *exercise, struct exercise_step step);
 /* Returns the index of the transaction's first step, or -1. */
 int exercise_start_of(const struct exercise *exercise, int txn);
+/* Has the bit 1 << n for each transaction n. */
+unsigned exercise_txn_set(const struct exercise *exercise);
+/* Whether the question is about lock requests, without reads and writes. */
+static inline bool exercise_has_requests(const struct exercise *exercise) { return exercise->kind >= ASK_WAIT_DIE; }
 
 /* ---- Solutions (exercise_solve.c) ---- */
 
@@ -121,10 +147,18 @@ struct exercise_solution {
 
 /* Only the yes or no, which takes less time than the whole solution. */
 bool exercise_is_yes(const struct exercise *exercise);
+/* Whether the conventions decide the answer. */
+bool exercise_is_fit(const struct exercise *exercise);
+/* Records all states of the play. Returns the number of begin steps that it adds. Free the play, and then the book. */
+struct schedule_book;
+struct play;
+int exercise_play(const struct exercise *exercise, struct schedule_book *book, struct play *play);
 /* Free solution->reason afterwards. */
 void exercise_solve(const struct exercise *exercise, struct exercise_solution *solution);
 /* Adds the answer as a student should write it: "no, T1 -> T2 -> T1". */
 void exercise_add_answer(const struct exercise *exercise, const struct exercise_solution *solution, struct text *out);
+/* Adds the answer without its yes or no. */
+void exercise_add_evidence(const struct exercise *exercise, const struct exercise_solution *solution, struct text *out);
 
 /* ---- Drawing (exercise_draw.c) ---- */
 
@@ -132,7 +166,7 @@ struct exercise_request {
     uint64_t seed;
     unsigned topics; /* bit set of enum exercise_topic, not empty */
     int count, txns;
-    int accesses; /* reads and writes of all transactions together */
+    int accesses; /* reads and writes, or lock requests, of all transactions together */
 };
 /* Fills the empty sheet. Returns false with a message if it finds too few different exercises. */
 bool exercise_draw(const struct exercise_request *request, struct exercise_sheet *sheet, struct text *error);

@@ -3,6 +3,7 @@
  * is an explanation that follows a complete answer. Other text after a complete answer can only make it unclear. */
 #include "sim/exercise/exercise_answer.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,11 +17,23 @@ struct answer_reader {
     struct exercise_answer *answer;
     bool skips_txns;    /* the answer needs no list, so transactions are only part of a sentence */
     bool wants_aborted; /* the question asks for the aborted transactions */
+    bool has_requests;  /* the schedule consists of lock requests */
+    bool has_arrow;     /* within the list */
     bool is_first;      /* no word has been read on this line */
     bool in_list;       /* the last word belongs to the list of transactions */
     bool denies;        /* a "no" or "not" stands before another word, as in "no cycle" */
     bool was_negation;  /* the last word was such a "no" or "not" */
 };
+
+/* Answers are in lower case, but lock requests are written in capitals. */
+static size_t read_step(const struct exercise *exercise, const char *text, struct exercise_step *step) {
+    char capitals[16] = "";
+    for (size_t i = 0; exercise_has_requests(exercise) && i + 1 < sizeof capitals && text[i] != '\0'; i++) {
+        capitals[i] = (char)toupper((unsigned char)text[i]);
+    }
+    size_t length = exercise_read_step(capitals, step);
+    return length > 0 ? length : exercise_read_step(text, step);
+}
 
 static void take_txn(struct answer_reader *reader, int txn) {
     struct exercise_txns *txns = &reader->answer->txns;
@@ -65,7 +78,7 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     } else if (exercise_is_among(word, length, " no not false ") ||
                (reader->is_first && exercise_is_among(word, length, " n "))) {
         answer->says_no = reader->was_negation = true;
-    } else if (exercise_is_among(word, length, " cycle deadlock ")) {
+    } else if (exercise_is_among(word, length, " cycle deadlock deadlocked ")) {
         answer->says_cycle |= !was_negation;
         answer->says_no_cycle |= was_negation && word[0] == 'c' && !answer->says_no;
     } else if (exercise_is_among(word, length, " isn non ")) {
@@ -77,6 +90,9 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     } else if (reader->in_list && reader->wants_aborted &&
                exercise_is_among(word, length, " commit commits committed ")) {
         answer->doubt = "it may list the transactions that commit";
+    } else if (reader->has_requests && answer->txns.count > 0 &&
+               exercise_is_among(word, length, " wait waits wounds commit ")) {
+        answer->doubt = "it may list transactions that do not abort";
     } else if (reader->in_list && (answer->says_no || reader->denies) && exercise_is_among(word, length, " waits ")) {
         answer->doubt = "it may list waits instead of commits";
     } else if (reader->in_list && (exercise_is_among(word, length, " after leftarrow gets ") ||
@@ -85,8 +101,9 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
     } else if (exercise_is_among(word, length, " or ") && has_evidence(answer)) {
         answer->doubt = "it offers alternatives";
     }
-    answer->is_unordered |= exercise_is_among(word, length, " between among involving involves containing contains ") ||
-                            (reader->in_list && exercise_is_among(word, length, " and "));
+    answer->is_unordered |=
+        exercise_is_among(word, length, " between among involving involves containing contains set ") ||
+        (reader->in_list && exercise_is_among(word, length, reader->has_arrow ? " and " : " and form are "));
     answer->is_unordered &= !reader->in_list || !exercise_is_among(word, length, " then before to rightarrow waits ");
     reader->in_list &= exercise_is_among(
         word, length, " and then before first followed by finally commits to rightarrow waits for rw wr ww ");
@@ -94,10 +111,10 @@ static bool take_word(struct answer_reader *reader, const char *word, size_t len
 }
 
 /* Digits without a T are transactions only if the line has nothing else that could be evidence. */
-static bool has_only_bare_numbers(const char *line) {
+static bool has_only_bare_numbers(const struct exercise *exercise, const char *line) {
     struct exercise_step step;
     for (const char *at = line; *at != '\0'; at++) {
-        if ((at[0] == 't' && at[1] >= '0' && at[1] <= '9') || exercise_read_step(at, &step) > 0) {
+        if ((at[0] == 't' && at[1] >= '0' && at[1] <= '9') || read_step(exercise, at, &step) > 0) {
             return false;
         }
     }
@@ -115,13 +132,15 @@ static const struct exercise_step *numbered_step(const struct exercise *exercise
 /* Returns the remark that follows the evidence, or an empty string. */
 static const char *read_words(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
     const struct exercise_question *question = &exercise_questions[exercise->kind];
-    struct answer_reader reader = {
-        .answer = answer, .wants_aborted = question->if_no == EVIDENCE_ABORTED, .is_first = true};
-    bool takes_digits = has_only_bare_numbers(line);
+    struct answer_reader reader = {.answer = answer,
+                                   .wants_aborted = question->if_no == EVIDENCE_ABORTED,
+                                   .has_requests = exercise_has_requests(exercise),
+                                   .is_first = true};
+    bool takes_digits = has_only_bare_numbers(exercise, line);
     const char *remark = "";
     for (const char *at = line; *at != '\0';) {
         struct exercise_step step;
-        size_t length = exercise_read_step(at, &step), letters = strspn(at, LETTERS), digits = strspn(at, DIGITS);
+        size_t length = read_step(exercise, at, &step), letters = strspn(at, LETTERS), digits = strspn(at, DIGITS);
         reader.skips_txns = question->if_no == EVIDENCE_STEP ? answer->says_no || question->if_yes == EVIDENCE_NONE
                                                              : answer->says_yes && question->if_yes == EVIDENCE_NONE;
         if (length > 0) {
@@ -151,8 +170,11 @@ static const char *read_words(const struct exercise *exercise, const char *line,
             answer->doubt = "its transactions may be in reverse order";
         } else if (reader.in_list && at[0] == '>') {
             answer->is_unordered = false;
+            reader.has_arrow = true;
+        } else if (at[0] == '{' && !reader.in_list) {
+            answer->is_unordered = true;
         } else if (answer->txns.count > 1 && (at[0] == '(' || (at[0] == '.' && at[1] == ' ')) && at[1] != 't' &&
-                   exercise_read_step(at + 1, &step) == 0) {
+                   read_step(exercise, at + 1, &step) == 0) {
             remark = at;
             break;
         }
@@ -174,6 +196,9 @@ static bool is_complete(const struct exercise *exercise, const struct exercise_a
 
 /* Reads one line of an answer. Only the later_ fields record the text that follows a complete answer. */
 static void read_line(const struct exercise *exercise, const char *line, struct exercise_answer *answer) {
+    if (!is_complete(exercise, answer) && exercise_fates_read(exercise, line, answer)) {
+        return;
+    }
     const char *remark = is_complete(exercise, answer) ? line : read_words(exercise, line, answer);
     while (*remark != '\0') {
         struct exercise_answer later = {0};
@@ -198,7 +223,7 @@ static bool is_date(const char *at) {
 
 /* Reads "3.", "(3)", "| 3 |" or "Exercise 3 (strict):". Returns the rest of the line, or NULL if it has no number. */
 static const char *after_number(const char *line, long *number) {
-    const char *at = line + strspn(line, " \t\"'|-+#([,;>");
+    const char *at = line + strspn(line, " \t\"'|-+#([{,;>");
     size_t letters = strspn(at, LETTERS);
     if (letters > 0 && !exercise_is_among(at, letters, " exercise ex e question q answer a problem task nr ")) {
         return NULL;
@@ -211,12 +236,15 @@ static const char *after_number(const char *line, long *number) {
 
 static bool looks_like_answer(const struct exercise *exercise, const char *line) {
     struct exercise_answer answer = {0};
-    line += strspn(line, " \t\"-+");
+    line += strspn(line, " \t\"-+{");
+    if (exercise_fates_read(exercise, line, &answer)) {
+        return true;
+    }
     read_words(exercise, line, &answer);
     struct exercise_step step;
     return !is_empty(&answer) &&
            (exercise_is_among(line, strspn(line, LETTERS), " yes no not y n true false t cycle ") ||
-            exercise_read_step(line, &step) > 0);
+            read_step(exercise, line, &step) > 0);
 }
 
 struct answer_lines {

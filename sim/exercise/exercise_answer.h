@@ -26,6 +26,10 @@ struct exercise_answer {
 bool exercise_answers_read(const struct exercise_sheet *sheet, const char *source, const char *text,
                            struct exercise_answer *answers, struct text *notes);
 
+/* Reads a line such as "t1 commits, t2 aborts" into an answer without evidence. Returns false, and changes nothing,
+ * unless the whole line has one clear meaning. */
+bool exercise_fates_read(const struct exercise *exercise, const char *line, struct exercise_answer *answer);
+
 /* MARK_PARTLY: the yes or no is right, but the evidence is missing or wrong. */
 enum exercise_mark { MARK_RIGHT, MARK_PARTLY, MARK_WRONG, MARK_MISSING, MARK_UNCLEAR, MARK_KINDS };
 extern const char *const exercise_mark_names[MARK_KINDS];

@@ -9,7 +9,9 @@
  *  1. Every transaction has a conflict with another, and overlaps another.
  *  2. A yes is a near miss: one exchange of neighbouring steps makes it a no. So is a no on deadlocks.
  *  3. If a cycle is the alternative to a serial order, the order in which the transactions start is no valid answer.
- *  4. In an exercise on deadlocks, a transaction waits.
+ *  4. In an exercise on deadlocks, wait-die or wound-wait, a transaction waits.
+ *  5. In an exercise on intention locks, two transactions hold different modes on one table before any request waits.
+ *  6. No two exercises with lock requests begin alike.
  *
  * Most random moves of lock steps cause a lock conflict. So half of the draws of a no insist on a late lock. */
 #include <string.h>
@@ -23,11 +25,14 @@ enum {
     MOVES = 20,       /* of one walk */
     MOVE_MOST = 2048, /* exchanges of one move */
     WALKS = 1000,     /* for one exercise */
+    OPENING = 3,      /* the steps with which an exercise begins */
+    NEARBY = 14,      /* exercises that a reader sees together */
     CHOOSY_WALKS = 40 /* walks that insist on a cycle of three or more transactions, or on a late lock */
 };
 
 struct drawing {
     const struct exercise_request *request;
+    const struct exercise_sheet *sheet;
     struct stream stream;
     VECTOR(uint64_t) shapes; /* of the exercises so far */
     bool wants_yes, wants_long_cycle, wants_late_lock;
@@ -51,6 +56,8 @@ static bool has(const struct exercise *exercise, enum exercise_action action, in
  * only its own item, so that all commit. No transaction accesses an item after it has written it. */
 static void draw_accesses(struct drawing *drawing, struct exercise *program, int txn, int count, int place, int ring) {
     int items = drawing->request->txns + (drawing->request->accesses > 3 * drawing->request->txns);
+    bool requests = exercise_has_requests(program);
+    enum exercise_action read = requests ? ACT_S : ACT_READ, write = requests ? ACT_X : ACT_WRITE;
     while (program->count < count) {
         bool writes = below(drawing, 2) == 0, is_skew = program->kind == ASK_WRITE_SKEW;
         int index = is_skew && writes ? place : below(drawing, items);
@@ -61,11 +68,28 @@ static void draw_accesses(struct drawing *drawing, struct exercise *program, int
             index = place;
             writes = true;
         }
-        char item = "xyzpqst"[(index + drawing->first_item) % items];
-        if (has(program, ACT_WRITE, txn, item) || (!writes && has(program, ACT_READ, txn, item))) {
+        char item = (requests ? "ABCDEFG" : "xyzpqst")[(index + drawing->first_item) % items];
+        if (has(program, write, txn, item) || (!writes && has(program, read, txn, item))) {
             program->count = 0;
         } else {
-            append(program, writes ? ACT_WRITE : ACT_READ, txn, item);
+            append(program, writes ? write : read, txn, item);
+        }
+    }
+}
+
+/* Locks one table or both. An intention lock is followed by the locks on rows that it announces. */
+static void draw_intentions(struct drawing *drawing, struct exercise *program, int txn, int count) {
+    static const enum exercise_action modes[] = {ACT_IS, ACT_IS, ACT_IX, ACT_IX, ACT_S, ACT_S, ACT_SIX, ACT_X};
+    while (program->count != count) {
+        program->count = 0;
+        for (int left = 2, table = below(drawing, 2); left > 0 && program->count < count; left--, table ^= 1) {
+            enum exercise_action mode = modes[below(drawing, sizeof modes / sizeof modes[0])];
+            append(program, mode, txn, "AB"[table]);
+            int rows = mode < ACT_IS ? 0 : 1 + (below(drawing, 4) == 0), first = below(drawing, 2);
+            for (int i = 0; i < rows; i++) {
+                append(program, mode == ACT_IS || (mode == ACT_IX && i > 0) ? ACT_S : ACT_X, txn,
+                       "KLMN"[2 * table + (first ^ i)]);
+            }
         }
     }
 }
@@ -110,7 +134,11 @@ static void draw_serial(struct drawing *drawing, struct exercise *exercise) {
     for (int i = 0; i < txns; i++) {
         int txn = 1 + (exercise->kind == ASK_TIMESTAMPS ? i : (int)order[i]);
         struct exercise program = {.kind = exercise->kind};
-        draw_accesses(drawing, &program, txn, EXERCISE_ACCESSES_LEAST + extra[i], (int)places[i], ring);
+        if (exercise->kind == ASK_INTENTION) {
+            draw_intentions(drawing, &program, txn, EXERCISE_ACCESSES_LEAST + extra[i]);
+        } else {
+            draw_accesses(drawing, &program, txn, EXERCISE_ACCESSES_LEAST + extra[i], (int)places[i], ring);
+        }
         append_program(exercise, &program, txn);
     }
 }
@@ -121,7 +149,10 @@ static bool all_conflict(const struct exercise *exercise, int txns) {
     unsigned found = 0;
     for (const struct exercise_step *a = exercise->steps; a < exercise->steps + exercise->count; a++) {
         for (const struct exercise_step *b = exercise->steps; b < exercise->steps + exercise->count; b++) {
-            if (a->action == ACT_WRITE && b->item == a->item && b->txn != a->txn) {
+            bool excludes = a->action == ACT_WRITE || a->action == ACT_X ||
+                            (a->action == ACT_IX && b->action == ACT_S) ||
+                            (a->action == ACT_SIX && b->action != ACT_IS);
+            if (excludes && b->item == a->item && b->txn != a->txn) {
                 found |= 1U << a->txn | 1U << b->txn;
             }
         }
@@ -140,10 +171,10 @@ static bool all_overlap(const struct exercise *exercise, int txns) {
     return __builtin_popcount(found) == txns;
 }
 
-/* A hash that is equal for schedules that differ only in the names of transactions and items. */
-static uint64_t shape_of(const struct exercise *exercise) {
+/* A hash of the first `count` steps. It is equal for schedules that differ only in the names of transactions and items. */
+static uint64_t shape_of(const struct exercise *exercise, int count) {
     uint64_t shape = 0;
-    for (int i = 0; i < exercise->count; i++) {
+    for (int i = 0; i < count; i++) {
         int first_use = 0;
         while (exercise->steps[first_use].item != exercise->steps[i].item) {
             first_use++;
@@ -155,10 +186,30 @@ static uint64_t shape_of(const struct exercise *exercise) {
     return shape;
 }
 
+/* There are few openings apart from their names, so only nearby exercises must differ in more than names. */
+static bool begin_alike(const struct exercise *a, const struct exercise *b) {
+    bool is_nearby = b->number - a->number < NEARBY;
+    return memcmp(a->steps, b->steps, (is_nearby ? OPENING - 1 : OPENING) * sizeof a->steps[0]) == 0 ||
+           (is_nearby && shape_of(a, OPENING) == shape_of(b, OPENING));
+}
+
+/* Whether two transactions hold different modes on one item within the first `count` steps, which are all granted. */
+static bool mixes_modes(const struct exercise *exercise, int count) {
+    bool found = false;
+    for (int i = 0; i < count; i++) {
+        for (const struct exercise_step *a = exercise->steps, *b = a + i; a < b; a++) {
+            found |= a->item == b->item && a->action != b->action &&
+                     exercise_find_step(exercise, (struct exercise_step){ACT_COMMIT, a->txn, 0}) > i;
+        }
+    }
+    return found;
+}
+
 static bool is_new(const struct drawing *drawing, const struct exercise *exercise) {
-    uint64_t shape = shape_of(exercise);
+    uint64_t shape = shape_of(exercise, exercise->count);
     for (size_t i = 0; i < drawing->shapes.count; i++) {
-        if (drawing->shapes.items[i] == shape) {
+        if (drawing->shapes.items[i] == shape ||
+            (exercise_has_requests(exercise) && begin_alike(&drawing->sheet->items[i], exercise))) {
             return false;
         }
     }
@@ -190,9 +241,11 @@ static bool is_worth_asking(const struct drawing *drawing, const struct exercise
             }
         }
     }
+    bool needs_wait =
+        exercise->kind == ASK_DEADLOCK || exercise->kind == ASK_WAIT_DIE || exercise->kind == ASK_WOUND_WAIT;
     return !solution.is_unfit && solution.yes == drawing->wants_yes &&
-           (!drawing->wants_late_lock || is_late(exercise, solution.step)) &&
-           (solution.has_wait || exercise->kind != ASK_DEADLOCK) &&
+           (!drawing->wants_late_lock || is_late(exercise, solution.step)) && (solution.has_wait || !needs_wait) &&
+           (exercise->kind != ASK_INTENTION || mixes_modes(exercise, solution.yes ? exercise->count : solution.step)) &&
            (has_backward_edge || exercise_questions[exercise->kind].if_no != EVIDENCE_CYCLE) &&
            (solution.evidence != EVIDENCE_CYCLE || !drawing->wants_long_cycle || solution.txns.count > 2);
 }
@@ -217,7 +270,8 @@ static struct exercise moved(const struct exercise *start, const struct exercise
     struct exercise exercise = *start;
     for (int i = 0; i < count; i++) {
         struct exercise_step *pair = &exercise.steps[move->places[i]], a = pair[0], b = pair[1];
-        if (a.txn != b.txn || (a.item != b.item && (a.action >= ACT_SHARE || b.action >= ACT_SHARE))) {
+        if (a.txn != b.txn ||
+            (start->kind == ASK_TWO_PHASE && a.item != b.item && (a.action >= ACT_SHARE || b.action >= ACT_SHARE))) {
             pair[0] = b;
             pair[1] = a;
         }
@@ -227,13 +281,6 @@ static struct exercise moved(const struct exercise *start, const struct exercise
 
 static bool is_harmless(const struct exercise *exercise) {
     return exercise_is_yes(exercise) != (exercise->kind == ASK_DEADLOCK);
-}
-
-static bool is_fit(const struct exercise *exercise) {
-    struct exercise_solution solution;
-    exercise_solve(exercise, &solution);
-    text_free(&solution.reason);
-    return !solution.is_unfit;
 }
 
 /* `move` makes the harmless `exercise` harmful. Changes the exercise to the schedule with the wanted answer. */
@@ -247,11 +294,11 @@ static bool go_to_border(struct drawing *drawing, struct exercise *exercise, con
     struct exercise harmless = moved(exercise, move, low), harmful = moved(exercise, move, high);
     if (exercise->kind == ASK_DEADLOCK) {
         *exercise = drawing->wants_yes ? harmful : harmless;
-        return is_fit(drawing->wants_yes ? &harmless : &harmful);
+        return exercise_is_fit(drawing->wants_yes ? &harmless : &harmful);
     }
     if (drawing->wants_yes) {
         *exercise = harmless;
-        return true;
+        return !exercise_has_requests(exercise) || exercise_is_fit(&harmful);
     }
     /* Without a further move, the two steps that do the harm would always be neighbours. */
     struct exercise_move further;
@@ -291,7 +338,7 @@ static bool draw_one(struct drawing *drawing, struct exercise *exercise) {
         drawing->wants_late_lock = prefers_late_lock && i < CHOOSY_WALKS;
         drawing->wants_long_cycle = is_choosy && i < CHOOSY_WALKS;
         if (walk(drawing, exercise)) {
-            vector_push(&drawing->shapes, shape_of(exercise));
+            vector_push(&drawing->shapes, shape_of(exercise, exercise->count));
             return true;
         }
     }
@@ -309,7 +356,7 @@ static enum exercise_kind next_kind(enum exercise_topic topic, int kind) {
 }
 
 bool exercise_draw(const struct exercise_request *request, struct exercise_sheet *sheet, struct text *error) {
-    struct drawing drawing = {.request = request};
+    struct drawing drawing = {.request = request, .sheet = sheet};
     stream_open(&drawing.stream, &(struct stream_key){.seed = request->seed, .purpose = STREAM_PROGRAM});
     /* The answers are dealt from a deck with equally many yes and no. Some cards stay in the deck, so that counting
      * does not reveal the last answer. */

@@ -95,9 +95,10 @@ static void check_step(const struct exercise *exercise, const struct exercise_so
     int index = exercise_find_step(exercise, step);
     if (index != solution->step) {
         exercise_add_step(step, why);
-        text_add(why, index < 0                ? " is not in the schedule."
-                      : index < solution->step ? " breaks no rule."
-                                               : " comes after the first step that breaks a rule.");
+        text_add(why, index < 0                         ? " is not in the schedule."
+                      : exercise->kind == ASK_INTENTION ? " is not the first request that waits."
+                      : index < solution->step          ? " breaks no rule."
+                                                        : " comes after the first step that breaks a rule.");
     }
 }
 

@@ -44,6 +44,15 @@ size_t exercise_read_number(const char *text, long *number) {
     return length;
 }
 
+/* {T1, T2} and {1, 2} are sets. The braces of T_{1} and \textbf{T1, T2} are markup. */
+static bool opens_set(const char *text, const char *at) {
+    if (*at != '{' || (at > text && (at[-1] == '_' || isalpha((unsigned char)at[-1])))) {
+        return false;
+    }
+    at += 1 + strspn(at + 1, " $");
+    return *at == 'T' || *at == 't' || (isdigit((unsigned char)*at) && at[1] == ',');
+}
+
 /* Returns the text in lower-case ASCII as far as possible, without markup, and with \n at the end of each line. */
 static char *simplified(const char *text) {
     struct text plain = {0};
@@ -62,7 +71,7 @@ static char *simplified(const char *text) {
             at += 2;
         } else if (*at == '\r') {
             text_add_bytes(&plain, "\n", at[1] != '\n');
-        } else if (strchr("$_{}*`", *at) == NULL) {
+        } else if (strchr("$_{}*`", *at) == NULL || opens_set(text, at)) {
             text_add_bytes(&plain, at, 1);
         }
     }

@@ -1,6 +1,14 @@
 /* exercise_question.c - the words of the questions. The conventions of a topic state what exercise_solve.c computes. */
 #include "sim/exercise/exercise.h"
 
+#define AGE_RULES(conflict)                                                                                            \
+    "T1 is the oldest transaction, then T2, and so on. With S1(A), T1 requests a shared lock on A. With X1(A), it "    \
+    "requests an exclusive lock, or upgrades its shared lock. Locks of two transactions on one item conflict unless "  \
+    "both are shared. " conflict " A request is granted as soon as no conflicting lock is held. The later steps of a " \
+    "waiting transaction are postponed: the next step is always the leftmost remaining step whose transaction does "   \
+    "not wait. A commit or abort releases all locks of its transaction at once. An aborted transaction drops its "     \
+    "remaining steps, and does not restart."
+
 const struct exercise_topic_text exercise_topics[EXERCISE_TOPICS] = {
     {"serializability", "Serializability",
      "All transactions commit. Two steps conflict if they belong to different transactions, access the same item, and "
@@ -36,6 +44,18 @@ const struct exercise_topic_text exercise_topics[EXERCISE_TOPICS] = {
      "written by a transaction that committed after its snapshot. An aborted transaction installs nothing, and does "
      "not restart. The dependency graph has the edge T1 -> T2 if T2 reads a write of T1, or if T1 reads an item and "
      "does not see T2's write of it."},
+    {"wait-die", "Wait-die",
+     AGE_RULES(
+         "A transaction waits if it is older than all holders of conflicting locks. Otherwise it aborts (dies).")},
+    {"wound-wait", "Wound-wait",
+     AGE_RULES(
+         "A request aborts (wounds) all younger holders of conflicting locks at once, even if they are waiting. It waits for the older holders.")},
+    {"intention-locks", "Intention locks",
+     "Table A has the rows K and L, and table B has the rows M and N. With IX1(A), T1 requests a lock on A in the mode IX. "
+     "IS is compatible with IS, IX, S and SIX. IX is compatible with IS and IX. S is compatible with IS and S. SIX is "
+     "compatible only with IS, and X with no mode. A request waits if another transaction holds an incompatible lock "
+     "on the same table or row. Locks are held until the commit. Every request for a row below has the lock on its "
+     "table that it needs."},
 };
 
 #define FIRST_BREACH " If not, give the first step that breaks the rule."
@@ -67,4 +87,10 @@ const struct exercise_question exercise_questions[ASK_KINDS] = {
      "Is the execution serializable? If so, give a serial order in which each read sees the same write. If not, give a "
      "cycle.",
      EXERCISE_SNAPSHOTS, EVIDENCE_ORDER, EVIDENCE_CYCLE, true},
+    {"wait-die", "Do all transactions commit under wait-die? If not, give all that abort.", EXERCISE_WAIT_DIE,
+     EVIDENCE_NONE, EVIDENCE_ABORTED, true},
+    {"wound-wait", "Do all transactions commit under wound-wait? If not, give all that abort.", EXERCISE_WOUND_WAIT,
+     EVIDENCE_NONE, EVIDENCE_ABORTED, true},
+    {"intention locks", "Is every request granted at once? If not, give the first request that waits.",
+     EXERCISE_INTENTION, EVIDENCE_NONE, EVIDENCE_STEP, true},
 };

@@ -65,11 +65,14 @@ static const char *read_steps(const char *line, struct exercise *exercise) {
 /* Whether the steps have the form that the conventions assume. An edited sheet may have any steps. */
 static bool suits_question(const struct exercise *exercise) {
     bool has_commits = exercise_questions[exercise->kind].has_commits;
+    int first = exercise_has_requests(exercise) ? ACT_S : ACT_READ;
+    int last = exercise->kind == ASK_INTENTION ? ACT_SIX : exercise->kind == ASK_TWO_PHASE ? ACT_UNLOCK : first + 1;
     for (int i = 0; i < exercise->count; i++) {
         struct exercise_step step = exercise->steps[i];
         int commit = exercise_find_step(exercise, (struct exercise_step){ACT_COMMIT, step.txn, 0});
         int write = exercise_find_step(exercise, (struct exercise_step){ACT_WRITE, step.txn, step.item});
-        if ((has_commits ? commit < i : commit >= 0) || (step.action == ACT_READ && write >= 0 && write < i)) {
+        if ((has_commits ? commit < i : commit >= 0) || (step.action == ACT_READ && write >= 0 && write < i) ||
+            (step.action != ACT_COMMIT && (step.action < first || step.action > last))) {
             return false;
         }
         for (int k = 0; exercise->kind == ASK_WRITE_SKEW && step.action == ACT_WRITE && k < i; k++) {
@@ -78,10 +81,7 @@ static bool suits_question(const struct exercise *exercise) {
             }
         }
     }
-    struct exercise_solution solution;
-    exercise_solve(exercise, &solution);
-    text_free(&solution.reason);
-    return !solution.is_unfit;
+    return exercise_is_fit(exercise);
 }
 
 /* Returns what is wrong with the sheet's last exercise, or NULL. */

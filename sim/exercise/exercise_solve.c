@@ -13,7 +13,7 @@
 static const struct exercise_method {
     enum judge_property property;
     const char *algorithm, *settings[2][2];
-    const char *without_abort; /* the reason for a yes, for which the player records no cause */
+    const char *if_yes; /* the reason for a yes, for which the player records no cause */
 } methods[ASK_KINDS] = {
     [ASK_SERIALIZABLE] = {.property = JUDGE_CONFLICT_SERIALIZABLE},
     [ASK_RECOVERABLE] = {.property = JUDGE_RECOVERABLE},
@@ -23,18 +23,19 @@ static const struct exercise_method {
     [ASK_DEADLOCK] = {.algorithm = "2pl", .settings = {{"detect", "after(1s)"}}},
     [ASK_TIMESTAMPS] = {.algorithm = "to",
                         .settings = {{"strict", "no"}, {"recoverable", "no"}},
-                        .without_abort = "No step conflicts with an earlier step that has a larger timestamp"},
+                        .if_yes = "No step conflicts with an earlier step that has a larger timestamp"},
     [ASK_VALIDATION] =
         {.algorithm = "occ",
-         .without_abort =
-             "No transaction has read an item that another committed between its start and its validation"},
-    [ASK_FIRST_COMMITTER] = {.algorithm = "si-fcw",
-                             .without_abort = "No two overlapping transactions write the same item"},
+         .if_yes = "No transaction has read an item that another committed between its start and its validation"},
+    [ASK_FIRST_COMMITTER] = {.algorithm = "si-fcw", .if_yes = "No two overlapping transactions write the same item"},
     [ASK_WRITE_SKEW] = {.algorithm = "si-fcw"},
+    [ASK_WAIT_DIE] = {.algorithm = "wait-die", .if_yes = "Only younger transactions block a request"},
+    [ASK_WOUND_WAIT] = {.algorithm = "wound-wait", .if_yes = "Only older transactions block a request"},
+    [ASK_INTENTION] = {.algorithm = "2pl", .if_yes = "Each request is compatible with the locks that are held"},
 };
 
 /* Parses the first `count` steps. Returns the number of steps that it puts before them. */
-static int parse(const struct exercise *exercise, int count, struct schedule_book *book) {
+static int parse(const struct exercise *exercise, int count, bool judges_locks, struct schedule_book *book) {
     struct text text = {0};
     int added = 0;
     for (int txn = 1; exercise->kind == ASK_TIMESTAMPS && txn <= EXERCISE_TXNS_MOST; txn++) {
@@ -43,11 +44,16 @@ static int parse(const struct exercise *exercise, int count, struct schedule_boo
             added++;
         }
     }
+    for (unsigned left = exercise_has_requests(exercise) ? exercise_txn_set(exercise) : 0; left != 0;) {
+        int txn = __builtin_ctz(left);
+        left &= left - 1;
+        text_add(&text, "%s T%d=%d%s", text.length == 0 ? "ts" : "", txn, txn, left == 0 ? "\n" : "");
+    }
     exercise_add_steps(exercise, count, &text);
     if (count < exercise->count) {
         text_add(&text, " b9 a9"); /* the judge would add commits to a schedule in which nothing ends */
     }
-    struct schedule_header header = {.takes_locks = exercise->kind == ASK_TWO_PHASE};
+    struct schedule_header header = {.takes_locks = judges_locks};
     schedule_parse(book, "exercise", text.bytes, text.length, &header);
     text_free(&text);
     return added;
@@ -107,7 +113,7 @@ static void take_graph(const struct schedule *schedule, struct exercise_solution
 static bool has_property(const struct exercise *exercise, int count, struct text *reason) {
     struct schedule_book book = {0};
     struct verdict verdict;
-    parse(exercise, count, &book);
+    parse(exercise, count, false, &book);
     CHECK(book.mistake_count == 0 && judge(&verdict, &book.schedules[0]));
     enum judge_property property = methods[exercise->kind].property;
     bool holds = verdict.properties[property] == JUDGE_YES;
@@ -172,6 +178,14 @@ static void play_with(const struct exercise_method *method, const struct schedul
     mem_free(options);
 }
 
+int exercise_play(const struct exercise *exercise, struct schedule_book *book, struct play *play) {
+    int added = parse(exercise, exercise->count, false, book);
+    CHECK(book->mistake_count == 0);
+    play_with(&methods[exercise->kind == ASK_TWO_PHASE ? ASK_DEADLOCK : exercise->kind], &book->schedules[0],
+              PLAY_RECORD_STORY, play);
+    return added;
+}
+
 static void take_aborts(const struct exercise *exercise, const struct play *play, int added,
                         struct exercise_solution *solution) {
     for (size_t i = 0; i < play->events.count; i++) {
@@ -190,9 +204,6 @@ static void take_aborts(const struct exercise *exercise, const struct play *play
             text_add(&solution->reason, "%s%.*s aborts.", solution->reason.length > 0 ? " " : "", (int)(end - cause),
                      cause);
         }
-    }
-    if (solution->txns.count == 0) {
-        text_add(&solution->reason, "%s", methods[exercise->kind].without_abort);
     }
     answer(exercise, solution->txns.count == 0, solution);
 }
@@ -237,6 +248,9 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
             memset(solution->edges[step.txn], 0, sizeof solution->edges[0]);
         } else if (event->kind != PLAY_PUT_OFF && step.action == ACT_COMMIT) {
             resumed = 0;
+            for (int waiter = 1; waiter <= EXERCISE_TXNS_MOST; waiter++) {
+                solution->edges[waiter][step.txn][0] = '\0';
+            }
             push(&solution->txns, step.txn);
         }
     }
@@ -256,6 +270,49 @@ static void take_waits(const struct exercise *exercise, const struct play *play,
     }
 }
 
+/* Textbooks differ on whether a waiter blocks later requests. A schedule is unfit if it requests an awaited item. */
+static void take_victims(const struct exercise *exercise, const struct play *play, struct exercise_solution *solution) {
+    char awaited[EXERCISE_TXNS_MOST + 1] = {0};
+    struct exercise_step request = {0};
+    for (size_t i = 0; i < play->events.count; i++) {
+        const struct play_event *event = &play->events.items[i];
+        int txn = (int)play->schedule->txns[event->txn];
+        if (event->kind == PLAY_RESUMED || event->kind == PLAY_KILLED) {
+            awaited[txn] = 0;
+        } else if (event->kind != PLAY_PUT_OFF && event->outcome != PLAY_SKIP) {
+            request = exercise->steps[event->step];
+            solution->is_unfit |= request.item != 0 && memchr(awaited, request.item, sizeof awaited) != NULL;
+            if (event->outcome == PLAY_WAIT) {
+                awaited[txn] = request.item;
+                solution->has_wait |= exercise->kind == ASK_WAIT_DIE || (int)event->waits_for.items[0] < txn;
+            }
+        }
+        if (event->outcome == PLAY_ABORT) {
+            text_add(&solution->reason, "%sT%d %s ", solution->txns.count > 0 ? "; " : "", txn,
+                     txn == request.txn ? "dies at" : "is wounded by");
+            exercise_add_step(request, &solution->reason);
+            push(&solution->txns, txn);
+        }
+    }
+    answer(exercise, solution->txns.count == 0, solution);
+}
+
+static void take_first_wait(const struct exercise *exercise, const struct play *play,
+                            struct exercise_solution *solution) {
+    for (size_t i = 0; i < play->events.count && !solution->has_wait; i++) {
+        const struct play_event *event = &play->events.items[i];
+        if (event->kind == PLAY_WAITS) {
+            solution->has_wait = true;
+            solution->step = (int)event->step;
+            struct exercise_step step = exercise->steps[event->step];
+            text_add(&solution->reason, "T%d cannot lock %c, which is held in an incompatible mode by ", step.txn,
+                     step.item);
+            play_add_numbers(&event->waits_for, &solution->reason);
+        }
+    }
+    answer(exercise, !solution->has_wait, solution);
+}
+
 static void solve_by_play(const struct exercise *exercise, const struct schedule *schedule, int added, bool explains,
                           struct exercise_solution *solution) {
     struct play play;
@@ -265,8 +322,15 @@ static void solve_by_play(const struct exercise *exercise, const struct schedule
         take_waits(exercise, &play, solution);
     } else if (exercise->kind == ASK_WRITE_SKEW) {
         take_dependencies(exercise, &play, solution);
+    } else if (exercise->kind == ASK_INTENTION) {
+        take_first_wait(exercise, &play, solution);
+    } else if (exercise_has_requests(exercise)) {
+        take_victims(exercise, &play, solution);
     } else {
         take_aborts(exercise, &play, added, solution);
+    }
+    if (solution->evidence == EVIDENCE_NONE) {
+        text_add(&solution->reason, "%s", methods[exercise->kind].if_yes);
     }
     play_free(&play);
 }
@@ -276,7 +340,7 @@ static void solve_by_play(const struct exercise *exercise, const struct schedule
 static void solve(const struct exercise *exercise, bool explains, struct exercise_solution *solution) {
     *solution = (struct exercise_solution){0};
     struct schedule_book book = {0};
-    int added = parse(exercise, exercise->count, &book);
+    int added = parse(exercise, exercise->count, exercise->kind == ASK_TWO_PHASE, &book);
     if (book.mistake_count > 0) {
         solution->is_unfit = true;
     } else if (methods[exercise->kind].algorithm != NULL) {
@@ -305,6 +369,13 @@ bool exercise_is_yes(const struct exercise *exercise) {
     return solution.yes;
 }
 
+bool exercise_is_fit(const struct exercise *exercise) {
+    struct exercise_solution solution;
+    solve(exercise, false, &solution);
+    text_free(&solution.reason);
+    return !solution.is_unfit;
+}
+
 void exercise_solve(const struct exercise *exercise, struct exercise_solution *solution) {
     solve(exercise, true, solution);
     struct text *reason = &solution->reason;
@@ -319,6 +390,11 @@ void exercise_solve(const struct exercise *exercise, struct exercise_solution *s
 
 void exercise_add_answer(const struct exercise *exercise, const struct exercise_solution *solution, struct text *out) {
     text_add(out, "%s%s", solution->yes ? "yes" : "no", solution->evidence != EVIDENCE_NONE ? ", " : "");
+    exercise_add_evidence(exercise, solution, out);
+}
+
+void exercise_add_evidence(const struct exercise *exercise, const struct exercise_solution *solution,
+                           struct text *out) {
     if (solution->evidence == EVIDENCE_STEP) {
         exercise_add_step(exercise->steps[solution->step], out);
         return;

@@ -9,7 +9,7 @@ load common
 key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
 
 @test "the solutions get full marks against the sheet in each format" {
-    for format in markdown html latex; do "$ccsim" exercises --seed 9 --count 28 --format $format; done
+    for format in markdown html latex; do "$ccsim" exercises --topic all,wait-die,wound-wait,intention --seed 9 --count 28 --format $format; done
     key solutions.md >key.txt
     for sheet in exercises.{md,html,tex}; do
         [ "$("$ccsim" exercises --mark "$sheet" key.txt)" = 'key.txt: 28 of 28 right' ]
@@ -17,16 +17,32 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
     run ! grep -i seed exercises.*
 }
 
+@test "the default topics give the released sheet" {
+    for topic in '' --topic=all; do
+        "$ccsim" exercises ${topic:+"$topic"} --format md
+        grep -F '(sheet 4156)' exercises.md
+    done
+}
+
+@test "LaTeX sets the figures within the margins" {
+    command -v pdflatex || skip "needs pdflatex"
+    "$ccsim" exercises --topic all,wait-die,wound-wait,intention -n 10 --transactions 5 --format latex
+    grep -q '^.graph{' solutions.tex
+    grep -q '^.states{' solutions.tex
+    pdflatex -halt-on-error solutions.tex </dev/null
+    run ! grep Overfull solutions.log
+}
+
 @test "answers count in UTF-16 and inside a copy of the sheet, and the bare sheet has none" {
-    "$ccsim" exercises --seed 9 --count 28 --format md
+    "$ccsim" exercises --topic all,wait-die,wound-wait,intention --seed 9 --count 28 --format md
     key solutions.md >key.txt
     for encoding in UTF-16 UTF-16LE UTF-16BE; do
         sed 's/T1/T₁/g; s/$/ é😀\r/' key.txt | iconv -f UTF-8 -t $encoding >wide.txt
         [ "$("$ccsim" exercises --mark exercises.md wide.txt)" = 'wide.txt: 28 of 28 right' ]
     done
-    awk '{ print } /^`[a-z]/ { getline <"key.txt"; $1 = "Answer:"; print }' exercises.md | fold -s >filled.md
+    awk '{ print } /^`[a-zA-Z]/ { getline <"key.txt"; $1 = "Answer:"; print }' exercises.md | fold -s >filled.md
     [ "$("$ccsim" exercises --mark exercises.md filled.md)" = 'filled.md: 28 of 28 right' ]
-    awk '{ print } /^`[a-z]/ && !done++ { getline <"key.txt"; $1 = ""; print }' exercises.md >one.md
+    awk '{ print } /^`[a-zA-Z]/ && !done++ { getline <"key.txt"; $1 = ""; print }' exercises.md >one.md
     [[ $("$ccsim" exercises --mark exercises.md one.md) == 'one.md: 1 of 28 right, 27 missing'* ]]
     run -2 "$ccsim" exercises --mark exercises.md exercises.md
     [[ $output == *'found no answers'* ]]
@@ -103,7 +119,7 @@ key() { sed -n 's/^\*\*\([0-9][^*]*\)\*\*.*/\1/p' "$1"; }
 
 @test "a sheet that cannot be marked is refused with its line" {
     echo '1. yes' >ann.txt
-    for steps in 'w1(x) w2(x) c1' 'w1(x) w1(x) c1' 'w1(x) a1' 'xl1(x) w1(x) c1' '' 'w1(x) w2(x) w3(x) c1 c2 c3'; do
+    for steps in 'w1(x) w2(x) c1' 'w1(x) w1(x) c1' 'w1(x) a1' 'xl1(x) w1(x) c1' 'X1(A) c1' '' 'w1(x) w2(x) w3(x) c1 c2 c3'; do
         printf '\nExercise 1 (wait-for graph)\n%s\n' "$steps" >sheet.md
         run -2 "$ccsim" exercises --mark sheet.md ann.txt
         [[ $output == 'sheet.md:2: exercise 1 '* ]]

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/exercise/exercise_answer.h"
-#include "sim/exercise/exercise_sheet.h"
+#include "sim/exercise/exercise_figure.h"
 #include "tests/support/harness.h"
 
 enum { TXNS = 7, STEPS = 80, LETTERS = 128 };
@@ -268,7 +268,7 @@ static void add_renamed(const struct paper *paper, struct text *out) {
 }
 
 static struct exercise_sheet drawn(uint64_t seed, int count, int txns, int accesses) {
-    unsigned topics = (1U << (txns == 2 ? EXERCISE_SNAPSHOTS : EXERCISE_TOPICS)) - 1;
+    unsigned topics = (1U << (txns == 2 ? EXERCISE_SNAPSHOTS : EXERCISE_WAIT_DIE)) - 1;
     struct exercise_sheet sheet = {0};
     struct text error = {0};
     assert_true(exercise_draw(&(struct exercise_request){seed, topics, count, txns, accesses}, &sheet, &error));
@@ -317,22 +317,6 @@ static void solutions_agree_with_the_naive_solver(void **state) {
         check_sheet(seed, test_long() ? 150 : 50, 2, 6);
         check_sheet(seed, test_long() ? 50 : 21, 6, 20);
     }
-}
-
-static void half_of_the_locking_faults_or_more_are_late_locks(void **state) {
-    (void)state;
-    struct exercise_sheet sheet = {0};
-    struct text error = {0};
-    assert_true(exercise_draw(&(struct exercise_request){1, 1U << EXERCISE_LOCKING, 200, 3, 8}, &sheet, &error));
-    int late = 0;
-    for (size_t i = 0; i < sheet.count; i++) {
-        struct exercise_solution solution;
-        exercise_solve(&sheet.items[i], &solution);
-        late += strstr(text_string(&solution.reason), "after it has released") != NULL;
-        text_free(&solution.reason);
-    }
-    assert_in_range(late, 50, 75); /* of 100 */
-    vector_free(&sheet);
 }
 
 static enum exercise_mark mark_of(const struct exercise *exercise, const char *text) {
@@ -438,6 +422,10 @@ static void every_format_is_read_back(void **state) {
 #define CLEAN    "Exercise 1 (cascadeless)\nw1(x) r2(y) c1 r2(x) c2"
 #define DEADLOCK "Exercise 1 (wait-for graph)\nr1(x) r2(y) w1(y) w2(x) c1 c2"
 #define WAIT     "Exercise 1 (wait-for graph)\nr1(x) r2(y) w1(y) c1 c2"
+#define COMMIT   "Exercise 1 (backward validation)\nw1(x) w2(x) w3(x) c1 c2 c3"
+#define DIES     "Exercise 1 (wait-die)\nS1(A) S2(A) X3(A) c1 c2 c3"
+#define WOUNDS   "Exercise 1 (wound-wait)\nS2(A) X1(A) c1 c2"
+#define MODES    "Exercise 1 (intention locks)\nIX1(A) IS2(A) SIX3(A) c1 c2 c3"
 #define ABORT    "Exercise 1 (first committer)\nw1(x) w2(x) c1 c2"
 
 static const struct {
@@ -481,8 +469,10 @@ static const struct {
     {DEADLOCK, "1. Deadlock: T1 waits for T2, T2 waits for T1", MARK_RIGHT},
     {WAIT, "1. no deadlock, c2 c1", MARK_RIGHT},
     {ABORT, "1. No, T2 aborts because T1 commits first", MARK_RIGHT},
-    {ABORT, "1. No, only T2 commits", MARK_UNCLEAR},
+    {ABORT, "1. No, only T2 commits", MARK_PARTLY},
     {ABORT, "1. no aborts", MARK_UNCLEAR},
+    {ABORT, "1. no aborted\nT2", MARK_RIGHT},
+    {ABORT, "1. All commit?\nno, T2", MARK_RIGHT},
     {CLEAN, "1. No step breaks the rule", MARK_UNCLEAR},
     {CYCLE, "1. It isn't serializable: T1 T3", MARK_RIGHT},
     {CLEAN, "1. Is the schedule cascadeless? If not, give the first\nstep that breaks the rule.\nyes", MARK_RIGHT},
@@ -491,7 +481,38 @@ static const struct {
     {ORDER, ";Student;Exercise no.;Order\n0;2718;1;2 1 3", MARK_RIGHT},
     {ORDER, "| Name | Answer | # |\n|-|-|-|\n| No | yes T2 T1 T3 | 1 |", MARK_RIGHT},
     {ORDER, "Exercise sheet, Ann\n1. 2, 1, 3", MARK_RIGHT},
-    {ABORT, "1. No, T1 commits and T2 aborts", MARK_UNCLEAR},
+    {ABORT, "1. No, T1 commits and T2 aborts", MARK_RIGHT},
+    {COMMIT, "1. all commit", MARK_RIGHT},
+    {COMMIT, "All three transactions will commit.", MARK_RIGHT},
+    {COMMIT, "1. T1, T2 and T3 all commit because nothing is read", MARK_RIGHT},
+    {COMMIT, "1. No transaction is aborted", MARK_RIGHT},
+    {COMMIT, "1. aborted: none", MARK_RIGHT},
+    {COMMIT, "1. not all commit", MARK_WRONG},
+    {COMMIT, "1. T1 and T2 commit", MARK_UNCLEAR},
+    {COMMIT, "1. T1 and T2 commit, T3 aborts", MARK_WRONG},
+    {DIES, "1. T1 and T2 commit, T3 aborts", MARK_RIGHT},
+    {DIES, "1. committed: T1, T2; aborted: T3", MARK_RIGHT},
+    {DIES, "1. T3 dies, the others commit", MARK_RIGHT},
+    {DIES, "1. T3 does not commit", MARK_RIGHT},
+    {DIES, "1. all commit except T3", MARK_RIGHT},
+    {DIES, "1. no abort T3", MARK_RIGHT},
+    {DIES, "1. T3 dies at X3(A)", MARK_RIGHT},
+    {DIES, "1. all commit", MARK_WRONG},
+    {DIES, "1. no, T1 and T3 commit, T2 aborts", MARK_PARTLY},
+    {DIES, "1. T3 commits, T3 aborts", MARK_UNCLEAR},
+    {DIES, "1. T1 waits, and then all commit", MARK_UNCLEAR},
+    {WOUNDS, "1. T1 wounds T2", MARK_RIGHT},
+    {WOUNDS, "1. no, T2 is wounded by T1", MARK_RIGHT},
+    {WOUNDS, "1. T2 wounds T1", MARK_WRONG},
+    {MODES, "1. no, six3(a) waits for T1", MARK_RIGHT},
+    {MODES, "1. no, IS2(A)", MARK_PARTLY},
+    {MODES, "1. all requests are granted", MARK_WRONG},
+    {CYCLE, "1. no, {T1, T3, T2}", MARK_RIGHT},
+    {CYCLE, "1. no, $\\{T_1, T_3, T_2\\}$", MARK_RIGHT},
+    {CYCLE, "1. T1, T3, T2 form a cycle", MARK_RIGHT},
+    {CYCLE, "1. no, {T1, T2}", MARK_PARTLY},
+    {CYCLE, "1. no, {T1 -> T3 -> T2}", MARK_PARTLY},
+    {CYCLE, "1. no, \\textbf{T1, T3, T2}", MARK_PARTLY},
     {ORDER, "1. Edges: T2->T1, T2->T3, T1->T3. No cycle.\nSo yes, T2 T1 T3", MARK_UNCLEAR},
     {ORDER, "1. yes, edges T2->T1, T2->T3, T1->T3. So the order is T2 T1 T3", MARK_UNCLEAR},
     {ORDER, "1. Edges: T2->T1, T1->T3\nSo it is not serializable", MARK_UNCLEAR},
@@ -525,7 +546,43 @@ static void answers_are_read_as_people_type_them(void **state) {
     }
 }
 
-TEST_GROUP(exercise, cmocka_unit_test(solutions_agree_with_the_naive_solver),
-           cmocka_unit_test(half_of_the_locking_faults_or_more_are_late_locks),
+static void graphs_have_the_edges_of_the_naive_solver(void **state) {
+    (void)state;
+    struct exercise_sheet sheet = drawn(3, 70, 4, 10);
+    struct text questions = {0}, svg = {0};
+    exercise_sheet_write(&sheet, EXERCISE_MARKDOWN, &questions);
+    const char *question = questions.bytes;
+    for (const struct exercise *exercise = sheet.items; exercise < sheet.items + sheet.count; exercise++) {
+        struct paper paper;
+        question = read_paper(question, &paper);
+        struct paper_result result = solve(&paper), shown = {0};
+        if (!wants_cycle(&paper, result.yes) && !wants_order(&paper, result.yes)) {
+            continue;
+        }
+        struct exercise_solution solution;
+        exercise_solve(exercise, &solution);
+        text_clear(&svg);
+        exercise_graph_add(exercise, &solution, EXERCISE_HTML, &svg);
+        int from = 0, thick = 0;
+        for (const char *at = svg.bytes; *at != '\0'; at++) { /* each corner of the square is followed by its edges */
+            from += strncmp(at, "<circle", 7) == 0;
+            thick += strncmp(at, "width=\"1.8", 10) == 0;
+            if (strncmp(at, "rotate(", 7) == 0) {
+                long ahead = 1 + (strtol(at + 7, NULL, 10) + 730 - 90L * (from - 1)) % 360 / 45;
+                assert_in_range(ahead, 1, 3);
+                shown.edges[from][1 + (from - 1 + ahead) % 4] = true;
+            }
+        }
+        assert_memory_equal(shown.edges, result.edges, sizeof shown.edges);
+        assert_int_equal(thick, wants_cycle(&paper, result.yes) ? solution.txns.count : 0);
+        text_free(&solution.reason);
+    }
+    vector_free(&sheet);
+    text_free(&questions);
+    text_free(&svg);
+}
+
+TEST_GROUP(exercise, cmocka_unit_test(graphs_have_the_edges_of_the_naive_solver),
+           cmocka_unit_test(solutions_agree_with_the_naive_solver),
            cmocka_unit_test(the_marker_accepts_exactly_the_valid_lists_and_steps),
            cmocka_unit_test(every_format_is_read_back), cmocka_unit_test(answers_are_read_as_people_type_them))

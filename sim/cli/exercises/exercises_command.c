@@ -25,12 +25,13 @@ struct exercises_arguments {
 static const struct argp_option options[] = {
     {"topic", KEY_TOPIC, "TOPIC,...", 0,
      "serializability, recoverability, locking (two-phase), deadlocks, timestamps, validation, snapshots, or all "
-     "(the default)",
+     "of these seven (all, the default). Further topics: wait-die, wound-wait, intention-locks",
      0},
     {"count", 'n', "N", 0, "the number of exercises (default: 14)", 0},
     {"transactions", KEY_TXNS, "N", 0, "transactions in a schedule, from 2 to 6 (default: 3)", 0},
     {"steps", KEY_STEPS, "N", 0,
-     "reads and writes in a schedule, 2 to 4 for each transaction (default: 2 for each, and 2 more)", 0},
+     "reads and writes, or lock requests, in a schedule, 2 to 4 for each transaction (default: 2 for each, and 2 more)",
+     0},
     {"seed", KEY_SEED, "N", 0, "another seed gives other exercises (default: 1)", 0},
     {"format", KEY_FORMAT, "html|latex|markdown", 0, "the format of both sheets (default: html)", 0},
     {"output", 'o', "DIR", 0, "the folder for both sheets (default: the current folder)", 0},
@@ -40,7 +41,7 @@ static const struct argp_option options[] = {
 
 static unsigned topic_named(const char *command, const char *word) {
     static const char *const others[EXERCISE_TOPICS] = {
-        "serialisability", "recovery", "2pl", "deadlock", "to", "occ", "si"};
+        "serialisability", "recovery", "2pl", "deadlock", "to", "occ", "si", "waitdie", "woundwait", "intention"};
     const char *names[EXERCISE_TOPICS];
     for (unsigned i = 0; i < EXERCISE_TOPICS; i++) {
         names[i] = exercise_topics[i].name;
@@ -54,7 +55,7 @@ static unsigned topic_named(const char *command, const char *word) {
         cli_bad_usage(command, "--topic: there is no topic `%s'%s", word,
                       text_suggestion(suggestion, sizeof suggestion, word, names, EXERCISE_TOPICS));
     }
-    return (1U << EXERCISE_TOPICS) - 1;
+    return EXERCISE_DEFAULT_TOPICS;
 }
 
 static enum exercise_format format_named(const char *command, const char *word) {
@@ -103,9 +104,9 @@ const struct argp cli_exercises_parser = {
 
 static void complete_request(const char *command, struct exercise_request *request) {
     int least = request->txns * EXERCISE_ACCESSES_LEAST, most = request->txns * EXERCISE_ACCESSES_MOST;
-    unsigned all = topic_named(command, "all"), impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
-    if (request->topics == 0 || request->topics == all) {
-        request->topics = all & ~impossible;
+    unsigned all = EXERCISE_DEFAULT_TOPICS, impossible = request->txns == 2 ? 1U << EXERCISE_SNAPSHOTS : 0;
+    if (request->topics == 0 || (request->topics & all) == all) {
+        request->topics = (request->topics | all) & ~impossible;
     }
     if ((request->topics & impossible) != 0) {
         cli_bad_usage(command, "snapshots need at least 3 transactions. If only 2 overlap, the order of their steps "
@@ -125,7 +126,7 @@ static void add_command(const struct exercise_request *request, struct text *out
     text_add(out, "ccsim exercises --seed %" PRIu64 " --count %d --transactions %d --steps %d", request->seed,
              request->count, request->txns, request->accesses);
     int named = 0;
-    for (int i = 0; i < EXERCISE_TOPICS && request->topics + 1 != 1U << EXERCISE_TOPICS; i++) {
+    for (int i = 0; i < EXERCISE_TOPICS && request->topics != EXERCISE_DEFAULT_TOPICS; i++) {
         if ((request->topics >> i & 1) != 0) {
             text_add(out, "%s%s", named++ % 4 == 0 ? " \\\n  --topic " : ",", exercise_topics[i].name);
         }
