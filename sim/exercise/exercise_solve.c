@@ -53,7 +53,7 @@ static int parse(const struct exercise *exercise, int count, bool judges_locks, 
     if (count < exercise->count) {
         text_add(&text, " b9 a9"); /* the judge would add commits to a schedule in which nothing ends */
     }
-    struct schedule_header header = {.takes_locks = judges_locks};
+    struct schedule_header header = {.is_judged = judges_locks};
     schedule_parse(book, "exercise", text.bytes, text.length, &header);
     text_free(&text);
     return added;
@@ -284,7 +284,7 @@ static void take_victims(const struct exercise *exercise, const struct play *pla
             solution->is_unfit |= request.item != 0 && memchr(awaited, request.item, sizeof awaited) != NULL;
             if (event->outcome == PLAY_WAIT) {
                 awaited[txn] = request.item;
-                solution->has_wait |= exercise->kind == ASK_WAIT_DIE || (int)event->waits_for.items[0] < txn;
+                solution->has_wait |= event->waits_for.count > 0;
             }
         }
         if (event->outcome == PLAY_ABORT) {

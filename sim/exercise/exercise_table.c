@@ -29,14 +29,15 @@ static void add_locks(const struct play *play, size_t event, char item, struct t
 }
 
 static int oldest_holder(const struct play *play, size_t event, char item) {
-    struct text locks = {0};
-    add_locks(play, event, item, &locks);
-    int txn = 1;
-    while (txn < EXERCISE_TXNS_MOST && strchr(text_string(&locks), '0' + txn) == NULL) {
-        txn++;
+    const struct play_spans *spans = &play->spans[PLAY_TOPIC_LOCKS];
+    int oldest = EXERCISE_TXNS_MOST;
+    for (size_t i = 0; i < spans->count; i++) {
+        int txn = (int)play->schedule->txns[spans->items[i].lock.txn];
+        bool holds =
+            play_span_holds(&spans->items[i], (int32_t)event) && item_of(play, spans->items[i].lock.row) == item;
+        oldest = holds && txn < oldest ? txn : oldest;
     }
-    text_free(&locks);
-    return txn;
+    return oldest;
 }
 
 static struct play_stamps stamps_of(const struct play *play, const struct play_event *event, char item) {
@@ -57,13 +58,8 @@ static void add_stamps(const struct play *play, const struct play_event *event, 
              (int)now.read, (int)now.write);
 }
 
-/* Under wound-wait, the player lets a request wait until its victims have aborted. The sheet does not call that a wait. */
-static void add_wait(enum exercise_kind kind, int txn, const struct play_numbers *blockers, struct text *out) {
-    struct play_numbers awaited = *blockers;
-    while (kind == ASK_WOUND_WAIT && awaited.count > 0 && (int)awaited.items[awaited.count - 1] > txn) {
-        awaited.count--;
-    }
-    struct play_numbers victims = {.items = blockers->items + awaited.count, .count = blockers->count - awaited.count};
+static void add_wait(enum exercise_kind kind, const struct play_event *event, struct text *out) {
+    struct play_numbers awaited = event->waits_for, victims = event->wounds;
     if (victims.count > 0) {
         text_add(out, "<wounds> the younger ");
         play_add_numbers(&victims, out);
@@ -84,7 +80,7 @@ static void add_outcome(enum exercise_kind kind, struct exercise_step step, cons
     if (event->kind == PLAY_PUT_OFF || event->outcome == PLAY_SKIP) {
         text_add(out, event->kind == PLAY_PUT_OFF ? "postponed" : "skipped");
     } else if (event->outcome == PLAY_WAIT) {
-        add_wait(kind, step.txn, &event->waits_for, out);
+        add_wait(kind, event, out);
     } else if (event->outcome == PLAY_ABORT && kind == ASK_TIMESTAMPS) {
         text_add(out, "<rejected>: %d is less than %s", step.txn,
                  stamps_of(play, event, step.item).write > step.txn ? "W-TS" : "R-TS");

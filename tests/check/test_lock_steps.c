@@ -101,7 +101,7 @@ static void draw(struct stream *stream, struct naive *naive) {
 
 static void parse(struct schedule_book *book, const char *text) {
     *book = (struct schedule_book){0};
-    schedule_parse(book, "test", text, strlen(text), &(struct schedule_header){.takes_locks = true});
+    schedule_parse(book, "test", text, strlen(text), &(struct schedule_header){.is_judged = true});
     if (book->mistake_count > 0) {
         fail_msg("%s: %s", text, book->mistakes[0].sentence);
     }

@@ -263,7 +263,7 @@ static void savepoints_are_found(void **state) {
 static const struct {
     const char *text, *message;
 } malformed[] = {
-    {"k1(x)", "1:1: `k' is not a step. A step begins with one of b r w u s q i d p f c a"},
+    {"k1(x)", "1:1: `k' is not a step. A step begins with one of b r w u s q i d p f c a v"},
     {"r1(x) \xc3\xa9", "1:7: no step begins with this byte, 0xc3"},
     {"r(x)", "1:2: expected the number of a transaction after `r'"},
     {"r9999999999(x)", "1:2: a transaction's number is at most 999999999"},

@@ -179,7 +179,7 @@ END
     says 2 'bad.txt:2:11: expected `,'\'' or `)'\''
 bad.txt:3:7: expected `='\'' and the value of x
 bad.txt:4:4: y is a row, and q needs a predicate; did you mean r1(y)?' bad.txt
-    says 2 'schedule:1:7: `k'\'' is not a step. A step begins with one of b r w u s q i d p f c a' 'r1(x) k1(x)'
+    says 2 'schedule:1:7: `k'\'' is not a step. A step begins with one of b r w u s q i d p f c a v' 'r1(x) k1(x)'
     says 2 '--pred:1:3: expected v (the value), id or true' --pred P:w=1 'q1(P)'
     says 2 '--init:1:3: expected a value, a whole number' --init x=y 'r1(x)'
     says 2 '-:1:1: there is no schedule here' -

@@ -38,6 +38,17 @@ table() { printf '%s\n' 'T1 | T2' "$@" >table.txt; }
     answers '[.events[].result]' '["no effect","granted","committed","skipped"]' 'u1(A) xl1(A) c1 u1(A)'
 }
 
+@test "an upgrade that blocks a waiter obeys the rule of ages" {
+    requests='IX1(A) IS3(A) S2(A) IX3(A)'
+    answers .ends '[[3,"abort"]]' "ts T1=1 T2=2 T3=3 $requests" -a wound-wait
+    answers .ends '[[2,"abort"]]' "ts T1=3 T2=2 T3=1 $requests" -a wait-die
+}
+
+@test "a request names the transactions that it wounds" {
+    "$ccsim" play 'ts T1=1 T2=2 T3=3 S1(A) S3(A) X2(A)' -a wound-wait | grep -qF 'X2(A) -> wounds T3, and waits for T1'
+    answers '.events[2].sentence' '"T1 wants to write x. It wounds T2."' 'b1 r2(x) w1(x)' -a wound-wait
+}
+
 @test "beside lock steps, reads take no locks, and the verdict counts all steps" {
     "$ccsim" play 'X1(Row 1) w1(Row 1) r2(Row 1) c2 a1' >out
     grep -qF 'T2 read Row 1 (r2(Row 1), step 3)' out

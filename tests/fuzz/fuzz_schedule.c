@@ -38,7 +38,7 @@ static void judge_one(const struct schedule *schedule) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct schedule_book book = {0};
-    schedule_parse(&book, "fuzz", (const char *)data, size, &(struct schedule_header){.takes_locks = true});
+    schedule_parse(&book, "fuzz", (const char *)data, size, &(struct schedule_header){.is_judged = true});
     for (size_t i = 0; i < book.mistake_count; i++) {
         CHECK(book.mistakes[i].line >= 1 && book.mistakes[i].column >= 1);
         CHECK(book.mistakes[i].line <= size + 1 && book.mistakes[i].column <= size + 1);

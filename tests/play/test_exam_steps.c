@@ -14,7 +14,7 @@ static int below(struct stream *stream, int bound) { return (int)stream_below(st
 
 static const struct schedule *parse(struct schedule_book *book, const struct text *text, bool is_judged) {
     *book = (struct schedule_book){0};
-    schedule_parse(book, "test", text->bytes, text->length, &(struct schedule_header){.takes_locks = is_judged});
+    schedule_parse(book, "test", text->bytes, text->length, &(struct schedule_header){.is_judged = is_judged});
     if (book->mistake_count > 0) {
         fail_msg("%s: %s", text->bytes, book->mistakes[0].sentence);
     }

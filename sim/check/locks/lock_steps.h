@@ -1,4 +1,4 @@
-/* lock_steps.h - judges the lock and unlock steps of a written schedule. Parse it with schedule_header.takes_locks.
+/* lock_steps.h - judges the lock and unlock steps of a written schedule. Parse it with schedule_header.is_judged.
  *
  * Every lock step counts as granted where it stands. A commit or rollback releases the transaction's locks, except
  * those that a later step unlocks. A lock that is still held when the schedule ends breaks no rule.

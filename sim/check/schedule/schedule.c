@@ -232,7 +232,7 @@ void schedule_close(struct schedule_parser *parser) {
     schedule.step_count = parser->steps.count;
     schedule_assign_values(parser, &schedule);
     schedule_separate_locks(parser, &schedule);
-    if (parser->has_validation && !parser->takes_locks) {
+    if (parser->has_validation && !parser->is_judged) {
         schedule_follow_validations(parser, &schedule);
     }
     if (book->mistake_count == 0) {
@@ -386,7 +386,7 @@ static void read_text(struct schedule_parser *parser, const char *text, size_t s
     parser->site_names[parser->site_count++] = "A";
     char *copy = schedule_keep(parser->book, text, size);
     if (header != NULL) {
-        parser->takes_locks = header->takes_locks;
+        parser->is_judged = header->is_judged;
         read_arguments(parser, header);
     }
     schedule_read_lines(parser, copy, size);

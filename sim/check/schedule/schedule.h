@@ -180,7 +180,7 @@ struct schedule {
     uint32_t *row_list;
     struct schedule_step *steps;
     size_t step_count;
-    struct schedule_step *locks; /* the lock steps, if schedule_header.takes_locks has moved them out of `steps` */
+    struct schedule_step *locks; /* the lock steps, if schedule_header.is_judged has moved them out of `steps` */
     size_t lock_count;
     bool has_lock_steps, has_validation, has_tree;
     bool has_only_locks; /* it has lock steps, but neither reads nor writes */
@@ -218,7 +218,7 @@ struct schedule_header {
     size_t init_count;
     const char *const *predicates; /* "P: v%3=0" */
     size_t predicate_count;
-    bool takes_locks;    /* the schedule is judged, not played: its lock steps move to schedule.locks */
+    bool is_judged;      /* the schedule is judged, not played: its lock steps move to schedule.locks */
     bool has_long_names; /* names may contain dots, colons and blanks, even without a lock step */
 };
 

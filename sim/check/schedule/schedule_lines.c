@@ -178,7 +178,9 @@ static void read_line(struct schedule_parser *parser, const struct schedule_line
     }
     const char *label = schedule_after_ordinal(first, parser->end);
     parser->at = schedule_after_label(label, parser->end);
-    if (parser->at != label) {
+    bool is_exercise = label != first && schedule_letter(first[*first == '(']) && !parser->joins_lines &&
+                       parser->table.count == 0 && !parser->after_across && !parser->prefixed; /* (b) */
+    if (parser->at != label || is_exercise) {
         schedule_close(parser);
     } else if (!(indented && parser->open) && read_header(parser, line)) {
         return;

@@ -79,7 +79,27 @@ bool schedule_has_lock_words(const char *text, size_t size) {
     return false;
 }
 
-static void resolve_spellings(struct schedule *schedule) {
+/* Warns if the first `ul` is its transaction's first step on its row, so that it cannot be an unlock. */
+static void warn_of_first_ul(struct schedule_parser *parser, const struct schedule *schedule) {
+    const struct schedule_step *end = schedule->steps + schedule->step_count, *ul = schedule->steps;
+    while (ul < end && (ul->lock != SCHEDULE_TAKE_UPDATE || ul->row_count == 0)) {
+        ul++;
+    }
+    bool is_first = ul < end;
+    for (const struct schedule_step *step = schedule->steps; step < ul && is_first; step++) {
+        for (uint32_t i = 0; i < step->row_count && step->txn == ul->txn; i++) {
+            is_first &= schedule->row_list[step->first_row + i] != schedule->row_list[ul->first_row];
+        }
+    }
+    if (is_first) {
+        schedule_warn(
+            parser, SCHEDULE_WARN_UPDATE_LOCK, ul->line, ul->column,
+            "%.*s was read as an unlock. It takes an update lock only if the schedule has an unlock such as u1(x).",
+            (int)ul->length, ul->text);
+    }
+}
+
+static void resolve_spellings(struct schedule_parser *parser, struct schedule *schedule) {
     struct schedule_step *end = schedule->steps + schedule->step_count;
     bool unlocks_with_u = false;
     for (struct schedule_step *step = schedule->steps; step < end; step++) {
@@ -90,6 +110,9 @@ static void resolve_spellings(struct schedule *schedule) {
         } else if (step->kind == SCHEDULE_SHARE_LOCK && !has_flags) {
             step->lock = SCHEDULE_TAKE_SHARED;
         }
+    }
+    if (!unlocks_with_u) {
+        warn_of_first_ul(parser, schedule);
     }
     for (struct schedule_step *step = schedule->steps; step < end; step++) {
         step->lock = step->lock == SCHEDULE_TAKE_UPDATE && !unlocks_with_u ? SCHEDULE_RELEASE : step->lock;
@@ -106,7 +129,7 @@ static bool survey_steps(struct schedule_parser *parser, const struct schedule *
                              "%.*s has a predicate, but lock steps lock only rows", (int)step->length, step->text);
             return false;
         }
-        if (step->lock == SCHEDULE_TAKE_UPDATE && !parser->takes_locks) {
+        if (step->lock == SCHEDULE_TAKE_UPDATE && !parser->is_judged) {
             schedule_warn(parser, SCHEDULE_WARN_UPDATE_LOCK, step->line, step->column,
                           "in `play', an update lock admits new shared locks. In some textbooks, and in `check', it "
                           "blocks them.");
@@ -148,13 +171,13 @@ void schedule_separate_locks(struct schedule_parser *parser, struct schedule *sc
         return;
     }
     bool has_accesses = false;
-    resolve_spellings(schedule);
+    resolve_spellings(parser, schedule);
     if (!survey_steps(parser, schedule, &has_accesses)) {
         return;
     }
     schedule->has_lock_steps = true;
     schedule->has_only_locks = !has_accesses;
-    if (!parser->takes_locks) {
+    if (!parser->is_judged) {
         return;
     }
     if (!has_accesses) {

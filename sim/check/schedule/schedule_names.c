@@ -105,12 +105,23 @@ static void resolve_step(struct schedule_parser *parser, struct schedule_step *s
     }
 }
 
+/* In X1(A B), a comma may be missing. */
+static void warn_of_comma(struct schedule_parser *parser, const char *name) {
+    const char *blank = strchr(name, ' ');
+    if (blank != NULL && (names_find(&parser->rows, name, (size_t)(blank - name)) != NAMES_NONE ||
+                          names_find(&parser->rows, blank + 1, strlen(blank + 1)) != NAMES_NONE)) {
+        schedule_warn(parser, SCHEDULE_WARN_COMMA, parser->first_line, 1,
+                      "`%s' was read as the name of one row. If it is not, put a comma between its parts.", name);
+    }
+}
+
 void schedule_resolve_names(struct schedule_parser *parser) {
     struct meaning *meanings = mem_new(parser->rows.count, sizeof *meanings);
     struct names rows = {0};
     assign_roles(parser, meanings);
     for (size_t i = 0; i < parser->rows.count; i++) {
         const char *name = parser->rows.items[i];
+        warn_of_comma(parser, name);
         meanings[i].number = names_add(meanings[i].role == ROLE_ROW ? &rows : &parser->predicates, name, strlen(name));
     }
     for (size_t i = 0; i < parser->steps.count; i++) {

@@ -35,6 +35,7 @@ enum schedule_warning {
     SCHEDULE_WARN_ASSIGNMENT,
     SCHEDULE_WARN_ONLY_LOCKS,
     SCHEDULE_WARN_UPDATE_LOCK,
+    SCHEDULE_WARN_COMMA,
     SCHEDULE_WARN_NO_PARENT,
     SCHEDULE_WARN_PARENT_ACCESS,
     SCHEDULE_WARNINGS
@@ -102,7 +103,7 @@ struct schedule_parser {
     bool in_cell;             /* the steps of a table's cell are being read */
     bool is_script;           /* the text is a script of RepCRec (schedule_course.c) */
     bool in_output;           /* the lines are a script's expected output */
-    bool takes_locks;         /* as in schedule_header */
+    bool is_judged;           /* as in schedule_header */
     bool has_lock_words;      /* the text has a lock step, so names may be like B4.2 or `Table Item` */
     bool has_ends;            /* a step has is_end */
     bool new_block;           /* a formula of LaTeX has begun since the last step */

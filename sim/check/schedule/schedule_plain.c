@@ -22,7 +22,7 @@ static size_t simplify_characters(char *text, size_t size) {
     static const struct {
         const char *from;
         char to;
-    } plain[] = {{"−", '-'}, {"–", '-'}, {"—", '-'}, {"｜", '|'}, {"×", '*'}, {"∗", '*'}, {"÷", '/'}};
+    } plain[] = {{"−", '-'}, {"–", '-'}, {"—", '-'}, {"｜", '|'}, {"←", '='}, {"×", '*'}, {"∗", '*'}, {"÷", '/'}};
     bool has_newline = memchr(text, '\n', size) != NULL;
     size_t kept = 0;
     for (size_t at = 0; at < size;) {

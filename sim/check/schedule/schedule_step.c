@@ -129,8 +129,11 @@ static bool take_value(struct reading *reading, struct schedule_value *value) {
         int shown = (int)encoding_prefix_length(parser->at, length, SCHEDULE_NAME_MAX);
         return schedule_fail(
             parser, parser->at,
-            "expected a value, but %.*s is a name. Write $%.*s for the value last read, or @%.*s for the current value",
-            shown, parser->at, shown, parser->at, shown, parser->at);
+            "expected a value, but %.*s is a name. Write $%.*s for the value last read, or @%.*s for the current value%s",
+            shown, parser->at, shown, parser->at, shown, parser->at,
+            parser->in_cell
+                ? ". A table can also compute, if the variable has the name of its row: read(A), A := A + 1, write(A)"
+                : "");
     }
     value->form = SCHEDULE_CONSTANT;
     return schedule_integer(parser, "a value", &value->constant);
@@ -318,7 +321,7 @@ static bool refuse_operation(struct schedule_parser *parser, const struct schedu
     if (*at <= ' ' || *at > '~') {
         return schedule_fail(parser, at, "no step begins with this byte, 0x%02x", (unsigned)(unsigned char)*at);
     }
-    return schedule_fail(parser, at, "`%.*s' is not a step. A step begins with one of b r w u s q i d p f c a",
+    return schedule_fail(parser, at, "`%.*s' is not a step. A step begins with one of b r w u s q i d p f c a v",
                          length > 0 ? length : 1, at);
 }
 
@@ -370,7 +373,7 @@ static void respell(const struct reading *reading, const struct schedule_head *h
     struct schedule_step *step = reading->step;
     const char *number = parser->txns.items[step->txn];
     struct text text = {0};
-    bool may_lock = parser->has_lock_words && !parser->takes_locks && schedule_one_of(reading->letter, "su");
+    bool may_lock = parser->has_lock_words && !parser->is_judged && schedule_one_of(reading->letter, "su");
     if (step->lock != SCHEDULE_NO_LOCK || may_lock) { /* lock steps have no standard spelling */
         text_add_bytes(&text, head->word, (size_t)(head->word_end - head->word));
     } else {

@@ -270,7 +270,7 @@ static int judge_all(const struct check *check, const char *source, const struct
                                      .init_count = check->inits.count,
                                      .predicates = check->predicates.items,
                                      .predicate_count = check->predicates.count,
-                                     .takes_locks = true};
+                                     .is_judged = true};
     schedule_parse(&book, source, text_string(text), text->length, &header);
     for (size_t i = 0; i < book.count && book.mistake_count == 0 && !check->show_input; i++) {
         operations_order(&book, source, &book.schedules[i]);

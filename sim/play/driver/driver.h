@@ -38,12 +38,12 @@ struct driver {
     struct run_result result;
     const struct driver_ops *ops;
     struct driver_assumption assumption;
-    uint32_t races, width; /* the number of races so far, and the most transactions in one */
-    int64_t timer_work;    /* the sum of the waiters at each timer of the algorithm */
-    bool holds_woken;      /* the player chooses the woken transaction that runs, and when waiters poll */
-    /* Private. */
+    uint32_t races, width;         /* the number of races so far, and the most transactions in one */
+    int64_t timer_work;            /* the sum of the waiters at each timer of the algorithm */
+    bool holds_woken;              /* the player chooses the woken transaction that runs, and when waiters poll */
     VECTOR(struct actor *) doomed; /* the transactions that must be aborted or rolled back next */
-    size_t next_doomed;
+    size_t next_doomed;            /* the entries before it are done */
+    /* Private. */
     VECTOR(struct actor *) woken; /* an entry may be outdated, and is tested when it is used */
     VECTOR(uint64_t) woken_at;    /* for each slot: the value of `wakes` at its latest wake-up */
     uint64_t wakes;

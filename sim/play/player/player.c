@@ -263,6 +263,17 @@ static void note_abort(struct player *player, uint32_t number) {
 
 /* ---- Waits ---- */
 
+static bool is_wounded(const struct player *player, uint32_t written_number) {
+    const struct driver *driver = &player->driver;
+    for (size_t i = driver->next_doomed; i < driver->doomed.count; i++) {
+        const struct actor *actor = driver->doomed.items[i];
+        if (actor->txn.reason == REASON_WOUNDED && player->schedule->txns[player_number(actor)] == written_number) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void note_wait(struct player *player, uint32_t number) {
     struct player_txn *txn = &player->txns[number];
     struct play_step *step = &player->play->steps[txn->current];
@@ -275,7 +286,9 @@ static void note_wait(struct player *player, uint32_t number) {
     note(player, step->ran_after != PLAY_NONE ? PLAY_LATE_WAITS : PLAY_WAITS, txn->current, number);
     last_event(player)->waits_for.is_cut = step->waits_for.is_cut;
     for (size_t i = 0; i < step->waits_for.count; i++) {
-        vector_push(&last_event(player)->waits_for, step->waits_for.items[i]);
+        bool wounds = !step->waits_for.is_cut && is_wounded(player, step->waits_for.items[i]);
+        struct play_numbers *list = wounds ? &last_event(player)->wounds : &last_event(player)->waits_for;
+        vector_push(list, step->waits_for.items[i]);
     }
     player_states_note(player);
 }

@@ -122,7 +122,8 @@ struct play_event {
     enum play_outcome outcome;
     VECTOR(struct play_row) rows; /* the rows that the step returned or wrote */
     struct play_numbers waits_for;
-    struct text cause; /* the sentences that explain `reason` */
+    struct play_numbers wounds; /* the blockers that the request has wounded; they are not in its waits_for */
+    struct text cause;          /* the sentences that explain `reason` */
     /* With PLAY_RECORD_DISPLAY: */
     struct text remarks;               /* each is a sentence that ends in a line break */
     uint32_t first_stamp, stamp_count; /* the range in play->stamps that holds after the event */

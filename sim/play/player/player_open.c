@@ -236,6 +236,7 @@ void play_free(struct play *play) {
     for (size_t i = 0; i < play->events.count; i++) {
         vector_free(&play->events.items[i].rows);
         vector_free(&play->events.items[i].waits_for);
+        vector_free(&play->events.items[i].wounds);
         text_free(&play->events.items[i].cause);
         text_free(&play->events.items[i].remarks);
     }

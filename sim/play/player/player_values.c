@@ -48,6 +48,9 @@ int64_t player_compute_write(struct player *player, const struct schedule_step *
                                              ? ", but a row holds no fraction. Use a smaller unit, such as cents"
                                              : ", but a row holds at most 10^12");
         }
+        text_add(&refusal->sentence, player->schedule->with_init
+                                         ? ""
+                                         : ". All rows start at 0, unless an `init' line or --init gives their values");
     }
     return 0;
 }

@@ -66,6 +66,8 @@ void play_add_words(const struct play *play, uint32_t step, struct text *out);
 void play_add_values(const struct play *play, const struct play_event *event, const char *equals, struct text *out);
 /* Adds the result of a transaction's event in a few words, such as "seat = 0" or "waits for T1". */
 void play_add_result(const struct play *play, const struct play_event *event, struct text *out);
+/* Adds "wounds T3" if the request has wounded a transaction. Returns whether the caller must add a wait. */
+bool play_add_wounds(const struct play_event *event, struct text *out);
 void play_add_sentence(const struct play *play, const struct play_event *event, struct text *out);
 /* Adds a sentence for each print that follows the event. `before` precedes each, and `after` follows it. */
 void play_add_prints(const struct play *play, size_t event, const char *before, const char *after, struct text *out);

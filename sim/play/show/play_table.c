@@ -98,8 +98,8 @@ static void add_cell(const struct play *play, const struct play_event *event, st
     }
     text_add(out, " -> ");
     if (event->kind == PLAY_WAITS || event->kind == PLAY_LATE_WAITS) {
-        const struct play_numbers *blockers = &play->steps[event->step].waits_for;
-        text_add(out, "waits%s", blockers->count > 0 ? " for " : "");
+        const struct play_numbers *blockers = &event->waits_for;
+        text_add(out, "%s%s", play_add_wounds(event, out) ? "waits" : "", blockers->count > 0 ? " for " : "");
         if (blockers->count > 0) {
             play_add_numbers(blockers, out);
         }

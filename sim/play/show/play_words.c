@@ -222,6 +222,16 @@ static void add_blockers(const struct play_event *event, struct text *out) {
     }
 }
 
+bool play_add_wounds(const struct play_event *event, struct text *out) {
+    if (event->wounds.count == 0) {
+        return true;
+    }
+    text_add(out, "wounds ");
+    play_add_numbers(&event->wounds, out);
+    text_add(out, event->waits_for.count > 0 ? ", and " : "");
+    return event->waits_for.count > 0;
+}
+
 void play_add_result(const struct play *play, const struct play_event *event, struct text *out) {
     static const char *const words[PLAY_OUTCOMES] = {
         [PLAY_ABORT] = "aborted", [PLAY_ERROR] = "fails", [PLAY_WAIT] = "waits", [PLAY_SKIP] = "skipped"};
@@ -229,7 +239,7 @@ void play_add_result(const struct play *play, const struct play_event *event, st
     if (event->kind == PLAY_BACK || event->kind == PLAY_PUT_OFF) {
         text_add(out, event->kind == PLAY_BACK ? "undone" : "put off");
     } else if (event->outcome != PLAY_OK) {
-        text_add(out, "%s", words[event->outcome]);
+        text_add(out, "%s", play_add_wounds(event, out) ? words[event->outcome] : "");
         add_blockers(event, out);
     } else if (is_read(kind) || is_write(kind)) {
         play_add_values(play, event, " = ", out);
@@ -287,7 +297,8 @@ static void add_outcome(const struct play *play, const struct play_event *event,
     if (event->outcome == PLAY_OK) {
         add_success(play, event, out);
     } else if (event->outcome == PLAY_WAIT) {
-        add_attempt(play, "wants to", event->step, ", but must wait", out);
+        add_attempt(play, "wants to", event->step, event->wounds.count > 0 ? ". It " : ", but ", out);
+        text_add(out, play_add_wounds(event, out) ? "must wait" : "");
         add_blockers(event, out);
         text_add(out, ".");
     } else if (event->outcome == PLAY_SKIP) {
