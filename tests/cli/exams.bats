@@ -54,6 +54,12 @@ table() { printf '%s\n' 'T1 | T2' "$@" >table.txt; }
     grep -qF 'T2 read Row 1 (r2(Row 1), step 3)' out
 }
 
+@test "without control, a read sees the write that has replaced its own" {
+    answers '.steps[4].rows' '[["A",2]]' 'X1(A) w1(A,1) U1(A) w2(A,2) r1(A)'
+    table 'A := 1; W(A) |' '| A := 2; W(A); commit' 'R(A); print(A) |'
+    answers .printed '[[1,2]]' table.txt -a none
+}
+
 @test "an algorithm refuses the steps that it does not take" {
     refused 'Choose one of 2pl, no-wait, wait-die, wound-wait' 'X1(A)' -a postgres
     refused 'v1 is a validation step' 'r1(x) v1'

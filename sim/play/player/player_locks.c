@@ -17,12 +17,10 @@ static enum cc_status begin(struct cc *cc, struct txn *txn) {
 }
 
 void player_locks_adapt(struct cc_ops *ops) {
-    const struct cc_ops *none = cc_find("none");
     ops->flags |= CC_NO_CERTIFICATE;
     ops->ignores_versions = false;
     ops->begin = begin;
-    ops->read = none->read;
-    ops->claim = none->claim;
+    ops->claim = cc_find("none")->claim;
     ops->statement_end = NULL;
     ops->rollback = NULL;
     ops->refuses = NULL;

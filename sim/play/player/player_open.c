@@ -157,6 +157,26 @@ static void describe_algorithm(struct play *play, const struct world *world) {
     driver_add_heading(ops, options, &play->heading);
 }
 
+static enum cc_status read_newest(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
+                                  enum patience patience, struct version **seen) {
+    (void)txn;
+    (void)intent;
+    (void)patience;
+    *seen = store_newest(cc->store, row->table, row->key, row->record);
+    return CC_OK;
+}
+
+static void adapt_algorithm(const struct schedule *schedule, struct cc_ops *ops) {
+    if (schedule->has_lock_steps) {
+        CHECK((ops->flags & CC_LOCK_STEPS) != 0);
+        player_locks_adapt(ops);
+    }
+    /* In an exam, each row has one value. `none` would return a transaction's own write after it was overwritten. */
+    if (schedule->has_lock_steps || (schedule->values.are_computed && (ops->flags & CC_NO_CERTIFICATE) != 0)) {
+        ops->read = read_newest;
+    }
+}
+
 void player_open(struct player *player, struct spec *spec, const void *options) {
     const struct schedule *schedule = player->schedule;
     driver_open_spec(spec, player->play->algorithm);
@@ -174,10 +194,7 @@ void player_open(struct player *player, struct spec *spec, const void *options) 
     }
     player->play->algorithm = cc_variant(player->play->algorithm, spec->run.algorithm_options);
     player->inner = *player->play->algorithm;
-    if (schedule->has_lock_steps) {
-        CHECK((player->inner.flags & CC_LOCK_STEPS) != 0);
-        player_locks_adapt(&player->inner);
-    }
+    adapt_algorithm(schedule, &player->inner);
     player->ops = player->inner;
     player->play->options = options_new(player->ops.options, spec->run.algorithm_options);
     player_watch(player);
