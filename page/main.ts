@@ -1,5 +1,5 @@
 // main.ts - the shell: the tabs, the theme, and the view that the address names.
-import { lessonAddress, parseAddress, setupOf, type Address } from "./ui/address";
+import { lessonAddress, parseAddress, scheduleAddress, setupOf, type Address, type ScheduleSetup } from "./ui/address";
 import { button, el, fill } from "./ui/dom";
 import { licences, loadSimulator, type NamedText } from "./runtime/embedded";
 import { ExperimentView } from "./experiment/experiment";
@@ -71,6 +71,7 @@ function licencesTab(): View {
 
 class Shell {
   private current: View | undefined;
+  private played: ScheduleSetup | undefined;
   // These two views keep their edits while another tab is shown.
   private schedule: View | undefined;
   private experiment: View | undefined;
@@ -104,6 +105,7 @@ class Shell {
   }
 
   show(): void {
+    this.played = this.current?.played ?? this.played;
     if (this.current !== this.experiment) this.current?.stop?.();
     const [tab, view] = this.viewAt(parseAddress(location.hash));
     this.current = view;
@@ -138,8 +140,12 @@ class Shell {
         if (address.setup) this.schedule = scheduleTab(simulator, address.setup);
         this.schedule ??= scheduleTab(simulator, given && { ...setupOf(given.text), ...given });
         return ["schedule", this.schedule];
-      case "orders":
-        return ["orders", new OrdersView(simulator, address.setup)];
+      case "orders": {
+        const view = new OrdersView(simulator, address.setup ?? this.played);
+        // The Back button must return to these sessions, whatever is played meanwhile.
+        if (!address.setup) history.replaceState(null, "", scheduleAddress(view.setup, "orders"));
+        return ["orders", view];
+      }
       case "experiment":
         this.experiment ??= new ExperimentView(simulator, given?.text);
         return ["experiment", this.experiment];
@@ -169,7 +175,11 @@ async function start(): Promise<void> {
   const links = Object.entries(TABS).map(([tab, label]) => el("a", { href: `#${tab}` }, label));
   const main = el("main");
   const chooser = el("div", { id: "chooser" });
-  document.body.prepend(el("header", {}, el("b", {}, "ccsim"), el("nav", {}, ...links), chooser, themeButton()), main);
+  document.body.prepend(
+    el("header", {}, el("b", {}, "ccsim"), el("nav", {}, ...links.slice(0, -1)), chooser, themeButton()),
+    main,
+  );
+  main.after(el("footer", {}, links.at(-1)));
   try {
     const content = JSON.parse(document.getElementById("content")?.textContent ?? "null") as Content | null;
     if (content && parseLesson(content.text).question) links[0]?.before(el("a", { href: "#start" }, "Your lesson"));

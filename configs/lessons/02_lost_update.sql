@@ -32,3 +32,4 @@ Alice: COMMIT;
 Bob:   COMMIT;
 
 -- invariant every deposit counts: SELECT balance = 100 + (SELECT coalesce(sum(amount), 0) FROM deposit) FROM account
+-- broken: A deposit is lost

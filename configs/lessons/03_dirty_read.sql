@@ -29,3 +29,4 @@ Bob:   COMMIT;
 Alice: ROLLBACK;
 
 -- invariant the bill has the real price: SELECT count(*) = 0 FROM bill WHERE amount <> 10
+-- broken: The bill has a price that was never committed

@@ -28,3 +28,4 @@ Alice: COMMIT;
 Bob:   COMMIT;
 
 -- invariant a doctor is on call: SELECT count(*) >= 1 FROM doctor WHERE on_call
+-- broken: No doctor is on call

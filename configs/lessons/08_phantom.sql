@@ -29,3 +29,4 @@ Alice: INSERT INTO report VALUES (1, :early, :late);
 Alice: COMMIT;
 
 -- invariant the two counts agree: SELECT count(*) = 0 FROM report WHERE early <> late
+-- broken: The two counts differ

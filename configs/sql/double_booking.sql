@@ -17,3 +17,4 @@ T1: COMMIT;
 T2: COMMIT;
 
 -- invariant one guest in the room: SELECT count(*) <= 1 FROM booking
+-- broken: One room, two guests

@@ -24,3 +24,4 @@ Bob:   \endif
 Bob:   COMMIT;
 
 -- invariant one seat, one ticket: SELECT count(*) <= 1 FROM ticket
+-- broken: One seat, two tickets

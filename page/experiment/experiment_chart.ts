@@ -195,11 +195,11 @@ function starvedNotes(curves: Curve[], axis: Axis): string[] {
         ({ starvation }) => starvation ?? "",
       ),
       ([reason, points]) =>
-        `× ${name}, ${axis.label} = ${points.map(({ x }) => positionWords(axis, x)).join(", ")}: ${reason}.`,
+        `× ${name}, ${axis.label} = ${points.map(({ x }) => positionWords(axis, x)).join(", ")}: ${reason.replaceAll("terminal", "client")}.`,
     ),
   );
   return notes.length > STARVED_NOTES_MAX
-    ? [...notes.slice(0, STARVED_NOTES_MAX), "× Terminals also starved at the other crossed points."]
+    ? [...notes.slice(0, STARVED_NOTES_MAX), "× Clients also starved at the other crossed points."]
     : notes;
 }
 
@@ -215,7 +215,7 @@ function curvesChart(figure: Figure, results: Results): Chart {
     defined.some(({ halfWidth }) => halfWidth >= 0) && "Bars show 95% confidence intervals.",
     defined.length === 0 &&
       (figure.y === "fairness_jain"
-        ? "Fairness is defined only if there are terminals and commits."
+        ? "Fairness is defined only if there are clients and commits."
         : "This metric has no values in this experiment."),
     defined.some(({ x, y }) => !canShow(plot.x, x) || !canShow(plot.y, y)) &&
       "Values of 0 are not drawn on a log scale.",
@@ -276,7 +276,7 @@ function mapChart(figure: Figure, results: Results): Chart {
   ];
   if (others.length > 0) notes.push(`The map shows only ${curveName(first, others, figure, results)}.`);
   if (cells.flat().some((best) => best?.winner.endsWith(" *")))
-    notes.push("* Here nothing committed, or one terminal made nearly all commits.");
+    notes.push("* Here nothing committed, or one client made nearly all commits.");
   return { title: figure.title, plot: { kind: "map", x, y, cells }, notes };
 }
 

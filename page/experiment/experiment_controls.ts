@@ -1,4 +1,5 @@
 // experiment_controls.ts - the sliders and lists of the experiment view. They show a config and report each changed config.
+import { USUAL } from "../ui/algorithm_menu";
 import { el } from "../ui/dom";
 import { variantsOf, writeValue } from "./experiment_config";
 import {
@@ -24,6 +25,7 @@ export class Controls {
   private readonly sliders = el("div", { class: "sliders" });
   private readonly prices = el("div", { class: "sliders" });
   private readonly boxes = el("div", { class: "algorithm-boxes", role: "group", "aria-label": "Algorithms" });
+  private readonly moreBoxes = el("div", { class: "algorithm-boxes" });
 
   constructor(
     private readonly algorithms: Algorithm[],
@@ -39,7 +41,13 @@ export class Controls {
       el("label", { class: "list" }, "Workload", this.workload),
       this.sliders,
       el("details", {}, el("summary", {}, "Costs"), this.prices),
-      el("details", {}, el("summary", {}, "Algorithms"), this.boxes),
+      el(
+        "details",
+        {},
+        el("summary", {}, "Algorithms"),
+        this.boxes,
+        el("details", {}, el("summary", {}, "More"), this.moreBoxes),
+      ),
     );
   }
 
@@ -54,7 +62,10 @@ export class Controls {
     this.workload.disabled = !canChangeWorkload(config);
     this.showSliders();
     const chosen = algorithmsOf(config);
-    const names = new Set([...chosen, ...variantsOf(config), ...this.algorithms.map(({ name }) => name)]);
+    const names = new Set([...chosen, ...variantsOf(config), ...USUAL]);
+    this.moreBoxes.replaceChildren(
+      ...this.algorithms.flatMap(({ name }) => (names.has(name) ? [] : this.checkbox(name, false))),
+    );
     this.boxes.replaceChildren(...Array.from(names, (name) => this.checkbox(name, chosen.includes(name))));
   }
 

@@ -5,7 +5,7 @@ const STANDARD_METRICS = [
   { y: "throughput_tps", name: "Throughput", y_label: "commits per second" },
   { y: "abort_rate", name: "Aborts", y_label: "share of attempts that were aborted" },
   { y: "wait_mean_ms", name: "Waits", y_label: "mean time blocked per commit (ms)" },
-  { y: "fairness_jain", name: "Fairness", y_label: "fairness (1: all terminals commit equally often)" },
+  { y: "fairness_jain", name: "Fairness", y_label: "fairness (1: all clients commit equally often)" },
 ];
 const RESPONSE = { y: "response_p95_ms", name: "Response time", y_label: "response time, 95th percentile (ms)" };
 const ANOMALIES = { y: "anomalies", name: "Anomalies", y_label: "commits with an anomaly" };

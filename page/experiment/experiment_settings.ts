@@ -35,7 +35,7 @@ x     = system.terminals
 y     = throughput_tps
 group = algorithm
 log   = x
-finding = At 128 terminals, locking is {throughput_tps(2pl, 128) / throughput_tps(occ, 128)} times as fast as optimistic control
+finding = At 128 clients, locking is {throughput_tps(2pl, 128) / throughput_tps(occ, 128)} times as fast as optimistic control
     {if throughput_tps(2pl, 128) > 1.5 * throughput_tps(occ, 128)}
 `;
 
@@ -64,7 +64,7 @@ const SIZES = "20 50 100 200 500 1000 10000 100000";
 const SHARES = "0% 5% 10% 25% 50% 75% 90% 95% 100%";
 const PRICES = "0 10us 100us 200us 500us 1ms 2ms 5ms 10ms 20ms";
 
-const TERMINALS = slider("Terminals", "system.terminals", "1", `${COUNTS} 512`);
+const CLIENTS = slider("Clients", "system.terminals", "1", `${COUNTS} 512`);
 const THINK_TIME = slider("Think time", "system.think_time", "0", "0 1ms 5ms 10ms 50ms 100ms 200ms 500ms 1s 2s");
 const ARRIVALS = slider("Arrivals", "system.arrival_rate", "10/s", "10/s 20/s 50/s 100/s 200/s 500/s 1000/s");
 const CPUS = slider("CPUs", "system.cpus", "unlimited", `${COUNTS} unlimited`);
@@ -180,7 +180,7 @@ export function workloadSliders(config: string): Slider[] {
 
 export function systemSliders(config: string): Slider[] {
   const rate = readValue(config, ARRIVALS.key) ?? readValue(config, `sweep.${ARRIVALS.key}`);
-  return rate === undefined ? [TERMINALS, CPUS, THINK_TIME, POOL] : [ARRIVALS, CPUS, POOL];
+  return rate === undefined ? [CLIENTS, CPUS, THINK_TIME, POOL] : [ARRIVALS, CPUS, POOL];
 }
 
 /** The workload is fixed if the config defines it, or if an axis or an algorithm sets one of its options. */

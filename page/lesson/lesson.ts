@@ -5,7 +5,7 @@ import type { Experiment, Simulator } from "../runtime/simulator";
 import { Game, type ScheduleState } from "../schedule/game";
 import { ScheduleView } from "../schedule/schedule";
 import { scheduleAddress, type ScheduleSetup } from "../ui/address";
-import { button, choiceSwitch, download, el, fill, paragraphs, type Child } from "../ui/dom";
+import { button, choiceSwitch, download, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
 import { parseLesson, type Lesson } from "../ui/lesson_file";
 import type { View } from "../ui/view";
@@ -54,6 +54,10 @@ export class LessonView implements View {
       const index = event.key.toLowerCase().charCodeAt(0) - "a".charCodeAt(0);
       this.element.querySelectorAll<HTMLElement>(".prediction button")[index]?.click();
     }
+  }
+
+  get played(): ScheduleSetup | undefined {
+    return this.trial?.played;
   }
 
   stop(): void {
@@ -161,6 +165,10 @@ export class LessonView implements View {
     const [original = "2pl"] = algorithms;
     const isChanged = (setup.algorithms[0] ?? original) !== original || setup.options.length > 0;
     const link = (href: string, words: string) => el("a", { class: "card", href }, words, icon("next"));
+    const run =
+      this.trial instanceof ScheduleView
+        ? this.trial.summary()
+        : this.trial?.element.querySelector(".chart svg")?.cloneNode(true);
     const save = () => {
       download(this.source.name, new Blob([this.source.text]));
     };
@@ -177,13 +185,14 @@ export class LessonView implements View {
           el("p", { class: "note" }, `The question is about the original lesson, under ${original}.`),
         el("div", { class: "explanation" }, ...paragraphs(explanation)),
       ),
+      run && el("div", { id: "own-run", class: "card" }, el("h2", {}, "Your run"), scroller("Your run", run)),
       el(
         "div",
         { class: "onward" },
         this.next,
         kind === "schedule" &&
           link(
-            scheduleAddress({ ...setup, algorithms: setup.algorithms.slice(0, 1) }, "orders"),
+            scheduleAddress(this.played ?? { ...setup, algorithms: setup.algorithms.slice(0, 1) }, "orders"),
             "Can any order break it?",
           ),
         live !== "" && link(`#live=${encodeURIComponent(live)}`, "Watch it run"),

@@ -59,9 +59,9 @@ export function preview({ sessions, written }: Script, isNumbered: boolean): HTM
     );
   });
   const sql = sessions.flatMap(({ turns }) => turns.flat().map(({ text }) => text)).join("\n");
-  const variable = /\\gset.*?[\s(=](:[a-z_]\w*)/is.exec(sql)?.[1];
+  const variable = /[\s(=](:[a-z_]\w*)/is.exec(sql)?.[1];
   const note =
     variable !== undefined &&
-    el("div", { class: "note" }, `\\gset stores each column of the result in a variable, such as ${variable}.`);
+    el("div", { class: "note" }, `A session keeps what it has read in a variable, such as ${variable}.`);
   return el("div", {}, el("div", { class: "preview" }, ...cards), note);
 }

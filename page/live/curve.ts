@@ -33,7 +33,7 @@ export class Curve {
       type: "range",
       min: 0,
       max: LAST,
-      "aria-label": `Number of ${scene.client}s`,
+      "aria-label": "Number of clients",
     });
     this.element = el(
       "div",
@@ -81,7 +81,7 @@ export class Curve {
         label(count(value), x0 - u * 0.8, y(value), "soft", "end"),
       ]),
       label(scene.unit, 0, u, "soft", "start"),
-      !small && label(`${scene.client}s`, 0, rail, "strong", "start"),
+      !small && label("clients", 0, rail, "strong", "start"),
       ...lines.flatMap(({ name, style, isDashed, values }, index) => {
         const points = values.flatMap((value, stop) => (value === undefined ? [] : [x(stop), y(value)]));
         const line = (points: number[]) =>

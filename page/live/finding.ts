@@ -74,7 +74,7 @@ const HARMS = {
 
 /** Returns the verdict and its reason. */
 export function findingOf(scene: Scene, clients: number, left: Side, right: Side): [string, string] {
-  const lead = `${clients} ${scene.client}${clients > 1 ? "s" : ""}:`;
+  const lead = `${clients} client${clients > 1 ? "s" : ""}:`;
   const [broken, alsoBroken] = [left, right].filter(({ rates }) => rates.isBroken);
   if (broken) return [`${lead} ${alsoBroken ? "both are" : `${subjectOf(broken)} is`} wrong.`, HARMS[scene.name]];
   if (isDraw(left.rates, right.rates)) return [`${lead} a draw.`, drawReason(clients, [left.rates, right.rates])];

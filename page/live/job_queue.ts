@@ -153,13 +153,13 @@ export function jobQueueStage(film: Film, clients: number, gates: Gates): Stage 
 
     const own = (at: Point, size: number) => pen.dot(at, size, colour.own);
     if (film.delays.length > 0)
-      pen.legend([own, "a worker"], [(at, size) => pen.hollow(at, size, colour.waste), "pauses after a failure"]);
+      pen.legend([own, "a client"], [(at, size) => pen.hollow(at, size, colour.waste), "pauses after a failure"]);
     else if (gates.after)
       pen.legend(
-        [own, "a worker"],
+        [own, "a client"],
         [(at, size) => pen.loser(at, size), small ? "lost: job is done" : "lost: the job is already done"],
       );
-    else pen.legend([own, "a worker; each bar is a job"]);
+    else pen.legend([own, "a client; each bar is a job"]);
     return (attempt) => {
       const job = jobOf.get(attempt);
       return job ? track.exit(runnerOf(attempt, job).at) : track.door;

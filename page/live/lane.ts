@@ -1,6 +1,7 @@
 // lane.ts - one of the two cards: the choice of an algorithm, its throughput, and its animation.
 import type { Rates } from "../runtime/live";
 import type { Algorithm } from "../runtime/simulator";
+import { AlgorithmMenu } from "../ui/algorithm_menu";
 import { el, fill } from "../ui/dom";
 import { bankStage } from "./bank";
 import type { Deadlock, Film } from "./film";
@@ -13,19 +14,8 @@ import { type Choice, HOT_ROW, type Scene } from "./scenes";
 import { firstWork, gatesOf, mottoOf } from "./track";
 
 /** A list that looks like a heading. The native list lies invisibly over its words. */
-function picker(
-  label: string,
-  kind: string,
-  options: [value: string, words: string][],
-  onPick: (value: string) => void,
-) {
-  const select = el(
-    "select",
-    { "aria-label": label },
-    ...options.map(([value, words]) => el("option", { value }, words)),
-  );
+function picker(kind: string, select: HTMLSelectElement) {
   const words = el("span", { "aria-hidden": "true" });
-  select.addEventListener("change", () => onPick(select.value));
   return { select, words, element: el("span", { class: `picker ${kind}` }, words, select) };
 }
 
@@ -45,6 +35,7 @@ export class Lane {
   private readonly motto = el("span", { class: "motto" });
   private readonly rate = el("output", { "aria-live": "off" });
   private readonly problem = el("p", { class: "problem" });
+  private readonly menu;
   private readonly algorithmPicker;
   private readonly wayPicker;
   private rates: Rates | undefined;
@@ -62,13 +53,12 @@ export class Lane {
       this.shown = undefined;
       onChoice();
     };
-    const names = algorithms.map(({ name, title }): [string, string] => [name, `${title} (${name})`]);
     const { ways } = scene;
-    this.algorithmPicker = picker(`${side} algorithm`, ways ? "minor" : "major", names, (algorithm) =>
-      pick({ algorithm }),
-    );
-    this.wayPicker =
-      ways && picker(`${side}: ${ways.label}`, "major", Object.entries(ways.names), (way) => pick({ way }));
+    this.menu = new AlgorithmMenu(`${side} algorithm`, algorithms, (algorithm) => pick({ algorithm }));
+    this.algorithmPicker = picker(ways ? "minor" : "major", this.menu.element);
+    const options = Object.entries(ways?.names ?? {}).map(([value, words]) => el("option", { value }, words));
+    this.wayPicker = ways && picker("major", el("select", { "aria-label": `${side}: ${ways.label}` }, ...options));
+    this.wayPicker?.select.addEventListener("change", () => pick({ way: this.wayPicker?.select.value }));
     const header = el(
       "div",
       { class: "lane-head" },
@@ -108,7 +98,7 @@ export class Lane {
     const { scene, choice, algorithmPicker, wayPicker } = this;
     this.rates = rates;
     this.element.setAttribute("style", this.style);
-    algorithmPicker.select.value = choice.algorithm;
+    this.menu.show(choice.algorithm);
     const { name, title } = this.algorithm;
     const isFirstOfTitle = this.algorithms.find((other) => other.title === title)?.name === name;
     algorithmPicker.words.textContent = isFirstOfTitle ? title : `${title} (${name})`;

@@ -172,7 +172,7 @@ export class LiveView implements View {
       ` ${reason}`,
     );
     this.headline.style.setProperty("--letters", String(verdict.length + reason.length));
-    this.curve.input.ariaValueText = `${clients} ${this.scene.client}s`;
+    this.curve.input.ariaValueText = `${clients} clients`;
     if (this.element.isConnected) this.curve.draw(lines, this.position);
     this.loadFilms();
     this.element.dataset.state = runs.isDone ? "done" : this.films.length > 0 && a && b ? "shown" : "waiting";

@@ -13,7 +13,6 @@ export interface Scene {
   name: "hot_row" | "bank" | "job_queue";
   label: string;
   /** The singular of what the slider counts, and the unit of the throughput. */
-  client: string;
   unit: string;
   choices: [Choice, Choice];
   /** An option of the workload that each lane sets for itself. */
@@ -38,7 +37,6 @@ export const SCENES: [Scene, Scene, Scene] = [
   {
     name: "hot_row",
     label: "Hot row",
-    client: "client",
     unit: "commits/s",
     choices: [{ algorithm: "2pl" }, { algorithm: "occ" }],
     start: 8,
@@ -50,7 +48,6 @@ export const SCENES: [Scene, Scene, Scene] = [
   {
     name: "bank",
     label: "Bank",
-    client: "client",
     unit: "transfers/s",
     choices: [
       { algorithm: "2pl", way: "random" },
@@ -66,7 +63,6 @@ export const SCENES: [Scene, Scene, Scene] = [
   {
     name: "job_queue",
     label: "Job queue",
-    client: "worker",
     unit: "jobs/s",
     choices: [
       { algorithm: "mvcc-rc", way: "for_update" },

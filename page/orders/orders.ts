@@ -1,5 +1,6 @@
 // orders.ts - the view "All orders": what `ccsim explore --fix` finds, as a map of each level beside the cures.
 import { atLevel, scheduleAddress, type ScheduleSetup, setupOf } from "../ui/address";
+import { AlgorithmMenu } from "../ui/algorithm_menu";
 import { button, el, fill } from "../ui/dom";
 import { sqlExamples } from "../runtime/embedded";
 import {
@@ -17,7 +18,7 @@ import { OrdersMap, problemOf } from "./orders_map";
 import { playedSetup, searchSetup } from "./orders_setup";
 import { capital, faultsOf, headline, tally } from "./orders_words";
 import type { JobWorker } from "../runtime/runner";
-import { menuName, type Simulator } from "../runtime/simulator";
+import type { Simulator } from "../runtime/simulator";
 import type { View } from "../ui/view";
 
 type Entry = "orders" | "cures";
@@ -36,8 +37,8 @@ const exampleOf = (file: string) => setupOf(sqlExamples.find(({ name }) => name 
 export class OrdersView implements View {
   readonly element: HTMLElement;
   readonly chooser = el("select", { "aria-label": "Example" });
-  private readonly databases = el("select", { "aria-label": "Database or algorithm" });
-  private setup = setupOf("");
+  private readonly databases: AlgorithmMenu;
+  setup = setupOf("");
   private readonly title = el("h1", { "aria-live": "polite" });
   private readonly map = new OrdersMap();
   private readonly change = el("div", { class: "change card", hidden: true });
@@ -63,8 +64,8 @@ export class OrdersView implements View {
     this.chooser.addEventListener("change", () => {
       go(exampleOf(this.chooser.value));
     });
-    this.databases.addEventListener("change", () => {
-      go({ ...setupOf(this.setup.text), algorithms: [this.databases.value] });
+    this.databases = new AlgorithmMenu("Database or algorithm", [], (name) => {
+      go({ ...setupOf(this.setup.text), algorithms: [name] });
     });
     this.element = el(
       "div",
@@ -79,7 +80,7 @@ export class OrdersView implements View {
           { class: "cures" },
           el("h2", {}, "What does a fix cost? ", el("span", {}, "transactions/s")),
           this.fixes,
-          el("div", { class: "foot" }, this.databases, this.load, this.edit),
+          el("div", { class: "foot" }, this.databases.element, this.load, this.edit),
         ),
       ),
     );
@@ -102,11 +103,7 @@ export class OrdersView implements View {
     const offered = simulator.algorithms.filter(
       ({ name, levels }) => !isSql || levels.length > 0 || name === algorithm,
     );
-    offer(
-      this.databases,
-      offered.map((each) => [each.name, menuName(each)]),
-      algorithm,
-    );
+    this.databases.show(algorithm, offered);
     this.edit.textContent = isSql ? "Edit the SQL" : "Edit the schedule";
     this.walks = WALKS;
     void this.begin();

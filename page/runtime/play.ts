@@ -8,8 +8,6 @@ export type Ending = "commit" | "rollback" | "abort";
 export interface ProgramStep {
   op: string;
   transaction: number;
-  /** "sets seat to 0" */
-  words: string;
   /** With --sql. */
   sql?: string;
 }
@@ -23,6 +21,8 @@ export interface PlayEvent {
   step?: number;
   transaction?: number;
   outcome?: Outcome;
+  /** Why the step was refused: "deadlock", "wounded". */
+  reason?: string;
   /** A few words for the step's cell: "seat = 0", "waits for T1", "refused". */
   result?: string;
   /** What happened, in whole sentences. For a refusal, they include the cause. */
@@ -47,6 +47,11 @@ export interface Span {
 export interface Lock {
   /** The resource: "x", "gap before y", "table". */
   on: string;
+  /** null: the end of the table, or more than a row. */
+  row: string | null;
+  gap: boolean;
+  table?: string;
+  site?: string;
   transaction: number;
   mode: string;
   granted: boolean;
@@ -66,6 +71,7 @@ export interface Version {
 export interface States {
   /** The number of events whose states were recorded. It is below `events.length` only for huge schedules. */
   recorded: number;
+  waits: ({ transaction: number; for: number } & Span)[];
   /** By resource, in queue order. */
   locks: (Lock & Span)[];
   /** By row, oldest first. */
@@ -76,7 +82,8 @@ export interface States {
 export interface Conflict {
   from: number;
   to: number;
-
+  kind: "ww" | "wr" | "rw";
+  row: string;
   /** The step of `from` and the step of `to`. */
   ops: [string, string];
   sentence: string;
@@ -104,6 +111,17 @@ export interface Play {
   conflicts: Conflict[];
   /** The verdict in whole sentences. */
   conclusion: string;
+}
+
+/** What the page knows about a schedule besides its play. */
+export interface Outline {
+  rows: { name: string; id: number; table: string | null; site: string; parent: string | null }[];
+  /** The player invents the value of a write such as w1(x). `mode` is that of a lock request. */
+  steps: { invents: boolean; inserts: boolean; row: string | null; mode: string | null }[];
+  /** The contents of the rows matter: a step has a value, searches, inserts, deletes or returns to a savepoint. */
+  hasValues: boolean;
+  hasLocks: boolean;
+  hasValidation: boolean;
 }
 
 /** The entries that hold after an event, in display order. Event -1 is the start. */

@@ -1,6 +1,6 @@
 // simulator.ts - the simulator as the views see it: it plays schedules and opens experiments. It uses no DOM.
 import { Instance, messageOf } from "./instance";
-import type { Play } from "./play";
+import type { Outline, Play } from "./play";
 import { Experiment, type Facts, type JobWorker, type StartWorker } from "./runner";
 import type { SqlAnswer } from "./sql";
 
@@ -23,9 +23,6 @@ export interface Algorithm {
   options: string[];
 }
 
-/** The name in a menu. A product needs only its title. */
-export const menuName = ({ name, title, levels }: Algorithm) => (levels.length > 0 ? title : `${title} (${name})`);
-
 /** Lines and columns count from 1. Line 0 is the whole input, and column 0 is the whole line. */
 export interface Mistake {
   line: number;
@@ -39,6 +36,9 @@ export interface Played {
   warnings: Mistake[];
   schedules: {
     line: number;
+    outline: Outline;
+    /** The option `victim` of the first algorithm. */
+    victimRule: string | null;
     /** The output of `ccsim play --json --sql` for each algorithm that can run the schedule. */
     plays: Play[];
     /** The other algorithms, each with the step that it does not support. */
@@ -127,9 +127,12 @@ export class Simulator {
 
   /** The label of a column on an axis: "response time, 99th percentile (ms)" for response_p99_ms. */
   label(column: string, workload: string): string {
-    return this.instance.call("label", column, workload) as string;
+    return withClients(this.instance.call("label", column, workload) as string);
   }
 }
+
+/** A config calls its clients terminals. The page has one word for them. */
+const withClients = (words: string) => words.replace(/(?<![\w.])terminal(?=s?\b)/g, "client");
 
 function failure(error: unknown): Mistake {
   return { line: 0, column: 0, sentence: messageOf(error) };

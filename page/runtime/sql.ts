@@ -5,7 +5,6 @@ export type Verb = "select" | "update" | "delete" | "insert" | "commit" | "rollb
 
 export interface SqlStatement {
   text: string;
-  gset: string | null;
   verb: Verb;
   line: number;
   column: number;
@@ -50,8 +49,24 @@ export interface SqlLock {
   /** "the gap before id = 5 in orders" */
   on: string;
   waits: boolean;
-  /** It covers a whole table. */
-  whole: boolean;
+}
+
+/** An index with a locked gap. A key has a value for each column. */
+export interface Index {
+  table: string;
+  columns: string[];
+  /** The number of entries. */
+  size: number;
+  /** Each is on the entry number `place`, or on the gap before it. `before` is the key of the previous entry. */
+  locks: {
+    session: number;
+    place: number;
+    gap: boolean;
+    waits: boolean;
+    entry: string[];
+    before: string[];
+    inserts: string[] | null;
+  }[];
 }
 
 export interface SqlVersion {
@@ -66,7 +81,10 @@ export interface SqlVersion {
 export interface SqlGame {
   play: SqlPlay;
   sessions: { name: string; statements: SqlStatement[] }[];
-  invariants: string[];
+  invariants: { name: string; query: string; line: number }[];
+  index: Index | null;
+  /** The option `victim`. */
+  victimRule: string | null;
   /** For each step. `first` is the first row of its result. An ignored step follows the end of its transaction. */
   details: { verb: Verb; first: string[]; ignored: boolean; rollsBack: boolean; staysOpen: boolean }[];
   tables: { name: string; columns: string[]; rows: { versions: SqlVersion[]; locks: SqlLock[] }[]; omitted: number }[];
@@ -78,8 +96,8 @@ export interface SqlGame {
   conflicts: { from: number; to: number; first: number; second: number; range: boolean }[];
   /** The sessions of the cycle that the certifier has found. Each must precede the next. */
   cycle: number[];
-  /** The steps of each deadlock. Each waits for the next. */
-  deadlocks: number[][];
+  /** The waits of each deadlock. Each waits for the next. */
+  deadlocks: { step: number; on: string; isQueued: boolean }[][];
   /** "yes", or "no: write skew (T1, T2)" */
   verdict: string;
 }

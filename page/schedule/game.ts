@@ -7,8 +7,10 @@ import { readNotation } from "./scene_notation";
 import { readSql } from "./scene_sql";
 
 const NOTATION_ALGORITHMS = ["2pl", "postgres-rc", "si", "ssi", "occ"];
+const LOCK_ALGORITHMS = ["2pl", "wait-die", "wound-wait", "no-wait"];
+const VALIDATION_ALGORITHMS = ["occ-parallel", "occ", "occ-forward"];
 const SQL_ALGORITHMS = ["postgres", "mysql", "sqlserver", "oracle"];
-/** Algorithms that differ only in their fixed level. The level switch moves within such a family. */
+/** Algorithms that differ only in their fixed level. The level menu moves within such a family. */
 const FAMILIES: Record<string, string>[] = [
   { read_committed: "postgres-rc", repeatable_read: "postgres-rr", serializable: "postgres-ser" },
   {
@@ -49,6 +51,8 @@ export class Game {
   order: number[] = [];
   /** The number of leading clicks that followed the order of the text. */
   private followed = 0;
+  /** The algorithms for a text that names none. */
+  private defaults: string[] = [];
 
   /** The game keeps `setup` up to date. Call `load` after a change of its text, algorithms, options or index. */
   constructor(
@@ -62,8 +66,7 @@ export class Game {
   get compared(): string[] {
     const { algorithms, text } = this.setup;
     const named = algorithms.length > 0 ? algorithms : parseLesson(text).algorithms;
-    const defaults = this.isSql ? [this.simulator.sqlAlgorithm(text) ?? "", ...SQL_ALGORITHMS] : NOTATION_ALGORITHMS;
-    return [...new Set(named.length > 1 ? named : [...named, ...defaults])];
+    return [...new Set(named.length > 1 ? named : [...named, ...this.defaults])];
   }
 
   get levels(): string[] {
@@ -99,12 +102,16 @@ export class Game {
   /** Reads the text again, and replays the clicks that still fit. */
   load(): void {
     const { setup, simulator } = this;
-    this.isSql = simulator.sqlAlgorithm(setup.text) !== null;
-    this.algorithm = this.compared[0] ?? "";
+    const product = simulator.sqlAlgorithm(setup.text);
+    this.isSql = product !== null;
     const book = this.isSql ? undefined : simulator.play(setup.text, []);
     this.lines = book?.schedules.map(({ line }) => line) ?? [];
     this.warnings = book?.warnings ?? [];
     if (this.lines.length > 0) setup.index = Math.min(setup.index, this.lines.length - 1);
+    const { hasLocks, hasValidation } = book?.schedules[setup.index]?.outline ?? {};
+    const fitting = hasLocks ? LOCK_ALGORITHMS : hasValidation ? VALIDATION_ALGORITHMS : NOTATION_ALGORITHMS;
+    this.defaults = product ? [product, ...SQL_ALGORITHMS] : fitting;
+    this.algorithm = this.compared[0] ?? "";
     const script = this.read(this.algorithm);
     if (Array.isArray(script)) {
       this.script = this.scene = undefined;

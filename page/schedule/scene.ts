@@ -1,8 +1,18 @@
 // scene.ts - what the view draws after some clicks. scene_sql.ts and scene_notation.ts build it from a play.
 import type { Mistake } from "../runtime/simulator";
+import type { Index } from "../runtime/sql";
 
 /** What one click sends. A minor line, such as BEGIN, goes with the statement that counts. */
-export type Turn = { text: string; isMinor: boolean }[];
+export type Turn = {
+  text: string;
+  isMinor: boolean;
+  /** A condition, in words. */
+  isProse?: boolean;
+  /** The number of conditions around the line. */
+  depth?: number;
+  /** The step in a column of its transaction: "r(x)". */
+  short?: string;
+}[];
 
 /** An entry of the timeline. A turn that waits has one for the wait and one for its end. */
 export interface Mark {
@@ -12,15 +22,19 @@ export interface Mark {
   /** "sees 1" */
   brief: string;
   sentence?: string;
+  /** The server's code of an error. */
+  code?: string;
   ends?: "commit" | "rollback" | "abort";
 }
 
 export interface Lock {
   session: number;
-  /** "a shared lock" */
+  /** "S" or "shared" */
   mode: string;
   on: string;
   waits: boolean;
+  /** The latest click has caused it. */
+  isFresh?: boolean;
 }
 
 export interface Version {
@@ -37,6 +51,8 @@ export interface Table {
   columns: string[];
   rows: { versions: Version[]; locks: Lock[] }[];
   omitted: number;
+  /** A broken invariant reads it. */
+  isGuilty?: boolean;
 }
 
 /** Two marks. The transaction `first` must precede the transaction `second`. */
@@ -45,6 +61,17 @@ export interface Arrow {
   to: number;
   first: number;
   second: number;
+  row?: string;
+  /** For the precedence graph: the mark with which the conflict arose, and its reason. */
+  since?: number;
+  sentence?: string;
+}
+
+export interface Deadlock {
+  /** The number of marks before it was found. */
+  at: number;
+  /** Each waits for the next: for its lock, or behind its request if `isQueued` is set. */
+  waits: { session: number; turn: number; on: string; isQueued: boolean }[];
 }
 
 export interface Scene {
@@ -54,15 +81,19 @@ export interface Scene {
   /** What the latest click has caused. */
   sentences: string[];
   tables: Table[];
-  /** The locks that belong to no row of `tables`. */
+  /** The lock table, in queue order. Without lock steps, it has only what is contested and is no row of `tables`. */
   locks: Lock[];
+  index: Index | null;
   /** What else the algorithm keeps: "x: R-TS=1, W-TS=2". */
   bookkeeping: string[];
   invariants: string[];
   broken: string[];
   conflicts: Arrow[];
-  /** The marks of each deadlock. Each waits for the next. */
-  deadlocks: number[][];
+  deadlocks: Deadlock[];
+  /** The option `victim`. */
+  victimRule: string | null;
+  /** The run is serializable if the remaining turns follow as written. Only for the short notation. */
+  endsWell?: boolean;
   /** As an option's value: "read_committed". */
   level: string;
   /** These describe the committed transactions. In the short notation, they are known only at the end. */
@@ -76,9 +107,15 @@ export interface Scene {
 
 /** A text that has been read under one algorithm. */
 export interface Script {
-  sessions: { name: string; turns: Turn[] }[];
+  sessions: { name: string; turns: Turn[]; hasAddedCommit?: boolean }[];
   /** The session of each turn, in the order of the text. */
   written: number[];
+  /** A schedule without values, or with lock steps, is one table of steps beside this picture. */
+  sheet?: "graph" | "locks";
+  /** The rows of the lock table, each below its parent. */
+  tree?: { name: string; depth: number }[];
+  /** The comment `-- broken:` of each invariant that has one. */
+  verdicts?: Map<string, string>;
   /** With `isWritten`, `order` is the start of `written`, and is played exactly as `ccsim play` plays the text. */
   play(order: number[], isWritten: boolean): Scene | Mistake[];
 }
@@ -86,6 +123,17 @@ export interface Script {
 export function count<T>(items: readonly T[], test: (item: T) => boolean): number {
   return items.filter(test).length;
 }
+
+/** The locks on each resource that has a waiter. */
+export function contested(locks: Lock[]): Lock[] {
+  const wanted = new Set(locks.flatMap(({ on, waits }) => (waits ? on : [])));
+  return locks.filter(({ on }) => wanted.has(on));
+}
+
+export const nameOf = ({ sessions }: Script, session: number | undefined) => sessions[session ?? -1]?.name ?? "";
+
+/** "A, B, and C" */
+export const listed = (items: string[]) => new Intl.ListFormat("en").format(items);
 
 export function sentTurns(order: readonly number[], session: number): number {
   return count(order, (each) => each === session);

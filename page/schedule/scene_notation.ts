@@ -2,21 +2,64 @@
 //
 // Some algorithms look ahead, so the simulator always plays all steps: first the clicked ones, then the others.
 // A scene ends before the first event of a step that has not been clicked.
-import { after, type Play, type PlayEvent, type ProgramStep, type Step } from "../runtime/play";
+import { after, type Outline, type Play, type PlayEvent, type ProgramStep, type Step } from "../runtime/play";
 import type { Mistake, Played, Simulator } from "../runtime/simulator";
 import { levelValue } from "../ui/address";
-import { canRun, remainder, type Lock, type Mark, type Scene, type Script, type Table } from "./scene";
+import {
+  canRun,
+  contested,
+  remainder,
+  type Arrow,
+  type Lock,
+  type Mark,
+  type Scene,
+  type Script,
+  type Table,
+} from "./scene";
+import { precedence } from "./scene_graph";
+import { deadlockWaits, indexOf, treeOf, waitSentence, type SessionOf } from "./scene_locks";
 
-const MODES: Record<string, string> = {
-  S: "a shared",
-  X: "an exclusive",
-  U: "an update",
-  IS: "an intention shared",
-  IX: "an intention exclusive",
-  SIX: "a shared and intention exclusive",
-};
+type Run = Played["schedules"][0] & { play: Play };
 
-type SessionOf = (transaction: number) => number;
+/** The writer of each value that the player has invented, by "x = 101". */
+function inventions({ play, outline }: Run): Map<string, string> {
+  const writes = play.events.filter(({ step = -1 }) => outline.steps[step]?.invents);
+  return new Map(
+    writes.flatMap(({ wrote = [], transaction = 0 }) =>
+      wrote.map(([row, value]) => [`${row} = ${value ?? ""}`, `T${transaction}`] as const),
+    ),
+  );
+}
+
+/** Names the writer instead of an invented value. In a schedule without values, any other value is the initial one. */
+function withoutInventions(words: string, { rows, hasValues }: Outline, invented: Map<string, string>): string {
+  return words.replace(/([^\s,]+) = -?\d+/g, (pair, row: string) => {
+    const writer = invented.get(pair);
+    if (writer) return `${writer}’s ${row}`;
+    return hasValues || !rows.some(({ name }) => name === row) ? pair : `the initial ${row}`;
+  });
+}
+
+function reworded(run: Run, event: PlayEvent, index: number, invented: Map<string, string>): PlayEvent {
+  const { play, outline } = run;
+  const { step = -1, wrote = [], result = "" } = event;
+  if (outline.steps[step]?.invents && wrote.length > 0)
+    return {
+      ...event,
+      result: `writes ${wrote.map(([row]) => row).join(", ")}`,
+      sentence: event.sentence.replace(`: ${result}`, ""),
+    };
+  if (
+    event.outcome === "wait" &&
+    event.kind !== "put_off" &&
+    outline.hasLocks &&
+    play.events[index + 1]?.reason !== "wounded"
+  )
+    return { ...event, sentence: waitSentence(play, index) ?? event.sentence };
+  if (event.outcome !== "ok") return event;
+  const plain = withoutInventions(result, outline, invented);
+  return { ...event, result: plain, sentence: event.sentence.replace(result, () => plain) };
+}
 
 function markOf(play: Play, event: PlayEvent, sessionOf: SessionOf): Mark | undefined {
   const { kind, step = event.during + 1, transaction, outcome, ends, result = "" } = event;
@@ -31,7 +74,7 @@ function markOf(play: Play, event: PlayEvent, sessionOf: SessionOf): Mark | unde
   if (ends) return { session, turn, kind: "done", brief: ends === "commit" ? "commits" : "rolls back", ends };
   const brief = result.replaceAll(" = ", "=");
   if (event.wrote?.length) return { session, turn, kind: "done", brief: brief.includes("=") ? `sets ${brief}` : brief };
-  const reads = play.steps[step]?.rows && brief.includes("=");
+  const reads = play.steps[step]?.rows?.length;
   return reads ? { session, turn, kind: "reads", brief: `sees ${brief}` } : { session, turn, kind: "done", brief };
 }
 
@@ -51,7 +94,15 @@ function shownEvents(play: Play, script: Script, order: number[], sessionOf: Ses
   return end < 0 ? play.events : play.events.slice(0, end);
 }
 
-function stateOf(play: Play, events: PlayEvent[], sessionOf: SessionOf): Pick<Scene, "tables" | "locks"> {
+/** `first` is the first event of the latest click. */
+function stateOf(
+  run: Run,
+  events: PlayEvent[],
+  first: number,
+  sessionOf: SessionOf,
+): Pick<Scene, "tables" | "locks" | "index"> {
+  const { play, outline } = run;
+  const invented = inventions(run);
   const now = Math.min(events.length, play.states.recorded) - 1;
   const reads = events.flatMap(({ step = -1, transaction = 0, outcome }) =>
     outcome === "ok" ? (play.steps[step]?.rows ?? []).map(([row, value]) => ({ row, value, transaction })) : [],
@@ -61,60 +112,89 @@ function stateOf(play: Play, events: PlayEvent[], sessionOf: SessionOf): Pick<Sc
     const readers = reads.filter((read) => read.row === row && read.value === value);
     if (!rows.has(row)) rows.set(row, { versions: [], locks: [] });
     rows.get(row)?.versions.push({
-      cells: value === null ? null : [row, String(value)],
+      cells: value === null ? null : [row, invented.get(`${row} = ${value}`)?.concat("’s") ?? String(value)],
       writer: writer === null ? undefined : sessionOf(writer),
       state: state === "uncommitted" ? "not committed" : state,
       seenBy: [...new Set(readers.map(({ transaction }) => sessionOf(transaction)))],
     });
   }
   const locks: Lock[] = [];
-  for (const { on, transaction, mode, granted } of after(play.states.locks, now)) {
-    const lock = { session: sessionOf(transaction), mode: `${MODES[mode] ?? `the ${mode}`} lock`, on, waits: !granted };
-    (rows.get(on)?.locks ?? locks).push(lock);
+  const key = ({ on, transaction, mode, granted }: Play["states"]["locks"][0]) =>
+    [on, transaction, mode, granted].join();
+  const older = new Set(after(play.states.locks, first - 1).map(key));
+  for (const held of after(play.states.locks, now).filter(({ mode }) => !mode.includes("SIREAD"))) {
+    const { on, transaction, mode, granted } = held;
+    const lock = { session: sessionOf(transaction), mode, on, waits: !granted, isFresh: !older.has(key(held)) };
+    (outline.hasLocks ? locks : (rows.get(on)?.locks ?? locks)).push(lock);
   }
-  return { tables: [{ name: "", columns: ["row", "value"], rows: [...rows.values()], omitted: 0 }], locks };
+  return {
+    tables: [{ name: "", columns: ["row", "value"], rows: [...rows.values()], omitted: 0 }],
+    locks: outline.hasLocks ? locks : contested(locks),
+    index: indexOf(play, outline, now, sessionOf),
+  };
+}
+
+/** The edges of the verdict. The judge may spell a step differently, so its row finds it too. `events` has the event of each mark. */
+function judgedConflicts({ conflicts, program, steps }: Play, events: PlayEvent[]): Arrow[] {
+  const markAt = (transaction: number, op: string, row: string, writes: boolean) => {
+    const fits = events.map(({ step = -1, wrote, ...event }): number => {
+      if (event.transaction !== transaction || event.outcome !== "ok") return 0;
+      const rows = (writes ? wrote : (steps[step]?.rows ?? wrote)) ?? [];
+      return program[step]?.op === op ? 3 : rows.some(([name]) => name === row) ? 2 : 1;
+    });
+    return fits.lastIndexOf(Math.max(...fits));
+  };
+  return conflicts.map(({ from, to, ops, row, kind }) => ({
+    from: markAt(from, ops[0], row, kind !== "rw"),
+    to: markAt(to, ops[1], row, kind !== "wr"),
+    first: from,
+    second: to,
+  }));
 }
 
 function sqlLine({ transaction, sql = "" }: ProgramStep, step: Step | undefined): string {
   return `T${transaction}: ${sql}${step?.error_text ? ` -- ${step.error_text}` : ""}`;
 }
 
-function sceneOf(play: Play, script: Script, order: number[], sessionOf: SessionOf): Scene {
-  const events = shownEvents(play, script, order, sessionOf);
+function sceneOf(run: Run, script: Script, order: number[], sessionOf: SessionOf): Scene {
+  const { play, outline, victimRule } = run;
+  const invented = inventions(run);
+  const events = shownEvents(play, script, order, sessionOf).map((event, i) => reworded(run, event, i, invented));
   const isOver = order.length === script.written.length;
   const marked = events.flatMap((event, index) => {
     const mark = markOf(play, event, sessionOf);
-    return mark ? [{ mark: { ...mark, sentence: event.sentence }, index, op: play.program[event.step ?? -1]?.op }] : [];
+    return mark ? [{ mark: { ...mark, sentence: event.sentence }, index, event }] : [];
   });
   const marks = marked.map(({ mark }) => mark);
   const first = Math.max(
     0,
     events.findIndex(({ during }) => during >= order.length - 1),
   );
-  const markAt = (op: string) => marked.map((each) => each.mark.kind !== "skipped" && each.op).lastIndexOf(op);
-  // The request that closes a cycle may get its mark only after the deadlock.
-  const waiterAt = (index: number, session: number) => {
-    const own = marked.filter(({ mark }) => mark.session === session);
-    const earlier = own.filter((each) => each.index < index).at(-1);
-    const waiter = earlier?.mark.kind === "waits" ? earlier : own.find((each) => each.index > index);
-    return waiter ? marked.indexOf(waiter) : [];
-  };
+  const marksBefore = (end: number) => marked.filter(({ index }) => index < end).length;
   return {
     marks,
-    fresh: marked.filter(({ index }) => index < first).length,
+    fresh: marksBefore(first),
     sentences: events
       .slice(first)
       .flatMap(({ step = -1, sentence, remarks = [] }) => (step < order.length ? [sentence, ...remarks] : [])),
-    ...stateOf(play, events, sessionOf),
+    ...stateOf(run, events, first, sessionOf),
     bookkeeping: events.at(-1)?.state ?? [],
     invariants: [],
     broken: [],
-    conflicts: (isOver ? play.conflicts : [])
-      .map(({ from, to, ops }) => ({ from: markAt(ops[0]), to: markAt(ops[1]), first: from, second: to }))
-      .filter(({ from, to }) => from >= 0 && to >= 0),
+    conflicts:
+      script.sheet === "graph"
+        ? precedence(play, marked)
+        : isOver
+          ? judgedConflicts(
+              play,
+              marked.map(({ event }) => event),
+            )
+          : [],
     deadlocks: events.flatMap(({ cycle }, index) =>
-      cycle ? [cycle.flatMap((transaction) => waiterAt(index, sessionOf(transaction)))] : [],
+      cycle ? { at: marksBefore(index), waits: deadlockWaits(play, outline, index, sessionOf) } : [],
     ),
+    victimRule,
+    endsWell: play.verdict?.serializable !== false,
     level: levelValue(play.level ?? ""),
     serializable: isOver ? (play.verdict?.serializable ?? null) : null,
     verdict: play.conclusion,
@@ -124,13 +204,20 @@ function sceneOf(play: Play, script: Script, order: number[], sessionOf: Session
       ...[...play.depends_on, ...play.caveats].map(({ message }) => message),
     ],
     final: Object.entries(play.final)
-      .map(([name, value]) => `${name}\u00a0=\u00a0${value}`)
+      .map(([name, value]) => withoutInventions(`${name} = ${value}`, outline, invented).replaceAll(" ", "\u00a0"))
       .join(", "),
   };
 }
 
-function playOf({ schedules: [schedule], mistakes }: Played): Play | Mistake[] {
-  return schedule ? (schedule.plays[0] ?? schedule.unsupported) : mistakes;
+function runOf({ schedules: [schedule], mistakes }: Played): Run | Mistake[] {
+  const play = schedule?.plays[0];
+  return play ? { ...schedule, play } : (schedule?.unsupported ?? mistakes);
+}
+
+/** A step without the number of its transaction. A lock request has the name of its mode, as in the lock table. */
+function shortOf(op: string, mode?: string | null): string {
+  const short = op.replace(/^(\D+)\d+/, mode ?? "$1");
+  return { b: "begin", c: "commit", a: "abort", v: "validate" }[short] ?? short;
 }
 
 export function readNotation(
@@ -140,27 +227,31 @@ export function readNotation(
   options: string[],
   index: number,
 ): Script | Mistake[] {
-  const written = playOf(simulator.play(text, [algorithm], options, index));
+  const written = runOf(simulator.play(text, [algorithm], options, index));
   if (Array.isArray(written)) return written;
-  const numbers = [...new Set(written.program.map(({ transaction }) => transaction))].sort((a, b) => a - b);
+  const {
+    outline,
+    play: { program },
+  } = written;
+  const numbers = [...new Set(program.map(({ transaction }) => transaction))].sort((a, b) => a - b);
   const sessionOf = (transaction: number) => numbers.indexOf(transaction);
   const script: Script = {
     sessions: numbers.map((number) => ({
       name: `T${number}`,
-      turns: written.program
-        .filter(({ transaction }) => transaction === number)
-        .map(({ op, words }) => [
-          { text: op, isMinor: false },
-          { text: words, isMinor: true },
-        ]),
+      turns: program.flatMap(({ op, transaction }, step) =>
+        transaction === number ? [[{ text: op, isMinor: false, short: shortOf(op, outline.steps[step]?.mode) }]] : [],
+      ),
+      hasAddedCommit: program.slice(outline.steps.length).some(({ transaction }) => transaction === number),
     })),
-    written: written.program.map(({ transaction }) => sessionOf(transaction)),
+    sheet: outline.hasLocks ? "locks" : outline.hasValues ? undefined : "graph",
+    tree: outline.hasLocks ? treeOf(outline) : undefined,
+    written: program.map(({ transaction }) => sessionOf(transaction)),
     play(order) {
       const whole = [...order, ...remainder(script, order)];
       const transactions = whole.map((session) => numbers[session] ?? 0);
       const isWritten = whole.join() === script.written.join();
-      const play = isWritten ? written : playOf(simulator.play(text, [algorithm], options, index, transactions));
-      return Array.isArray(play) ? play : sceneOf(play, script, order, sessionOf);
+      const run = isWritten ? written : runOf(simulator.play(text, [algorithm], options, index, transactions));
+      return Array.isArray(run) ? run : sceneOf(run, script, order, sessionOf);
     },
   };
   return script;

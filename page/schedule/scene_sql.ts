@@ -3,22 +3,18 @@ import type { Mistake, Simulator } from "../runtime/simulator";
 import type { SqlEvent, SqlGame, SqlLock, SqlStatement } from "../runtime/sql";
 import { levelValue } from "../ui/address";
 import {
+  contested,
   findCycle,
   latestConflicts,
   type Arrow,
+  type Deadlock,
   type Lock,
   type Mark,
   type Scene,
   type Script,
   type Table,
+  type Turn,
 } from "./scene";
-
-/** Every statement takes such a lock on its table. It is shown only while a session waits for that table. */
-const ROUTINE_LOCK = /intention|ACCESS SHARE|ROW (SHARE|EXCLUSIVE)|SHARED.(READ|WRITE)|Sch-S/;
-const PLAIN_MODES: [RegExp, string][] = [
-  [/^an? (NO KEY )?UPDATE lock$/, "a write lock"],
-  [/SIREAD/, "a read mark"],
-];
 
 function turnsOf(statements: SqlStatement[]): SqlStatement[][] {
   const turns: SqlStatement[][] = [[]];
@@ -32,6 +28,23 @@ function turnsOf(statements: SqlStatement[]): SqlStatement[][] {
 /** The statement that counts in a turn. */
 function mainOf(turn: SqlStatement[]): SqlStatement | undefined {
   return turn.filter(({ verb }) => verb !== "client").at(-1) ?? turn.at(-1);
+}
+
+/** Shows the commands of psql as prose, and indents what a condition guards. */
+function displayed(turns: SqlStatement[][]): Turn[] {
+  let depth = 0;
+  return turns.map((turn) =>
+    turn.flatMap((each): Turn => {
+      const isMinor = each !== mainOf(turn);
+      const [, command, test = ""] = /^\\(if|elif|else|endif)\b\s*(.*)/s.exec(each.text) ?? [];
+      if (!command) return [{ text: each.verb === "client" ? each.text : `${each.text};`, isMinor, depth }];
+      if (command !== "if") depth--;
+      if (command === "endif") return [];
+      const lead = command === "if" ? "only if " : command === "elif" ? "or else, if " : "otherwise";
+      const text = `${lead}${test.replace(/('[^']*'|::)|:(?=\w)/g, "$1")}:`;
+      return [{ text, isMinor, isProse: true, depth: depth++ }];
+    }),
+  );
 }
 
 /** The session and the turn of each step. */
@@ -75,15 +88,15 @@ function outcomeOf(game: SqlGame, number: number): Pick<Mark, "kind" | "brief" |
   const ends = staysOpen || verb === "client" || verb === "other" ? undefined : "commit";
   if (step.count === null && step.rows && verb === "select") {
     const seen = step.rows.length === 1 && first.length <= 2 ? first.join(", ") : rowCount(step.rows.length);
-    return { kind: "reads", brief: `sees ${seen}`, ends };
+    return { kind: "reads", brief: step.rows.length > 0 ? `sees ${seen}` : "no row", ends };
   }
   if (step.count === null) return { kind: "done", brief: "done", ends };
   const cells = changedCells(game, number);
   const value = verb === "update" && cells.length === 1 ? cells[0]?.value : undefined;
-  const rows = step.count === 1 && verb !== "update" ? " a row" : ` ${rowCount(step.count)}`;
+  const rows = step.count === 1 && verb !== "update" ? "" : ` ${rowCount(step.count)}`;
   return {
     kind: "done",
-    brief: value === undefined ? `${verb === "insert" ? "add" : verb}s${rows}` : `sets ${value}`,
+    brief: value === undefined ? `${verb}s${rows}` : `sets ${value}`,
     ends,
   };
 }
@@ -100,20 +113,16 @@ function deed(game: SqlGame, number: number, { brief, kind }: Mark): string {
   const values = game.details[number]?.first.map((value, column) => `${columns?.[column] ?? ""} = ${value}`) ?? [];
   if (kind === "reads" && rows?.length === 1) return `sees ${values.slice(0, 5).join(", ")}`;
   if (cell && brief.startsWith("sets")) return `sets ${cell.column} to ${cell.value}`;
-  if (cell && brief.startsWith("adds")) return `${brief} to ${cell.table}`;
-  return brief === "done" ? "runs the statement" : brief;
+  const words =
+    { done: "runs the statement", "no row": "finds no row", inserts: "inserts a row", deletes: "deletes a row" }[
+      brief
+    ] ?? brief;
+  return cell && brief.startsWith("inserts") ? `${words} into ${cell.table}` : words;
 }
 
 function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): string | undefined {
   const step = game.play.steps[event.step ?? -1];
-  if (event.kind === "broken") return undefined;
-  if (event.kind === "deadlock") {
-    const [, ...names] = event.sentence.split(/: | -> /);
-    return `Deadlock: ${names
-      .slice(1)
-      .map((name, i) => `${names[i] ?? ""} waits for ${name}`)
-      .join(", and ")}.`;
-  }
+  if (event.kind === "broken" || event.kind === "deadlock") return undefined;
   if (!step) return tidy(event.sentence.charAt(0).toUpperCase() + event.sentence.slice(1));
   if (event.kind === "put off") return `${step.session} still waits, so the statement is put off.`;
   if (!mark) return undefined;
@@ -125,22 +134,33 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
   return `${step.session} ${event.kind === "resumed" ? "goes on and " : ""}${deed(game, event.step ?? -1, mark)}.${ending}`;
 }
 
-function lockOf({ session, mode, on, waits }: SqlLock): Lock {
-  return { session, on, waits, mode: PLAIN_MODES.find(([pattern]) => pattern.test(mode))?.[1] ?? mode };
+/** A read mark of SERIALIZABLE is left out, because it blocks nothing. */
+function locksOf(locks: SqlLock[]): Lock[] {
+  return locks
+    .filter(({ mode }) => !mode.includes("SIREAD"))
+    .map((lock) => ({ ...lock, on: lock.on.replace(/^the /, ""), mode: lock.mode.replace(/^an? | lock$/g, "") }));
 }
 
-function otherLocks({ locks }: SqlGame): Lock[] {
-  const isRoutine = ({ whole, mode, on }: SqlLock) =>
-    whole ? ROUTINE_LOCK.test(mode) || /SIREAD.*index/.test(mode) : on.startsWith("the entry");
-  return locks.filter((lock) => !isRoutine(lock) || locks.some(({ on, waits }) => waits && on === lock.on)).map(lockOf);
+/** The names of the locks, without the table or index if all have the same. A text is a name without its column. */
+function shortNames(names: string[]): string[] {
+  const parts = names.map((name) => /^the (?:row |entry )?(.* = .*) (?:of|in) (.*)$/s.exec(name));
+  const isShared = parts.every((part) => part?.[2] === parts[0]?.[2]);
+  return parts.map((part, i) => {
+    const key = part?.[1]?.replace(/\w+ = (?=')/g, "").replace(/^(gap before )\w+ = /, "$1");
+    if (key === undefined) return names[i]?.replace(/^the /, "") ?? "";
+    return isShared ? key : `${part?.[2]?.replace("the index ", "") ?? ""}: ${key}`;
+  });
 }
 
 function tablesOf(game: SqlGame, sessionOf: (step: number | null) => number | undefined): Table[] {
   const isQuery = (step: number | null) => game.details[step ?? -1]?.verb === "select";
+  const rules = game.invariants.filter(({ name }) => game.play.broken.includes(name));
+  const words = rules.flatMap(({ query }) => query.toLowerCase().split(/[^\p{L}\p{N}_$]+/u));
   return game.tables.map((table) => ({
     ...table,
+    isGuilty: words.includes(table.name.toLowerCase()),
     rows: table.rows.map(({ versions, locks }) => ({
-      locks: locks.map(lockOf),
+      locks: locksOf(locks),
       versions: versions.map(({ cells, writer, committed, readers }) => ({
         cells,
         writer: sessionOf(writer),
@@ -194,6 +214,7 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
   const marksOf = play.steps.map((): number[] => []);
   const clicked = places.filter((place) => place?.session === order.at(-1)).at(-1);
   const sentences = [];
+  const deadlocks: Deadlock[] = [];
   let fresh: number | undefined;
   for (const event of play.events) {
     const step = event.step ?? -1;
@@ -202,8 +223,19 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
     if (place && (event.kind === "waits" || event.kind === "pauses")) {
       mark = { ...place, kind: "waits", brief: event.kind };
     } else if (place && (event.kind === "done" || event.kind === "resumed")) {
-      mark = { ...place, ...outcomeOf(game, step) };
+      mark = { ...place, ...outcomeOf(game, step), code: play.steps[step]?.code ?? undefined };
       if (!place.isMain && mark.kind !== "failed" && event.kind === "done") mark = undefined;
+    } else if (event.kind === "deadlock") {
+      const cycle = game.deadlocks[deadlocks.length] ?? [];
+      const names = shortNames(cycle.map(({ on }) => on));
+      const waits = cycle.map(({ step, isQueued }, i) => ({
+        session: 0,
+        turn: 0,
+        ...places[step],
+        on: names[i] ?? "",
+        isQueued,
+      }));
+      deadlocks.push({ at: marks.length, waits });
     }
     const isClicked = place && place.session === clicked?.session && place.turn === clicked.turn;
     if (isClicked && (mark || place.isMain)) fresh ??= marks.length;
@@ -211,17 +243,20 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
     if (fresh !== undefined) sentences.push(sentence ?? []);
     if (mark) marksOf[step]?.push(marks.push({ ...mark, sentence }) - 1);
   }
+  const since = ({ session, waits }: Lock) => (waits ? marks.map((mark) => mark.session).lastIndexOf(session) : -1);
   return {
     marks,
     fresh: fresh ?? marks.length,
     sentences: [...new Set(sentences.flat())],
     tables: tablesOf(game, (step) => places[step ?? -1]?.session),
-    locks: otherLocks(game),
+    locks: contested(locksOf(game.locks)).sort((a, b) => since(a) - since(b)),
+    index: game.index,
     bookkeeping: [],
-    invariants: game.invariants,
+    invariants: game.invariants.map(({ name }) => name),
     broken: play.broken,
     conflicts: conflictsOf(game, marks, marksOf),
-    deadlocks: game.deadlocks.map((steps) => steps.flatMap((step) => marksOf[step]?.[0] ?? [])),
+    deadlocks,
+    victimRule: game.victimRule,
     level: levelValue(play.level),
     serializable: play.serializable,
     verdict: verdictOf(game),
@@ -236,21 +271,26 @@ function inBytes(text: string, mistake: Mistake): Mistake[] {
   return [{ ...mistake, column: mistake.column && new TextEncoder().encode(before.join("")).length + 1 }];
 }
 
+/** A comment `-- broken:` belongs to the nearest invariant above it. */
+function verdictsOf(text: string, { invariants }: SqlGame): Map<string, string> {
+  const verdicts = new Map<string, string>();
+  for (const [index, content] of text.split(/\r\n?|\n/).entries()) {
+    const words = /^\s*--\s*broken:\s*(.*\S)/i.exec(content)?.[1];
+    const rule = invariants.filter(({ line }) => line <= index).at(-1);
+    if (words && rule) verdicts.set(rule.name, words);
+  }
+  return verdicts;
+}
+
 export function readSql(simulator: Simulator, text: string, algorithm: string, options: string[]): Script | Mistake[] {
   const start = simulator.playSql(text, algorithm, options, [], false);
   if ("mistake" in start) return inBytes(text, start.mistake);
   const ends = start.sessions.flatMap(({ statements }, session) =>
     statements.filter(({ last }) => last).map((statement) => ({ ...statement, session })),
   );
-  const lineOf = ({ text, gset, verb }: SqlStatement) =>
-    gset ? `${text} ${gset}` : verb === "client" ? text : `${text};`;
   const script: Script = {
-    sessions: start.sessions.map(({ name, statements }) => ({
-      name,
-      turns: turnsOf(statements).map((turn) =>
-        turn.map((each) => ({ text: lineOf(each), isMinor: each !== mainOf(turn) })),
-      ),
-    })),
+    sessions: start.sessions.map(({ name, statements }) => ({ name, turns: displayed(turnsOf(statements)) })),
+    verdicts: verdictsOf(text, start),
     written: ends.sort((a, b) => a.line - b.line || a.column - b.column).map(({ session }) => session),
     play(order, isWritten) {
       const game = simulator.playSql(text, algorithm, options, order, isWritten);

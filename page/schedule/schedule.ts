@@ -1,18 +1,24 @@
 // schedule.ts - "You are the scheduler": the student clicks which session runs next, in SQL or in the short notation.
-import { menuName, type Simulator } from "../runtime/simulator";
+import type { Simulator } from "../runtime/simulator";
 import { scheduleAddress, type ScheduleSetup } from "../ui/address";
-import { button, choiceSwitch, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
+import { AlgorithmMenu } from "../ui/algorithm_menu";
+import { button, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
 import { Game, type ScheduleState } from "./game";
-import type { Scene, Script } from "./scene";
+import { waitForGraph } from "./picture_deadlock";
+import { precedenceGraph } from "./picture_graph";
+import { indexPicture } from "./picture_index";
+import { nameOf, type Deadlock, type Scene, type Script } from "./scene";
+import { frozenAt, victimOf, victimReason } from "./scene_deadlock";
 import { comparisonTable } from "./schedule_comparison";
 import { describeMistake, Editor } from "./schedule_editor";
-import { SESSION_KEYS, sessionCard, withNames } from "./schedule_sessions";
-import { database } from "./schedule_tables";
-import { timeline } from "./schedule_timeline";
+import { sayingOf, type Saying } from "./schedule_sentence";
+import { colourOf, runButton, SESSION_KEYS, sessionCard, withNames } from "./schedule_sessions";
+import { database, lockTable } from "./schedule_tables";
+import { laterTurns, timeline } from "./schedule_timeline";
 
 export interface ScheduleHooks {
-  /** It stands beside the level switch. */
+  /** It stands beside the menus. */
   headline?: Node;
   /** Called at the start, and after each click or edit. */
   onState?: (state: ScheduleState) => void;
@@ -22,29 +28,22 @@ export interface ScheduleHooks {
 
 const levelName = (level: string) => level.replace("_", " ").toUpperCase();
 
-function algorithmMenu(simulator: Simulator, id: string, label: string, onChoose: (name: string) => void) {
-  const group = (label: string, engine: boolean) =>
-    el(
-      "optgroup",
-      { label },
-      ...simulator.algorithms
-        .filter((algorithm) => algorithm.engine === engine)
-        .map((each) => el("option", { value: each.name, title: each.summary }, menuName(each))),
-    );
-  const menu = el("select", { id, "aria-label": label }, group("Databases", true), group("Textbook algorithms", false));
-  menu.addEventListener("change", () => {
-    onChoose(menu.value);
-  });
-  return menu;
+function pictureOf(script: Script, scene: Scene, deadlock?: Deadlock): HTMLElement {
+  if (deadlock) return waitForGraph(script, scene, deadlock);
+  if (script.sheet === "graph") return precedenceGraph(script, scene);
+  if (scene.index && scene.broken.length === 0) return indexPicture(script, scene.index);
+  return (script.sheet || scene.locks.length > 0 ? lockTable : database)(script, scene);
 }
 
 export class ScheduleView {
   readonly element = el("div", { class: "scheduler" });
   readonly editor: Editor;
   private readonly game: Game;
-  private readonly menu: HTMLSelectElement;
+  private readonly menu: AlgorithmMenu;
+  /** The answer to "Who is aborted?": a session, or -1 for all. */
+  private guess: number | "skipped" | undefined;
   private readonly number = el("select", { id: "schedule-number", "aria-label": "Schedule" });
-  private readonly levels = el("div", { id: "levels" });
+  private readonly levels = el("select", { id: "levels", "aria-label": "Isolation level" });
   private readonly warnings = el("div", { class: "note" });
   private readonly stage = el("div", { class: "stage" });
   private readonly cast = el("div", { class: "cast" });
@@ -59,25 +58,12 @@ export class ScheduleView {
     restart: this.tool("restart", "Restart", "R", () => {
       this.game.undo(Infinity);
     }),
-    next: this.tool("next", "As written", "→", () => {
-      this.game.follow(1);
-    }),
-    last: this.tool("last", "To the end", "", () => {
-      this.game.follow(Infinity);
-    }),
     edit: button(
       "Edit",
       () => {
         this.editor.toggle();
       },
       { id: "open-editor" },
-    ),
-    compare: button(
-      "Compare",
-      () => {
-        this.showEnding();
-      },
-      { id: "compare" },
     ),
   };
 
@@ -91,8 +77,19 @@ export class ScheduleView {
     this.editor = new Editor(setup, () => {
       this.reload();
     });
-    this.menu = algorithmMenu(simulator, "algorithm", "Database or algorithm", (name) => {
-      this.choose(name);
+    const onChoose = (name: string) => {
+      if (name === "compare") this.showEnding();
+      else this.choose(name);
+    };
+    this.menu = new AlgorithmMenu(
+      "Database or algorithm",
+      simulator.algorithms,
+      onChoose,
+      el("option", { value: "compare" }, "Compare…"),
+    );
+    this.menu.element.id = "algorithm";
+    this.levels.addEventListener("change", () => {
+      this.setLevel(this.levels.value);
     });
     this.number.addEventListener("change", () => {
       Object.assign(setup, { index: this.number.selectedIndex, order: undefined });
@@ -100,7 +97,7 @@ export class ScheduleView {
     });
     fill(
       this.element,
-      el("div", { class: "head" }, hooks.headline, this.number, this.menu, this.levels),
+      el("div", { class: "head" }, hooks.headline, this.number, this.menu.element, this.levels),
       this.editor.element,
       this.warnings,
       this.stage,
@@ -109,6 +106,22 @@ export class ScheduleView {
       this.ending,
     );
     this.draw();
+  }
+
+  get played(): ScheduleSetup {
+    return { ...this.setup, algorithms: [this.game.algorithm] };
+  }
+
+  /** The student's run so far, to stand beside an explanation. */
+  summary(): Child {
+    const { script, scene, order } = this.game;
+    return script && scene && order.length > 0 && timeline(script, scene);
+  }
+
+  /** The deadlock that the latest click has caused. */
+  private get deadlock(): Deadlock | undefined {
+    const { scene } = this.game;
+    return scene?.deadlocks.find(({ at }) => at >= scene.fresh);
   }
 
   /** Call it after a change of the setup. */
@@ -124,9 +137,10 @@ export class ScheduleView {
     const scrolls =
       target instanceof Element && target.matches("[tabindex='0']") && target.scrollWidth > target.clientWidth;
     if (!this.element.isConnected || (scrolls && key.startsWith("arrow"))) return;
-    const tool = { z: tools.undo, arrowleft: tools.undo, r: tools.restart, arrowright: tools.next }[key];
+    const tool = { z: tools.undo, arrowleft: tools.undo, r: tools.restart }[key];
     const level = game.levels[(game.levels.indexOf(game.level) + 1) % game.levels.length];
     if (tool) tool.click();
+    else if (key === "arrowright") this.run();
     else if (key === "l" && level) this.setLevel(level);
     else if (key.length === 1 && SESSION_KEYS.includes(key)) this.run(SESSION_KEYS.indexOf(key));
     else return;
@@ -143,52 +157,58 @@ export class ScheduleView {
     return element;
   }
 
-  private run(session: number): void {
-    this.game.run(session);
-    this.draw();
+  /** Without a session, the next written turn runs. At a deadlock, only the step that caused it is finished. */
+  private run(session?: number): void {
+    const { game } = this;
+    const clicks = game.order.length;
+    if (!this.deadlock || this.guess !== undefined) {
+      if (session === undefined) game.follow(1);
+      else game.run(session);
+    }
+    this.draw(game.order.length > clicks ? undefined : (this.guess ?? "skipped"));
   }
 
   private setLevel(level: string): void {
     this.game.setLevel(level);
-    this.draw(true);
+    this.draw();
   }
 
   private choose(algorithm: string): void {
     this.game.choose(algorithm);
-    this.draw(true);
+    this.draw();
   }
 
-  /** With `replays`, the timeline appears mark by mark. */
-  private draw(replays = false): void {
-    const { game, tools, element } = this;
-    const { script, scene, order, state } = game;
+  private draw(guess?: number | "skipped"): void {
+    this.guess = guess;
+    const { game, tools, element, deadlock } = this;
+    const { script, order, state } = game;
+    const scene = game.scene && deadlock && guess === undefined ? frozenAt(game.scene, deadlock) : game.scene;
     const focused = element.contains(document.activeElement) ? document.activeElement : null;
     const { scrollTop = 0 } = this.stage.querySelector("#tables") ?? {};
     this.drawControls();
-    element.classList.toggle("replays", replays);
+    element.classList.toggle("textbook", script?.sheet !== undefined);
     // A button with the `disabled` attribute would lose the keyboard focus.
     for (const tool of [tools.undo, tools.restart]) tool.ariaDisabled = String(order.length === 0);
-    for (const tool of [tools.next, tools.last]) tool.ariaDisabled = String(!scene || state.ended);
     this.ending.hidden = true;
     this.stage.hidden = !scene;
-    fill(this.time, script && scene && timeline(script, scene));
+    fill(this.time, script && scene && !script.sheet && timeline(script, scene)).hidden = !scene || !!script?.sheet;
     this.drawSentence();
     if (script && scene) this.drawStage(script, scene);
     this.hooks.onState?.(state);
     if (focused && !focused.isConnected)
-      (element.querySelector<HTMLElement>(`[id="${focused.id}"]`) ?? tools.restart).focus({ preventScroll: true });
+      (
+        element.querySelector<HTMLElement>(`[id="${focused.id}"]`) ??
+        this.say.querySelector("button") ??
+        tools.undo
+      ).focus({ preventScroll: true });
     this.scrollToLatest(scrollTop);
   }
 
   private drawControls(): void {
     const { game, setup } = this;
-    const choices = game.levels.map((level) => [level, levelName(level)] as const);
-    const levels = choiceSwitch("Isolation level", choices, game.level, (level) => {
-      this.setLevel(level);
-    });
-    for (const [index, level] of game.levels.entries()) levels.children[index]?.setAttribute("id", `level-${level}`);
-    fill(this.levels, levels).hidden = choices.length < 2;
-    this.menu.value = game.algorithm;
+    fill(this.levels, ...game.levels.map((value) => el("option", { value }, levelName(value)))).value = game.level;
+    this.levels.hidden = game.levels.length < 2;
+    this.menu.show(game.algorithm);
     const lines = setup.text.split("\n");
     const label = (line: number, i: number) =>
       `${i + 1} of ${game.lines.length}: ${lines[line - 1]?.slice(0, 80) ?? ""}`;
@@ -201,13 +221,22 @@ export class ScheduleView {
 
   private drawStage(script: Script, scene: Scene): void {
     const cards = script.sessions.map((_, session) =>
-      sessionCard(script, scene, this.game.order, session, () => {
+      (script.sheet ? runButton : sessionCard)(script, scene, this.game.order, session, () => {
         this.run(session);
       }),
     );
     this.stage.style.setProperty("--sessions", String(cards.length));
-    if (cards.length === 2) fill(this.stage, cards[0], database(script, scene), cards[1]);
-    else fill(this.stage, fill(this.cast, ...cards), database(script, scene));
+    // After the answer, the lock table shows where the victim's locks went.
+    const picture = pictureOf(
+      script,
+      scene,
+      script.sheet === "locks" && this.guess !== undefined ? undefined : this.deadlock,
+    );
+    if (script.sheet) {
+      const steps = timeline(script, scene, cards, laterTurns(script, scene, this.game.order));
+      fill(this.stage, el("div", { id: "sheet", class: "card" }, steps), picture);
+    } else if (cards.length === 2) fill(this.stage, cards[0], picture, cards[1]);
+    else fill(this.stage, fill(this.cast, ...cards), picture);
   }
 
   /** Scrolling forces a layout, so it comes after all changes. */
@@ -215,54 +244,108 @@ export class ScheduleView {
     this.stage.querySelector("#tables")?.scrollTo(0, tablesTop);
     for (const turn of this.stage.querySelectorAll<HTMLElement>("li.latest"))
       turn.parentElement?.scrollTo(0, turn.offsetTop - 60);
+    const sheet = this.stage.querySelector("#sheet");
+    const step = Array.from(this.stage.querySelectorAll<HTMLElement>(".mark:not(.later)")).at(-1);
+    if (step) sheet?.scrollTo(step.offsetLeft - sheet.clientWidth / 2, step.offsetTop - 0.7 * sheet.clientHeight);
     const newest = Array.from(this.time.querySelectorAll(".mark")).at(-1);
     if (newest)
       this.time.scrollLeft += newest.getBoundingClientRect().right + 8 - this.time.getBoundingClientRect().right;
   }
 
-  private drawSentence(): void {
-    const { script, scene, order, state } = this.game;
-    const isBad = state.broken.length > 0 || (scene?.invariants.length === 0 && state.serializable === false);
-    let [lead, words] = ["", scene?.sentences.join(" ") ?? "The text cannot run. See the message below the editor."];
-    if (scene && order.length === 0) words = "Who runs next? You decide.";
-    if (scene && state.broken.length > 0) {
-      lead = `You broke “${state.broken.join("” and “")}”.`;
-      words = state.serializable === false ? scene.verdict : words;
-    } else if (scene && state.ended) {
-      lead = scene.invariants.length > 0 ? "The rule holds." : "";
-      const failure = scene.marks.filter(({ kind }) => kind === "failed").at(-1)?.sentence;
-      words = failure && !isBad ? failure : scene.verdict;
-    }
-    fill(this.sentence, lead && el("b", {}, lead, " "), ...(script && !isBad ? withNames(words, script) : [words]));
-    const letters = lead.length + words.length;
-    this.sentence.className = letters > 200 ? "longest" : letters > 90 ? "long" : "";
-    this.element.classList.toggle("broken", isBad);
-    this.say.lastElementChild?.replaceWith(el("div", {}, (isBad || state.ended) && this.onward(isBad)));
+  private saying(script: Script, scene: Scene): Saying {
+    const { deadlock, guess, game } = this;
+    if (!deadlock) return sayingOf(script, scene, game.state.ended);
+    if (guess === undefined) return { words: `${deadlock.waits.length > 2 ? "None" : "Neither"} can go on. ` };
+    const { session, code } = victimOf(scene, deadlock) ?? {};
+    return {
+      lead: guess === "skipped" ? "The victim:" : guess === session ? "Yes:" : "No:",
+      words: `${nameOf(script, session) || "none"}${code ? ` (error ${code})` : ""}. ${victimReason(script, scene, deadlock, game.algorithm)}`,
+    };
   }
 
-  /** The next experiment. */
-  private onward(isBad: boolean): HTMLElement {
-    const { levels, level, algorithm } = this.game;
-    const stronger = isBad ? levels[levels.indexOf(level) + 1] : undefined;
-    const href = scheduleAddress({ ...this.setup, algorithms: [algorithm] }, "orders");
-    const onward = stronger
-      ? button(
-          `Try it at ${levelName(stronger)} `,
+  private drawSentence(): void {
+    const { script, scene } = this.game;
+    const asked = this.guess === undefined && this.deadlock;
+    const {
+      lead = "",
+      words,
+      isBad = false,
+    }: Saying = script && scene
+      ? this.saying(script, scene)
+      : { words: "The text cannot run. See the message below the editor." };
+    fill(
+      this.sentence,
+      lead && el("b", {}, lead, " "),
+      ...(script && !isBad ? withNames(words, script) : [words]),
+      asked && el("b", {}, "Who is aborted?"),
+    );
+    const letters = lead.length + words.length;
+    this.sentence.className = letters > 160 ? "longest" : letters > 90 ? "long" : "";
+    this.element.classList.toggle("broken", isBad);
+    this.say.className = asked ? "ask" : "";
+    const buttons = script && scene ? (asked ? this.answers(script, asked) : this.onward(script, scene, isBad)) : [];
+    this.say.lastElementChild?.replaceWith(el("div", {}, ...buttons));
+  }
+
+  private answers(script: Script, { waits }: Deadlock): HTMLElement[] {
+    return [...waits.map(({ session }) => session).sort((a, b) => a - b), -1].map((session) =>
+      button(
+        nameOf(script, session) || (waits.length > 2 ? "All" : "Both"),
+        () => {
+          this.draw(session);
+        },
+        { id: `answer-${session}`, style: session >= 0 && colourOf(session) },
+      ),
+    );
+  }
+
+  /** The next step, and the next experiment. */
+  private onward(script: Script, scene: Scene, isBad: boolean): HTMLElement[] {
+    const { levels, level, algorithm, state, order } = this.game;
+    const stronger = levels[levels.indexOf(level) + 1];
+    const [id, href] = ["onward", scheduleAddress(this.played, "orders")];
+    const ways: HTMLElement[] = [];
+    if (!state.ended && (!isBad || laterTurns(script, scene, order).length > 0))
+      ways.push(
+        button(
+          "Next step ",
+          () => {
+            this.run();
+          },
+          { id: "next" },
+        ),
+      );
+    if (isBad && stronger)
+      ways.push(
+        button(
+          `Try ${levelName(stronger)} `,
           () => {
             this.setLevel(stronger);
           },
-          { id: "onward" },
-        )
-      : el("a", { id: "onward", href }, isBad ? "Which orders break it? " : "Can any order break it? ");
-    onward.append(icon("next"));
-    return onward;
+          { id },
+        ),
+      );
+    else if (isBad && algorithm === "none")
+      ways.push(
+        button(
+          "Try locking ",
+          () => {
+            this.choose("2pl");
+          },
+          { id },
+        ),
+      );
+    else if ((isBad || state.ended) && script.sheet !== "locks")
+      ways.push(el("a", { id, href }, isBad ? "Which orders break it? " : "Can any order break it? "));
+    for (const way of ways) way.append(icon("next"));
+    return ways;
   }
 
   /** Plays the remaining turns, so that each algorithm has a verdict. */
   private showEnding(): void {
     const { game } = this;
     game.follow(Infinity);
-    this.draw();
+    this.draw("skipped");
     const { script, scene } = game;
     if (!script || !scene) return;
     const frame = scroller("Comparison");
@@ -276,12 +359,13 @@ export class ScheduleView {
       }
       const choose = (name: string) => {
         this.choose(name);
-        this.menu.focus();
+        this.menu.element.focus();
       };
       fill(frame, comparisonTable(script, game.order, scenes, choose), ...paragraphs(refusals));
     };
     // Arrow keys pass over the menu's entries, so a choice replaces the previous one until it is kept.
-    const menu = algorithmMenu(this.simulator, "compare-with", "Compare with", compare);
+    const menu = new AlgorithmMenu("Compare with", this.simulator.algorithms, compare).element;
+    menu.id = "compare-with";
     const keep = button("Keep it and add another", () => {
       if (menu.value) this.setup.algorithms = [...game.compared, menu.value];
       menu.selectedIndex = -1;

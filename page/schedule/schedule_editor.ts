@@ -16,6 +16,7 @@ const NOTATION = [
   ["pred P: v>10", "defines the predicate P"],
   ["q1(P)", "T1 reads the rows that match P"],
   ["c1 a2", "T1 commits, and T2 rolls back"],
+  ["S1(x) IX2(t) U1(x)", "lock requests, and an unlock"],
   ["# text", "a comment; the first one is the title"],
 ];
 
@@ -26,6 +27,7 @@ const SQL = [
   ["SELECT n FROM t \\gset", "keeps the result in the variable :n"],
   ["\\if :n > 0 ... \\endif", "runs the statements between them only if the condition holds"],
   ["-- invariant NAME: SELECT ...", "must be true after each commit"],
+  ["-- broken: TEXT", "below an invariant: the verdict if it is broken"],
   ["-- goal: TEXT", "among the first comments: the headline"],
 ];
 

@@ -1,16 +1,16 @@
 // schedule_sessions.ts - a session's card: its button, and its statements with their results.
 import { button, el, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
+import { colour } from "./picture";
 import { canRun, lastMark, sentTurns, type Scene, type Script, type Turn } from "./scene";
 
 /** The keys that run the first sessions. */
 export const SESSION_KEYS = "abcdefgh";
-const COLOURS = 6;
 const TURNS_SHOWN = 30;
 
 /** Sets the variable --c, which colours an element. */
 export function colourOf(session: number | undefined): string {
-  return session === undefined ? "--c:var(--ink)" : `--c:var(--session-${session % COLOURS})`;
+  return `--c:${colour(session)}`;
 }
 
 /** Colours the names of the sessions in a sentence. */
@@ -31,11 +31,11 @@ function clauses(text: string): Child[] {
 }
 
 export function linesOf(turn: Turn, result: Child): HTMLElement[] {
-  return turn.map(({ text, isMinor }, index) => {
+  return turn.map(({ text, isMinor, isProse, depth }) => {
     const [, first = "", rest = ""] = /^(\w*)(.*)$/s.exec(text.replace(/\n\s+/g, "\n")) ?? [];
-    const line = isMinor ? el("code", { class: "minor" }, text) : el("code", {}, el("b", {}, first), ...clauses(rest));
-    if (index === 0 && result) line.prepend(result);
-    return line;
+    const style = depth ? `--depth:${depth}` : undefined;
+    if (isMinor || isProse) return el("code", { class: isProse ? "minor prose" : "minor", style }, text);
+    return el("code", { style }, result, el("b", {}, first), ...clauses(rest));
   });
 }
 
@@ -46,29 +46,30 @@ function stateOf(name: string, scene: Scene, session: number): Child[] {
   return last?.ends ? [icon("back"), `${name} is rolled back`] : [`${name} has no more steps`];
 }
 
-export function sessionCard(script: Script, scene: Scene, order: number[], session: number, run: () => void) {
-  const { name = "", turns = [] } = script.sessions[session] ?? {};
+export function runButton(script: Script, scene: Scene, order: number[], session: number, run: () => void) {
+  const { name = "" } = script.sessions[session] ?? {};
   const isReady = canRun(script, scene, order, session);
-  const sent = sentTurns(order, session);
   const key = SESSION_KEYS[session]?.toUpperCase();
   // A button with the `disabled` attribute would lose the keyboard focus.
   const start = button("", run, { id: `run-${session}`, class: "run", "aria-disabled": String(!isReady) });
   const label = isReady ? [icon("play"), `Run ${name}`, key && el("kbd", {}, key)] : stateOf(name, scene, session);
-  start.append(el("span", {}, ...label));
+  start.append(el("span", {}, ...(script.sheet ? [isReady && icon("play"), name] : label)));
+  return start;
+}
+
+export function sessionCard(script: Script, scene: Scene, order: number[], session: number, run: () => void) {
+  const { name = "", turns = [] } = script.sessions[session] ?? {};
+  const isReady = canRun(script, scene, order, session);
+  const sent = sentTurns(order, session);
+  const start = runButton(script, scene, order, session, run);
   const first = Math.max(0, Math.min(sent - TURNS_SHOWN / 2, turns.length - TURNS_SHOWN));
   const items = turns.slice(first, first + TURNS_SHOWN).map((lines, offset) => {
     const turn = first + offset;
     const mark = scene.marks.filter((each) => each.session === session && each.turn === turn).at(-1);
     const state = mark?.kind ?? (turn < sent ? "waits" : turn === sent && isReady ? "next" : "later");
-    const isFresh = mark && scene.marks.indexOf(mark) >= scene.fresh;
+    const { brief = "put off" } = mark ?? {};
     const result =
-      turn < sent &&
-      el(
-        "span",
-        { class: `result${isFresh ? " fresh" : ""}` },
-        state === "reads" && icon("eye"),
-        mark?.brief ?? "put off",
-      );
+      turn < sent && !/^(waits|commits|inserts|deletes|done)$/.test(brief) && el("span", { class: "result" }, brief);
     const item = el("li", { "data-state": state, class: turn === sent - 1 && "latest" }, ...linesOf(lines, result));
     if (state === "next") item.addEventListener("click", run);
     return item;

@@ -57,7 +57,7 @@ export function scheduleTab(
     const { goal, title } = parseLesson(setup.text);
     if (goal) fill(headline, el("b", {}, "Your goal:"), ` ${goal.replace(/[^.!?]$/u, "$&.")}`);
     else fill(headline, title || "You are the scheduler");
-    headline.classList.toggle("long", headline.textContent.length > 38);
+    headline.classList.toggle("long", headline.textContent.length > 48);
     status.textContent = "";
     chooser.value = setup.text;
     if (chooser.selectedIndex < 0) chooser.selectedIndex = 0;
@@ -83,6 +83,9 @@ export function scheduleTab(
   return {
     element: view.element,
     chooser,
+    get played() {
+      return view.played;
+    },
     onKey: (event) => {
       view.onKey(event);
     },

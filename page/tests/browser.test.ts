@@ -1,9 +1,9 @@
 // Uses the built page as a student does, in Chromium and in Firefox. The native program is the oracle.
 import assert from "node:assert/strict";
-import { statSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { pageFile, visit, waitForText } from "./browser";
+import { visit, waitForText } from "./browser";
 import { assertAccessible, browser, folder, inBrowsers, violations, withPage } from "./student";
 
 async function noticesPlantedFaults(): Promise<void> {
@@ -19,10 +19,6 @@ async function noticesPlantedFaults(): Promise<void> {
   for (const fault of [/console: planted/, /exception: .*absent/, /request: data:,planted/])
     assert.match(faults.join("\n"), fault);
 }
-
-void test("the page is smaller than 1.5 MB", () => {
-  assert.ok(statSync(pageFile).size < 1_500_000);
-});
 
 inBrowsers(() => {
   void test("the checks notice a request, an error and a missing label", noticesPlantedFaults);

@@ -61,7 +61,7 @@ test("a slider keeps an exponential distribution", () => {
 });
 
 test("a slider moves the end of a swept range, and leaves a swept list alone", () => {
-  assert.deepEqual(track(FIRST_CONFIG, "Terminals").left, {
+  assert.deepEqual(track(FIRST_CONFIG, "Clients").left, {
     words: "1 to 64",
     key: "sweep.system.terminals",
     value: "1..64 *2",

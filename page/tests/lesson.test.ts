@@ -11,7 +11,7 @@ import { Game } from "../schedule/game";
 import { parseLesson } from "../ui/lesson_file";
 import { experimentEnd, shown, waitForText } from "./browser";
 import { open, read, simulator } from "./module";
-import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, press, withPage } from "./student";
+import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, playToEnd, press, withPage } from "./student";
 
 const files = readdirSync("configs/lessons").sort();
 const lessonOf = (file: string) => parseLesson(read("configs/lessons", file));
@@ -96,7 +96,7 @@ async function playsEveryLesson(page: Page): Promise<void> {
       `.prediction button:nth-of-type(${(question?.choices.findIndex(({ right }) => right) ?? 0) + 1})`,
     );
     assert.deepEqual([await shown(page, "h1"), await shown(page, "#why")], [goal, ""]);
-    await press(page, "#last");
+    await playToEnd(page);
     assert.match(await shown(page, "#goal-status"), /Goal reached/, file);
     await assertOneScreen(page, `the end of ${file}`);
     await press(page, "#why");
@@ -116,7 +116,10 @@ async function missesAndReaches(page: Page): Promise<void> {
   await press(page, "#why");
   assert.match(await shown(page, ".feedback"), /You predicted: One waits.*The answer: One is aborted/s);
   assert.match(await shown(page, ".explanation"), /cycle of waits/);
+  assert.match(await shown(page, "#own-run"), /sets 80\s+sets 90\s+waits.*aborted/s);
   await assertAccessible(page);
+  await press(page, "nav [href='#orders']");
+  await waitForText(page, "h1", "deadlock");
 }
 
 async function slidesToTheGoal(page: Page): Promise<void> {
@@ -138,7 +141,7 @@ async function opensReleasedFiles(page: Page): Promise<void> {
     await page.waitForSelector(".prediction");
     await press(page, ".prediction button:nth-of-type(2)");
     if (file.endsWith(".ini")) assert.equal(await experimentEnd(page), "done");
-    else await press(page, "#last");
+    else await playToEnd(page);
     await press(page, "#why");
     assert.match(await shown(page, ".feedback"), /was right/, file);
     assert.notEqual(await shown(page, ".explanation"), "", file);
@@ -151,7 +154,7 @@ async function opensWrittenLesson(): Promise<void> {
   ccsim("play", "own.sql", "--html", "lesson.html");
   const check = async (page: Page) => {
     await press(page, ".prediction button");
-    await press(page, "#last");
+    await playToEnd(page);
     assert.equal(await shown(page, "h1"), MARKUP);
     assert.match(await shown(page, "#goal-status"), /Goal reached/);
   };

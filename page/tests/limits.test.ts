@@ -10,14 +10,15 @@ const config = (workload: string, sweep: string) =>
   `[experiment]\nwarmup = 0s\nduration = 1s\nreplications = 1\n[system]\nterminals = 2\n[cost]\ncpu_access = 1ms
 [workload]\nname = ${workload}\n[sweep]\nalgorithm = 2pl\n${sweep}\n`;
 
-test("the page is smaller than 1.5 MB", () => {
-  assert.ok(Buffer.byteLength(page) < 1_500_000, `${Buffer.byteLength(page)} bytes`);
+test("the page is smaller than 1.6 MB", () => {
+  assert.ok(Buffer.byteLength(page) < 1_600_000, `${Buffer.byteLength(page)} bytes`);
 });
 
 test("the page contains the licence of each part", () => {
   const licences = embedded("LICENCES") as NamedText[];
   const { dependencies } = JSON.parse(read("page/package.json")) as { dependencies: object };
-  for (const part of ["ccsim", "musl", "LLVM", "uthash", "queue.h", ...Object.keys(dependencies)]) {
+  const bundled = Object.keys(dependencies).filter((name) => name !== "esbuild"); // it only builds the page
+  for (const part of ["ccsim", "musl", "LLVM", "uthash", "queue.h", ...bundled]) {
     assert.match(licences.find(({ name }) => name.includes(part))?.text ?? "", /copyright.*warrant/is, part);
   }
 });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import type { Page } from "puppeteer-core";
 import { SCENES, setsOf } from "../live/scenes";
 import { shown, waitForText } from "./browser";
-import { assertAccessible, ccsim, inBrowsers, press, withPage } from "./student";
+import { assertAccessible, chooseRare, ccsim, inBrowsers, press, withPage } from "./student";
 
 const picture = (page: Page) => page.$eval("canvas", (canvas) => canvas.toDataURL());
 const frames = (page: Page) =>
@@ -48,7 +48,7 @@ async function opensRunning(page: Page): Promise<void> {
   assert.equal(await shown(page, ".lane:last-child output"), `${Math.round(rate)} commits/s`);
 
   const draws = await listen(page);
-  await page.select("[aria-label='Right algorithm']", "no-wait");
+  await chooseRare(page, "[aria-label='Right algorithm']", "no-wait");
   await waitForText(page, "h1", "8 clients: a draw.");
   await draws(/^\d pauses?$/);
   await assertAccessible(page);

@@ -24,7 +24,7 @@ inBrowsers(() => {
       assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));
       await page.click(".band:nth-child(2) .tile.broken");
       await waitForText(page, "#sentence", "You broke");
-      assert.equal(await shown(page, "#levels [aria-pressed=true]"), "REPEATABLE READ");
+      assert.equal(await page.$eval("select#levels", ({ value }) => value), "repeatable_read");
       await page.evaluate("history.back()");
       await settled(page);
       await press(page, ".band:nth-child(3) .retry");

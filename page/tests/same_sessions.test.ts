@@ -145,7 +145,10 @@ void test("a deadlock is counted, and its victim's steps are undone", () => {
     assert.deepEqual([ended, deadlocks, aborts, commits, broken], [true, 1, 1, 1, []]);
     assert.ok(game.scene);
     assert.deepEqual([isUndone(game.scene, 0), isUndone(game.scene, 1)], [false, true]);
-    assert.deepEqual(game.scene.deadlocks, [[3, 2]]);
+    assert.deepEqual(
+      game.scene.deadlocks[0]?.waits.map(({ session, on }) => `${session}: ${on}`),
+      ["1: id = 1", "0: id = 2"],
+    );
     game.undo(Infinity);
     game.follow(Infinity);
     assert.equal(game.state.commits, 1, "the victim's COMMIT commits nothing");
@@ -182,5 +185,30 @@ void test("a write keeps its value in the timeline after its rollback", () => {
   const game = gameOf(read("configs/lessons/03_dirty_read.sql"));
   game.follow(Infinity);
   const briefs = game.scene?.marks.map(({ brief }) => brief);
-  assert.deepEqual(briefs, ["sets 99", "sees 99", "adds a row", "commits", "rolls back"]);
+  assert.deepEqual(briefs, ["sets 99", "sees 99", "inserts", "commits", "rolls back"]);
+});
+
+void test("the precedence graph has the edges of `ccsim check`, and a cycle exactly if the judge finds one", async () => {
+  const texts = Array.from({ length: 60 }, (_, seed) => {
+    const pick = picker(seed);
+    return Array.from({ length: 8 }, () => `${pick(["r", "w"])}${pick([1, 2, 3, 4])}(${pick(["x", "y", "z"])})`).join(
+      " ",
+    );
+  });
+  const checked = (await ccsim(["check", "-", "--json"], texts.join("\n\n"))).stdout.split("\n");
+  for (const [index, text] of texts.entries()) {
+    for (const algorithm of ["none", "2pl", "occ", "si", "mvto", "to-thomas", "postgres", "mysql"]) {
+      const game = gameOf(text, algorithm);
+      game.follow(Infinity);
+      const { conflicts = [], serializable, marks } = game.scene ?? {};
+      assert.equal(findCycle(conflicts).length > 0, serializable === false, `${algorithm}: ${text}`);
+      assert.doesNotMatch(JSON.stringify(marks), /\b\d0\d\b/, "an invented value");
+      if (algorithm !== "none") continue;
+      const native = JSON.parse(checked[index] ?? "") as { conflicts: [number, number][] };
+      const edges = conflicts.map(({ first, second }) =>
+        [first, second].map((each) => game.script?.sessions[each]?.name).join(),
+      );
+      assert.deepEqual(new Set(edges), new Set(native.conflicts.map(([from, to]) => `T${from},T${to}`)), text);
+    }
+  }
 });

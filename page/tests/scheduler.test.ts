@@ -5,38 +5,88 @@ import { join } from "node:path";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
 import type { Play } from "../runtime/play";
-import { parseAddress } from "../ui/address";
+import { parseAddress, scheduleAddress, setupOf } from "../ui/address";
 import { shown, waitForText } from "./browser";
-import { assertAccessible, ccsim, folder, inBrowsers, MARKUP, press, replaceText, withPage } from "./student";
+import {
+  assertAccessible,
+  ccsim,
+  chooseRare,
+  folder,
+  inBrowsers,
+  MARKUP,
+  press,
+  replaceText,
+  withPage,
+} from "./student";
 
 const play = (...words: string[]) => JSON.parse(ccsim("play", "--json", "--sql", ...words)) as Play;
+
+const example = (file: string) => scheduleAddress(setupOf(readFileSync(`configs/${file}`, "utf8")));
+const spoken = (page: Page) => page.$eval("figure > svg", (picture) => picture.getAttribute("aria-label"));
+
+async function advance(page: Page, steps: number): Promise<void> {
+  for (let step = 0; step < steps; step++) await page.keyboard.press("ArrowRight");
+}
+
+async function blocksAndDeadlocks(page: Page): Promise<void> {
+  for (const session of [0, 1, 0]) await page.click(`#run-${session}`);
+  assert.equal(await spoken(page), "gap, 10, gap locked by T1 and T2, 50, gap");
+  assert.match(await shown(page, "#sentence"), /T1’s 20 cannot get past T2’s lock/);
+  await assertAccessible(page);
+  await page.click("#run-1");
+  assert.equal(await spoken(page), "T2 waits for T1’s lock, T1 waits for T2’s lock");
+  assert.doesNotMatch(await shown(page, ".stage"), /aborted/);
+  await assertAccessible(page);
+  await page.click("#answer-0");
+  assert.match(await shown(page, "#sentence"), /^No: T2/);
+  for (const control of ["#undo", "#run-1", "#answer-1"]) await page.click(control);
+  assert.match(await shown(page, "#sentence"), /^Yes: T2/);
+}
+
+async function closesCycle(page: Page): Promise<void> {
+  await advance(page, 3);
+  assert.equal(await spoken(page), "T2 before T1");
+  await advance(page, 1);
+  assert.match(await shown(page, "#sentence"), /^Not serializable/);
+  assert.equal((await page.$$("#graph .cycle")).length, 2);
+  await page.waitForSelector(".links .arrow:nth-child(2):last-child");
+  await assertAccessible(page);
+}
+
+async function queuesRequests(page: Page): Promise<void> {
+  await advance(page, 7);
+  assert.match(await shown(page, "#locks"), /shop\tT1 IXT2 IS\tT3 ST4 IX/);
+  assert.match(await shown(page, "#sentence"), /^T4 waits for T3. Its IX fits all holders/);
+  await assertAccessible(page);
+}
 
 async function sellsTheSeatTwice(page: Page): Promise<void> {
   await page.setViewport({ width: 1280, height: 720 });
   assert.equal(await shown(page, "h1"), "Your goal: sell the last seat twice.");
   for (const session of [0, 1, 0, 1, 1]) await page.click(`#run-${session}`);
   assert.equal(await shown(page, "#run-1"), "Bob waits");
-  assert.match(await shown(page, "#tables"), /0\s+not committed.*Alice holds a write lock\s+Bob waits for/s);
+  assert.equal(await shown(page, "#tables .draft"), "0");
+  assert.match(await shown(page, "#turns-0"), /^[^\\]*only if seats > 0:[^\\]*$/);
   for (const key of "aab") await page.keyboard.press(key as "a");
   assert.equal(await shown(page, ".broken"), "");
   await page.click("#run-1");
-  assert.match(await shown(page, ".rule.broken"), /one seat, one ticket/);
-  assert.match(await shown(page, "#tables"), /-1\s+current.*Alice.*Bob/s);
-  assert.equal((await page.$$(".arrow")).length, 2);
+  assert.match(await shown(page, "#sentence"), /^One seat, two tickets. Both saw seats\s=\s1/);
+  assert.match(await shown(page, "#tables"), /1 → 0 → -1.*Alice.*Bob/s);
+  await page.waitForSelector(".links .arrow:nth-child(2):last-child");
   assert.ok((await page.evaluate(() => document.documentElement.scrollHeight)) <= 720);
   await assertAccessible(page);
 
   await press(page, "#onward");
-  assert.equal(await shown(page, "#levels [aria-pressed=true]"), "REPEATABLE READ");
+  assert.equal(await page.$eval("select#levels", ({ value }) => value), "repeatable_read");
   assert.match(await shown(page, "#sentence"), /^The rule holds.*40001/);
   assert.equal(await shown(page, "#run-1"), "Bob is rolled back");
   const onward = parseAddress(await page.$eval("a#onward", (link) => link.hash));
   assert.ok(onward.view === "orders");
   assert.equal(onward.setup?.order?.join(" "), "Alice Bob Alice Bob Alice Alice Bob Bob");
 
-  await page.click("#level-read_committed");
+  await page.select("#levels", "read_committed");
   await page.reload();
-  await waitForText(page, ".rule.broken", "one seat");
+  await waitForText(page, "#sentence", "One seat");
   await page.keyboard.press("z");
   assert.equal(await shown(page, ".broken"), "");
   await page.keyboard.press("r");
@@ -52,27 +102,29 @@ async function editsAndCompares(page: Page): Promise<void> {
   const text = "r1(x) r2(x) w1(x,$x+70) c1 w2(x,$x+800) c2";
   await replaceText(page, "#editor", text);
   await page.waitForSelector("#editor[aria-invalid=false]");
-  await page.select("#algorithm", "postgres-rr");
-  await press(page, "#compare");
+  await chooseRare(page, "#algorithm", "postgres-rr");
+  await page.select("#algorithm", "compare");
   assert.equal(await shown(page, "#verdict"), play(text, "-a", "postgres-rr").conclusion);
-  await page.select("#compare-with", "innodb-rr");
+  await chooseRare(page, "#compare-with", "innodb-rr");
   const column = await page.$$eval("#comparison tr > :last-child", (cells) => cells.map((cell) => cell.textContent));
   assert.match(column.join("\n"), /^innodb-rr.*x\s?=\s?800/s);
   await assertAccessible(page);
 }
 
 async function opensWrittenSchedule(): Promise<void> {
-  writeFileSync(join(folder, "own.txt"), `# ${MARKUP}\ninit x=1 y=1\nr1(x) r2(y) w1(y) w2(x) c1 c2\n`);
+  writeFileSync(join(folder, "own.txt"), `# ${MARKUP}\ninit x=1 y=1\nr1(x) r2(y) w1(y,5) w2(x,6) c1 c2\n`);
   const words = ["own.txt", "-a", "lock-rr", "--init", "x=41,y=42", "--set", "victim=oldest"];
   ccsim("play", ...words, "--html", "play.html");
   const { events } = play(...words);
   const check = async (page: Page) => {
     assert.equal(await shown(page, "h1"), MARKUP);
-    for (let step = 0; step < 5; step++) {
+    for (let step = 0; step < 3; step++) {
       await page.keyboard.press("ArrowRight");
       const sentences = events.filter(({ during }) => during === step).map(({ sentence }) => sentence);
       assert.equal(await shown(page, "#sentence"), sentences.join(" "));
     }
+    await advance(page, 2);
+    assert.match(await shown(page, "#sentence"), /^The victim: T1. The victim is the oldest/);
   };
   await withPage("", check, join(folder, "play.html"));
 }
@@ -83,13 +135,18 @@ async function opensWrittenSql(): Promise<void> {
   ccsim("play", "own.sql", "-a", "mysql", "--level", "serializable", "--html", "sql.html");
   const check = async (page: Page) => {
     assert.ok((await shown(page, "#tables")).includes(MARKUP));
-    for (let click = 0; click < 4; click++) await page.keyboard.press("ArrowRight");
-    assert.match(await shown(page, "#sentence"), /^Deadlock.*error 1213/);
+    await advance(page, 5);
+    assert.match(await shown(page, "#sentence"), /error 1213.*InnoDB/);
   };
   await withPage("", check, join(folder, "sql.html"));
 }
 
 inBrowsers(() => {
+  void test("an insert stops at a gap, and a deadlock asks for its victim", () =>
+    withPage(example("sql/gap_deadlock.sql"), blocksAndDeadlocks));
+  void test("a step closes a cycle", () =>
+    withPage("#schedule=r1(x) r2(x) w1(x) w2(x) c1 c2&algorithm=none", closesCycle));
+  void test("lock requests queue", () => withPage(example("schedules/lock_requests.txt"), queuesRequests));
   void test("clicks sell the last seat twice; another level replays them", () =>
     withPage("#schedule", sellsTheSeatTwice));
   void test("the editor marks a mistake; a schedule is compared", () => withPage("#schedule", editsAndCompares));

@@ -44,6 +44,20 @@ export async function press(page: Page, selector: string): Promise<void> {
   await page.keyboard.press("Enter");
 }
 
+export async function playToEnd(page: Page): Promise<void> {
+  await page.evaluate(() => {
+    for (let next; (next = document.querySelector<HTMLElement>("#next, #say.ask button"));) next.click();
+  });
+}
+
+/** Chooses an algorithm that the menu has behind "More". */
+export async function chooseRare(page: Page, menu: string, name: string): Promise<void> {
+  assert.equal(await page.$(`${menu} [value="${name}"]`), null);
+  await page.select(menu, "more");
+  await page.keyboard.press("Escape");
+  await page.select(menu, name);
+}
+
 export async function replaceText(page: Page, selector: string, text: string): Promise<void> {
   await page.$eval(
     selector,

@@ -40,6 +40,8 @@ struct page_request {
 /* Each line of `algorithms` is a name, and each line of `options` is KEY=VALUE. */
 void page_request_read(struct page_request *request, char *algorithms, char *options);
 void page_request_free(struct page_request *request);
+/* The value of the option `victim`, or null if the algorithm has a fixed rule. */
+json_t *page_victim_rule(const struct page_choice *choice);
 /* Takes the first of a list of numbers with blanks between them. Returns false at its end. */
 bool page_next_number(const char **list, size_t *number);
 json_t *page_mistake(uint32_t line, uint32_t column, json_t *sentence);

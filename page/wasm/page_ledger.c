@@ -235,8 +235,8 @@ static json_t *lock_json(const struct sql_play *play, const struct sql_play_lock
     struct text mode = {0}, target = {0};
     sql_words_add_mode(play, lock, &mode);
     sql_words_add_target(play, &lock->target, lock->gap, &target);
-    return json_pack("{si so so sb sb}", "session", lock->session, "mode", page_string(&mode), "on",
-                     page_string(&target), "waits", lock->waits, "whole", lock->target.scope == SQL_PLAY_ON_TABLE);
+    return json_pack("{si so so sb}", "session", lock->session, "mode", page_string(&mode), "on", page_string(&target),
+                     "waits", lock->waits);
 }
 
 /* Takes the locks on the row out of play->locks, by clearing their sessions. */
@@ -287,9 +287,6 @@ static json_t *table_json(struct page_ledger *ledger, const struct sql_relation 
 json_t *page_ledger_tables(struct page_ledger *ledger, json_t *locks) {
     struct sql_play *play = ledger->player->play;
     json_t *tables = json_array();
-    play->moments = sql_arena_new(&play->arena, play->step_count + 1, sizeof *play->moments);
-    sql_player_note_moment(ledger->player);
-    play->moments = NULL;
     for (size_t i = 0; i < play->schema->relations.count; i++) {
         if (play->schema->relations.items[i]->indexes.items[0]->table != NULL) {
             json_array_append_new(tables, table_json(ledger, play->schema->relations.items[i]));

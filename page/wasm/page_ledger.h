@@ -46,7 +46,7 @@ struct page_ledger {
 json_t *page_ledger_value(const struct sql_values *values, int64_t value, enum sql_kind kind);
 
 struct sql_watcher page_ledger_watcher(struct page_ledger *ledger);
-/* The tables with their rows and locks. `locks` gets the locks that belong to no row. Call it before sql_player_end. */
+/* The tables with their rows and play->locks. `locks` gets those that belong to no row. Call it before sql_player_end. */
 json_t *page_ledger_tables(struct page_ledger *ledger, json_t *locks);
 /* The pairs of statements whose transactions must have this order in any serial run. */
 json_t *page_ledger_conflicts(const struct page_ledger *ledger);

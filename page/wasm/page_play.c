@@ -114,6 +114,16 @@ void page_request_free(struct page_request *request) {
     text_free(&request->error);
 }
 
+json_t *page_victim_rule(const struct page_choice *choice) {
+    const struct option *option = choice->options != NULL ? option_find(choice->algorithm->options, "victim") : NULL;
+    for (size_t i = 0; option != NULL && option->choices[i] != NULL; i++) {
+        if (option_is(choice->algorithm->options, choice->options, "victim", option->choices[i])) {
+            return json_string(option->choices[i]);
+        }
+    }
+    return json_null();
+}
+
 bool page_next_number(const char **list, size_t *number) {
     char *rest;
     *number = strtoul(*list, &rest, 10);
@@ -148,6 +158,33 @@ static json_t *list_mistakes(const struct schedule_mistake *items, size_t count)
     return list;
 }
 
+/* What the pictures need, and `ccsim play --json` does not say. */
+static json_t *outline_of(const struct schedule *schedule) {
+    json_t *rows = json_array(), *steps = json_array();
+    bool has_values = schedule->values.are_computed;
+    for (size_t i = 0; i < schedule->row_count; i++) {
+        const struct schedule_row *row = &schedule->rows[i];
+        json_array_append_new(rows,
+                              json_pack("{ss sI ss? ss ss?}", "name", row->name, "id", (json_int_t)row->id, "table",
+                                        schedule->tables[row->table], "site", schedule->sites[row->site], "parent",
+                                        row->parent != SCHEDULE_NONE ? schedule->rows[row->parent].name : NULL));
+    }
+    for (size_t i = 0; i < schedule->step_count; i++) {
+        const struct schedule_step *step = &schedule->steps[i];
+        bool inserts = step->kind == SCHEDULE_INSERT, puts = inserts || step->kind == SCHEDULE_WRITE;
+        bool invents = puts && step->value.form == SCHEDULE_ANY &&
+                       (!schedule->values.are_computed || step->value.formula == FORMULA_UNKNOWN);
+        const char *row = step->row_count == 1 ? schedule->rows[schedule->row_list[step->first_row]].name : NULL;
+        enum lock_mode mode = schedule_lock_modes[step->lock];
+        has_values |= (puts && !invents) || inserts || step->conditional || step->kind == SCHEDULE_DELETE ||
+                      step->kind == SCHEDULE_ROLLBACK_TO || step->predicate != SCHEDULE_NONE;
+        json_array_append_new(steps, json_pack("{sb sb ss? ss?}", "invents", invents, "inserts", inserts, "row", row,
+                                               "mode", mode != MODE_NONE ? lock_mode_names[mode] : NULL));
+    }
+    return json_pack("{so so sb sb sb}", "rows", rows, "steps", steps, "hasValues", has_values, "hasLocks",
+                     schedule->has_lock_steps, "hasValidation", schedule->has_validation);
+}
+
 static json_t *play_all(const struct page_request *request, const struct schedule *schedule) {
     json_t *plays = json_array(), *unsupported = json_array();
     for (size_t i = 0; i < request->choices.count; i++) {
@@ -166,7 +203,9 @@ static json_t *play_all(const struct page_request *request, const struct schedul
         json_array_append_new(plays, object);
         play_free(&play);
     }
-    return json_pack("{s:i, s:o, s:o}", "line", (int)schedule->line, "plays", plays, "unsupported", unsupported);
+    return json_pack("{si so so so so}", "line", (int)schedule->line, "plays", plays, "unsupported", unsupported,
+                     "outline", outline_of(schedule), "victimRule",
+                     request->choices.count > 0 ? page_victim_rule(request->choices.items) : json_null());
 }
 
 /* `order` has the number of a transaction for each step. A transaction without a further step commits. */

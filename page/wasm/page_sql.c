@@ -5,6 +5,7 @@
 
 #include "page/wasm/page.h"
 #include "page/wasm/page_ledger.h"
+#include "page/wasm/page_locks.h"
 #include "sim/check/certifier/flaw.h"
 #include "sim/explore/sql/explore_cast.h"
 #include "sim/play/sql/sql_level.h"
@@ -92,10 +93,10 @@ static json_t *sessions_json(const struct page_game *game) {
             for (size_t k = 0; k < line->step.count; k++) {
                 const struct sql_statement *statement = line->step.statements[k];
                 json_array_append_new(statements,
-                                      json_pack("{so ss? ss si si sb}", "text", sql_show_string(statement->text),
-                                                "gset", statement->gset, "verb", verb_of(statement), "line",
-                                                (int)statement->place.line, "column", (int)statement->place.column,
-                                                "last", line->ends_turn && k + 1 == line->step.count));
+                                      json_pack("{so ss si si sb}", "text", sql_show_string(statement->text), "verb",
+                                                verb_of(statement), "line", (int)statement->place.line, "column",
+                                                (int)statement->place.column, "last",
+                                                line->ends_turn && k + 1 == line->step.count));
             }
         }
         json_array_append_new(sessions,
@@ -125,24 +126,19 @@ static json_t *details_json(const struct sql_play *play) {
     return list;
 }
 
-static json_t *deadlocks_json(const struct sql_play *play) {
-    json_t *list = json_array();
-    for (size_t i = 0; i < play->events.count; i++) {
-        const struct sql_play_event *event = &play->events.items[i];
-        json_t *cycle = event->kind == SQL_PLAY_DEADLOCK ? json_array() : NULL;
-        for (uint32_t k = 0; cycle != NULL && k < event->count; k++) {
-            json_array_append_new(cycle, json_integer(play->waits.items[event->first + k].statement));
-        }
-        (void)json_array_append_new(list, cycle);
-    }
-    return list;
-}
-
 static void add_state(struct page_game *game, json_t *answer) {
     json_t *locks = json_array(), *rules = json_array();
     for (size_t i = 0; i < game->script.invariants.count; i++) {
-        json_array_append_new(rules, sql_show_string(game->script.invariants.items[i].name));
+        const struct sql_invariant *rule = &game->script.invariants.items[i];
+        json_array_append_new(rules, json_pack("{so so si}", "name", sql_show_string(rule->name), "query",
+                                               sql_show_string(rule->statement->text), "line",
+                                               (int)rule->statement->place.line));
     }
+    struct sql_play *play = &game->play;
+    play->moments = sql_arena_new(&play->arena, play->step_count + 1, sizeof *play->moments);
+    sql_player_note_moment(&game->player);
+    play->moments = NULL;
+    json_object_set_new(answer, "index", page_locks_index(&game->player));
     json_object_set_new(answer, "invariants", rules);
     json_object_set_new(answer, "sessions", sessions_json(game));
     json_object_set_new(answer, "tables", page_ledger_tables(&game->ledger, locks));
@@ -160,7 +156,7 @@ static void add_record(const struct sql_play *play, json_t *answer) {
     sql_words_add_verdict(play, &verdict);
     json_object_set_new(answer, "play", sql_show_json(play));
     json_object_set_new(answer, "details", details_json(play));
-    json_object_set_new(answer, "deadlocks", deadlocks_json(play));
+    json_object_set_new(answer, "deadlocks", page_locks_deadlocks(play));
     json_object_set_new(answer, "verdict", page_string(&verdict));
 }
 
@@ -176,6 +172,7 @@ static void play_game(struct page_game *game, const struct page_choice *choice, 
                                        .gives_up = !is_written};
     game->ledger.player = &game->player;
     game->ledger.undone = json_array();
+    json_object_set_new(answer, "victimRule", page_victim_rule(choice));
     json_object_set_new(answer, "undone", game->ledger.undone);
     if (sql_player_begin(&game->player, &game->play, &request, &game->mistake)) {
         (is_written ? send_written : send_clicks)(game, order);

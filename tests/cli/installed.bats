@@ -64,7 +64,8 @@ refuses() {
             [[ $status == 0 || $command == check ]] # check refuses a transaction that begins again after its commit
             expected=${output//"$file"/$name}
             run "-$status" "$ccsim" "$command" "$name"
-            if [ "$status" -eq 0 ]; then [ "$output" = "$expected" ]; else [[ "$output" == *"/$name.txt:"[0-9]* ]]; fi
+            named=$(sed -E "s|^/.*/$name\\.txt:|$name:|" <<<"$output") # a warning has the path
+            if [ "$status" -eq 0 ]; then [ "$named" = "$expected" ]; else [[ "$output" == *"/$name.txt:"[0-9]* ]]; fi
         done
     done
 }

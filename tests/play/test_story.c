@@ -117,7 +117,9 @@ static void stories_agree_with_results(void **state) {
     assert_in_range(book.count, 40, 10000);
     for (size_t i = 0; i < book.count; i++) {
         SELECTION_EACH (k) {
-            check_play(&book.schedules[i], cc_registry[k]);
+            if (!book.schedules[i].has_lock_steps || (cc_registry[k]->flags & CC_LOCK_STEPS) != 0) {
+                check_play(&book.schedules[i], cc_registry[k]);
+            }
         }
     }
     schedule_book_free(&book);

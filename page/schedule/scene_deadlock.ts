@@ -1,0 +1,52 @@
+// scene_deadlock.ts - the moment of a deadlock, its victim, and the rule that chose it. The play decides the victim.
+import { lastMark, listed, nameOf, type Deadlock, type Mark, type Scene, type Script } from "./scene";
+
+/** By the option `victim`. */
+const VICTIMS: Record<string, string> = {
+  youngest: "the youngest transaction of the cycle",
+  oldest: "the oldest transaction of the cycle",
+  requester: "the transaction whose wait started the search for a cycle",
+  fewest_locks: "the transaction with the fewest locks",
+  fewest_writes: "the transaction that has written the fewest rows",
+  least_work: "the transaction that has visited the fewest rows",
+  least_remaining: "the transaction with the least work left",
+  random: "chosen at random",
+};
+const FIXED_RULES: [RegExp, string][] = [
+  [
+    /^(mysql|mariadb|innodb)/,
+    "InnoDB aborts the transaction with the fewest changes and locks. In a tie, the order of the waits decides.",
+  ],
+  [/^sqlserver/, "At equal priority, SQL Server aborts the transaction that has written least."],
+  [/^oracle/, "Its periodic search found the cycle first. Only its statement fails, so it keeps its locks."],
+  [/^tidb/, "Its request closed the cycle."],
+];
+
+/** The scene before the victim is chosen. */
+export function frozenAt(scene: Scene, { at, waits }: Deadlock): Scene {
+  const marks = scene.marks.slice(0, at);
+  for (const { session, turn } of waits)
+    if (lastMark({ marks }, session)?.kind !== "waits") marks.push({ session, turn, kind: "waits", brief: "waits" });
+  return { ...scene, marks, conflicts: [], broken: [] };
+}
+
+export function victimOf({ marks }: Scene, { at, waits }: Deadlock): Mark | undefined {
+  return marks
+    .slice(at)
+    .find(({ kind, session }) => kind === "failed" && waits.some((wait) => wait.session === session));
+}
+
+export function victimReason(script: Script, scene: Scene, deadlock: Deadlock, algorithm: string): string {
+  const victim = victimOf(scene, deadlock);
+  const rule = VICTIMS[scene.victimRule ?? ""];
+  if (!victim) return "The cycle ends without an abort.";
+  if (algorithm.startsWith("postgres")) {
+    const others = deadlock.waits.flatMap(({ session }) => (session === victim.session ? [] : nameOf(script, session)));
+    const isCloser = frozenAt(scene, deadlock).marks.at(-1)?.session === victim.session;
+    return `A waiter looks for a cycle only once. ${isCloser ? `When ${listed(others)} looked, there was none yet.` : "The first that finds one is aborted."}`;
+  }
+  // The server itself resolves a deadlock on metadata locks.
+  const isOnRows = !deadlock.waits.some(({ on }) => /^(table|name) (?!=)/.test(on));
+  const fixed = isOnRows ? FIXED_RULES.find(([names]) => names.test(algorithm))?.[1] : undefined;
+  return rule ? `The victim is ${rule}.` : (fixed ?? "One victim is enough to break the cycle.");
+}

@@ -1,0 +1,89 @@
+// scene_locks.ts - reads the locks and waits of a play in the short notation. `now` is the number of an event.
+import { after, type Outline, type Play } from "../runtime/play";
+import type { Index } from "../runtime/sql";
+import { count, listed, type Deadlock, type Script } from "./scene";
+
+export type SessionOf = (transaction: number) => number;
+
+/** The step at which a transaction waits. The request that closes a cycle may get its event only after the deadlock. */
+function waitingStep({ events }: Play, now: number, transaction: number): number {
+  const isOwn = (event: Play["events"][0]) => event.transaction === transaction && event.kind !== "put_off";
+  const latest = events
+    .slice(0, now + 1)
+    .filter(isOwn)
+    .at(-1);
+  return (latest?.outcome === "wait" ? latest : events.slice(now).find(isOwn))?.step ?? -1;
+}
+
+/** The transaction's request, and the holders and earlier requests of the same resource. */
+function queueOf({ states }: Play, now: number, transaction: number | undefined) {
+  const locks = after(states.locks, now);
+  const place = locks.findIndex((lock) => lock.transaction === transaction && !lock.granted);
+  const request = locks[place];
+  return { request, ahead: locks.filter(({ on, granted }, i) => on === request?.on && (granted || i < place)) };
+}
+
+export function deadlockWaits(play: Play, { steps }: Outline, now: number, sessionOf: SessionOf): Deadlock["waits"] {
+  return (play.events[now]?.cycle ?? []).map((transaction, i, cycle) => {
+    const step = waitingStep(play, now, transaction);
+    const { request, ahead } = queueOf(play, now, transaction);
+    const obstacles = ahead.filter((lock) => lock.transaction === cycle[(i + 1) % cycle.length]);
+    return {
+      session: sessionOf(transaction),
+      turn: count(play.program.slice(0, step), (each) => each.transaction === transaction),
+      on: request?.on ?? steps[step]?.row ?? "",
+      isQueued: obstacles.length > 0 && !obstacles.some(({ granted }) => granted),
+    };
+  });
+}
+
+/** Why a lock request waits. The algorithm names the blockers, so no table of modes is needed here. */
+export function waitSentence(play: Play, now: number): string | undefined {
+  const { transaction = 0 } = play.events[now] ?? {};
+  const blockers = after(play.states.waits, now).flatMap((wait) => (wait.transaction === transaction ? wait.for : []));
+  const { request, ahead } = queueOf(play, now, transaction);
+  // A blocker that upgrades is listed twice, and its request is the stronger lock.
+  const obstacles = blockers.flatMap((blocker) => ahead.filter((lock) => lock.transaction === blocker).at(-1) ?? []);
+  if (!request || obstacles.length === 0) return undefined;
+  const modes = (granted: boolean) =>
+    listed([...new Set(obstacles.flatMap((lock) => (lock.granted === granted ? lock.mode : [])))]);
+  const lead = `T${transaction} waits for ${listed(blockers.map((blocker) => `T${blocker}`))}`;
+  const queue = modes(false) && `may not pass the ${modes(false)} ahead of it`;
+  if (modes(true)) return `${lead}: ${request.mode} conflicts with ${modes(true)}${queue && `, and ${queue}`}.`;
+  const fits = !ahead.some((lock) => lock.granted && blockers.includes(lock.transaction));
+  return `${lead}. Its ${request.mode} ${fits ? "fits all holders, but it " : ""}${queue}.`;
+}
+
+export function treeOf(outline: Outline, parent: string | null = null, depth = 0): NonNullable<Script["tree"]> {
+  const children = outline.rows.filter((row) => row.parent === parent);
+  if (parent !== null) children.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  return children.flatMap(({ name }) => [{ name, depth }, ...treeOf(outline, name, depth + 1)]);
+}
+
+export function indexOf(play: Play, { rows, steps }: Outline, now: number, sessionOf: SessionOf): Index | null {
+  const all = after(play.states.locks, now).filter(({ mode, granted }) => !granted || mode !== "insert");
+  const gap = all.find(({ gap, granted }) => gap && !granted) ?? all.find(({ gap }) => gap);
+  if (!gap) return null;
+  const locks = all.filter(({ table, site }) => table === gap.table && site === gap.site);
+  const stored = after(play.states.versions, now).filter(({ value }) => value !== null);
+  const bounds = new Set([...stored, ...locks.filter(({ gap }) => gap)].map(({ row }) => row));
+  const entries = rows
+    .filter(({ name, table, site }) => bounds.has(name) && table === (gap.table ?? null) && site === (gap.site ?? site))
+    .sort((a, b) => a.id - b.id)
+    .map(({ name }) => name);
+  return {
+    table: gap.table ?? "",
+    columns: [],
+    size: entries.length,
+    locks: locks.flatMap(({ row, gap, granted, transaction }) => {
+      const place = row === null && gap ? entries.length : entries.indexOf(row ?? "");
+      const step = gap && !granted ? steps[waitingStep(play, now, transaction)] : undefined;
+      const keys = {
+        entry: [row ?? ""],
+        before: [entries[place - 1] ?? ""],
+        inserts: step?.inserts ? [step.row ?? ""] : null,
+      };
+      return place < 0 ? [] : { session: sessionOf(transaction), place, gap, waits: !granted, ...keys };
+    }),
+  };
+}

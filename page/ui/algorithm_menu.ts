@@ -1,0 +1,55 @@
+// algorithm_menu.ts - a menu with the algorithms of a usual course. "More" adds the others.
+import type { Algorithm } from "../runtime/simulator";
+import { el, fill } from "./dom";
+
+export const USUAL = "none 2pl wait-die wound-wait to occ si ssi postgres mysql sqlserver oracle".split(" ");
+
+export class AlgorithmMenu {
+  readonly element: HTMLSelectElement;
+  private showsAll = false;
+  private chosen = "";
+
+  /** `action` is a last entry that is no algorithm. */
+  constructor(
+    label: string,
+    private algorithms: readonly Algorithm[],
+    onChoose: (name: string) => void,
+    private readonly action?: HTMLOptionElement,
+  ) {
+    const menu = (this.element = el("select", { "aria-label": label }));
+    menu.addEventListener("change", () => {
+      if (menu.value !== "more") {
+        onChoose(menu.value);
+        return;
+      }
+      this.showsAll = true;
+      this.list();
+      if ("showPicker" in menu && navigator.userActivation.isActive) menu.showPicker();
+    });
+    this.list();
+  }
+
+  show(chosen: string, algorithms = this.algorithms): void {
+    const isNew = algorithms !== this.algorithms;
+    this.algorithms = algorithms;
+    this.element.value = this.chosen = chosen;
+    if (isNew || this.element.value !== chosen) this.list();
+  }
+
+  private list(): void {
+    const { algorithms, chosen } = this;
+    const shown = algorithms.filter(
+      ({ name }) => this.showsAll || algorithms.length <= USUAL.length || USUAL.includes(name) || name === chosen,
+    );
+    const group = (label: string, isEngine: boolean) => {
+      const options = shown
+        .filter(({ engine }) => engine === isEngine)
+        .map(({ name, title, levels, summary }) =>
+          el("option", { value: name, title: summary }, levels.length > 0 ? title : `${title} (${name})`),
+        );
+      return options.length > 0 && el("optgroup", { label }, ...options);
+    };
+    const more = shown.length < algorithms.length && el("option", { value: "more" }, "More…");
+    fill(this.element, group("Databases", true), group("Textbook algorithms", false), more, this.action).value = chosen;
+  }
+}

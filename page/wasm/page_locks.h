@@ -1,0 +1,14 @@
+/* page_locks.h - the facts for the pictures of a play of SQL: its deadlocks, and an index with a locked gap. */
+#ifndef CCSIM_PAGE_WASM_PAGE_LOCKS_H
+#define CCSIM_PAGE_WASM_PAGE_LOCKS_H
+
+#include <jansson.h>
+
+#include "sim/play/sql/sql_player.h"
+
+/* The waits of each deadlock. Each waits for the next. */
+json_t *page_locks_deadlocks(const struct sql_play *play);
+/* An index with its locks from play->locks, or null if no gap is locked. A gap with a waiter is preferred. */
+json_t *page_locks_index(struct sql_player *player);
+
+#endif
