@@ -36,7 +36,7 @@ void schedule_remove_step_numbers(struct schedule_parser *parser, char *text, st
         }
         const char *bracket = memrchr(cell.at, '(', (size_t)(cell.end - cell.at));
         const char *at = bracket != NULL ? bracket + 1 : cell.end;
-        if (!schedule_take_number(&at, cell.end, &number) || at + 1 != cell.end ||
+        if (bracket == NULL || !schedule_take_number(&at, cell.end, &number) || at + 1 != cell.end ||
             !schedule_one_of(bracket[-1], " \t)")) {
             continue;
         }

@@ -28,7 +28,7 @@ void schedule_tree_line(struct schedule_parser *parser) {
     const char *colon = memmem(parser->at, length, ": ", 2); /* a name can contain a colon */
     colon = colon != NULL ? colon : memchr(parser->at, ':', length);
     struct cell name = cell_trimmed(parser->at, colon != NULL ? colon : parser->at);
-    if (name.at == name.end || schedule_after_long_name(name.at, name.end) != name.end ||
+    if (colon == NULL || name.at == name.end || schedule_after_long_name(name.at, name.end) != name.end ||
         name.end - name.at > SCHEDULE_NAME_MAX) {
         schedule_note(parser, parser->at, "expected a parent, `:' and its children, as in `tree Book: B4 B9'");
         return;
