@@ -164,7 +164,7 @@ static void add_edge(const struct trace_edge *edge, bool is_on_cycle, bool is_qu
 /* Pins a cycle that follows the edge to a ring. A box is on the left, so that further waiters fill the sides. */
 static void add_ring(const struct timeline_node *nodes, uint32_t lanes, const struct trace_edge *edge,
                      struct text *out) {
-    for (uint32_t i = 0; i < lanes; i++) { /* after so many steps, the walk repeats itself */
+    for (uint32_t i = 0; i < lanes; i++) { /* a path of `lanes` waits must have entered a cycle */
         edge = nodes[edge->to.lane].cycle;
     }
     int places = 2;
