@@ -137,3 +137,10 @@ sends() {
         gives 'ok ok ok ok ok ok 1213 ok ok x=1 y=0' 'p1(s) u1(x) f1(s) u1(x) w1(x,1) u2(y) u2(x) u1(y) c1' -a $product
     done
 }
+
+@test "a write that READ ONLY forbids takes no lock, so a later read of its row delays the lock point" {
+    for algorithm in 2pl-basic 2pl-strict; do
+        "$ccsim" play 'b1:ro w1(x) r1(y) w2(y) r1(x) c2 c1' -a $algorithm >out
+        grep -A 1 'r1(x) -> ' out | grep -F 'w2(y) resumes'
+    done
+}

@@ -21,12 +21,11 @@ uint32_t player_find_savepoint(const struct player *player, uint32_t number, uin
 
 /* ---- Steps that fail whatever the data are ---- */
 
-bool player_breaks_read_only(const struct player *player, uint32_t number) {
-    const struct player_txn *txn = &player->txns[number];
-    if (!txn->actor->txn.declared.read_only || txn->current >= player->schedule->step_count) {
+bool player_breaks_read_only(const struct player *player, const struct player_txn *txn, uint32_t index) {
+    if (!txn->actor->txn.declared.read_only || index >= player->schedule->step_count) {
         return false;
     }
-    switch (player->schedule->steps[txn->current].kind) {
+    switch (player->schedule->steps[index].kind) {
     case SCHEDULE_WRITE:
     case SCHEDULE_INSERT:
     case SCHEDULE_DELETE: return txn->actor->txn.state != TXN_SEALED;
@@ -43,7 +42,7 @@ enum reason player_error_at_once(const struct player *player, uint32_t number) {
         bool recovers = player->schedule->steps[txn->current].kind == SCHEDULE_ROLLBACK_TO;
         return recovers ? REASON_NONE : REASON_EARLIER_ERROR;
     }
-    bool is_refused = !player->driver.world.engine.errors_abort && player_breaks_read_only(player, number);
+    bool is_refused = !player->driver.world.engine.errors_abort && player_breaks_read_only(player, txn, txn->current);
     return is_refused ? REASON_READ_ONLY : REASON_NONE;
 }
 

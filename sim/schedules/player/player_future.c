@@ -132,11 +132,11 @@ static bool take_rows(struct player *player, const struct schedule_step *step) {
 }
 
 /* Looks at the steps between the two rollbacks to savepoints that surround step `index`. Such a rollback may release
- * any lock, so the first statement after it needs a new one. */
-static struct player_outlook look_ahead(struct player *player, uint32_t index, uint32_t first_step) {
+ * any lock, so the first statement after it needs a new one. A statement that READ ONLY forbids takes no lock. */
+static struct player_outlook look_ahead(struct player *player, const struct player_txn *txn, uint32_t index) {
     const struct schedule_step *steps = player->schedule->steps;
     uint32_t at = index, end = player->future->ends[index];
-    while (at > first_step && steps[at].kind != SCHEDULE_ROLLBACK_TO) {
+    while (at > txn->first_step && steps[at].kind != SCHEDULE_ROLLBACK_TO) {
         at = player->links[at].previous;
     }
     struct player_outlook outlook = {.from = index, .until = end};
@@ -145,7 +145,8 @@ static struct player_outlook look_ahead(struct player *player, uint32_t index, u
          at = player->links[at].next) {
         if (at > index && at < outlook.until && steps[at].kind == SCHEDULE_ROLLBACK_TO) {
             outlook.until = at;
-        } else if (is_statement(&steps[at]) && (take_rows(player, &steps[at]) || at > outlook.until)) {
+        } else if (is_statement(&steps[at]) && !player_breaks_read_only(player, txn, at) &&
+                   (take_rows(player, &steps[at]) || at > outlook.until)) {
             outlook.last_lock = at;
         }
     }
@@ -155,7 +156,7 @@ static struct player_outlook look_ahead(struct player *player, uint32_t index, u
 bool player_is_last_lock(struct player *player, uint32_t index) {
     struct player_txn *txn = &player->txns[player->play->step_txns[index]];
     if (index < txn->outlook.from || index >= txn->outlook.until || txn->outlook.from < txn->first_step) {
-        txn->outlook = look_ahead(player, index, txn->first_step);
+        txn->outlook = look_ahead(player, txn, index);
     }
     return txn->outlook.last_lock <= index;
 }

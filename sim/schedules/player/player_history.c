@@ -176,7 +176,7 @@ static enum cc_status watch_statement(struct cc *cc, struct txn *txn, enum inten
     struct player *player = player_of(cc);
     const struct cc_ops *ops = &player->inner;
     /* PostgreSQL takes its table lock and its snapshot before it checks READ ONLY, but it scans nothing. */
-    bool is_refused = player_breaks_read_only(player, player_number(actor_seen(txn)));
+    bool is_refused = player_breaks_read_only(player, txn_of(player, txn), txn_of(player, txn)->current);
     if (is_refused) {
         actor_of(txn)->step.scan = false;
     }

@@ -241,8 +241,8 @@ void player_sort_aborts(struct player *player, size_t first);
 /* player_errors.c */
 /* Returns the step that set the savepoint which step `index` names, or PLAY_NONE if that savepoint does not exist. */
 uint32_t player_find_savepoint(const struct player *player, uint32_t number, uint32_t index);
-/* Whether the transaction is READ ONLY, and may therefore not run its current step. */
-bool player_breaks_read_only(const struct player *player, uint32_t number);
+/* Whether the transaction is READ ONLY, and may therefore not run the step `index`. */
+bool player_breaks_read_only(const struct player *player, const struct player_txn *txn, uint32_t index);
 /* Returns why the current step fails without a call of the algorithm, or REASON_NONE. */
 enum reason player_error_at_once(const struct player *player, uint32_t number);
 /* Replaces PHASE_ABORT if the engine's errors abort. */
