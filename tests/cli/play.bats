@@ -220,3 +220,29 @@ TABLE
     printf '%s\n' 'index v' 'init x=0 y=1 z=2' 'pred P: v>=2' 'w1(x,1) r2(x) w2(y,2) w1(z,0) d2(P) c1 c2' >waits.txt
     [ "$("$ccsim" play waits.txt -a innodb-rc --json | jq .verdict.serializable)" = false ]
 }
+
+@test "a schedule without lock steps is judged, although its file has names with dots or blanks" {
+    for text in $'S1: X1(a) U1(a)\nS2: w2(b.1) c2 r1(b.1) c1' $'tree Big Book: a\nw2(a) c2 r1(a) c1'; do
+        "$ccsim" play "$text" -a 2pl >out
+        grep -q '^serializable:    yes, as T2 T1$' out
+    done
+}
+
+@test "a predicate cannot have a dot in its name, and cannot be a parent in the hierarchy" {
+    run -2 "$ccsim" play $'S1: X1(a) U1(a)\nS2: q1(P.1) w2(x)' -a 2pl
+    [[ $output == *'P.1 was read as a predicate, but only the name of a row'* ]]
+    run -2 "$ccsim" play $'tree P: x\nq1(P) w2(x)' -a 2pl
+    [[ $output == *'P was read as a predicate, but a '*' names it as a parent'* ]]
+}
+
+@test "a play is not judged if what ran has too many predicates or steps" {
+    echo 'r1(x)' 'q1(P'{1..1001}')' >predicates.txt
+    # occ lists the read of each row as a step of its own.
+    awk -v rows="$(seq -s , -f 'a%g' 100)" 'BEGIN { for (t = 1; t <= 10000; t++) printf "r%d(%s) c%d ", t, rows, t }' >steps.txt
+    for file in predicates.txt steps.txt; do
+        "$ccsim" play $file -a occ >out
+        grep -q '^serializable:    not judged$' out
+    done
+    run -2 "$ccsim" explore predicates.txt -a none
+    [[ $output == 'predicates.txt:1:1: the schedule is too large to judge'* ]]
+}

@@ -223,6 +223,11 @@ static void playout_orders(struct explore_schedule *self, struct explore_playout
             (void)play_order(self, assumption, &play);
         }
         note_outcome(&play, playout);
+        if (!play.judged && play.ran.length > 0 && self->subject.mistake.length == 0) {
+            self->subject.line = self->book.schedules[0].line;
+            self->subject.column = 1;
+            text_add(&self->subject.mistake, "the schedule is too large to judge. Use fewer steps, rows or predicates");
+        }
     }
     if (playout->example != NULL) {
         add_example(&play, assumption, playout->example);
@@ -249,7 +254,7 @@ static bool play_playout(struct explore_subject *subject, struct explore_playout
     } else {
         (void)explore_ends(playout, 0); /* this pass would repeat the first one */
     }
-    return true;
+    return subject->mistake.length == 0;
 }
 
 /* ---- The subject ---- */

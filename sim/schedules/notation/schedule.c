@@ -341,6 +341,7 @@ void schedule_read_steps(struct schedule_parser *parser) {
         }
         if (parser->steps.count == SCHEDULE_STEPS_MAX) {
             schedule_note(parser, parser->at, "a schedule has at most %d steps", SCHEDULE_STEPS_MAX);
+            parser->book->is_too_large = true;
             return;
         }
         if (!parser->in_cell || !schedule_read_formula(parser)) {

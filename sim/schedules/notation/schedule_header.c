@@ -250,6 +250,7 @@ static void declare(struct schedule_parser *parser, const struct schedule_predic
     }
     if (parser->declared.count == DECLARED_MAX) {
         schedule_note(parser, parser->line_start, "at most %d predicates can be declared", DECLARED_MAX);
+        parser->book->is_too_large = true;
         return;
     }
     vector_push(&parser->declared, *predicate);

@@ -90,7 +90,11 @@ static void resolve_step(struct schedule_parser *parser, struct schedule_step *s
             step->predicate = meanings[first].number;
             step->row_count = 0;
         }
-        if (meanings[first].role == ROLE_INFERRED) {
+        if (meanings[first].role != ROLE_ROW && strpbrk(name, ".: ") != NULL) {
+            schedule_mistake(
+                parser->book, parser->source, step->line, step->column,
+                "%s was read as a predicate, but only the name of a row may contain dots, colons or blanks", name);
+        } else if (meanings[first].role == ROLE_INFERRED) {
             schedule_warn(parser, SCHEDULE_WARN_INFERRED, step->line, step->column,
                           "%s was read as a predicate that matches every row, because the rows are in lower case. If "
                           "it is a row, write it in lower case too. Otherwise declare it: --pred '%s: true'.",

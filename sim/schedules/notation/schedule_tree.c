@@ -55,8 +55,15 @@ static const char *parent_of(const struct schedule_parser *parser, const char *r
 void schedule_add_ancestors(struct schedule_parser *parser) {
     for (size_t i = 0; i < parser->rows.count && parser->parents.count > 0; i++) {
         const char *parent = parent_of(parser, parser->rows.items[i]);
-        if (parent != NULL) {
-            names_add(&parser->rows, parent, strlen(parent));
+        if (parent == NULL) {
+            continue;
+        }
+        size_t known = parser->rows.count;
+        bool is_new = names_add(&parser->rows, parent, strlen(parent)) == known;
+        if (is_new && names_find(&parser->predicates, parent, strlen(parent)) != NAMES_NONE) {
+            schedule_mistake(parser->book, parser->source, parser->first_line, 1,
+                             "%s was read as a predicate, but a `tree' line names it as a parent. Rename one of them",
+                             parent);
         }
     }
 }

@@ -161,8 +161,12 @@ static bool judge_order(const struct play *play, struct verdict *verdict, struct
     struct text text = {0};
     add_names(play->schedule, &text);
     text_add_bytes(&text, play->ran.bytes, play->ran.length);
-    schedule_parse(&book, "what ran", text.bytes, text.length,
-                   &(struct schedule_header){.has_long_names = play->schedule->has_lock_steps});
+    schedule_parse(&book, "what ran", text.bytes, text.length, &(struct schedule_header){.has_long_names = true});
+    text_free(&text);
+    if (book.is_too_large) {
+        schedule_book_free(&book);
+        return false;
+    }
     CHECK(book.mistake_count == 0 && book.count == 1);
     equip(play->schedule, &book.schedules[0]);
     book.schedules[0].has_lock_steps = play->schedule->has_lock_steps; /* the sentences then use these numbers */
@@ -172,7 +176,6 @@ static bool judge_order(const struct play *play, struct verdict *verdict, struct
     bool judged = judge_with_conflicts(verdict, &book.schedules[0], play->step_count > play->written_count, conflicts);
     caveats_free(&verdict->caveats); /* they describe play->ran, not the schedule that was played */
     schedule_book_free(&book);
-    text_free(&text);
     return judged;
 }
 
