@@ -155,3 +155,10 @@ write_refused_twice() {
     simulate --set algorithm=no-wait --set restart.delay=0 --set cost.begin_trip=yes --set cost.cpu_message=1ms
     of_type x 'abs(10000 / $gave_up - 7) < 0.01' # two pauses, two BEGINs, two statements and the ROLLBACK
 }
+
+@test "the certifier ignores the row that gave a failed insert its value" {
+    write_mix '[table u]' 'rows = 2' '[transaction copy]' 'steps = i(u 1, @2) else (think(2ms) r(u 2))' \
+        '[transaction change]' 'steps = w(u 2, +=1) think(1ms)'
+    simulate --set algorithm=2pl --set system.terminals=4
+    grep -q failed_source out/.runs.part
+}

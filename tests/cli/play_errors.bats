@@ -144,3 +144,10 @@ sends() {
         grep -A 1 'r1(x) -> ' out | grep -F 'w2(y) resumes'
     done
 }
+
+@test "if an insert fails, its read of the duplicate counts, and its read of the value's row does not" {
+    "$ccsim" play 'i1(z,@x) w2(x,5) c2 r1(x) c1' -a 2pl >out
+    grep -q '^serializable:    yes, as T2 T1$' out
+    "$ccsim" play 'i1(z,@x) w2(z,5) c2 r1(z) c1' -a lock-rc >out
+    grep -q '^serializable:    no' out
+}

@@ -21,7 +21,7 @@ static const char *const forms[] = {"r#(?)", "r#(!)", "r#(x,y)", "w#(?,%)", "w#(
                                     "d#(*)", "i#(!,%)",
                                     /* `check` takes these as written, but `none` has no locks and chooses values. */
                                     "w#(!)", "u#(?):skip", "u#(*):skip", "u#(*):skip:1", "s#(*):nowait",
-                                    "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)"};
+                                    "u#(y,x):nowait", "w#(*,@?+1)", "w#(*,%,if=%)", "i#(!,@?+1)"};
 /* The first forms are reads and writes by key. Plain scans follow them. */
 enum { TEXTBOOK_FORMS = 11, FORMS_FOR_CHECK = 21, FORMS = sizeof forms / sizeof forms[0] };
 

@@ -216,6 +216,10 @@ static bool deletes_or_has_subquery(const struct mix_instruction *i) {
     return i->form.kind == STEP_DELETE || i->source.count > 0;
 }
 
+static bool inserts_from_subquery(const struct mix_instruction *i) {
+    return i->form.kind == STEP_INSERT && i->source.count > 0;
+}
+
 static bool may_pass_over_key(const struct mix_instruction *i) {
     return i->row_count > 0 && (i->tests.count > 0 || i->form.patience == PATIENCE_SKIP_LOCKED);
 }
@@ -227,6 +231,8 @@ bool mix_may_find_no_row(const void *options) { return has_statement(mix_of(opti
 bool mix_deletes_or_has_subquery(const void *options) {
     return has_statement(mix_of(options), deletes_or_has_subquery);
 }
+
+bool mix_inserts_from_subquery(const void *options) { return has_statement(mix_of(options), inserts_from_subquery); }
 
 bool mix_has_index(const void *options) {
     const struct mix *mix = mix_of(options);

@@ -166,6 +166,11 @@ static bool may_set_savepoints_in_innodb(const struct run_spec *spec) {
 
 static bool connects_later(const struct type_rules *rules) { return rules->connections > 1; }
 
+static bool certifies_inserts_from_subqueries(const struct run_spec *spec) {
+    return spec->certify && strcmp(spec->workload->name, "mix") == 0 &&
+           mix_inserts_from_subquery(spec->workload_options);
+}
+
 static bool takes_further_connections(const struct run_spec *spec) {
     return workload_has_rule(spec->workload, spec->workload_options, connects_later);
 }
@@ -224,6 +229,8 @@ static const struct correction corrections[] = {
     {"cpu_message", 1, pays_for_messages_of_sql},
     /* After a rollback to a savepoint before the first statement, new intention locks add to InnoDB's weight. */
     {"savepoint_weight", 1, may_set_savepoints_in_innodb},
+    /* If an insert fails, the read of the row that gave its value does not count. */
+    {"failed_source", 1, certifies_inserts_from_subqueries},
     {0},
 };
 

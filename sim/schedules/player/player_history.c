@@ -208,7 +208,7 @@ static void sift(struct player *player, struct txn *txn, bool failed) {
             continue;
         }
         if (failed) {
-            event->dropped = actor->step.kind != STEP_INSERT || event->absent;
+            event->dropped = actor->step.kind != STEP_INSERT || event->absent || event->source;
         } else if (event->scan && is_partial(actor)) {
             event->dropped = event->dropped || !event->matched;
             event->scan = false;

@@ -257,7 +257,8 @@ static void report_version(struct world *world, struct actor *actor, const struc
                                   .sight = (uint8_t)(own ? SIGHT_OWN_VERSION : sight),
                                   .dirty = !own && seen->stamp == 0,
                                   .dead = !own && is_dead(actor, row, seen),
-                                  .kept = actor->step.kind == STEP_INSERT && !seen->absent};
+                                  .kept =
+                                      actor->step.kind == STEP_INSERT && !seen->absent && actor->phase != PHASE_SOURCE};
     if (seen->writer == 0 && seen->absent) {
         read.anew = true;
         read.under = writer_or_none(row, store_committed_above(row->record, seen));
