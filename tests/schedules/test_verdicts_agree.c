@@ -315,6 +315,11 @@ static const struct {
     {"innodb-ser", false, "index v\nw2(y,2) w3(P,0,if=3) r3(x) w3(y,$x+1) u3(x):skip c2 c3"},
     {"innodb-rc", true, "index v\nr1(z) w2(z,0) c2 u1(P) c1"},
     {"innodb-rc", true, "index v\nr1(z) d2(z) u1(P) c2 c1"},
+    /* A row enters the predicate after the snapshot, and before a plain search of the index. */
+    {"innodb-rr", true, "index v\nr1(y) r2(y) w2(x,3) c2 q1(P) w1(y,0) c1"},
+    {"innodb-rr", true, "index v\nr1(y) r2(y) i2(t,3) c2 q1(P) w1(y,0) c1"},
+    {"innodb-rr", true, "index v\nr1(y) r2(y) i2(t,3) c2 d3(t) c3 q1(P) w1(y,0) c1"},
+    {"innodb-rr", false, "index v\nr1(y) w2(x,3) c2 w3(x,2) q1(P) c3 q1(P) c1"},
     /* A row enters and leaves the predicate while an index search waits. */
     {"innodb-rr", true, "index v\nw4(y) q3(Q):1 r1(x,y) r2(x) w2(y,$x+1) q2(Q):1 i3(z,0) d1(P) w1(R,3)"},
     {"innodb-ru", true, "index v\nw4(z) w4(y) r2(x,y) d3(Q) d3(x) q1(P):2 d2(P)"},

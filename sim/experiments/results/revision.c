@@ -231,6 +231,8 @@ static const struct correction corrections[] = {
     {"savepoint_weight", 1, may_set_savepoints_in_innodb},
     /* If an insert fails, the read of the row that gave its value does not count. */
     {"failed_source", 1, certifies_inserts_from_subqueries},
+    /* A plain search of InnoDB's index visits the rows that have entered its range since the snapshot. */
+    {"innodb_unseen_entries", 1, uses_index_of_innodb},
     {0},
 };
 

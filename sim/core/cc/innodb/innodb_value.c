@@ -136,6 +136,28 @@ static const struct version *version_of(struct cc *cc, struct txn *txn, const st
     return version;
 }
 
+static void keep_row(struct cc *cc, struct innodb_scan *scan, int64_t key, bool skipped) {
+    struct innodb_match *match = pool_get(&innodb_of(cc)->matches);
+    *match = (struct innodb_match){.key = key, .skipped = skipped};
+    *(scan->matches != NULL ? &scan->last_match->next : &scan->matches) = match;
+    scan->last_match = match;
+}
+
+/* Passes an entry that the snapshot lacks. If its row has changed since the snapshot, the walker visits the old version,
+ * although that does not match. Otherwise the verdict would assume that the search has seen the change. */
+static void pass_unseen_entry(struct cc *cc, struct txn *txn, const struct current_statement *statement,
+                              const struct innodb_place *entry) {
+    struct innodb_place row;
+    txn->work.hops++;
+    if (!innodb_find_row(cc, entry, &row) || row.key < statement->first || row.key > statement->last ||
+        innodb_committed(cc, &row)->stamp <= txn->snapshot.stamp) {
+        return;
+    }
+    if (!current_statement_accepts(statement, row.key, version_of(cc, txn, &row))) {
+        keep_row(cc, &innodb_txn(txn)->scan, row.key, false);
+    }
+}
+
 /* Keeps the row of an entry for the walker if it matches `statement`, and otherwise releases its fresh locks. */
 static void test_entry(struct cc *cc, struct txn *txn, const struct current_statement *statement,
                        const struct innodb_place *entry) {
@@ -147,7 +169,9 @@ static void test_entry(struct cc *cc, struct txn *txn, const struct current_stat
     struct innodb_place row;
     bool skipped = own->cursor.is_skipped;
     if ((seen->absent && !skipped) || !innodb_find_row(cc, entry, &row)) {
-        txn->work.hops += !innodb_is_locking(txn);
+        if (!innodb_is_locking(txn)) {
+            pass_unseen_entry(cc, txn, statement, entry);
+        }
         return;
     }
     if (row.key < statement->first || row.key > statement->last ||
@@ -156,10 +180,7 @@ static void test_entry(struct cc *cc, struct txn *txn, const struct current_stat
         innodb_cursor_release(cc, txn, entry);
         return;
     }
-    struct innodb_match *match = pool_get(&innodb_of(cc)->matches);
-    *match = (struct innodb_match){.key = row.key, .skipped = skipped};
-    *(scan->matches != NULL ? &scan->last_match->next : &scan->matches) = match;
-    scan->last_match = match;
+    keep_row(cc, scan, row.key, skipped);
     own->cursor.is_over |= !skipped && ++scan->match_count == statement->limit;
 }
 
