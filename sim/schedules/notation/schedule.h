@@ -208,7 +208,7 @@ struct schedule_book {
     size_t count, capacity;
     struct schedule_mistake *mistakes;
     size_t mistake_count, mistake_capacity;
-    bool is_too_large;                        /* one of the mistakes is too many steps or predicates */
+    bool is_too_large;                        /* a text exceeds the limit on steps or predicates */
     VECTOR(struct schedule_mistake) warnings; /* at most one of each kind per text */
     char **texts;                             /* copies of what was parsed: the steps point into them */
     size_t text_count, text_capacity;

@@ -143,8 +143,8 @@ static void keep_row(struct cc *cc, struct innodb_scan *scan, int64_t key, bool 
     scan->last_match = match;
 }
 
-/* Passes an entry that the snapshot lacks. If its row has changed since the snapshot, the walker visits the old version,
- * although that does not match. Otherwise the verdict would assume that the search has seen the change. */
+/* Handles an index entry that the snapshot cannot see. Its row may have begun to match after the snapshot. The walker
+ * then reads the row's old version, so that the certifier learns that the search has missed the change. */
 static void pass_unseen_entry(struct cc *cc, struct txn *txn, const struct current_statement *statement,
                               const struct innodb_place *entry) {
     struct innodb_place row;
