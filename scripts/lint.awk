@@ -12,6 +12,7 @@ function ban(names, kept, why,    list, count, i) {
 }
 
 BEGIN {
+    # Blank lines do not count, so dividing code into paragraphs never breaks a limit.
     function_lines_max = 70
     file_lines_max = 600
     ban("malloc calloc realloc reallocarray free strdup strndup aligned_alloc posix_memalign", "^(sim/core/base/memory\\.c|tests/)",
@@ -140,13 +141,14 @@ function check_calls(code,    rest, name, before, before_name) {
     }
 }
 
-function check_length(code) {
+function check_length(code,    lines) {
     if (in_function == 0 && code ~ /\)[ ]*\{[ ]*$/ && code !~ /^#/) {
         in_function = FNR
+        lines_before_function = file_lines - 1
     } else if (in_function > 0 && code ~ /^}/) {
-        if (FNR - in_function + 1 > function_lines_max) {
-            printf "%s:%d: a function of %d lines; at most %d\n", FILENAME, in_function, FNR - in_function + 1,
-                function_lines_max
+        lines = file_lines - lines_before_function
+        if (lines > function_lines_max) {
+            printf "%s:%d: a function of %d lines; at most %d\n", FILENAME, in_function, lines, function_lines_max
         }
         in_function = 0
     }
@@ -192,7 +194,7 @@ FILENAME ~ /layers\.txt$/ {
 FNR == 1 {
     end_file()
     file = FILENAME
-    in_comment = included = in_function = 0
+    in_comment = included = in_function = file_lines = 0
     if ($0 !~ /^\/\*/ && FILENAME ~ /\.h$/) {
         problem("opens without a comment that says what it is")
     }
@@ -205,8 +207,11 @@ FNR == 1 {
     }
 }
 
+NF > 0 {
+    file_lines++
+}
+
 {
-    file_lines = FNR
     if (match($0, /^#[ ]*include[ ]*"/)) {
         path = substr($0, RSTART + RLENGTH)
         sub(/".*/, "", path)

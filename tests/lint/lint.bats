@@ -138,8 +138,15 @@ END
     finds sim/core/base/thing.c:5 "a function of 71 lines"
 }
 
+@test "blank lines count for neither a function nor a file" {
+    { printf 'int airy(int x);\nint airy(int x) {\n'; yes '' | head -n 600; printf '    return x;\n}\n'; } \
+        >>"$tree/sim/core/base/thing.c"
+    lint
+    [ "$status" -eq 0 ]
+}
+
 @test "a file of 601 lines is too long" {
-    yes '/* . */' | head -n 598 >>"$tree/sim/core/base/thing.c"
+    yes '/* . */' | head -n 599 >>"$tree/sim/core/base/thing.c"
     finds sim/core/base/thing.c:601 "a file of 601 lines"
 }
 
