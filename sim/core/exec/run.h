@@ -76,6 +76,7 @@ struct run_result {
     double rollback_response_sum_ns;
     /* the numbers of blocked and of active transactions, integrated over time */
     double blocked_area_ns, active_area_ns;
+    int64_t blocked; /* only in the result of a type: the number of its transactions that are blocked now */
     double live_area_ns, time_ns[TIME_CAUSES]; /* the time of all transactions in the system, and its parts */
     bool cpus_limited;
     double cpu_busy_ns, cpu_useful_ns, cpu_capacity_ns; /* capacity: CPUs x duration */

@@ -77,7 +77,7 @@ static void set_blocked(struct runtime *run, struct actor *actor, bool is_blocke
             world->watch->has_waited(world->workload_state, actor->arguments);
         }
     }
-    tally_blocked(world, is_blocked ? 1 : -1);
+    tally_blocked(world, actor, is_blocked ? 1 : -1);
     tally_time(world, actor, is_blocked ? TIME_LOCK_WAIT : TIME_USEFUL);
 }
 

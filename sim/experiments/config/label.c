@@ -25,7 +25,7 @@ static const char *option_unit(const struct option *option) {
 
 const char *label_heading(const char *column) {
     static const char *const headings[][2] = {{"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"},
-                                              {"abort_rate", "aborted"},           {"wait_mean_ms", "wait ms"},
+                                              {"abort_rate", "aborted"},           {METRIC_WAIT_PER_COMMIT, "wait ms"},
                                               {"response_p50_ms", "response p50"}, {"response_p99_ms", "p99 ms"},
                                               {"fairness_jain", "fairness"}};
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {

@@ -15,6 +15,7 @@ static const struct {
     {"metric", "abort_rate", "abort rate"},
     {"metric", "restarts_per_commit", "restarts per commit"},
     {"metric", "wait_mean_ms", "mean time blocked"},
+    {"metric", "wait_per_commit_ms", "time blocked per commit"},
     {"metric", "wait_p50_ms", "median time blocked"},
     {"metric", "wait_p95_ms", "time blocked, 95th percentile"},
     {"metric", "wait_p99_ms", "time blocked, 99th percentile"},

@@ -8,8 +8,8 @@
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 
-static const char *const compared[] = {"throughput_tps",   "abort_rate",      "wait_mean_ms",
-                                       "response_mean_ms", "response_p95_ms", "response_p99_ms"};
+static const char *const compared[] = {"throughput_tps",  "abort_rate",      "wait_mean_ms",        "response_mean_ms",
+                                       "response_p95_ms", "response_p99_ms", METRIC_WAIT_PER_COMMIT};
 static const char *const endings[] = {"difference", "difference_ci95", "ratio", "ratio_ci95", "narrower"};
 enum { COMPARED = sizeof compared / sizeof compared[0], ENDINGS = sizeof endings / sizeof endings[0] };
 

@@ -6,6 +6,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 
 #define NS_PER_MS 1e6
@@ -36,6 +37,7 @@ static double abort_rate(const struct piece *p) { return aborts(p) / (commits(p)
 static double response(const struct piece *p) { return per_commit(p, p->to.response_sum_ns - p->from.response_sum_ns); }
 static double wait(const struct piece *p) { return per_commit(p, p->to.wait_sum_ns - p->from.wait_sum_ns); }
 static double blocked(const struct piece *p) { return average(p, p->to.blocked_area_ns - p->from.blocked_area_ns); }
+static double wait_per_commit(const struct piece *p) { return metric_wait_per_commit_ms(blocked(p), throughput(p)); }
 static double active(const struct piece *p) { return average(p, p->to.active_area_ns - p->from.active_area_ns); }
 static double versions(const struct piece *p) { return average(p, p->to.versions_area_ns - p->from.versions_area_ns); }
 static double dead(const struct piece *p) {
@@ -64,6 +66,7 @@ static const struct column {
     {"active_mean", active, false, false},
     {"versions_mean", versions, false, false},
     {"versions_dead_mean", dead, false, false},
+    {METRIC_WAIT_PER_COMMIT, wait_per_commit, false, false},
 };
 enum { COLUMNS = sizeof columns / sizeof columns[0], TIME_COLUMN = 0 };
 _Static_assert((int)COLUMNS <= (int)ROWS_BATCH_COLUMNS, "room for all of them");

@@ -174,15 +174,16 @@ static void add_caveats(const struct report_folder *folder, struct text *out) {
 }
 
 static void add_table(const struct report_folder *folder, struct text *out) {
-    static const char *const usual[] = {"throughput_tps", "throughput_tps_ci95", "abort_rate",
-                                        "wait_mean_ms",   "response_p50_ms",     "response_p99_ms"};
+    static const char *const usual[] = {"throughput_tps",     "throughput_tps_ci95", "abort_rate",
+                                        "wait_per_commit_ms", "response_p50_ms",     "response_p99_ms"};
     struct summary_columns columns = {0};
     for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++) {
-        report_folder_choose(folder, usual[i], &columns);
+        report_folder_choose(folder, summary_stored_metric(&folder->summary.cells, usual[i]), &columns);
     }
+    size_t usual_count = columns.count;
     report_folder_choose_plotted(folder, &columns);
-    if (columns.count > 1) {
-        qsort(columns.items, columns.count, sizeof *columns.items, by_position);
+    if (columns.count > usual_count) {
+        qsort(columns.items + usual_count, columns.count - usual_count, sizeof *columns.items, by_position);
     }
     text_add(out, "<h2>Table</h2>\n");
     add_caveats(folder, out);

@@ -103,8 +103,10 @@ void report_types_add_html(const struct cells *types, const struct summary_colum
     struct csv summary = {0};
     for (size_t i = 0; i < wanted->count; i++) {
         bool is_spread = i > 0 && strstr(wanted->items[i], SUMMARY_SPREAD) != NULL;
-        if (cells_column(types, wanted->items[i - is_spread]) < types->width) {
-            vector_push(&columns, wanted->items[i]);
+        const char *name = summary_stored_metric(types, wanted->items[i]);
+        const char *metric = is_spread ? wanted->items[i - 1] : name;
+        if (cells_column(types, metric) < types->width) {
+            vector_push(&columns, name);
         }
     }
     if (summarize(types, &summary)) {

@@ -33,8 +33,15 @@ static bool has_value(const struct cells *file, size_t row, const char *name) {
 /* Whether the row divides its time by cause. Only simulated results do. */
 static bool has_causes(const struct cells *summary, size_t row) { return has_value(summary, row, "time_lock_wait_ms"); }
 
+static const char *wait_metric(const struct cells *summary, size_t row) {
+    if (has_causes(summary, row)) {
+        return "time_lock_wait_ms";
+    }
+    return has_value(summary, row, "wait_per_commit_ms") ? "wait_per_commit_ms" : "wait_mean_ms";
+}
+
 static double waited_ms(const struct cells *summary, size_t row) {
-    return value_named(summary, row, has_causes(summary, row) ? "time_lock_wait_ms" : "wait_mean_ms");
+    return value_named(summary, row, wait_metric(summary, row));
 }
 
 /* The time lost to aborts. For a measurement, it is estimated as if all attempts were equally long, and serves only for
@@ -76,7 +83,7 @@ static void add_heading(const struct cells *summary, size_t point, struct text *
         return;
     }
     text_add(out, ": for each commit, ");
-    if (has_causes(summary, point) || has_value(summary, point, "wait_mean_ms")) {
+    if (has_value(summary, point, wait_metric(summary, point))) {
         add_ms(waited_ms(summary, point), out);
         text_add(out, " in waits and ");
     }

@@ -95,6 +95,21 @@ static const char *missing_cell(const char *column, struct text *lacking) {
     return "";
 }
 
+/* Adds the wait per commit of a stored row. The row of a transaction type lacks blocked_mean, so its cell stays empty. */
+static void add_wait_per_commit(const struct line *names, const struct line *row, struct text *out,
+                                struct text *lacking) {
+    size_t blocked = line_find(names, "blocked_mean", 0);
+    size_t throughput = line_find(names, "throughput_tps", 0);
+    if (blocked >= row->count || throughput >= row->count) {
+        rows_quoted(out, missing_cell("TYPE." METRIC_WAIT_PER_COMMIT, lacking));
+        return;
+    }
+
+    char buffer[32];
+    double wait_ms = metric_wait_per_commit_ms(rows_value(row->cells[blocked]), rows_value(row->cells[throughput]));
+    rows_quoted(out, text_number(buffer, wait_ms));
+}
+
 static bool convert_table(struct outcome_section table, const struct line *from, const struct line *to,
                           struct text *out, struct text *lacking) {
     if (table.length == 0) {
@@ -108,7 +123,13 @@ static bool convert_table(struct outcome_section table, const struct line *from,
         good = line_take(&row, &rest) && row.count == from->count;
         for (size_t i = 0, next = 0; good && i < to->count; i++) {
             size_t source = line_find(from, to->cells[i], next);
-            rows_quoted(out, source < row.count ? row.cells[source] : missing_cell(to->cells[i], lacking));
+            if (source < row.count) {
+                rows_quoted(out, row.cells[source]);
+            } else if (strcmp(to->cells[i], METRIC_WAIT_PER_COMMIT) == 0) {
+                add_wait_per_commit(from, &row, out, lacking);
+            } else {
+                rows_quoted(out, missing_cell(to->cells[i], lacking));
+            }
             text_add_bytes(out, i + 1 < to->count ? "," : "\n", 1);
             next = source + 1;
         }

@@ -9,6 +9,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/csv/stored_wait.h"
 #include "sim/experiments/results/results.h"
 #include "workloads/workload.h"
 
@@ -201,6 +202,19 @@ static bool has_same_axes(const struct reload_source *source) {
     return same;
 }
 
+static enum lab_exit wait_derive(struct csv *csv, const struct reload_source *source, const char *name) {
+    struct csv runs = {0};
+    enum lab_exit end = LAB_DONE;
+    if (strcmp(name, "summary") == 0) {
+        end = reload_optional(&runs, source, "runs");
+    }
+    if (end == LAB_DONE) {
+        stored_wait_add(csv, &runs.cells);
+    }
+    csv_free(&runs);
+    return end;
+}
+
 enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, const char *name) {
     if (csv->content != NULL) {
         return LAB_DONE;
@@ -222,6 +236,9 @@ enum lab_exit reload_table(struct csv *csv, const struct reload_source *source, 
     enum lab_exit end = csv_read(csv, text_string(&path), &layout);
     if (end == LAB_DONE && has_same_axes(source) && !rows_order(csv, source, kind, text_string(&path))) {
         end = LAB_USAGE;
+    }
+    if (end == LAB_DONE && stored_wait_is_derivable(&csv->cells)) {
+        end = wait_derive(csv, source, name);
     }
     text_free(&path);
     text_free(&header);

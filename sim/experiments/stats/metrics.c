@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
+#include "sim/experiments/stats/statistics.h"
 
 static double undefined(void) { return (double)NAN; }
 
@@ -157,6 +158,16 @@ static double time_average(const struct run_result *result, int kind) {
                   : kind == VERSIONS_AREA ? result->versions_area_ns
                                           : result->versions_dead_area_ns;
     return ratio(area, elapsed_ns(result));
+}
+
+/* Both inputs are rounded as in the CSV files, so a stored run gets the same digits as a new run. */
+double metric_wait_per_commit_ms(double blocked_mean, double throughput_tps) {
+    enum { CSV_DIGITS = 9 };
+    return ratio(1e3 * statistics_round(blocked_mean, CSV_DIGITS), statistics_round(throughput_tps, CSV_DIGITS));
+}
+
+static double wait_per_commit(const struct run_result *result, int unused) {
+    return metric_wait_per_commit_ms(time_average(result, BLOCKED_AREA), throughput(result, unused));
 }
 
 enum chain_kind { CHAIN_MEAN, CHAIN_MAX, SCAN_CHAIN_MEAN };
@@ -479,6 +490,10 @@ static const struct metric metrics[] = {
     {"burst_s", "s",
      "time until all transactions of system.burst have ended. Empty without a burst, or if the duration ends first",
      burst_time, 0, 0},
+    {METRIC_WAIT_PER_COMMIT, "ms",
+     "time that all transactions were blocked by concurrency control, divided by the commits. Unlike wait_mean_ms, it "
+     "includes the transactions that rolled back, gave up or did not finish. Tables show it as the wait",
+     wait_per_commit, 0, BY_TYPE},
 };
 enum { METRIC_COUNT = sizeof metrics / sizeof metrics[0] };
 

@@ -30,4 +30,8 @@ size_t metric_number(const char *name); /* index in metrics_all; the metric must
 /* Whether the metric is defined only with several sites, a distributed database or a burst. */
 bool metric_needs_setting(const struct metric *metric);
 
+/* This metric follows from two others by Little's law, so it can be added to results that were stored without it. */
+#define METRIC_WAIT_PER_COMMIT "wait_per_commit_ms"
+double metric_wait_per_commit_ms(double blocked_mean, double throughput_tps);
+
 #endif

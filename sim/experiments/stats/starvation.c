@@ -89,5 +89,8 @@ void starvation_add_sentence(const struct starvation *starvation, struct text *o
 }
 
 bool starvation_distorts(const char *column) {
+    if (strcmp(column, METRIC_WAIT_PER_COMMIT) == 0) {
+        return false;
+    }
     return starts_with(column, "response_") || starts_with(column, "wait_") || starts_with(column, "admission_");
 }

@@ -12,6 +12,7 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/experiments/table/grid.h"
@@ -40,7 +41,7 @@ static const struct shown {
     {"throughput_tps", KIND_NUMBER},
     {"throughput_tps_ci95", KIND_SPREAD},
     {"abort_rate", KIND_PERCENT},
-    {"wait_mean_ms", KIND_NUMBER},
+    {METRIC_WAIT_PER_COMMIT, KIND_NUMBER},
     {"response_p50_ms", KIND_NUMBER},
     {"response_p99_ms", KIND_NUMBER},
     {"fairness_jain", KIND_NUMBER},
@@ -244,16 +245,22 @@ static void burst_choose(struct sheet *sheet) {
     }
 }
 
+const char *summary_stored_metric(const struct cells *summary, const char *metric) {
+    bool is_lacking = strcmp(metric, METRIC_WAIT_PER_COMMIT) == 0 && cells_are_empty(summary, metric);
+    return is_lacking ? "wait_mean_ms" : metric;
+}
+
 static void metrics_choose(struct sheet *sheet) {
     burst_choose(sheet);
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
-        size_t cell = cell_named(sheet, shown[i].column);
+        const char *name = summary_stored_metric(sheet->summary, shown[i].column);
+        size_t cell = cell_named(sheet, name);
         if (cell == sheet->width || (shown[i].kind == KIND_COUNT && !any_counted(sheet, cell)) ||
             (shown[i].kind == KIND_TEXT && !any_filled(sheet, cell)) ||
             (sheet->is_brief && strcmp(shown[i].column, "fairness_jain") == 0)) {
             continue;
         }
-        column_add(sheet, cell, label_heading(shown[i].column), "", shown[i].kind);
+        column_add(sheet, cell, label_heading(name), "", shown[i].kind);
         if (strcmp(shown[i].column, "abort_rate") == 0) {
             gave_up_choose(sheet);
         } else if (shown[i].kind == KIND_SPREAD) {

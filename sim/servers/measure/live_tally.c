@@ -159,6 +159,9 @@ void live_tally_wait(struct live_bench *bench, const struct live_execution *wait
         entry->count = (double)NAN;
         entry->wait_ns += (double)counted_ns;
         bench->tally.sum.blocked_area_ns += (double)counted_ns;
+        for (int i = 0; i < result_count(bench); i++) {
+            result_of(bench, (size_t)waiter->statement->session, i)->blocked_area_ns += (double)counted_ns;
+        }
     }
 }
 
@@ -187,7 +190,7 @@ void live_tally_close(struct live_bench *bench) {
     add_active_area(bench, bench->end_ns);
     int64_t sampled_ns = bench->sampler.works ? in_window_ns(bench, 0, bench->sampler.previous_ns) : 0;
     double scale = sampled_ns > 0 ? (double)(bench->end_ns - bench->start_ns) / (double)sampled_ns : (double)NAN;
-    result->blocked_area_ns = bench->tally.sum.blocked_area_ns * scale;
+    result->blocked_area_ns *= scale;
     result->active_area_ns = bench->tally.sum.active_area_ns;
     if (sampled_ns == 0) {
         forget_waits(&result->samples);
@@ -195,6 +198,7 @@ void live_tally_close(struct live_bench *bench) {
     }
     complete(bench, sampled_ns > 0, result);
     for (size_t i = 0; i < result->type_count; i++) {
+        result->types[i].blocked_area_ns *= scale;
         complete(bench, sampled_ns > 0, &result->types[i]);
     }
     for (size_t i = 0; i < bench->users.count && !bench->demand.has_own; i++) {

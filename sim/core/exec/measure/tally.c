@@ -28,8 +28,12 @@ void tally_live(struct world *world, int change) {
     change_number(&world->tally.live_lacking, &world->tally.live, change, world->agenda.now_ns);
 }
 
-void tally_blocked(struct world *world, int change) {
+void tally_blocked(struct world *world, const struct actor *actor, int change) {
     change_number(&world->tally.blocked_lacking, &world->tally.blocked, change, world->agenda.now_ns);
+    if (actor->type != NULL) { /* finish_types completes the area, as area_of does */
+        actor->type->blocked_area_ns -= (double)(change * (world->agenda.now_ns - world->tally.start_ns));
+        actor->type->blocked += change;
+    }
 }
 
 void tally_active(struct world *world, int change) {
@@ -51,7 +55,8 @@ static void type_clear(struct run_result *type) {
     histogram_clear(&response);
     histogram_clear(&rollback_response);
     histogram_free(&type->sites.commit);
-    *type = (struct run_result){.wait = wait, .response = response, .rollback_response = rollback_response};
+    *type = (struct run_result){
+        .wait = wait, .response = response, .rollback_response = rollback_response, .blocked = type->blocked};
 }
 
 static int64_t unfinished_cpu_ns(struct world *world, const struct actor *actor) {
@@ -237,11 +242,12 @@ static wide_int settle_cpus(struct world *world) {
 }
 
 /* Every transaction is of one type, so the types' counts add up. */
-static void finish_types(const struct run_result *result) {
+static void finish_types(const struct run_result *result, int64_t window_ns) {
     uint64_t commits = 0, rollbacks = 0, waits = 0;
     for (size_t i = 0; i < result->type_count; i++) {
         struct run_result *type = &result->types[i];
         type->sim_seconds = result->sim_seconds;
+        type->blocked_area_ns += (double)type->blocked * (double)window_ns;
         commits += type->commits;
         rollbacks += type->rollbacks;
         waits += type->waits;
@@ -309,5 +315,5 @@ void tally_finish(struct world *world) {
     result->events = world->agenda.handled;
     result->digest = world->digest;
     finish_fairness(world);
-    finish_types(result);
+    finish_types(result, window_ns);
 }

@@ -42,7 +42,7 @@ struct version_tally {
 
 void tally_start(struct world *world); /* resets the counts at the end of the warm-up */
 void tally_live(struct world *world, int change);
-void tally_blocked(struct world *world, int change);
+void tally_blocked(struct world *world, const struct actor *actor, int change);
 void tally_active(struct world *world, int change);
 void tally_commit(struct world *world, struct actor *actor);
 void tally_inner_commit(struct world *world, struct actor *actor); /* a commit with STEP_CONTINUES */

@@ -158,7 +158,7 @@ void sites_wait_begins(struct world *world, const struct actor *actor) {
     if (coordinator_of(actor) != NULL && attempt->waiting++ == 0) {
         attempt->waiting_since_ns = world->agenda.now_ns;
         tally_wait(world, actor);
-        tally_blocked(world, 1);
+        tally_blocked(world, coordinator_of(actor), 1);
         update_cause(world, attempt);
     }
 }
@@ -167,7 +167,7 @@ void sites_wait_ends(struct world *world, const struct actor *actor) {
     struct attempt *attempt = attempt_of(actor);
     if (attempt->waiting > 0 && --attempt->waiting == 0) {
         coordinator_of(actor)->wait_ns += world->agenda.now_ns - attempt->waiting_since_ns;
-        tally_blocked(world, -1);
+        tally_blocked(world, coordinator_of(actor), -1);
         update_cause(world, attempt);
     }
 }

@@ -65,7 +65,7 @@ void walker_wait(struct world *world, struct actor *actor) {
         }
         if (world->sites == NULL) {
             tally_wait(world, actor);
-            tally_blocked(world, 1);
+            tally_blocked(world, actor, 1);
             tally_time(world, actor, cause_of_wait(world, actor));
         } else {
             sites_wait_begins(world, actor);
@@ -97,7 +97,7 @@ static inline void end_wait(struct world *world, struct actor *actor) {
             if (world->watch != NULL) {
                 world->watch->has_waited(world->workload_state, actor->arguments);
             }
-            tally_blocked(world, -1);
+            tally_blocked(world, actor, -1);
             tally_time(world, actor, TIME_USEFUL);
         } else {
             sites_wait_ends(world, actor);
