@@ -7,6 +7,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/exec/spec/settings.h"
 #include "sim/experiments/config/figure.h"
+#include "sim/experiments/config/short_key.h"
 
 #define SECONDS_MAX 1e8 /* three years, which fits easily in 63 bits of nanoseconds */
 
@@ -279,6 +280,13 @@ static bool has_option(const struct option_table *options, const char *key) {
 }
 
 void catalog_owner(const char *key, struct text *out) {
+    for (size_t i = 0; i < short_key_alias_count; i++) {
+        const struct short_key_alias *alias = &short_key_aliases[i];
+        if (strcmp(alias->word, key) == 0 && !short_key_is_name(key, alias->key)) {
+            text_add(out, "; did you mean %s?", alias->key);
+            return;
+        }
+    }
     for (size_t i = 0; i < catalog_section_count; i++) {
         if (has_option(catalog_sections[i].options, key)) {
             text_add(out, "; it belongs to [%s]", catalog_sections[i].name);

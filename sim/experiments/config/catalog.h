@@ -115,7 +115,7 @@ void catalog_add_keys(struct catalog_names *names, const char *section,
 void catalog_names_free(struct catalog_names *names);
 
 /* Adds a hint about a misplaced key to a message, such as "; it belongs to [system]" or "; it is an option of the
- * workload bank". Adds nothing if no section has the key. */
+ * workload bank". For an alias, it names the key. Adds nothing for any other word. */
 void catalog_owner(const char *key, struct text *out);
 
 #endif

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/experiments/config/label.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 
 /* Whether the cell holds the value as a config spells it. Cells have times in ms, and shares as fractions. */
@@ -21,6 +21,16 @@ static bool is_value(const char *cell, const char *word) {
     return fabs(rows_value(cell) - number) <= 1e-9 * fabs(number);
 }
 
+/* A column's own name takes precedence over an alias: `connections` is system.connections if that is an axis. */
+static bool names_column(const struct cells *data, const char *key, const char *name) {
+    for (size_t column = 0; column < cells_keys(data); column++) {
+        if (short_key_is_name(key, cells_at(data, 0, column))) {
+            return short_key_is_name(key, name);
+        }
+    }
+    return short_key_names(key, name);
+}
+
 /* Returns the number of axes that have the value. `key` restricts the search unless it is NULL. */
 static size_t term_find(const struct cells *data, const char *key, const char *word, struct selection_term *term) {
     size_t found = 0;
@@ -29,7 +39,7 @@ static size_t term_find(const struct cells *data, const char *key, const char *w
         if (strcmp(name, "replications") == 0 || strcmp(name, "replication") == 0) {
             break;
         }
-        bool is_meant = key == NULL || strcasecmp(key, name) == 0 || strcasecmp(key, label_short(name)) == 0;
+        bool is_meant = key == NULL || names_column(data, key, name);
         for (size_t row = 1; is_meant && row < data->rows; row++) {
             if (is_value(cells_at(data, row, column), word)) {
                 *term = (struct selection_term){column, cells_at(data, row, column)};

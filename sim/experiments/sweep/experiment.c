@@ -165,7 +165,7 @@ static struct experiment *load_one(const struct experiment_request *request, con
     struct experiment *sweep = mem_new(1, sizeof *sweep);
     sweep_read(sweep, request, workload);
     sweep_check_sections(sweep);
-    sweep->stem = stem_of(request->files[0]);
+    sweep->stem = request->stem != NULL ? mem_string(request->stem) : stem_of(request->files[0]);
     sweep->title = mem_string(sweep->own.title[0] != '\0' ? sweep->own.title : sweep->stem);
     sweep_make_axes(sweep, request);
     sweep_check_program(sweep);
@@ -217,6 +217,35 @@ struct experiment *experiment_load(const struct experiment_request *request, str
     }
     tell_notes(sweep, request);
     return sweep;
+}
+
+const struct experiment_flag *experiment_flag_of(const struct experiment_request *request, const char *setting) {
+    for (size_t i = 0; i < request->flag_count; i++) {
+        if (request->flags[i].setting == setting) {
+            return &request->flags[i];
+        }
+    }
+    return NULL;
+}
+
+bool experiment_full_key(const struct experiment_request *request, const char *word, struct text *key,
+                         struct text *error) {
+    struct experiment *sweep = mem_new(1, sizeof *sweep);
+    struct catalog_names keys = {0};
+    sweep_read(sweep, request, NULL);
+
+    if (sweep->mistakes.count > 0 || sweep->workload == NULL) {
+        text_add(key, "%s", word);
+    } else if (sweep_resolve(sweep, word, NULL, &keys, error)) {
+        text_add(key, "%s", keys.items[0]);
+        if (keys.count > 1) {
+            text_add(error, "several algorithms have the key `%s`. Choose one with --algorithm", word);
+        }
+    }
+
+    catalog_names_free(&keys);
+    experiment_free(sweep);
+    return error->length == 0;
 }
 
 const struct experiment_facts *experiment_facts(const struct experiment *experiment) { return &experiment->facts; }

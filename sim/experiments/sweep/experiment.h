@@ -46,6 +46,16 @@ struct experiment_facts {
     bool has_default_figures; /* the config asks for none */
 };
 
+/* A flag as the user typed it, for messages. */
+struct experiment_flag {
+    const char *typed;        /* `-c 8` */
+    const char *name, *value; /* of the flag, or of the key in --set KEY=VALUE */
+    const char *setting;      /* the same pointer as the flag's entry in `sets` or `onlys`; NULL: it has no entry */
+    const char *meaning;      /* what the flag sets, if the experiment has no say in that; otherwise NULL */
+    const char *hint;         /* the end of the message if the key is unknown; may be NULL */
+    bool is_key;              /* it has the form --KEY VALUE */
+};
+
 struct experiment_request {
     const char *const *files; /* "-": standard input */
     size_t file_count;
@@ -55,6 +65,11 @@ struct experiment_request {
     size_t set_count;
     const char *const *onlys;
     size_t only_count;
+    const struct experiment_flag *flags;
+    size_t flag_count;
+    const char *stem; /* if not NULL, replaces the first config's base name */
+    /* Ends the message about an unknown algorithm. Returns false if it has nothing to add. May be NULL. */
+    bool (*explain_algorithm)(const char *word, struct text *out);
     bool is_live;     /* the SQL is for a real server, so the model need not accept it */
     bool may_shorten; /* without a config, long runs get a shorter default duration */
     bool has_seed;
@@ -63,6 +78,14 @@ struct experiment_request {
     const char *varied; /* a key that the caller will change, so no note may rely on its value; may be NULL */
 };
 enum { EXPERIMENT_POINTS_MAX = 1000000 }; /* limit on points x replications; larger experiments are refused */
+
+/* Returns the flag that gave this entry of `sets` or `onlys`, or NULL. */
+const struct experiment_flag *experiment_flag_of(const struct experiment_request *request, const char *setting);
+
+/* Adds the full key that a word means in the request's experiment. Returns false with a message unless there is exactly
+ * one. If the configs have mistakes, it adds the word itself, and experiment_load reports them. */
+bool experiment_full_key(const struct experiment_request *request, const char *word, struct text *key,
+                         struct text *error);
 
 /* Returns NULL if the input has mistakes. `errors` then has one line for each. */
 struct experiment *experiment_load(const struct experiment_request *request, struct text *errors);

@@ -85,6 +85,7 @@ struct experiment {
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
     bool assumes_costs; /* the command line has SQL files and no config, so the default costs apply */
+    bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
     struct mistakes mistakes;
     struct mistakes notes; /* notes on valid input that the user may have meant differently */
     bool malformed;        /* a syntax error may have dropped lines, so missing keys are not reported */
@@ -158,11 +159,27 @@ bool sweep_algorithm_key(const struct experiment *sweep, const char *scope, cons
 bool target_may_differ(const struct target *target);
 struct place sweep_whole(void); /* the place for mistakes without a line: the first file */
 
+/* --- sweep_resolve.c: keys without a section --- */
+
+/* Fills the empty `keys` with the full keys that the word means. There are several only for an option of several
+ * algorithms. A full key means itself. Returns false with a message for an unknown or ambiguous word. `flag` may be NULL. */
+bool sweep_resolve(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+                   struct catalog_names *keys, struct text *error);
+/* Adds the words that sweep_resolve knows. Those of [sites] are left out if the config lacks that section. */
+void sweep_add_short_keys(const struct experiment *sweep, struct catalog_names *words);
+/* Adds a note if the flag has the name of a key of the workload or of [sites], but means something else. */
+void sweep_note_hidden_key(struct experiment *sweep, const struct experiment_flag *flag);
+/* Adds the valid names of the chosen algorithms and variants. */
+void sweep_add_algorithms(const struct experiment *sweep, struct catalog_names *names);
+/* Returns the algorithm or the variant's type, or NULL. */
+const struct cc_ops *sweep_algorithm(const struct experiment *sweep, const char *name);
+
 /* --- sweep_set.c: --set and --seed --- */
 
-/* Applies only --set workload.name if `names_workload` is set, otherwise all other --set arguments. The workload
- * must be set first, because it determines which keys exist. */
-void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, bool names_workload);
+/* The workload, its SQL and the algorithms decide which other keys exist, so they are set first. --level comes last, and
+ * overrides the level of a single algorithm. */
+enum set_pass { PASS_WORKLOAD, PASS_SQL_AND_ALGORITHMS, PASS_OTHERS, PASS_LEVEL };
+void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, enum set_pass pass);
 void sweep_divide_load(struct experiment *sweep); /* sweep_demand.c */
 void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request);
 
@@ -213,6 +230,9 @@ const struct variant *sweep_variant(const struct experiment *sweep, const char *
 void sweep_make_axes(struct experiment *sweep, const struct experiment_request *request);
 /* Stores in `positions` the index of each axis's value at the point. */
 void sweep_positions(const struct experiment *sweep, size_t number, size_t *positions);
+/* Ends the message about an unknown algorithm with a hint. */
+void sweep_add_algorithm_hint(const struct experiment *sweep, const char *name, struct text *out);
+/* `key` may be a short key. Returns NULL unless it means exactly one axis. */
 const struct axis *sweep_find_axis(const struct experiment *sweep, const char *key);
 
 /* --- sweep_point.c: candidates and points --- */
@@ -262,6 +282,8 @@ void sweep_note_effects(struct experiment *sweep, const char *varied);
 /* --- sweep_program.c: a workload that is written in the config --- */
 
 bool sweep_has_program(const struct experiment *sweep);
+/* Adds the header in the form used in keys: [transaction transfer] becomes `transaction.transfer`. */
+void sweep_add_dotted(const char *header, struct text *out);
 /* Returns the header of the section that a dotted name such as `transaction.transfer` refers to, or NULL. */
 const char *sweep_program_section(const struct experiment *sweep, const char *name);
 /* Compiles the workload's sections at the first point of the grid and reports all mistakes. */

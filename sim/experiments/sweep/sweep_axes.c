@@ -10,9 +10,35 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/spelling.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/sweep/sweep.h"
 
 enum { SUGGESTION_BYTES = 160, COMPARED_MAX = 3000 };
+
+/* Whether one argument gave both axes, and zipped them: --victim oldest,youngest with two algorithms. */
+static bool are_twins(const struct experiment *sweep, const struct axis *one, const struct axis *other) {
+    const struct setting *zip = sweep_find(sweep, "sweep", "zip");
+    return zip != NULL && zip->place.source >= sweep->file_count && one->place.source == zip->place.source &&
+           other->place.source == zip->place.source;
+}
+
+/* Returns the only axis whose key the word matches, or NULL. */
+static const struct axis *only_axis(const struct experiment *sweep, const char *word,
+                                    bool (*matches)(const char *word, const char *key)) {
+    const struct axis *found = NULL;
+    for (size_t i = 0; i < sweep->axes.count; i++) {
+        const struct axis *axis = &sweep->axes.items[i];
+        if (!matches(word, axis->key)) {
+            continue;
+        }
+        if (found == NULL) {
+            found = axis;
+        } else if (!are_twins(sweep, found, axis)) {
+            return NULL;
+        }
+    }
+    return found;
+}
 
 const struct axis *sweep_find_axis(const struct experiment *sweep, const char *key) {
     if (strcmp(key, "experiment.algorithm") == 0) {
@@ -23,7 +49,13 @@ const struct axis *sweep_find_axis(const struct experiment *sweep, const char *k
             return &sweep->axes.items[i];
         }
     }
-    return NULL;
+    if (strpbrk(key, ".=") != NULL) {
+        return NULL;
+    }
+
+    /* `round_trip` means cost.round_trip. If that is no axis, it may still mean sites.round_trip. */
+    const struct axis *axis = only_axis(sweep, key, short_key_names);
+    return axis != NULL ? axis : only_axis(sweep, key, short_key_is_name);
 }
 
 static void add_axis_names(const struct experiment *sweep, struct catalog_names *names) {
@@ -34,9 +66,9 @@ static void add_axis_names(const struct experiment *sweep, struct catalog_names 
 
 /* --- the values of one axis --- */
 
-static bool algorithm_fits(const struct experiment *sweep, const char *name, struct text *error) {
-    if (cc_find(name) != NULL || sweep_variant(sweep, name) != NULL) {
-        return true;
+void sweep_add_algorithm_hint(const struct experiment *sweep, const char *name, struct text *out) {
+    if (sweep->explain_algorithm != NULL && sweep->explain_algorithm(name, out)) {
+        return;
     }
     struct catalog_names names = {0};
     char suggestion[SUGGESTION_BYTES];
@@ -45,8 +77,16 @@ static bool algorithm_fits(const struct experiment *sweep, const char *name, str
         vector_push(&names, sweep->variants.items[i].name);
     }
     text_suggestion(suggestion, sizeof suggestion, product_alias(name), names.items, names.count);
-    text_add(error, "unknown algorithm `%s`%s", name, suggestion);
+    text_add(out, "%s", suggestion[0] != '\0' ? suggestion : ". `ccsim list algorithms` shows the names");
     catalog_names_free(&names);
+}
+
+static bool algorithm_fits(const struct experiment *sweep, const char *name, struct text *error) {
+    if (cc_find(name) != NULL || sweep_variant(sweep, name) != NULL) {
+        return true;
+    }
+    text_add(error, "unknown algorithm `%s`", name);
+    sweep_add_algorithm_hint(sweep, name, error);
     return false;
 }
 

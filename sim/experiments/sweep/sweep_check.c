@@ -66,8 +66,6 @@ static bool is_plain_name(const char *name) {
 }
 
 static void check_variant(struct experiment *sweep, const struct sweep_section *section, const char *name) {
-    struct catalog_names names = {0};
-    char suggestion[SUGGESTION_BYTES];
     const struct setting *type = sweep_find(sweep, section->header, "type");
     if (cc_find(name) != NULL) {
         mistakes_add(&sweep->mistakes, section->place, "[%s]: a variant needs a name of its own, `%s` is taken",
@@ -77,11 +75,11 @@ static void check_variant(struct experiment *sweep, const struct sweep_section *
         mistakes_add(&sweep->mistakes, section->place, "[%s] needs `type`, the algorithm that it is a variant of",
                      section->header);
     } else if (type != NULL && cc_find(type->value) == NULL) {
-        catalog_add_algorithms(&names);
-        text_suggestion(suggestion, sizeof suggestion, type->value, names.items, names.count);
-        mistakes_add(&sweep->mistakes, type->place, "type: unknown algorithm `%s`%s", type->value, suggestion);
+        struct text hint = {0};
+        sweep_add_algorithm_hint(sweep, type->value, &hint);
+        mistakes_add(&sweep->mistakes, type->place, "type: unknown algorithm `%s`%s", type->value, text_string(&hint));
+        text_free(&hint);
     }
-    catalog_names_free(&names);
 }
 
 static void check_program_section(struct experiment *sweep, const struct sweep_section *section) {

@@ -37,8 +37,7 @@ bool sweep_has_program(const struct experiment *sweep) {
     return sweep->workload != NULL && sweep->workload->config.compile != NULL;
 }
 
-/* Adds the header in the form used in keys: [transaction transfer] becomes `transaction.transfer`. */
-static void add_dotted(const char *header, struct text *out) {
+void sweep_add_dotted(const char *header, struct text *out) {
     size_t word = strcspn(header, " ");
     text_add_bytes(out, header, word);
     header += word;
@@ -51,7 +50,7 @@ const char *sweep_program_section(const struct experiment *sweep, const char *na
     for (size_t i = 0; i < sweep->sections.count; i++) {
         const struct sweep_section *section = &sweep->sections.items[i];
         struct text dotted = {0};
-        add_dotted(section->header, &dotted);
+        sweep_add_dotted(section->header, &dotted);
         if (section->area == AREA_PROGRAM && strcmp(text_string(&dotted), name) == 0) {
             found = section->header;
         }
@@ -65,7 +64,7 @@ const char *sweep_program_section(const struct experiment *sweep, const char *na
 static const struct setting *overriding(const struct experiment *sweep, const struct candidate *candidate,
                                         const char *header, const char *key) {
     struct text full = {0};
-    add_dotted(header, &full);
+    sweep_add_dotted(header, &full);
     text_add(&full, ".%s", key);
     const struct setting *setting = candidate != NULL ? sweep_override(sweep, candidate, text_string(&full)) : NULL;
     text_free(&full);
@@ -125,7 +124,7 @@ static void add_others(const struct experiment *sweep, const struct candidate *c
         }
     }
     struct text dotted = {0};
-    add_dotted(header, &dotted);
+    sweep_add_dotted(header, &dotted);
     text_add(&dotted, ".");
     for (size_t i = 0; i < sweep->settings.count; i++) {
         const char *key = sweep->settings.items[i].key;

@@ -315,6 +315,16 @@ static void add_source(struct experiment *sweep, const char *prefix, const char 
     vector_push(&sweep->sources, source.bytes);
 }
 
+static void add_argument(struct experiment *sweep, const struct experiment_request *request, const char *prefix,
+                         const char *setting) {
+    const struct experiment_flag *flag = experiment_flag_of(request, setting);
+    if (flag != NULL) {
+        add_source(sweep, "", flag->typed);
+    } else {
+        add_source(sweep, prefix, setting);
+    }
+}
+
 static void name_sources(struct experiment *sweep, const struct experiment_request *request) {
     for (size_t i = 0; i < request->file_count; i++) {
         bool is_stdin = strcmp(request->files[i], "-") == 0;
@@ -322,10 +332,10 @@ static void name_sources(struct experiment *sweep, const struct experiment_reque
     }
     sweep->file_count = request->file_count;
     for (size_t i = 0; i < request->set_count; i++) {
-        add_source(sweep, "--set ", request->sets[i]);
+        add_argument(sweep, request, "--set ", request->sets[i]);
     }
     for (size_t i = 0; i < request->only_count; i++) {
-        add_source(sweep, "--only ", request->onlys[i]);
+        add_argument(sweep, request, "--only ", request->onlys[i]);
     }
     add_source(sweep, "--seed", "");
 }
@@ -362,10 +372,11 @@ static void add_section_if_used(struct experiment *sweep, const struct experimen
 
 void sweep_read(struct experiment *sweep, const struct experiment_request *request, const char *workload) {
     CHECK(request->file_count > 0);
+    sweep->explain_algorithm = request->explain_algorithm;
     name_sources(sweep, request);
     read_files(sweep, request);
     find_variants(sweep);
-    sweep_take_sets(sweep, request, true);
+    sweep_take_sets(sweep, request, PASS_WORKLOAD);
     sweep_choose_workload(sweep, workload);
     if (sweep_sql_is_used(sweep)) { /* a key of these sections can be set or swept without their header */
         add_section(sweep, "variables", sweep_whole());
@@ -376,9 +387,14 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
     if (request->text == NULL) { /* a stored config has them already */
         sweep_add_default_figures(sweep);
     }
-    sweep_take_sets(sweep, request, false);
+    sweep_take_sets(sweep, request, PASS_SQL_AND_ALGORITHMS);
     sweep_sql_read(sweep, request);
+    sweep_take_sets(sweep, request, PASS_OTHERS);
+    sweep_take_sets(sweep, request, PASS_LEVEL);
     sweep_take_seed(sweep, request);
     sweep_spell_values(sweep);
     sweep_divide_load(sweep);
+    for (size_t i = 0; i < request->flag_count; i++) {
+        sweep_note_hidden_key(sweep, &request->flags[i]);
+    }
 }

@@ -7,6 +7,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/spelling.h"
 #include "sim/core/exec/spec/spec.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/sweep/sweep.h"
 
 /* Splits a full key into the section and the key that a config file would use. The results are not copies. They stay
@@ -86,28 +87,98 @@ static void set_key(struct experiment *sweep, const char *full, const char *valu
     drop_alternative(sweep, full);
 }
 
+/* Sets the same option of several algorithms. With a list of values, their axes advance together. Otherwise each
+ * algorithm would be run again for every value of the other algorithms. */
+static void set_keys(struct experiment *sweep, const struct catalog_names *keys, const char *value,
+                     struct place place) {
+    size_t mistakes = sweep->mistakes.count;
+    size_t axes = 0;
+    struct text zip = {0};
+    for (size_t i = 0; i < keys->count && sweep->mistakes.count == mistakes; i++) {
+        set_key(sweep, keys->items[i], value, place);
+        if (sweep_find(sweep, "sweep", keys->items[i]) != NULL) {
+            text_add(&zip, "%s%s", axes > 0 ? " " : "", keys->items[i]);
+            axes++;
+        }
+    }
+
+    if (axes > 1 && sweep_find(sweep, "sweep", "zip") == NULL) {
+        sweep_put(sweep, "sweep", "zip", zip.bytes, place);
+    }
+    text_free(&zip);
+}
+
+static bool has_levels(const struct cc_ops *ops, const char *levels, struct text *error) {
+    char *copy = mem_string(levels);
+    bool has_all = true;
+    for (char *rest = copy; rest != NULL && has_all;) {
+        has_all = spec_has_level(ops, text_trim(strsep(&rest, ",")), error);
+    }
+    mem_free(copy);
+    return has_all;
+}
+
 /* --set level=LEVEL, or --level: sets the option `level` of every algorithm of the experiment. */
 static void set_level(struct experiment *sweep, const char *value, struct place place) {
-    const struct setting *list = sweep_find(sweep, "sweep", "algorithm");
-    list = list != NULL ? list : sweep_find(sweep, "experiment", "algorithm");
-    char *names = spelling_plain(list != NULL ? list->value : ""), *rest = names, *level = spelling_plain(value);
-    struct text key = {0}, error = {0};
-    for (const char *name; error.length == 0 && (name = strsep(&rest, ", \t")) != NULL;) {
-        const struct variant *variant = sweep_variant(sweep, name);
-        const struct cc_ops *ops = variant != NULL ? variant->ops : cc_find(name);
-        if (ops != NULL && spec_has_level(ops, level, &error)) {
-            text_clear(&key);
-            text_add(&key, "%s.level", name);
-            set_key(sweep, text_string(&key), level, place);
+    struct catalog_names names = {0};
+    struct catalog_names keys = {0};
+    struct text error = {0};
+    char *levels = spelling_plain(value);
+    sweep_add_algorithms(sweep, &names);
+
+    for (size_t i = 0; i < names.count && error.length == 0; i++) {
+        const struct cc_ops *ops = sweep_algorithm(sweep, names.items[i]);
+        if (has_levels(ops, levels, &error)) {
+            struct text key = {0};
+            text_add(&key, "%s.level", names.items[i]);
+            vector_push(&keys.own, key.bytes);
+            vector_push(&keys, key.bytes);
+        } else if (ops->product == NULL) {
+            text_add(&error, ". Choose one, as in -a postgres. Or compare fixed levels: -a mvcc-rc,si,ssi");
         }
     }
     if (error.length > 0) {
-        mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+        mistakes_add(&sweep->mistakes, place, "%s", error.bytes);
+    } else {
+        set_keys(sweep, &keys, levels, place);
     }
-    text_free(&key);
+
+    catalog_names_free(&names);
+    catalog_names_free(&keys);
     text_free(&error);
-    mem_free(level);
-    mem_free(names);
+    mem_free(levels);
+}
+
+/* Whether the workload declares its accesses in advance, with any options. */
+static bool has_footprints(const struct experiment *sweep) {
+    for (size_t i = 0; i < sweep->workload_names.count; i++) {
+        const struct workload_ops *workload = workload_find(sweep->workload_names.items[i]);
+        if (workload == NULL || workload->footprint.list == NULL || workload->footprint.is_known != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void set_all_algorithms(struct experiment *sweep, struct place place) {
+    struct text names = {0};
+    struct text left_out = {0};
+    for (size_t i = 0; i < cc_registry_count; i++) {
+        const struct cc_ops *ops = cc_registry[i];
+        if ((ops->flags & CC_NEEDS_FOOTPRINT) != 0 && !has_footprints(sweep)) {
+            text_add(&left_out, " %s,", ops->name);
+        } else {
+            text_add(&names, " %s", ops->name);
+        }
+    }
+
+    set_key(sweep, "algorithm", text_string(&names), place);
+    if (left_out.length > 0) {
+        mistakes_add(&sweep->notes, place, "note: this leaves out%s which must know all accesses in advance",
+                     left_out.bytes);
+    }
+    text_free(&names);
+    text_free(&left_out);
 }
 
 /* Rejects a --set value that a config file could not hold: one with a control character or the start of a comment. */
@@ -126,49 +197,55 @@ static bool set_is_sound(const char *value, struct text *error) {
     return true;
 }
 
-/* The workload decides which keys exist, and the level needs the final list of algorithms. */
-enum set_pass { PASS_WORKLOAD, PASS_OTHERS, PASS_LEVEL };
+static bool names_algorithm(const char *word) { return short_key_names(word, "experiment.algorithm"); }
 
-/* Applies one --set KEY=VALUE. Modifies the string `set`. */
-static void take_set(struct experiment *sweep, char *set, struct place place, enum set_pass pass) {
+static enum set_pass pass_of(const char *word) {
+    if (strcmp(word, "workload.name") == 0 || strcmp(word, "workload") == 0) {
+        return PASS_WORKLOAD;
+    }
+    if (names_algorithm(word) || short_key_names(word, "workload.file")) {
+        return PASS_SQL_AND_ALGORITHMS;
+    }
+    return short_key_names(word, "level") ? PASS_LEVEL : PASS_OTHERS;
+}
+
+/* Applies one --set WORD=VALUE. `value` is NULL if there is no `=`. */
+static void take_set(struct experiment *sweep, const char *word, const char *value, const struct experiment_flag *flag,
+                     struct place place) {
     struct text error = {0};
-    char *equals = strchr(set, '=');
-    if (equals != NULL) {
-        *equals = '\0';
+    struct catalog_names keys = {0};
+    if (word[0] == '\0') {
+        mistakes_add(&sweep->mistakes, place, "there is no key: expected KEY=VALUE");
+    } else if (value == NULL) {
+        mistakes_add(&sweep->mistakes, place, "there is no `=`: expected KEY=VALUE");
+    } else if (!set_is_sound(value, &error) || !sweep_resolve(sweep, word, flag, &keys, &error)) {
+        mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
+    } else if (pass_of(word) == PASS_LEVEL) {
+        set_level(sweep, value, place);
+    } else if (names_algorithm(word) && strcmp(value, "all") == 0 && sweep_variant(sweep, value) == NULL) {
+        set_all_algorithms(sweep, place);
+    } else {
+        set_keys(sweep, &keys, value, place);
     }
-    char *key = text_trim(set);
-    sweep_fold_key(sweep, "", key, equals != NULL ? equals + 1 : "");
-    if (pass == (strcmp(key, "workload.name") == 0 ? PASS_WORKLOAD
-                 : strcmp(key, "level") == 0       ? PASS_LEVEL
-                                                   : PASS_OTHERS)) {
-        char *value = equals != NULL ? text_trim(equals + 1) : NULL;
-        if (key[0] == '\0') {
-            mistakes_add(&sweep->mistakes, place, "there is no key: expected KEY=VALUE");
-        } else if (value == NULL) {
-            mistakes_add(&sweep->mistakes, place, "there is no `=`: expected KEY=VALUE");
-        } else if (!set_is_sound(value, &error)) {
-            mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
-        } else if (pass == PASS_LEVEL) {
-            set_level(sweep, value, place);
-        } else {
-            set_key(sweep, key, value, place);
-        }
-    }
+    catalog_names_free(&keys);
     text_free(&error);
 }
 
-static void take_pass(struct experiment *sweep, const struct experiment_request *request, enum set_pass pass) {
+void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, enum set_pass pass) {
     for (size_t i = 0; i < request->set_count; i++) {
         char *copy = spelling_unquoted(request->sets[i]);
-        take_set(sweep, copy, (struct place){.source = sweep->file_count + i}, pass);
-        mem_free(copy);
-    }
-}
+        char *value = copy;
+        char *word = text_trim(strsep(&value, "="));
+        if (value != NULL) {
+            value = text_trim(value);
+        }
 
-void sweep_take_sets(struct experiment *sweep, const struct experiment_request *request, bool names_workload) {
-    take_pass(sweep, request, names_workload ? PASS_WORKLOAD : PASS_OTHERS);
-    if (!names_workload) {
-        take_pass(sweep, request, PASS_LEVEL);
+        sweep_fold_key(sweep, "", word, value != NULL ? value : "");
+        if (pass_of(word) == pass) {
+            struct place place = {.source = sweep->file_count + i};
+            take_set(sweep, word, value, experiment_flag_of(request, request->sets[i]), place);
+        }
+        mem_free(copy);
     }
 }
 

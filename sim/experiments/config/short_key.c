@@ -1,0 +1,105 @@
+#include "sim/experiments/config/short_key.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/experiments/config/catalog.h"
+
+const struct short_key_alias short_key_aliases[] = {
+    {"clients", "system.terminals"},
+    {"client", "system.terminals"},
+    {"threads", "system.terminals"},
+    {"workers", "system.terminals"},
+    {"algorithm", "algorithm"},
+    {"algorithms", "algorithm"},
+    {"engine", "algorithm"},
+    {"duration", "experiment.duration"},
+    {"time", "experiment.duration"},
+    {"rate", "system.arrival_rate"},
+    {"pool", "system.mpl"},
+    {"connections", "system.mpl"},
+    {"replications", "experiment.replications"},
+    {"runs", "experiment.replications"},
+    {"level", "level"},
+    {"isolation", "level"},
+    {"workload", "workload.name"},
+};
+const size_t short_key_alias_count = sizeof short_key_aliases / sizeof short_key_aliases[0];
+
+static int folded(char letter) { return letter == '-' ? '_' : tolower((unsigned char)letter); }
+
+static bool is_same(const char *word, const char *name) {
+    while (*word != '\0' && folded(*word) == folded(*name)) {
+        word++;
+        name++;
+    }
+    return *word == '\0' && *name == '\0';
+}
+
+const char *short_key_alias(const char *word) {
+    for (size_t i = 0; i < short_key_alias_count; i++) {
+        if (is_same(word, short_key_aliases[i].word)) {
+            return short_key_aliases[i].key;
+        }
+    }
+    return NULL;
+}
+
+bool short_key_fixed(const char *word, struct text *key) {
+    const char *aliased = short_key_alias(word);
+    if (aliased != NULL) {
+        text_add(key, "%s", aliased);
+        return true;
+    }
+
+    static const enum area areas[] = {AREA_EXPERIMENT, AREA_SYSTEM, AREA_COST, AREA_RESTART};
+    for (size_t i = 0; i < sizeof areas / sizeof areas[0]; i++) {
+        const struct catalog_section *section = catalog_section_of(areas[i]);
+        for (size_t k = 0; k < section->options->count; k++) {
+            const char *name = section->options->options[k].name;
+            if (is_same(word, name)) {
+                text_add(key, "%s.%s", section->name, name);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void short_key_add_name(const char *key, struct text *out) {
+    const char *dot = strrchr(key, '.');
+    const char *name = dot != NULL ? dot + 1 : key;
+    if (strncmp(name, "let ", strlen("let ")) == 0) {
+        name += strlen("let ");
+        name += strspn(name, " ");
+    }
+    text_add(out, "%.*s", (int)strcspn(name, "["), name);
+}
+
+bool short_key_is_name(const char *word, const char *key) {
+    struct text name = {0};
+    short_key_add_name(key, &name);
+    bool is_name = is_same(word, text_string(&name));
+    text_free(&name);
+    return is_name;
+}
+
+bool short_key_names(const char *argument, const char *key) {
+    if (key == NULL) {
+        return false;
+    }
+    char *copy = mem_string(argument);
+    copy[strcspn(copy, "=")] = '\0';
+    const char *word = text_trim(copy);
+
+    struct text fixed = {0};
+    if (short_key_fixed(word, &fixed)) {
+        word = fixed.bytes;
+    }
+    bool names = is_same(word, key) || short_key_is_name(word, key);
+
+    text_free(&fixed);
+    mem_free(copy);
+    return names;
+}

@@ -1,0 +1,32 @@
+/* short_key.h - keys without a section: `clients` for system.terminals, `cpus` for system.cpus.
+ *
+ * A word is sought among the aliases, and then in [experiment], [system], [cost] and [restart]. These words mean the same
+ * in every experiment. sweep_resolve continues the search in the experiment's workload and algorithms.
+ * Letter case does not matter, and a hyphen stands for an underscore. */
+#ifndef CCSIM_EXPERIMENTS_CONFIG_SHORT_KEY_H
+#define CCSIM_EXPERIMENTS_CONFIG_SHORT_KEY_H
+
+#include "sim/core/base/text/text.h"
+
+struct short_key_alias {
+    const char *word, *key;
+};
+/* The first alias of a key is its usual name. */
+extern const struct short_key_alias short_key_aliases[];
+extern const size_t short_key_alias_count;
+
+/* Returns the key of an alias, or NULL. */
+const char *short_key_alias(const char *word);
+
+/* Adds the full key of a word that means the same in every experiment. Returns false for any other word. */
+bool short_key_fixed(const char *word, struct text *key);
+
+/* Adds the key's own name: `rows` for workload.rows, and `page` for the variable `transaction.read.let page[12]`. */
+void short_key_add_name(const char *key, struct text *out);
+/* Whether `word` is the key's own name. */
+bool short_key_is_name(const char *word, const char *key);
+
+/* Whether an argument, which is WORD or WORD=VALUE, can mean the full key. `key` may be NULL. */
+bool short_key_names(const char *argument, const char *key);
+
+#endif

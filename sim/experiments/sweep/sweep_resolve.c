@@ -1,0 +1,296 @@
+/* sweep_resolve.c - finds the full keys that a word without a section means in one experiment.
+ *
+ * The first of these that has the word decides: the fixed words of short_key.h, the workload with its sections and
+ * variables, the chosen algorithms, and [sites]. An option of several algorithms means all of them. */
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
+#include "sim/core/base/text/spelling.h"
+#include "sim/experiments/config/short_key.h"
+#include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_sql.h"
+
+static void add_once(struct catalog_names *names, const char *name) {
+    for (size_t i = 0; i < names->count; i++) {
+        if (strcasecmp(names->items[i], name) == 0) {
+            return;
+        }
+    }
+    char *copy = mem_string(name);
+    vector_push(&names->own, copy);
+    vector_push(names, copy);
+}
+
+static void add_key(struct catalog_names *keys, const char *header, const char *name) {
+    struct text key = {0};
+    sweep_add_dotted(header, &key);
+    text_add(&key, ".%s", name);
+    add_once(keys, key.bytes);
+    text_free(&key);
+}
+
+/* --- the keys of an experiment --- */
+
+/* Adds the variables that the config sets or sweeps: those of [variables], and each `let` of a transaction. */
+static void add_config_variables(const struct experiment *sweep, struct catalog_names *keys) {
+    for (size_t i = 0; i < sweep->settings.count; i++) {
+        const struct setting *setting = &sweep->settings.items[i];
+        bool is_let = setting->area == AREA_PROGRAM && strncmp(setting->key, "let ", strlen("let ")) == 0;
+        if (is_let || strcmp(setting->section, "variables") == 0) {
+            add_key(keys, setting->section, setting->key);
+        } else if (setting->area == AREA_SWEEP && strncmp(setting->key, "variables.", strlen("variables.")) == 0) {
+            add_once(keys, setting->key);
+        }
+    }
+}
+
+/* Adds each :name, :'name' and @name. The SQL cannot be parsed before its variables have values, so this searches the
+ * text. If a name is only part of a comment or a string, the workload refuses it later. */
+static void add_sql_variables(const char *sql, struct catalog_names *keys) {
+    for (const char *at = strpbrk(sql, ":@"); at != NULL; at = strpbrk(at, ":@")) {
+        size_t marks = strspn(at, ":@");
+        at += marks;
+        at += strspn(at, "'\"");
+        if (marks > 1 || isdigit((unsigned char)*at)) { /* a cast, a variable of the server, or a time of day */
+            continue;
+        }
+
+        struct text name = {0};
+        for (; isalnum((unsigned char)*at) || *at == '_'; at++) {
+            text_add_bytes(&name, at, 1);
+        }
+        if (name.length > 0) {
+            add_key(keys, "variables", name.bytes);
+        }
+        text_free(&name);
+    }
+}
+
+static void add_options_and_variables(const struct experiment *sweep, struct catalog_names *keys) {
+    catalog_add_keys(keys, "workload", catalog_options(AREA_WORKLOAD, NULL, sweep->workload));
+    add_config_variables(sweep, keys);
+    if (sweep_sql_is_used(sweep) && sweep->sql != NULL) {
+        add_sql_variables(text_string(&sweep->sql->text), keys);
+    }
+}
+
+static void add_workload_keys(const struct experiment *sweep, struct catalog_names *keys) {
+    add_options_and_variables(sweep, keys);
+    for (size_t i = 0; i < sweep->sections.count; i++) {
+        const char *header = sweep->sections.items[i].header;
+        const struct workload_section *kind;
+        if (catalog_program(header, &kind) != sweep->workload || kind == NULL) {
+            continue;
+        }
+        for (size_t k = 0; k < kind->options->count; k++) {
+            const char *name = kind->options->options[k].name;
+            if (strstr(name, "NAME") == NULL) {
+                add_key(keys, header, name);
+            }
+        }
+    }
+}
+
+const struct cc_ops *sweep_algorithm(const struct experiment *sweep, const char *name) {
+    const struct variant *variant = sweep_variant(sweep, name);
+    return variant != NULL ? variant->ops : cc_find(name);
+}
+
+void sweep_add_algorithms(const struct experiment *sweep, struct catalog_names *names) {
+    const struct setting *list = sweep_find(sweep, "sweep", "algorithm");
+    if (list == NULL) {
+        list = sweep_find(sweep, "experiment", "algorithm");
+    }
+    if (list == NULL) {
+        return;
+    }
+
+    char *rest = spelling_plain(list->value);
+    vector_push(&names->own, rest);
+    while (rest != NULL) {
+        const char *name = strsep(&rest, ", \t");
+        if (sweep_algorithm(sweep, name) != NULL) {
+            vector_push(names, name);
+        }
+    }
+}
+
+static void add_algorithm_keys(const struct experiment *sweep, struct catalog_names *keys) {
+    struct catalog_names names = {0};
+    sweep_add_algorithms(sweep, &names);
+    for (size_t i = 0; i < names.count; i++) {
+        catalog_add_keys(keys, names.items[i], sweep_algorithm(sweep, names.items[i])->options);
+    }
+    catalog_names_free(&names);
+}
+
+static void add_site_keys(const struct experiment *sweep, struct catalog_names *keys) {
+    (void)sweep;
+    catalog_add_keys(keys, "sites", catalog_section_of(AREA_SITES)->options);
+}
+
+typedef void key_source(const struct experiment *sweep, struct catalog_names *keys);
+
+/* Adds the source's keys that have this name. */
+static void add_matches(const struct experiment *sweep, key_source *source, const char *word,
+                        struct catalog_names *matches) {
+    struct catalog_names keys = {0};
+    source(sweep, &keys);
+    for (size_t i = 0; i < keys.count; i++) {
+        if (short_key_is_name(word, keys.items[i])) {
+            add_once(matches, keys.items[i]);
+        }
+    }
+    catalog_names_free(&keys);
+}
+
+/* Adds the names of the source's keys. */
+static void add_words(const struct experiment *sweep, key_source *source, struct catalog_names *words) {
+    struct catalog_names keys = {0};
+    source(sweep, &keys);
+    for (size_t i = 0; i < keys.count; i++) {
+        struct text name = {0};
+        short_key_add_name(keys.items[i], &name);
+        add_once(words, text_string(&name));
+        text_free(&name);
+    }
+    catalog_names_free(&keys);
+}
+
+static bool has_sites(const struct experiment *sweep) {
+    for (size_t i = 0; i < sweep->sections.count; i++) {
+        if (sweep->sections.items[i].area == AREA_SITES) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sweep_add_short_keys(const struct experiment *sweep, struct catalog_names *words) {
+    for (size_t i = 0; i < short_key_alias_count; i++) {
+        vector_push(words, short_key_aliases[i].word);
+    }
+    for (size_t i = 0; i < catalog_section_count; i++) {
+        enum area area = catalog_sections[i].area;
+        if (area != AREA_WORKLOAD && (area != AREA_SITES || has_sites(sweep))) {
+            catalog_add_options(words, catalog_sections[i].options);
+        }
+    }
+    add_words(sweep, add_workload_keys, words);
+    add_words(sweep, add_algorithm_keys, words);
+}
+
+/* --- resolving --- */
+
+static void add_list(const struct catalog_names *names, const char *last, struct text *out) {
+    for (size_t i = 0; i < names->count; i++) {
+        text_add(out, "%s%s", text_separator(i, names->count, last), names->items[i]);
+    }
+}
+
+/* Adds the section that has the word, or else a similar word. */
+static void add_hint(const struct experiment *sweep, const char *word, struct text *out) {
+    size_t length = out->length;
+    catalog_owner(word, out);
+    if (out->length > length) {
+        return;
+    }
+
+    struct catalog_names words = {0};
+    sweep_add_short_keys(sweep, &words);
+    const char *nearest = text_nearest(word, words.items, words.count);
+    if (nearest != NULL) {
+        text_add(out, "; did you mean %s?", nearest);
+    }
+    catalog_names_free(&words);
+}
+
+static void refuse_unknown(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+                           struct text *error) {
+    if (flag != NULL && flag->is_key) {
+        text_add(error, "there is no flag or key `%s`", flag->name);
+    } else {
+        text_add(error, "unknown key `%s`", word);
+    }
+    if (flag != NULL && flag->hint != NULL) {
+        text_add(error, "%s", flag->hint);
+    } else {
+        add_hint(sweep, word, error);
+    }
+
+    struct catalog_names words = {0};
+    add_words(sweep, add_workload_keys, &words);
+    if (sweep->workload != NULL && words.count > 0) {
+        text_add(error, "\nThe workload %s has: ", sweep->workload->name);
+        add_list(&words, ", ", error);
+        text_add(error, " (ccsim help %s)", sweep->workload->name);
+    }
+    catalog_names_free(&words);
+}
+
+bool sweep_resolve(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+                   struct catalog_names *keys, struct text *error) {
+    struct text fixed = {0};
+    if (strchr(word, '.') != NULL) {
+        add_once(keys, word);
+        return true;
+    }
+    if (short_key_fixed(word, &fixed)) {
+        add_once(keys, fixed.bytes);
+        text_free(&fixed);
+        return true;
+    }
+
+    add_matches(sweep, add_workload_keys, word, keys);
+    if (keys->count > 1) {
+        add_matches(sweep, add_algorithm_keys, word, keys);
+        text_add(error, "several sections have the key `%s`. Write ", word);
+        add_list(keys, " or ", error);
+        return false;
+    }
+    if (keys->count == 0) {
+        add_matches(sweep, add_algorithm_keys, word, keys);
+    }
+    if (keys->count == 0) {
+        add_matches(sweep, add_site_keys, word, keys);
+    }
+    if (keys->count == 0) {
+        refuse_unknown(sweep, word, flag, error);
+    }
+    return keys->count > 0;
+}
+
+/* --- hidden keys --- */
+
+static bool accepts(const struct experiment *sweep, const char *key, const char *value) {
+    struct target target;
+    struct text ignored = {0};
+    bool is_known = sweep_key(sweep, key, &target, &ignored) && target.option != NULL;
+    text_free(&ignored);
+    return is_known && sweep_list_fits(target.option, value);
+}
+
+void sweep_note_hidden_key(struct experiment *sweep, const struct experiment_flag *flag) {
+    if (flag->meaning == NULL) {
+        return;
+    }
+    struct catalog_names keys = {0};
+    add_matches(sweep, add_options_and_variables, flag->name, &keys);
+    if (has_sites(sweep)) {
+        add_matches(sweep, add_site_keys, flag->name, &keys);
+    }
+
+    if (keys.count > 0 && accepts(sweep, keys.items[0], flag->value)) {
+        struct text set = {0};
+        struct text quoted = {0};
+        text_add(&set, "%s=%s", keys.items[0], flag->value);
+        text_add_shell_word(&quoted, set.bytes);
+        vector_push(&sweep->sources, mem_string(flag->typed));
+        mistakes_add(&sweep->notes, (struct place){.source = sweep->sources.count - 1},
+                     "note: this sets %s. For the key of the same name, write --set %s", flag->meaning, quoted.bytes);
+        text_free(&set);
+        text_free(&quoted);
+    }
+    catalog_names_free(&keys);
+}
