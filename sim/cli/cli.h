@@ -50,10 +50,30 @@ const struct cli_command *cli_find_command(const char *word);
 extern const char cli_about[], cli_exit_codes[];
 extern const struct argp_option cli_common_options[]; /* argp adds these to every command */
 
-/* Returns the flag that a word such as --out, --set=x or -qo names, if that flag takes a value. Otherwise NULL. */
-const struct argp_option *cli_flag_with_value(const struct argp *argp, const char *word);
+/* Whether this row ends a table of flags. Any other row without a name is the heading of a group. */
+bool cli_is_table_end(const struct argp_option *row);
+/* Find a flag of the command, or a common flag, by its full name or its argp key. They return NULL if there is none. */
+const struct argp_option *cli_flag_named(const struct argp *argp, const char *name);
+const struct argp_option *cli_flag_of_key(const struct argp *argp, int key);
 
-/* Like argp_parse, but suggests the nearest name for an unknown long option. Exits with 2 on a usage error. */
+/* Returns the flag that a word such as --out, --set=x or -qo names, if that flag takes a value. Otherwise NULL.
+ * `command` is "ccsim COMMAND". */
+const struct argp_option *cli_flag_with_value(const struct argp *argp, const char *command, const char *word);
+
+/* A flag with a value, as the user typed it. While a command's parser handles the flag, `state->hook` points to this.
+ * The strings stay valid until the program ends. */
+struct cli_flag {
+    const struct argp_option *option;
+    const char *typed; /* `-c 8` */
+    const char *name;  /* without the dashes; "" for a short flag */
+    const char *value;
+};
+
+/* Returns a copy of the text that, like argv, stays valid until the program ends. */
+char *cli_keep(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Like argp_parse, but only the flags of abbreviation.h can be abbreviated. If the table has a row with the key CLI_KEY,
+ * that row gets every unknown long flag. Exits with 2 on a usage error. */
 void cli_parse(const struct argp *argp, int argc, char **argv, void *input);
 
 /* Parses a flag's value as an integer from `low` to `high`. Any other value is a usage error. */
@@ -74,7 +94,7 @@ const char *cli_named(const char *command, const char *what, const char *text);
 
 /* The arguments that all commands with configs share. Their argp keys are these constants and 'o'. Each command
  * lists the flags that it accepts in its own table. */
-enum { CLI_SET = 1024, CLI_ONLY, CLI_SEED, CLI_LEVEL };
+enum { CLI_SET = 1024, CLI_ONLY, CLI_SEED, CLI_LEVEL, CLI_WORKLOAD, CLI_KEY };
 enum { CLI_WORKERS_MOST = 1024 };
 #define CLI_LEVEL_HELP  "the isolation level, as a product such as postgres names it: 'repeatable read'"
 #define CLI_CONFIG_HELP " A CONFIG is a file, or a name from `ccsim list experiments'."

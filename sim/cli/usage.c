@@ -1,4 +1,4 @@
-/* usage.c - the table of commands, the parsing of flags, and usage errors. */
+/* usage.c - the table of commands, and usage errors. */
 #include "sim/cli/cli.h"
 
 #include <inttypes.h>
@@ -8,9 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cli/flags.h"
 #include "sim/cli/manual/manual.h"
-#include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
 #include "sim/experiments/run/lab.h"
@@ -82,138 +80,25 @@ _Noreturn void cli_bad_usage(const char *command, const char *format, ...) {
     exit(LAB_USAGE);
 }
 
+char *cli_keep(const char *format, ...) {
+    static VECTOR(char *) kept;
+    va_list arguments;
+    va_start(arguments, format);
+    size_t size = (size_t)vsnprintf(NULL, 0, format, arguments) + 1;
+    va_end(arguments);
+
+    char *text = mem_new(size, 1);
+    va_start(arguments, format);
+    vsnprintf(text, size, format, arguments);
+    va_end(arguments);
+    vector_push(&kept, text);
+    return text;
+}
+
 int64_t cli_whole(const char *command, const char *option, const char *text, int64_t low, int64_t high) {
     int64_t value;
     if (!text_parse_integer(text, &value) || value < low || value > high) {
         cli_bad_usage(command, "%s: `%s' is not a whole number from %" PRId64 " to %" PRId64, option, text, low, high);
     }
     return value;
-}
-
-static bool is_end(const struct argp_option *option) {
-    return option == NULL || (option->name == NULL && option->key == 0);
-}
-
-static bool is_option(const struct argp_option *option, const char *name, size_t length) {
-    return option->name != NULL && strncmp(option->name, name, length) == 0; /* getopt accepts abbreviations */
-}
-
-/* If an abbreviation fits one of these flags and another flag, it means the other flag. So `run --f` means --fresh,
- * not --format, and scripts that abbreviate keep working. */
-static bool yields(const char *name) {
-    static const char *const names[] = {
-        "existing-tables", "export",   "format", "html",       "isolationtester", "json", "level", "loaded", "man",
-        "no-caption",      "no-title", "schema", "show-input", "sites",           "size", "sql",   "step",   "tps"};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (strcmp(names[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-struct match {
-    const struct argp_option *option; /* NULL: no option matches */
-    int rank;
-    bool is_tied;
-};
-
-/* Finds the best option that begins with the first `length` bytes of `name`. */
-static struct match option_meant(const struct argp *argp, const char *name, size_t length) {
-    const struct argp_option *tables[] = {argp->options, cli_common_options};
-    struct match best = {0};
-    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
-        for (const struct argp_option *o = tables[i]; !is_end(o); o++) {
-            int rank = !is_option(o, name, length) ? 0 : o->name[length] == '\0' ? 3 : yields(o->name) ? 1 : 2;
-            best.is_tied = best.is_tied || rank == best.rank;
-            best = rank > best.rank ? (struct match){o, rank, false} : best;
-        }
-    }
-    return best;
-}
-
-/* Returns the flag with its full name. Like argv, the result stays valid until the program ends. */
-static char *spelled_out(const struct argp_option *option, const char *rest) {
-    static VECTOR(char *) kept;
-    struct text word = {0};
-    text_add(&word, "--%s%s", option->name, rest);
-    vector_push(&kept, word.bytes);
-    return word.bytes;
-}
-
-const struct argp_option *cli_flag_with_value(const struct argp *argp, const char *word) {
-    if (strncmp(word, "--", 2) == 0) {
-        struct match match = option_meant(argp, word + 2, strcspn(word + 2, "="));
-        return match.option != NULL && !match.is_tied && match.option->arg != NULL ? match.option : NULL;
-    }
-    for (size_t i = 1; word[0] == '-' && word[i] != '\0'; i++) {
-        for (const struct argp_option *o = argp->options; !is_end(o); o++) {
-            if (o->key == word[i] && o->arg != NULL) {
-                return word[i + 1] == '\0' ? o : NULL; /* -j4 has its value already */
-            }
-        }
-    }
-    return NULL;
-}
-
-static _Noreturn void unknown_option(const struct argp *argp, const char *command, const char *name, size_t length) {
-    enum { OPTIONS_MOST = 64 };
-    const char *names[OPTIONS_MOST] = {"help", "version"};
-    size_t count = 2;
-    for (const struct argp_option *o = argp->options; !is_end(o); o++) {
-        if (o->name != NULL) {
-            CHECK(count < OPTIONS_MOST);
-            names[count++] = o->name;
-        }
-    }
-    char word[OPTIONS_MOST];
-    snprintf(word, sizeof word, "%.*s", (int)(length < sizeof word ? length : sizeof word - 1), name);
-    const char *nearest = text_nearest(word, names, count);
-    cli_bad_usage(command, "there is no option `--%s'%s%s%s", word, nearest != NULL ? "; did you mean --" : "",
-                  nearest != NULL ? nearest : "", nearest != NULL ? "?" : "");
-}
-
-struct parsing {
-    const struct argp *argp;
-    const char *command;
-    void *input;
-};
-
-/* Calls the command's own parser with the flag's value in the standard spelling. */
-static error_t parse_flag(int key, char *text, struct argp_state *state) {
-    struct parsing *parsing = state->input;
-    for (const struct argp_option *o = parsing->argp->options; text != NULL && !is_end(o); o++) {
-        if (o->key == key && o->name != NULL && o->arg != NULL) {
-            text = flags_spelling(parsing->command, o->name, text);
-        }
-    }
-    state->input = parsing->input;
-    error_t result = parsing->argp->parser(key, text, state);
-    state->input = parsing;
-    return result;
-}
-
-void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
-    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
-        if (strncmp(argv[i], "--", 2) == 0) {
-            const char *name = argv[i] + 2;
-            size_t length = strcspn(name, "=");
-            struct match match = option_meant(argp, name, length);
-            if (match.option == NULL) {
-                unknown_option(argp, argv[0], name, length);
-            }
-            if (!match.is_tied && match.option->name[length] != '\0') {
-                argv[i] = spelled_out(match.option, name + length);
-            }
-            i += match.option->arg != NULL && name[length] == '\0'; /* skip the option's value */
-        } else {
-            i += cli_flag_with_value(argp, argv[i]) != NULL;
-        }
-    }
-    struct parsing parsing = {argp, argv[0], input};
-    struct argp wrapped = *argp;
-    wrapped.parser = argp->parser != NULL ? parse_flag : NULL;
-    if (argp_parse(&wrapped, argc, argv, 0, NULL, &parsing) != 0) {
-        exit(LAB_USAGE);
-    }
 }

@@ -39,7 +39,10 @@ static void offer_commands(struct completion *completion) {
 }
 
 static void offer_flags(struct completion *completion, const struct argp_option *flag) {
-    for (; flag != NULL && flag->name != NULL; flag++) {
+    for (; !cli_is_table_end(flag); flag++) {
+        if (flag->name == NULL || flag->key == CLI_KEY) {
+            continue;
+        }
         struct text name = {0};
         text_add(&name, "--%s", flag->name);
         completion_offer(completion, name.bytes, flag->doc);
@@ -155,6 +158,7 @@ static char *split_word(char *line) {
 /* `words` are the words between the command's name and the last word. */
 static void offer_in_command(struct completion *completion, char *const *words, size_t count) {
     const struct argp *parser = completion->command->parser;
+    const char *command = cli_keep("ccsim %s", completion->command->name);
     const struct argp_option *pending = NULL;
     for (size_t i = 0; i < count; i++) {
         if (pending != NULL) {
@@ -165,11 +169,11 @@ static void offer_in_command(struct completion *completion, char *const *words, 
         } else if (words[i][0] != '-') {
             vector_push(&completion->arguments, words[i]);
         } else if (strchr(words[i], '=') == NULL) {
-            pending = cli_flag_with_value(parser, words[i]);
+            pending = cli_flag_with_value(parser, command, words[i]);
         }
     }
     const char *word = completion->word, *equals = strchr(word, '=');
-    if (pending == NULL && equals != NULL && (pending = cli_flag_with_value(parser, word)) != NULL) {
+    if (pending == NULL && equals != NULL && (pending = cli_flag_with_value(parser, command, word)) != NULL) {
         completion->typed = equals + 1;
     }
     if (pending != NULL) {

@@ -27,10 +27,22 @@ static const char *print_until(const char *text, const char *stops) {
     return text;
 }
 
+static const char example_start[] = "  ccsim ";
+
+static const char *next_line(const char *text) {
+    text += strcspn(text, "\v\n");
+    return text + strspn(text, "\v\n");
+}
+
+static bool is_example(const char *line) { return strncmp(line, example_start, strlen(example_start)) == 0; }
+
+/* Leaves out the examples, which have their own section. */
 static void print_paragraphs(const char *text) {
     while (*text != '\0') {
-        text = print_until(text, "\v\n");
-        text += strspn(text, "\v\n");
+        print_until(text, "\v\n");
+        do {
+            text = next_line(text);
+        } while (is_example(text));
         puts(*text != '\0' ? "\n.PP" : "");
     }
 }
@@ -48,7 +60,13 @@ static void print_head(const char *command, const char *summary) {
 }
 
 static void print_options(const struct argp_option *option) {
-    for (; option != NULL && option->name != NULL; option++) {
+    for (; !cli_is_table_end(option); option++) {
+        if (option->name == NULL) {
+            fputs(".SS ", stdout);
+            print_until(option->doc, ":");
+            putchar('\n');
+            continue;
+        }
         puts(".TP");
         if (option->key > 0 && option->key <= 'z') {
             printf("\\fB\\-%c\\fR, ", option->key);
@@ -69,6 +87,22 @@ static void print_exit_status(void) {
     print_paragraphs(cli_exit_codes);
 }
 
+static void print_examples(const struct cli_command *command) {
+    const char *doc = command->parser->doc;
+    puts(".SH EXAMPLES\n.nf");
+    for (const char *line = doc; *line != '\0'; line = next_line(line)) {
+        if (is_example(line)) {
+            print_until(line + strspn(line, " "), "\v\n");
+            putchar('\n');
+        }
+    }
+    if (strstr(doc, example_start) == NULL) {
+        printf("ccsim %s ", command->name);
+        print_paragraphs(command->example);
+    }
+    puts(".fi");
+}
+
 void man_print_command(const struct cli_command *command) {
     print_head(command->name, command->summary);
     puts(".SH SYNOPSIS");
@@ -81,11 +115,10 @@ void man_print_command(const struct cli_command *command) {
     puts(".SH DESCRIPTION");
     print_paragraphs(command->parser->doc);
     puts(".SH OPTIONS");
-    print_options(command->parser->options);
     print_options(cli_common_options);
+    print_options(command->parser->options);
     print_exit_status();
-    printf(".SH EXAMPLES\nccsim %s ", command->name);
-    print_paragraphs(command->example);
+    print_examples(command);
     puts(".SH SEE ALSO\n.BR ccsim (1)");
 }
 
