@@ -2,10 +2,66 @@
 #include <string.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/manual/glossary.h"
+#include "sim/cli/manual/manual.h"
+#include "sim/core/base/text/spelling.h"
 #include "sim/core/cc/cc.h"
+
+static void add(struct cli_algorithms *algorithms, const struct cc_ops *algorithm) {
+    for (size_t i = 0; i < algorithms->count; i++) {
+        if (algorithms->items[i] == algorithm) {
+            return;
+        }
+    }
+    vector_push(algorithms, algorithm);
+}
+
+static const struct glossary_term *term_named(const char *word) {
+    for (size_t i = 0; i < glossary_term_count; i++) {
+        char *names = mem_string(glossary_terms[i].names);
+        bool is_named = false;
+        for (char *rest = names; rest != NULL && !is_named;) {
+            is_named = manual_same_name(word, text_trim(strsep(&rest, ",")));
+        }
+        mem_free(names);
+        if (is_named) {
+            return &glossary_terms[i];
+        }
+    }
+    return NULL;
+}
+
+bool cli_explain_algorithm(const char *word, struct text *out) {
+    const struct glossary_term *term = term_named(word);
+    if (term == NULL || cc_find(product_alias(word)) != NULL) {
+        return false;
+    }
+
+    /* An algorithm may have the name of the term: si, for `snapshot`. */
+    char *names = cli_keep("%s", term->names);
+    spelling_lower(names, strlen(names));
+    struct cli_algorithms related = {0};
+    for (char *rest = cli_keep("%s,%s", names, term->see); rest != NULL;) {
+        const struct cc_ops *algorithm = cc_find(text_trim(strsep(&rest, ",")));
+        if (algorithm != NULL) {
+            add(&related, algorithm);
+        }
+    }
+
+    for (size_t i = 0; i < related.count; i++) {
+        text_add(out, "%s%s", i == 0 ? ". Try " : text_separator(i, related.count, " or "), related.items[i]->name);
+    }
+    text_add(out, ". `ccsim help %s' explains the term", word);
+    vector_free(&related);
+    return true;
+}
 
 static const struct cc_ops *find(const char *command, const char *name) {
     const struct cc_ops *algorithm = cc_find(name);
+    struct text meaning = {0};
+    if (algorithm == NULL && cli_explain_algorithm(name, &meaning)) {
+        cli_bad_usage(command, "there is no algorithm `%s'%s", name, meaning.bytes);
+    }
     if (algorithm == NULL) {
         const char **names = mem_new(cc_registry_count, sizeof *names);
         char suggestion[64];
@@ -17,15 +73,6 @@ static const struct cc_ops *find(const char *command, const char *name) {
         cli_bad_usage(command, "there is no algorithm `%s'%s", name, suggestion);
     }
     return algorithm;
-}
-
-static void add(struct cli_algorithms *algorithms, const struct cc_ops *algorithm) {
-    for (size_t i = 0; i < algorithms->count; i++) {
-        if (algorithms->items[i] == algorithm) {
-            return;
-        }
-    }
-    vector_push(algorithms, algorithm);
 }
 
 void cli_add_algorithms(const char *command, const char *list, struct cli_algorithms *algorithms) {

@@ -63,6 +63,7 @@ const struct argp_option *cli_flag_with_value(const struct argp *argp, const cha
 /* A flag with a value, as the user typed it. While a command's parser handles the flag, `state->hook` points to this.
  * The strings stay valid until the program ends. */
 struct cli_flag {
+    const struct argp *argp; /* the command's */
     const struct argp_option *option;
     const char *typed; /* `-c 8` */
     const char *name;  /* without the dashes; "" for a short flag */
@@ -88,27 +89,57 @@ struct cli_algorithms {
     bool all; /* the list contained the word `all` */
 };
 void cli_add_algorithms(const char *command, const char *list, struct cli_algorithms *algorithms);
+/* If the word is a term of the glossary, such as mvcc, ends a message with the term's algorithms and returns true. */
+bool cli_explain_algorithm(const char *word, struct text *out);
 
 /* Returns `text`, or exits with the usage error "WHAT name is empty". An example of `what` is "-o: the folder's". */
 const char *cli_named(const char *command, const char *what, const char *text);
 
-/* The arguments that all commands with configs share. Their argp keys are these constants and 'o'. Each command
+/* The arguments that all commands with configs share. Their argp keys are these constants and letters. Each command
  * lists the flags that it accepts in its own table. */
 enum { CLI_SET = 1024, CLI_ONLY, CLI_SEED, CLI_LEVEL, CLI_WORKLOAD, CLI_KEY };
 enum { CLI_WORKERS_MOST = 1024 };
-#define CLI_LEVEL_HELP  "the isolation level, as a product such as postgres names it: 'repeatable read'"
-#define CLI_CONFIG_HELP " A CONFIG is a file, or a name from `ccsim list experiments'."
+#define CLI_LEVEL_HELP       "the isolation level, as a product such as postgres names it: 'repeatable read'"
+#define CLI_CONFIG_HELP      " An EXPERIMENT is a name from `ccsim list experiments'."
+#define CLI_CONFIG_ARGUMENTS "EXPERIMENT|FILE...\n--workload NAME"
+/* clang-format off */
+#define CLI_LOAD_FLAGS                                                                              \
+    {.doc = "Load:"},                                                                               \
+    {"workload", CLI_WORKLOAD, "NAME", 0, "a built-in workload; it needs no config", 0},            \
+    {"algorithm", 'a', "NAME,...", 0, "the algorithms", 0},                                         \
+    {"clients", 'c', "N,...", 0, "the numbers of clients", 0},                                      \
+    {"rate", 'R', "N,...", 0, "the arrivals per second, in place of clients", 0},                   \
+    {"duration", 'T', "TIME", 0, "the measured time; a bare number means seconds", 0},              \
+    {"level", CLI_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},                                            \
+    {.doc = "Other settings:"},                                                                     \
+    {"KEY", CLI_KEY, "VALUE", 0, "any key of a config: --cpus=4, --pool=8,16", 0},                  \
+    {"set", CLI_SET, "KEY=VALUE", 0, "set a key, even if a flag has its name", 0}
+/* clang-format on */
 struct cli_config {
     const char *command;
     VECTOR(const char *) names; /* the configs as the user wrote them; `files` holds their paths */
     VECTOR(const char *) files, sets, onlys;
-    const char *folder; /* NULL: not given */
-    struct text level;  /* the KEY=VALUE that --level stands for; `sets` points to it */
+    VECTOR(struct experiment_flag) flags;
+    size_t preset_sets;   /* the number of leading `sets` that only complete the config of --workload */
+    const char *workload; /* the value of --workload if it stands for the config, or NULL */
+    const char *stem;     /* the name of that workload's results folder, or NULL */
+    const char *folder;   /* NULL: not given */
     int64_t seed;
-    bool has_seed;
+    bool has_seed, has_level;
+    bool is_live; /* --on was given */
 };
+/* A command's parser calls this first, for every argument. */
+void cli_record_flag(struct cli_config *config, const struct argp_state *state);
 /* The default case of a command's parser. Handles a shared argument, or returns ARGP_ERR_UNKNOWN. */
 error_t cli_take_config(struct cli_config *config, int key, char *text);
+/* Parses the value of -j. */
+int64_t cli_workers(const struct cli_config *config, const char *text);
+/* Call it after all arguments. It finds the files. */
+void cli_find_configs(struct cli_config *config, bool is_live);
+/* Returns the last of `sets` with this key, or NULL. */
+const char *cli_setting(const struct cli_config *config, const char *key);
+/* Call it after the command has succeeded. For SQL without a config, it prints that the costs are assumed. */
+void cli_note_costs(const struct cli_config *config);
 struct experiment_request cli_request(const struct cli_config *config);
 /* Adds the start of a replay command: `ccsim run` with the configs, --set and --seed. */
 void cli_add_run(const struct cli_config *config, struct text *out);

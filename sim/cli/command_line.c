@@ -110,6 +110,7 @@ static void take_value(struct command_line *line, struct cli_flag flag) {
         flag.value = value;
         flag.typed = cli_keep("%s %s", flag.typed, value);
     }
+    flag.argp = line->argp;
     vector_push(&line->flags, flag);
 }
 

@@ -1,9 +1,15 @@
-/* config.c - what the commands that read configs have in common: CONFIG..., --set, --level, --only, --seed and -o. */
+/* config.c - what the commands that read configs have in common: the configs, --workload, the keys, --only and -o. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/preset.h"
+#include "sim/cli/setting.h"
 #include "sim/cli/shipped.h"
+#include "sim/cli/unknown_flag.h"
+#include "sim/core/base/text/spelling.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/run/lab.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
@@ -14,31 +20,243 @@ const char *cli_named(const char *command, const char *what, const char *text) {
     return text;
 }
 
+/* --- flags --- */
+
+void cli_record_flag(struct cli_config *config, const struct argp_state *state) {
+    const struct cli_flag *given = state->hook;
+    if (given == NULL) {
+        return;
+    }
+    struct experiment_flag flag = {.typed = given->typed, .name = given->name, .value = given->value};
+    if (given->option->key == CLI_KEY) {
+        flag.hint = unknown_flag_hint(given->argp, cli_keep("--%s", given->name));
+    } else if (given->option->key == 'j') {
+        flag.meaning = "the number of worker processes";
+    } else {
+        flag.meaning = cli_keep("the flag --%s of %s", given->option->name, config->command);
+    }
+    vector_push(&config->flags, flag);
+}
+
+static struct experiment_flag *current_flag(const struct cli_config *config) {
+    return &config->flags.items[config->flags.count - 1];
+}
+
+int64_t cli_workers(const struct cli_config *config, const char *text) {
+    int64_t count;
+    bool is_too_many = text_parse_integer(text, &count) && count > CLI_WORKERS_MOST;
+    if (strcmp(current_flag(config)->name, "jobs") == 0 && (is_too_many || strpbrk(text, ",.") != NULL)) {
+        cli_bad_usage(
+            config->command,
+            "--jobs is the number of worker processes, from 1 to %d. For the key of a workload, write --set jobs=%s",
+            CLI_WORKERS_MOST, text);
+    }
+    return cli_whole(config->command, "-j", text, 1, CLI_WORKERS_MOST);
+}
+
+const char *cli_setting(const struct cli_config *config, const char *key) {
+    for (size_t i = config->sets.count; i-- > 0;) {
+        if (short_key_names(config->sets.items[i], key)) {
+            return config->sets.items[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns the last flag that has set this key, or NULL. */
+static const struct experiment_flag *flag_of(const struct cli_config *config, const char *key) {
+    struct experiment_request request = cli_request(config);
+    const char *setting = cli_setting(config, key);
+    return setting != NULL ? experiment_flag_of(&request, setting) : NULL;
+}
+
+/* Makes the flag's KEY=VALUE, and returns it. */
+static const char *make_setting(struct experiment_flag *flag, const char *word) {
+    const char *key = setting_key(word);
+    bool is_fixed = short_key_alias(word) != NULL || (strchr(word, '.') == NULL && strchr(key, '.') != NULL);
+    flag->meaning = is_fixed ? key : NULL;
+    flag->setting = cli_keep("%s=%s", key, setting_value(key, flag->value));
+    return flag->setting;
+}
+
+/* Splits the KEY=VALUE of --set or --only into the flag's name and value. Returns false if there is no `=`, which the
+ * experiment reports. */
+static bool split_setting(struct experiment_flag *flag) {
+    char *unquoted = spelling_unquoted(flag->value);
+    char *value = cli_keep("%s", unquoted);
+    mem_free(unquoted);
+
+    char *word = text_trim(strsep(&value, "="));
+    if (value == NULL) {
+        return false;
+    }
+    flag->name = word;
+    flag->value = text_trim(value);
+    return true;
+}
+
+static void take_set(struct cli_config *config, const char *text) {
+    struct experiment_flag *flag = current_flag(config);
+    vector_push(&config->sets, split_setting(flag) ? make_setting(flag, flag->name) : text);
+}
+
+/* The key stays as it was typed, because its meaning depends on the axes. */
+static void take_only(struct cli_config *config, const char *text) {
+    struct experiment_flag *flag = current_flag(config);
+    flag->meaning = NULL;
+    flag->setting = text;
+    if (split_setting(flag)) {
+        flag->setting = cli_keep("%s=%s", flag->name, setting_value(setting_key(flag->name), flag->value));
+    }
+    vector_push(&config->onlys, flag->setting);
+}
+
+/* Handles --KEY VALUE. Algorithms and workloads add up, like the algorithms of `play`. For other keys, the last flag wins. */
+static void take_key(struct cli_config *config, const char *word) {
+    struct experiment_flag *flag = current_flag(config);
+    const char *key = setting_key(word);
+    bool is_workload = strcmp(key, "workload.name") == 0;
+    flag->is_key = true;
+    if (is_workload) {
+        flag->value = preset_spell(config->command, flag->value);
+    }
+
+    const struct experiment_flag *earlier = flag_of(config, key);
+    if (earlier != NULL && earlier->is_key && strcmp(earlier->value, flag->value) != 0) {
+        if (is_workload || strcmp(key, "algorithm") == 0) {
+            flag->value = cli_keep("%s,%s", earlier->value, flag->value);
+            flag->typed = cli_keep("%s %s", earlier->typed, flag->typed);
+        } else {
+            fprintf(stderr, "ccsim: note: %s replaces %s. Values to compare go into one list, as in -c 1,8\n",
+                    flag->typed, earlier->typed);
+        }
+    }
+    vector_push(&config->sets, make_setting(flag, word));
+}
+
 error_t cli_take_config(struct cli_config *config, int key, char *text) {
     switch (key) {
     case 'o': config->folder = cli_named(config->command, "-o: the folder's", text); break;
-    case CLI_SET: vector_push(&config->sets, text); break;
+    case 'a': take_key(config, "algorithm"); break;
+    case 'c': take_key(config, "clients"); break;
+    case 'R': take_key(config, "rate"); break;
+    case 'T': take_key(config, "duration"); break;
+    case CLI_WORKLOAD: take_key(config, "workload"); break;
+    case CLI_KEY: take_key(config, current_flag(config)->name); break;
+    case CLI_SET: take_set(config, text); break;
     case CLI_LEVEL:
-        if (config->level.length > 0) {
+        if (config->has_level) {
             cli_bad_usage(config->command, "--level is given twice");
         }
-        text_add(&config->level, "level=%s", text);
-        vector_push(&config->sets, text_string(&config->level));
+        config->has_level = true;
+        take_key(config, "level");
         break;
-    case CLI_ONLY: vector_push(&config->onlys, text); break;
+    case CLI_ONLY: take_only(config, text); break;
     case CLI_SEED:
         config->seed = cli_whole(config->command, "--seed", text, 0, INT64_MAX);
         config->has_seed = true;
         break;
-    case ARGP_KEY_ARG:
-        vector_push(&config->names, text);
-        vector_push(&config->files,
-                    sweep_sql_is_file(text) ? text : shipped_resolve(config->command, SHIPPED_EXPERIMENT, text));
-        break;
-    case ARGP_KEY_NO_ARGS: cli_bad_usage(config->command, "no config given");
+    case ARGP_KEY_ARG: vector_push(&config->names, text); break;
     default: return ARGP_ERR_UNKNOWN;
     }
     return 0;
+}
+
+/* --- the files --- */
+
+/* pgbench takes both. Its clients are then a pool of connections. */
+static void refuse_clients_with_rate(const struct cli_config *config) {
+    const struct experiment_flag *clients = flag_of(config, "system.terminals");
+    const struct experiment_flag *rate = flag_of(config, "system.arrival_rate");
+    if (clients != NULL && rate != NULL && (clients->is_key || rate->is_key)) {
+        cli_bad_usage(
+            config->command,
+            "%s and %s: a load has either clients or a rate. For arrivals that share connections, write --rate %s --pool %s",
+            clients->typed, rate->typed, rate->value, clients->value);
+    }
+}
+
+static _Noreturn void refuse_without_config(const struct cli_config *config) {
+    /* An unknown flag may have taken the config as its value. */
+    for (size_t i = 0; i < config->flags.count; i++) {
+        const struct experiment_flag *flag = &config->flags.items[i];
+        if (flag->is_key && flag->meaning == NULL && unknown_flag_option(flag->name) == NULL) {
+            cli_bad_usage(config->command, "there is no flag or key `%s'%s", flag->name,
+                          flag->hint != NULL ? flag->hint : "");
+        }
+    }
+    cli_bad_usage(
+        config->command,
+        "no config given. Name a file, an experiment or a workload, such as --workload hot_row. `ccsim list experiments' and `ccsim list workloads' show the names");
+}
+
+/* Replaces the settings of workload.name by those that a shared config needs. These come first, so --title wins. */
+static void complete_preset(struct cli_config *config, const struct preset *preset) {
+    const char **given = config->sets.items;
+    size_t count = config->sets.count;
+    memset(&config->sets, 0, sizeof config->sets);
+    if (preset->title != NULL) {
+        struct experiment_flag flag = {.typed = cli_keep("--workload %s", preset->workloads),
+                                       .setting = cli_keep("workload.name=%s", preset->workloads)};
+        vector_push(&config->flags, flag);
+        vector_push(&config->sets, flag.setting);
+        vector_push(&config->sets, cli_keep("experiment.title=%s", preset->title));
+    }
+    config->preset_sets = config->sets.count;
+
+    for (size_t i = 0; i < count; i++) {
+        if (strncmp(given[i], "workload.name=", strlen("workload.name=")) != 0) {
+            vector_push(&config->sets, given[i]);
+        }
+    }
+    mem_free(given);
+}
+
+static void use_preset(struct cli_config *config, const char *workloads) {
+    struct preset preset;
+    if (config->is_live) {
+        preset = preset_measured(config->command, workloads);
+        fprintf(stderr, "ccsim: with --on, the workload %s is the experiment %s\n", workloads, preset.config);
+        vector_push(&config->names, preset.config); /* printed commands have no --on, so they must name the SQL */
+    } else {
+        preset = preset_simulated(config->command, workloads);
+        config->workload = workloads;
+    }
+
+    const char *path = shipped_resolve(config->command, SHIPPED_EXPERIMENT, preset.config);
+    if (strchr(path, '/') == NULL) {
+        fprintf(stderr, "ccsim: note: --workload %s reads your %s\n", workloads, path);
+    }
+    vector_push(&config->files, path);
+    config->stem = preset.stem;
+    complete_preset(config, &preset);
+}
+
+void cli_find_configs(struct cli_config *config, bool is_live) {
+    config->is_live = is_live;
+    refuse_clients_with_rate(config);
+    for (size_t i = 0; i < config->names.count; i++) {
+        vector_push(&config->files, shipped_resolve_config(config->command, config->names.items[i]));
+    }
+    if (config->names.count > 0) {
+        return;
+    }
+
+    const struct experiment_flag *workload = flag_of(config, "workload.name");
+    if (workload == NULL) {
+        refuse_without_config(config);
+    }
+    use_preset(config, preset_spell(config->command, workload->value));
+}
+
+/* --- the experiment --- */
+
+void cli_note_costs(const struct cli_config *config) {
+    struct experiment_request request = cli_request(config);
+    if (!config->is_live && sweep_sql_is_alone(&request)) {
+        fflush(stdout);
+        fputs("ccsim: note: the costs are defaults. `ccsim run --dry-run' shows them\n", stderr);
+    }
 }
 
 /* A command may load its configs several times. The same notes are printed once. */
@@ -58,6 +276,10 @@ struct experiment_request cli_request(const struct cli_config *config) {
                                        .set_count = config->sets.count,
                                        .onlys = config->onlys.items,
                                        .only_count = config->onlys.count,
+                                       .flags = config->flags.items,
+                                       .flag_count = config->flags.count,
+                                       .stem = config->stem,
+                                       .explain_algorithm = cli_explain_algorithm,
                                        .note = print_notes,
                                        .has_seed = config->has_seed,
                                        .seed = (uint64_t)config->seed};
@@ -65,13 +287,16 @@ struct experiment_request cli_request(const struct cli_config *config) {
 
 void cli_add_run(const struct cli_config *config, struct text *out) {
     text_add(out, "ccsim run");
+    if (config->workload != NULL) {
+        text_add(out, " --workload %s", config->workload);
+    }
     for (size_t i = 0; i < config->names.count; i++) {
         const char *name = config->names.items[i];
         /* A name that starts with - would be read as a flag. */
         text_add(out, " %s", name[0] == '-' && name[1] != '\0' ? "./" : "");
         text_add_shell_word(out, name);
     }
-    for (size_t i = 0; i < config->sets.count; i++) {
+    for (size_t i = config->preset_sets; i < config->sets.count; i++) {
         text_add(out, " --set ");
         text_add_shell_word(out, config->sets.items[i]);
     }
@@ -85,5 +310,5 @@ void cli_config_free(struct cli_config *config) {
     vector_free(&config->files);
     vector_free(&config->sets);
     vector_free(&config->onlys);
-    text_free(&config->level);
+    vector_free(&config->flags);
 }

@@ -9,7 +9,10 @@
 #include <sys/stat.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/preset.h"
 #include "sim/core/base/text/encoding.h"
+#include "sim/core/cc/cc.h"
+#include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/schedules/notation/schedule.h"
 #include "sim/system/outfile.h"
 
@@ -130,9 +133,7 @@ static void sort_files(struct shipped_list *list) {
 
 struct shipped_list shipped_list(unsigned kinds) {
     struct shipped_list list = {0};
-    /* The second path exists only if configs/ has a folder schedules/. So The path through schedules/ keeps
-     * ~/bin/ccsim from using an unrelated ~/configs./bin/ccsim does not use an unrelated The path through schedules/
-     * keeps ~/bin/ccsim from using an unrelated ~/configs./configs. */
+    /* The path through schedules/ keeps ~/bin/ccsim from using an unrelated ~/configs. */
     char *root = shipped_locate("CCSIM_CONFIGS", "../share/ccsim/configs", "../configs/schedules/..");
     if (root != NULL) {
         add_folder(&list, kinds, root, strlen(root), 1);
@@ -177,12 +178,6 @@ const char *shipped_nearest(const struct shipped_list *list, const char *word) {
     mem_free(name);
     vector_free(&names);
     return nearest;
-}
-
-static const char *keep(const char *text) {
-    static VECTOR(char *) kept;
-    vector_push(&kept, mem_string(text));
-    return kept.items[kept.count - 1];
 }
 
 static bool is_folder(const char *path) {
@@ -231,7 +226,7 @@ static void explain_unknown(const char *command, enum shipped_kind kind, const c
 static const char *find_by_name(enum shipped_kind kind, const char *word) {
     struct text own = {0};
     text_add(&own, "%s%s", word, kind_words[kind].extension);
-    const char *path = is_own_file(own.bytes) ? keep(own.bytes) : NULL;
+    const char *path = is_own_file(own.bytes) ? cli_keep("%s", own.bytes) : NULL;
     text_free(&own);
     if (path != NULL) {
         return path;
@@ -239,7 +234,7 @@ static const char *find_by_name(enum shipped_kind kind, const char *word) {
     struct shipped_list list = shipped_list(kind);
     const struct shipped_file *file = shipped_find(&list, word);
     if (file != NULL) {
-        path = keep(file->path);
+        path = cli_keep("%s", file->path);
         if (strcmp(word, file->name) != 0) { /* the user may have meant an edited copy in another folder */
             fprintf(stderr, "ccsim: note: %s is not in the current folder, so %s is used\n", word, path);
         }
@@ -264,11 +259,75 @@ const char *shipped_resolve(const char *command, enum shipped_kind kind, const c
     return path != NULL ? path : word;
 }
 
+bool shipped_has_experiment(const char *name) {
+    struct shipped_list list = shipped_list(SHIPPED_EXPERIMENT);
+    bool is_shipped = shipped_find(&list, name) != NULL;
+    shipped_list_free(&list);
+    return is_shipped || is_own_file(cli_keep("%s.ini", name));
+}
+
+static void refuse_sql_example(const char *command, const char *word) {
+    struct shipped_list examples = shipped_list(SHIPPED_SQL);
+    const struct shipped_file *example = shipped_find(&examples, word);
+    if (example == NULL) {
+        shipped_list_free(&examples);
+        return;
+    }
+
+    const char *experiment = cli_keep("sql_%.*s", (int)strcspn(example->name, "."), example->name);
+    const char *under_load = "";
+    if (shipped_has_experiment(experiment)) {
+        under_load = cli_keep(". For a load, use: %s %s", command, experiment);
+    }
+    cli_bad_usage(
+        command,
+        "there is no file `%s' here, but ccsim has such an SQL example. Use: ccsim play %s, or ccsim copy %s%s", word,
+        example->name, example->name, under_load);
+}
+
+/* Refuses a word that belongs behind a flag. */
+static void refuse_value(const char *command, const char *word) {
+    double number;
+    if (preset_workload(word) != NULL && shipped_has_experiment("workload_any") && strchr(word, '.') == NULL) {
+        cli_bad_usage(command, "there is no file or experiment `%s'. Use: %s --workload %s", word, command,
+                      preset_workload(word));
+    }
+    if (cc_find(word) != NULL || text_parse_number(word, &number)) {
+        cli_bad_usage(
+            command,
+            "there is no file or experiment `%s'. A value needs a flag, and a list needs commas: -a 2pl,occ -c 1,8",
+            word);
+    }
+    if (strchr(word, '=') != NULL && strchr(word, '/') == NULL) {
+        cli_bad_usage(command, "there is no file or experiment `%s'. To set a key, write --%s", word, word);
+    }
+}
+
+const char *shipped_resolve_config(const char *command, const char *word) {
+    if (is_own_file(word)) {
+        return word;
+    }
+    if (sweep_sql_is_file(word)) {
+        refuse_sql_example(command, word);
+        return word;
+    }
+    if (!shipped_has_experiment(word)) {
+        refuse_value(command, word);
+    }
+    return shipped_resolve(command, SHIPPED_EXPERIMENT, word);
+}
+
 const char *shipped_results(const char *word) {
-    struct text path = {0};
-    text_add(&path, "results/%s", word);
-    bool is_name = word[0] != '\0' && strchr(word, '/') == NULL && !is_folder(word);
-    const char *folder = is_name && is_folder(path.bytes) ? keep(path.bytes) : word;
-    text_free(&path);
-    return folder;
+    if (word[0] == '\0' || strchr(word, '/') != NULL || is_folder(word)) {
+        return word;
+    }
+    const char *workload = preset_workload(word) != NULL ? preset_workload(word) : word;
+    const char *folders[] = {cli_keep("results/%s", word), cli_keep("results/workload_%s", workload),
+                             cli_keep("results/workload_%s_sql", workload)};
+    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+        if (is_folder(folders[i])) {
+            return folders[i];
+        }
+    }
+    return word;
 }

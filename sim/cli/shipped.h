@@ -42,8 +42,14 @@ const char *shipped_nearest(const struct shipped_list *list, const char *word);
  * a wrong path, is returned unchanged. Like argv, the result stays valid until the program ends. */
 const char *shipped_resolve(const char *command, enum shipped_kind kind, const char *word);
 
-/* Returns results/WORD if that folder exists and WORD is no folder. Otherwise returns `word`. The result stays valid
- * until the program ends. */
+/* Like shipped_resolve for an argument of run, plan or trace, which may also be a file of SQL. */
+const char *shipped_resolve_config(const char *command, const char *word);
+
+/* Whether ccsim has this experiment, or the current folder has NAME.ini. */
+bool shipped_has_experiment(const char *name);
+
+/* If WORD is no folder, returns results/WORD, or else the results of --workload WORD. Returns `word` if neither exists.
+ * The result stays valid until the program ends. */
 const char *shipped_results(const char *word);
 
 /* Returns the value of the environment variable. If that is empty, returns the first of two paths that exists relative

@@ -12,6 +12,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/system/outfile.h"
 #include "sim/system/ownership.h"
@@ -125,12 +126,6 @@ static bool bounds_are_sound(const struct planner *planner) {
 
 /* --- the experiment, with the key set to a value --- */
 
-/* Returns true if the argument has the form KEY=VALUE with this key. `key` may be NULL. */
-static bool names_key(const char *argument, const char *key) {
-    argument += strspn(argument, " ");
-    return key != NULL && strcspn(argument, " =") == strlen(key) && strncasecmp(argument, key, strlen(key)) == 0;
-}
-
 /* Returns the key that the varied key replaces, or NULL. A system has either clients or arrivals. */
 static const char *replaced_key(const struct planner *planner) {
     enum planner_variable vary = planner->request->vary;
@@ -142,11 +137,14 @@ static const char *replaced_key(const struct planner *planner) {
 static bool sets_agree(const struct planner *planner) {
     const struct experiment_request *request = planner->request->experiment;
     for (size_t i = 0; i < request->set_count; i++) {
-        if (names_key(request->sets[i], replaced_key(planner))) {
+        if (short_key_names(request->sets[i], replaced_key(planner))) {
+            const struct experiment_flag *flag = experiment_flag_of(request, request->sets[i]);
+            bool varies_rate = planner->request->vary == PLANNER_ARRIVAL_RATE;
             fprintf(stderr,
-                    "ccsim: --set %s: plan varies %s, and a system has either a number of clients or an arrival rate. "
-                    "Remove the --set, or choose another key with --vary\n",
-                    request->sets[i], planner->key);
+                    "ccsim: %s: plan varies the %s, and a system has either a number of clients or an arrival rate. "
+                    "Remove the flag, or use %s\n",
+                    flag != NULL ? flag->typed : request->sets[i], varies_rate ? "rate" : "clients",
+                    varies_rate ? "--pool or --vary clients" : "--vary pool");
             return false;
         }
     }
@@ -174,7 +172,7 @@ static struct experiment *load(const struct planner *planner, const char *set, s
     }
     for (size_t i = 0; i < request.only_count; i++) {
         const char *only = request.onlys[i];
-        if (set == NULL || !(names_key(only, planner->key) || names_key(only, replaced_key(planner)))) {
+        if (set == NULL || !(short_key_names(only, planner->key) || short_key_names(only, replaced_key(planner)))) {
             vector_push(&onlys, only);
         }
     }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/preset.h"
 #include "sim/cli/shipped.h"
 #include "sim/experiments/run/lab.h"
 #include "sim/system/jsonout.h"
@@ -16,13 +17,19 @@ enum { KEY_JSON = 256 };
 
 struct copy_arguments {
     const char *command, *name, *target;
+    const char *workload;
     bool json;
 };
 
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct copy_arguments *arguments = state->input;
-    if (key == ARGP_KEY_NO_ARGS) {
+    if (key == ARGP_KEY_NO_ARGS && arguments->name == NULL) {
         cli_bad_usage(arguments->command, "no name given. `ccsim list experiments' shows the names");
+    }
+    if (key == CLI_WORKLOAD) {
+        arguments->workload = preset_spell(arguments->command, text);
+        arguments->name = cli_keep("workload_%s", arguments->workload);
+        return 0;
     }
     if (key == KEY_JSON) {
         arguments->json = true;
@@ -42,13 +49,18 @@ static error_t parse(int key, char *text, struct argp_state *state) {
 }
 
 static const struct argp_option options[] = {
-    {"json", KEY_JSON, NULL, 0, "print the name of the copy as one JSON object", 0}, {0}};
+    {"workload", CLI_WORKLOAD, "NAME", 0, "copy the config of `ccsim run --workload NAME'", 0},
+    {"json", KEY_JSON, NULL, 0, "print the name of the copy as one JSON object", 0},
+    {0}};
 const struct argp cli_copy_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "NAME [FILE|DIR]",
-    .doc = "Copies an experiment or a schedule that comes with ccsim into the current folder, or to FILE or DIR, and "
-           "prints the name of the copy. An existing file is never overwritten. After `ccsim copy hot_row', "
+    .doc = "Copies an experiment or an example that comes with ccsim.\n\n"
+           "  ccsim copy hot_row\n"
+           "  ccsim copy --workload bank mine.ini\v"
+           "The copy goes into the current folder, or to FILE or DIR, and its name is printed."
+           " An existing file is never overwritten. After `ccsim copy hot_row', "
            "`ccsim run hot_row' in the same folder reads the copy. If an experiment and a schedule share a name, "
            "NAME.txt selects the schedule."};
 
@@ -99,11 +111,18 @@ static int write_new(const char *path, const char *content) {
     return error;
 }
 
-static int copy_file(const struct shipped_file *file, const char *target, bool as_json) {
+static int copy_file(const struct shipped_file *file, const struct preset *preset, const char *target, bool as_json) {
     char *content = outfile_load(file->path);
     if (content == NULL) {
         fprintf(stderr, "ccsim: cannot read %s: %s\n", file->path, strerror(errno));
         return LAB_INCOMPLETE;
+    }
+    if (preset->title != NULL) {
+        struct text own = {0};
+        preset_add_config(preset, content, &own);
+        mem_free(content);
+        content = mem_string(text_string(&own));
+        text_free(&own);
     }
     int error = write_new(target, content);
     mem_free(content);
@@ -130,13 +149,29 @@ int cli_copy(int argc, char **argv) {
     cli_parse(&cli_copy_parser, argc, argv, &arguments);
     struct shipped_list list = shipped_list(SHIPPED_ANY);
     const struct shipped_file *file = shipped_find(&list, arguments.name);
+    const char *workload = arguments.workload != NULL ? arguments.workload : preset_workload(arguments.name);
+    struct preset preset = {0};
+    struct shipped_file renamed;
+    if (file == NULL && workload != NULL) {
+        file = shipped_find(&list, cli_keep("workload_%s", workload));
+    }
+    if (file == NULL && workload != NULL) {
+        preset = preset_shared(arguments.command, workload);
+        const struct shipped_file *shared = shipped_find(&list, preset.config);
+        if (shared != NULL) {
+            renamed = *shared;
+            renamed.file_name = cli_keep("%s.ini", preset.stem);
+            file = &renamed;
+        }
+    }
+
     if (file == NULL) {
         unknown_name(&arguments, &list);
         return LAB_USAGE;
     }
     struct text target = {0};
     add_target(&arguments, &list, file, &target);
-    int end = copy_file(file, target.bytes, arguments.json);
+    int end = copy_file(file, &preset, target.bytes, arguments.json);
     text_free(&target);
     shipped_list_free(&list);
     return end;

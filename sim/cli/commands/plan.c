@@ -8,6 +8,7 @@
 #include "sim/capacity/plan/planner.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/on_flags.h"
+#include "sim/cli/setting.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
 #include "sim/core/cc/cc.h"
@@ -18,6 +19,9 @@
 
 enum {
     KEY_SLO = 256,
+    KEY_P50,
+    KEY_P95,
+    KEY_P99,
     KEY_MAX_ABORT_RATE,
     KEY_VARY,
     KEY_FROM,
@@ -31,32 +35,36 @@ enum {
 enum { SEARCH_SECONDS = 140 };
 
 static const struct argp_option options[] = {
+    {.doc = "Objectives:"},
+    {"p50", KEY_P50, "TIME", 0, "the same as --slo 'p50 < TIME'", 0},
+    {"p95", KEY_P95, "TIME", 0, "the same as --slo 'p95 < TIME'", 0},
+    {"p99", KEY_P99, "TIME", 0, "the same as --slo 'p99 < TIME'", 0},
     {"slo", KEY_SLO, "OBJECTIVE", 0,
      "an objective such as 'p99 < 50ms', or 'order.p99 < 200ms' for one type: a metric, one of < <= > >=, and a value. Repeat "
      "the flag to require several objectives",
      0},
     {"max-abort-rate", KEY_MAX_ABORT_RATE, "SHARE", 0, "the same as --slo 'abort_rate <= SHARE'", 0},
+    {.doc = "Search:"},
     {"vary", KEY_VARY, "KEY", 0,
-     "the key to vary: system.arrival_rate (the default), system.terminals (clients), system.mpl (connections), "
-     "system.cpus, rates.TYPE, clients.TYPE, or any other numeric key, such as cost.round_trip",
-     0},
+     "the key to vary: rate (the default), clients, pool, cpus, rates.TYPE, clients.TYPE, or any other numeric key", 0},
     {"from", KEY_FROM, "VALUE", 0, "the lowest value of the varied option to try", 0},
     {"to", KEY_TO, "VALUE", 0, "the highest value of the varied option to try", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
-    {"set", CLI_SET, "KEY=VALUE", 0, "override a key or a sweep axis of the config", 0},
+    CLI_LOAD_FLAGS,
     {"seed", CLI_SEED, "N", 0, "replace the experiment's seed", 0},
-    {"level", CLI_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0, "keep only the points that match: --only algorithm=2pl", 0},
+    {.doc = "Output:"},
+    {"output", 'o', "DIR", 0, "write the report DIR/plan.html", 0},
+    {"require", KEY_REQUIRE, "met", 0, "exit with 1 if no value meets the objectives", 0},
+    {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
+    {"quiet", 'q', NULL, 0, "do not show progress", 0},
+    {.doc = "Real servers:"},
     ON_FLAGS("confirm the answer on a real database"),
     {"search-time", KEY_SEARCH_TIME, "TIME", 0, "with --on: search on the server for at most this time (default: 140s)",
      0},
     {"skip-simulation", KEY_SKIP_SIMULATION, NULL, 0,
      "with --on: neither calibrate nor simulate, and search only on the server", 0},
     {"recalibrate", KEY_RECALIBRATE, NULL, 0, "with --on: do not reuse the stored calibration", 0},
-    {"output", 'o', "DIR", 0, "write the report DIR/plan.html", 0},
-    {"require", KEY_REQUIRE, "met", 0, "exit with 1 if no value meets the objectives", 0},
-    {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
-    {"quiet", 'q', NULL, 0, "do not show progress", 0},
     {0}};
 
 struct plan_arguments {
@@ -89,17 +97,29 @@ static void take_abort_rate(struct plan_arguments *arguments, const char *share)
     text_free(&words);
 }
 
-static void take_variable(struct plan_arguments *arguments, const char *key) {
-    arguments->key = cli_named(arguments->command, "--vary: the key's", key);
+static void take_percentile(struct plan_arguments *arguments, int percent, const char *time) {
+    take_objective(arguments, cli_keep("--p%d", percent), cli_keep("response_p%d_ms < %s", percent, time));
+}
+
+/* Replaces the word of --vary by its full key. */
+static void resolve_variable(struct plan_arguments *arguments) {
+    const char *word = arguments->key;
+    arguments->key = setting_key(word);
+    if (strchr(arguments->key, '.') == NULL) {
+        struct experiment_request request = cli_request(&arguments->config);
+        struct text key = {0};
+        struct text error = {0};
+        request.is_live = arguments->config.is_live;
+        if (!experiment_full_key(&request, word, &key, &error)) {
+            cli_bad_usage(arguments->command, "--vary %s: %s", word, error.bytes);
+        }
+        arguments->key = cli_keep("%s", key.bytes);
+        text_free(&key);
+    }
+
     arguments->vary = PLANNER_OTHER;
-    if (strcasecmp(key, "clients") == 0 || strcasecmp(key, "system.clients") == 0) {
-        cli_bad_usage(arguments->command, "--vary %s: the number of clients is system.terminals", key);
-    }
-    if (strcasecmp(key, "pool") == 0 || strcasecmp(key, "connections") == 0) {
-        cli_bad_usage(arguments->command, "--vary %s: the size of the connection pool is system.mpl", key);
-    }
     for (int i = 0; i < PLANNER_OTHER; i++) {
-        if (strcasecmp(key, planner_keys[i]) == 0) {
+        if (strcasecmp(arguments->key, planner_keys[i]) == 0) {
             arguments->vary = (enum planner_variable)i;
         }
     }
@@ -107,6 +127,7 @@ static void take_variable(struct plan_arguments *arguments, const char *key) {
 
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct plan_arguments *arguments = state->input;
+    cli_record_flag(&arguments->config, state);
     key = key == ON_TARGET && on_flags_means_only(text) ? CLI_ONLY : key;
     if (on_flags_take(&arguments->order, key, text)) {
         return 0;
@@ -125,11 +146,14 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         break;
     case KEY_SKIP_SIMULATION: arguments->skips_simulation = true; break;
     case KEY_RECALIBRATE: arguments->recalibrates = true; break;
-    case 'j': arguments->workers = cli_whole(arguments->command, "-j", text, 1, CLI_WORKERS_MOST); break;
+    case 'j': arguments->workers = cli_workers(&arguments->config, text); break;
     case 'q': arguments->quiet = true; break;
     case KEY_SLO: take_objective(arguments, "--slo", text); break;
     case KEY_MAX_ABORT_RATE: take_abort_rate(arguments, text); break;
-    case KEY_VARY: take_variable(arguments, text); break;
+    case KEY_P50: take_percentile(arguments, 50, text); break;
+    case KEY_P95: take_percentile(arguments, 95, text); break;
+    case KEY_P99: take_percentile(arguments, 99, text); break;
+    case KEY_VARY: arguments->key = cli_named(arguments->command, "--vary: the key's", text); break;
     case KEY_FROM: arguments->from = text; break;
     case KEY_TO: arguments->to = text; break;
     case KEY_JSON: arguments->json = true; break;
@@ -141,9 +165,13 @@ static error_t parse(int key, char *text, struct argp_state *state) {
 const struct argp cli_plan_parser = {
     .options = options,
     .parser = parse,
-    .args_doc = "CONFIG...",
+    .args_doc = CLI_CONFIG_ARGUMENTS,
     .doc =
-        "Finds the highest load that meets the objectives, the fewest workers, connections or CPUs that are "
+        "Finds the highest load that meets the objectives.\n\n"
+        "  ccsim plan --workload hot_row -a 2pl --p99 100ms\n"
+        "  ccsim plan --workload bank -a si --vary clients --p95 50ms\n"
+        "  ccsim plan shop.sql --rate 500 --vary pool --p99 20ms\v"
+        "With --vary, it finds the fewest workers, connections or CPUs that are "
         "enough, the best size of a pool, or the limit of any other numeric key. The answer has three lines: the number, what limits it, and how sure it is. The details follow, for each algorithm and each point of the sweep. With --on, a real server confirms or corrects the number. An SQL file without a config is calibrated on that server first." CLI_CONFIG_HELP};
 
 /* Parses --from or --to: a rate such as 50/s or 50 if the arrival rate varies, else an integer. Returns 0 if the
@@ -170,7 +198,7 @@ static void check_arguments(const struct plan_arguments *arguments) {
     }
     if (arguments->objectives.count == 0) {
         cli_bad_usage(arguments->command,
-                      "no objective given. Set one with --slo, for example --slo 'response_p99_ms < 50'");
+                      "no objective given. Set one, such as --p99 100ms or --slo 'abort_rate < 5%%'");
     }
     for (size_t i = 0; i < arguments->config.files.count; i++) {
         if (strcmp(arguments->config.files.items[i], "-") == 0) {
@@ -309,12 +337,19 @@ static int plan(const struct plan_arguments *arguments) {
 int cli_plan(int argc, char **argv) {
     struct plan_arguments arguments = {.config.command = argv[0], .command = argv[0], .vary = PLANNER_ARRIVAL_RATE};
     cli_parse(&cli_plan_parser, argc, argv, &arguments);
+    cli_find_configs(&arguments.config, arguments.order.word != NULL);
     check_arguments(&arguments);
+    if (arguments.key != NULL) {
+        resolve_variable(&arguments);
+    }
     int end = plan(&arguments);
     for (size_t i = 0; i < arguments.objectives.count; i++) {
         planner_objective_free(&arguments.objectives.items[i]);
     }
     vector_free(&arguments.objectives);
+    if (end == LAB_DONE) {
+        cli_note_costs(&arguments.config);
+    }
     cli_config_free(&arguments.config);
     return end;
 }

@@ -8,6 +8,7 @@
 #include "sim/cli/style_flags.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option_value.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/figure/caption.h"
 #include "sim/experiments/figure/timeline.h"
 #include "sim/experiments/preload/preload.h"
@@ -19,19 +20,20 @@
 #include "sim/system/outfile.h"
 #include "sim/system/picture/picture.h"
 
-enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, KEY_JSON, SPANS_MOST = 200000 };
+enum { KEY_FROM = 256, KEY_FOR, KEY_AT, KEY_NO_PLOT, KEY_JSON, SPANS_MOST = 200000, LENGTH_NS = 100000000 };
 
 static const struct argp_option options[] = {
-    {"output", 'o', "DIR", 0, "write the files to DIR (default: results/NAME, named after the first config)", 0},
-    {"set", CLI_SET, "KEY=VALUE", 0, "override a key or a sweep axis of the config: --set system.terminals=6", 0},
-    {"level", CLI_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
+    CLI_LOAD_FLAGS,
     {"only", CLI_ONLY, "KEY=VALUE", 0, "select the one point of the sweep to trace: --only algorithm=2pl", 0},
+    {.doc = "Time:"},
     {"from", KEY_FROM, "TIME", 0, "the simulated time at which the trace starts (default: the config's warm-up)", 0},
-    {"for", KEY_FOR, "TIME", 0, "the length of the trace in simulated time (default: 100ms)", 0},
+    {"for", KEY_FOR, "TIME", 0, "the length of the trace in simulated time (default: that of -T, or 100ms)", 0},
     {"at", KEY_AT, "TIME", 0,
      "the instant of the wait-for graph, since the beginning of the run (default: when the most transactions wait)", 0},
-    {"no-plot", KEY_NO_PLOT, NULL, 0, "write trace.csv and the scripts, draw no pictures", 0},
+    {.doc = "Output:"},
+    {"output", 'o', "DIR", 0, "write the files to DIR (default: results/NAME, named after the first config)", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the files as one JSON object", 0},
+    {"no-plot", KEY_NO_PLOT, NULL, 0, "write trace.csv and the scripts, draw no pictures", 0},
     STYLE_FLAGS,
     {0}};
 
@@ -40,6 +42,7 @@ struct trace_arguments {
     struct cli_config config;
     const char *command;
     int64_t from_ns, for_ns, at_ns; /* negative: not given */
+    struct text changes;            /* the settings of the command line, for the caption */
     bool no_plot, json;
 };
 
@@ -55,6 +58,7 @@ static int64_t duration(const struct trace_arguments *arguments, const char *opt
 
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct trace_arguments *arguments = state->input;
+    cli_record_flag(&arguments->config, state);
     if (style_flags_take(&arguments->style, arguments->command, key, text)) {
         return 0;
     }
@@ -72,8 +76,11 @@ static error_t parse(int key, char *text, struct argp_state *state) {
 const struct argp cli_trace_parser = {
     .options = options,
     .parser = parse,
-    .args_doc = "CONFIG...",
-    .doc = "Traces a short part of one run. trace.csv lists what each transaction did and when, and "
+    .args_doc = CLI_CONFIG_ARGUMENTS,
+    .doc = "Draws what each transaction did during a short part of one run.\n\n"
+           "  ccsim trace --workload hot_row\n"
+           "  ccsim trace --workload bank -a occ -c 4 --rows 5 --for 200ms\v"
+           "trace.csv lists what each transaction did and when, and "
            "timeline.svg shows it. waits.svg is the wait-for graph at one instant. Each picture is also "
            "saved as PNG, with the script that draws it." CLI_CONFIG_HELP};
 
@@ -138,12 +145,9 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     point.spec.series_ns = 0;
     point.spec.warmup_ns = arguments->from_ns >= 0 ? arguments->from_ns : pilot_warmup_ns(&point.spec);
     point.spec.duration_ns = arguments->for_ns;
-    struct text changes = {0};
-    for (size_t i = 0; i < arguments->config.sets.count; i++) {
-        caption_add_change(arguments->config.sets.items[i], &changes);
-    }
-    struct timeline_words words = {
-        .title = experiment_facts(experiment)->title, .algorithm = point.algorithm, .changes = text_string(&changes)};
+    struct timeline_words words = {.title = experiment_facts(experiment)->title,
+                                   .algorithm = point.algorithm,
+                                   .changes = text_string(&arguments->changes)};
     int end = LAB_DONE;
     if (arguments->at_ns >= 0 &&
         (arguments->at_ns < point.spec.warmup_ns || arguments->at_ns > point.spec.warmup_ns + point.spec.duration_ns)) {
@@ -171,7 +175,6 @@ static int trace_point(const struct experiment *experiment, const struct trace_a
     trace_free(&trace);
     point_free(&point);
     text_free(&error);
-    text_free(&changes);
     text_free(&folder);
     return end;
 }
@@ -187,31 +190,75 @@ static int too_many(const struct experiment *experiment) {
     return LAB_USAGE;
 }
 
-/* Whether --set or --only chooses the number of clients or an arrival rate. */
-static bool names_load(const struct cli_config *config) {
-    bool found = false;
-    for (size_t i = 0; i < config->sets.count + config->onlys.count; i++) {
-        const char *word = i < config->sets.count ? config->sets.items[i] : config->onlys.items[i - config->sets.count];
-        found |= strstr(word, "terminals") != NULL || strstr(word, "arrival_rate") != NULL ||
-                 strstr(word, "clients.") != NULL || strstr(word, "rates.") != NULL;
+static bool is_chosen(const struct cli_config *config, const char *key) {
+    for (size_t i = 0; i < config->onlys.count; i++) {
+        if (short_key_names(config->onlys.items[i], key)) {
+            return true;
+        }
     }
-    return found;
+    return cli_setting(config, key) != NULL;
+}
+
+/* Whether a flag chooses the number of clients or an arrival rate. */
+static bool names_load(const struct cli_config *config) {
+    for (size_t i = 0; i < config->flags.count; i++) {
+        const char *setting = config->flags.items[i].setting;
+        if (setting == NULL) {
+            continue;
+        }
+        bool is_of_type = strstr(setting, "clients.") != NULL || strstr(setting, "rates.") != NULL;
+        bool is_of_algorithm =
+            strstr(setting, ".system.terminals") != NULL || strstr(setting, ".system.arrival_rate") != NULL;
+        if (is_of_type || is_of_algorithm) {
+            return true;
+        }
+    }
+    return is_chosen(config, "system.terminals") || is_chosen(config, "system.arrival_rate");
+}
+
+/* Without a config, the user did not ask for a sweep, so a trace needs no --only. */
+static void choose_default_point(struct cli_config *config) {
+    struct experiment_request request = cli_request(config);
+    if (sweep_sql_is_alone(&request) && !names_load(config)) {
+        vector_push(&config->onlys, "system.terminals=8");
+    }
+    if (config->workload != NULL && !names_load(config)) {
+        vector_push(&config->sets, "system.terminals=8");
+    }
+    if (config->workload != NULL && !is_chosen(config, "experiment.algorithm")) {
+        vector_push(&config->sets, "algorithm=2pl");
+    }
+}
+
+/* A trace measures nothing, so -T and --duration give its length. */
+static int64_t default_length_ns(const struct trace_arguments *arguments) {
+    struct experiment_request request = cli_request(&arguments->config);
+    const char *setting = cli_setting(&arguments->config, "experiment.duration");
+    const struct experiment_flag *flag = setting != NULL ? experiment_flag_of(&request, setting) : NULL;
+    if (flag == NULL || !flag->is_key) {
+        return LENGTH_NS;
+    }
+    return duration(arguments, flag->typed, strchr(setting, '=') + 1);
 }
 
 int cli_trace(int argc, char **argv) {
     struct trace_arguments arguments = {
-        .config.command = argv[0], .command = argv[0], .from_ns = -1, .for_ns = 100000000, .at_ns = -1};
+        .config.command = argv[0], .command = argv[0], .from_ns = -1, .for_ns = -1, .at_ns = -1};
     struct text errors = {0}, again = {0};
     cli_parse(&cli_trace_parser, argc, argv, &arguments);
+    cli_find_configs(&arguments.config, false);
+    if (arguments.for_ns < 0) {
+        arguments.for_ns = default_length_ns(&arguments);
+    }
     if (arguments.for_ns == 0) {
         cli_bad_usage(arguments.command, "--for: the length is 0. Give a duration such as 100ms");
     }
     add_command(&arguments, argc, argv, &again);
-    struct experiment_request request = cli_request(&arguments.config);
-    if (sweep_sql_is_alone(&request) && !names_load(&arguments.config)) {
-        vector_push(&arguments.config.onlys, "system.terminals=8");
-        request = cli_request(&arguments.config);
+    for (size_t i = arguments.config.preset_sets; i < arguments.config.sets.count; i++) {
+        caption_add_change(arguments.config.sets.items[i], &arguments.changes);
     }
+    choose_default_point(&arguments.config);
+    struct experiment_request request = cli_request(&arguments.config);
     struct experiment *experiment = experiment_load(&request, &errors);
     int end = LAB_USAGE;
     if (experiment == NULL) {
@@ -224,6 +271,10 @@ int cli_trace(int argc, char **argv) {
     experiment_free(experiment);
     text_free(&errors);
     text_free(&again);
+    text_free(&arguments.changes);
+    if (end == LAB_DONE) {
+        cli_note_costs(&arguments.config);
+    }
     cli_config_free(&arguments.config);
     return end;
 }

@@ -86,6 +86,7 @@ static void offer_value(struct completion *completion, const struct argp_option 
         {"slo", completion_offer_metrics},
         {"topic", offer_topics},
         {"vary", completion_offer_numeric_keys},
+        {"workload", completion_offer_workloads},
     };
     offer_placeholder(completion, flag->arg);
     for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
@@ -126,7 +127,7 @@ static void offer_argument(struct completion *completion) {
     offer_placeholder(completion, placeholder);
     if (command->run == cli_help) {
         offer_entries(completion);
-    } else if (strstr(placeholder, "CONFIG") != NULL) {
+    } else if (strstr(placeholder, "EXPERIMENT") != NULL) {
         offer_shipped(completion, SHIPPED_EXPERIMENT);
     } else if (strstr(placeholder, "SCHEDULE") != NULL) {
         offer_shipped(completion, SHIPPED_SCHEDULE | (command->run != cli_check ? SHIPPED_SQL : 0));
@@ -155,13 +156,23 @@ static char *split_word(char *line) {
     return next;
 }
 
+/* The workload and the algorithms decide which keys exist. `flag` may be NULL. */
+static void remember_value(struct completion *completion, const struct argp_option *flag, const char *value) {
+    if (flag != NULL && flag->key == CLI_WORKLOAD) {
+        completion->workload = value;
+    } else if (flag != NULL && flag->key == 'a') {
+        completion->algorithms = value;
+    }
+}
+
 /* `words` are the words between the command's name and the last word. */
 static void offer_in_command(struct completion *completion, char *const *words, size_t count) {
     const struct argp *parser = completion->command->parser;
     const char *command = cli_keep("ccsim %s", completion->command->name);
     const struct argp_option *pending = NULL;
     for (size_t i = 0; i < count; i++) {
-        if (pending != NULL) {
+        if (pending != NULL && (pending->key != CLI_KEY || words[i][0] != '-')) {
+            remember_value(completion, pending, words[i]);
             pending = NULL;
         } else if (strcmp(words[i], "--") == 0) {
             completion->wants_files = true;
@@ -170,17 +181,30 @@ static void offer_in_command(struct completion *completion, char *const *words, 
             vector_push(&completion->arguments, words[i]);
         } else if (strchr(words[i], '=') == NULL) {
             pending = cli_flag_with_value(parser, command, words[i]);
+        } else {
+            remember_value(completion, cli_flag_with_value(parser, command, words[i]), strchr(words[i], '=') + 1);
+            pending = NULL;
         }
     }
+
+    const char *flag = count > 0 ? words[count - 1] : "";
     const char *word = completion->word, *equals = strchr(word, '=');
     if (pending == NULL && equals != NULL && (pending = cli_flag_with_value(parser, command, word)) != NULL) {
         completion->typed = equals + 1;
+        flag = word;
     }
-    if (pending != NULL) {
+    bool is_key = pending != NULL && pending->key == CLI_KEY;
+    if (is_key && completion->typed[0] != '-') {
+        completion_offer_key_values(completion, cli_keep("%.*s", (int)strcspn(flag + 2, "="), flag + 2));
+    } else if (pending != NULL && !is_key) {
         offer_value(completion, pending);
     } else if (word[0] == '-') {
         offer_flags(completion, parser->options);
         offer_flags(completion, cli_common_options);
+        /* The many keys would bury the flags, so they need a first letter. */
+        if (cli_flag_of_key(parser, CLI_KEY) != NULL && strlen(word) > strlen("--")) {
+            completion_offer_key_flags(completion);
+        }
     } else {
         offer_argument(completion);
     }

@@ -13,6 +13,7 @@ void completion_print(const char *line);
 struct completion {
     const struct cli_command *command; /* NULL: the last word is the command's name */
     VECTOR(const char *) arguments;    /* the earlier words that are neither flags nor their values */
+    const char *workload, *algorithms; /* the values of --workload and --algorithm, or NULL */
     const char *word;                  /* the last word, without its quotes */
     const char *typed;                 /* the end of `word` that a candidate must extend, such as the text after = */
     bool wants_files;
@@ -27,6 +28,10 @@ void completion_skip_items(struct completion *completion);
 void completion_offer_algorithms(struct completion *completion);
 void completion_offer_metrics(struct completion *completion);
 void completion_offer_settings(struct completion *completion);
+void completion_offer_workloads(struct completion *completion);
+/* These two complete --KEY and its value. */
+void completion_offer_key_flags(struct completion *completion);
+void completion_offer_key_values(struct completion *completion, const char *key);
 void completion_offer_axes(struct completion *completion);
 void completion_offer_numeric_keys(struct completion *completion);
 

@@ -3,9 +3,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "sim/cli/preset.h"
+#include "sim/cli/setting.h"
 #include "sim/cli/shell/completion.h"
 #include "sim/cli/shipped.h"
 #include "sim/core/base/option/option_value.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/report/report_folder.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/sweep/sweep.h"
@@ -16,12 +19,19 @@ struct keys {
     struct completion *completion;
     const struct experiment *sweep; /* may be NULL */
     char *chosen;                   /* the key before =; NULL while the key itself is being typed */
+    bool is_flag;                   /* the key is written --KEY */
     bool is_varied;                 /* the flag takes a numeric key without a value */
 };
 
 void completion_offer_algorithms(struct completion *completion) {
     for (size_t i = 0; i < cc_registry_count; i++) {
         completion_offer(completion, cc_registry[i]->name, cc_registry[i]->summary);
+    }
+}
+
+void completion_offer_workloads(struct completion *completion) {
+    for (size_t i = 0; i < workload_registry_count; i++) {
+        completion_offer(completion, workload_registry[i]->name, workload_registry[i]->summary);
     }
 }
 
@@ -46,9 +56,7 @@ static void offer_names_like(const struct keys *keys, const char *example) {
     } else if (metric_find(example) != NULL) {
         completion_offer_metrics(keys->completion);
     } else if (workload_find(example) != NULL) {
-        for (size_t i = 0; i < workload_registry_count; i++) {
-            completion_offer(keys->completion, workload_registry[i]->name, workload_registry[i]->summary);
-        }
+        completion_offer_workloads(keys->completion);
     }
 }
 
@@ -136,9 +144,60 @@ static void offer_named_sections(const struct keys *keys, enum area area) {
     }
 }
 
+/* Returns the config's experiment, or else one that has only the fixed keys. */
+static const struct experiment *sweep_of(const struct keys *keys) {
+    static struct experiment empty;
+    return keys->sweep != NULL ? keys->sweep : &empty;
+}
+
+/* Returns the option that a word without a section means, or NULL. */
+static const struct option *option_of(const struct keys *keys, const char *word) {
+    if (short_key_names(word, "level")) {
+        return option_find(cc_find("postgres")->options, "level");
+    }
+    struct catalog_names meant = {0};
+    struct text ignored = {0};
+    struct target target = {0};
+    bool is_known = sweep_resolve(sweep_of(keys), word, NULL, &meant, &ignored) &&
+                    sweep_key(sweep_of(keys), meant.items[0], &target, &ignored);
+    catalog_names_free(&meant);
+    text_free(&ignored);
+    return is_known ? target.option : NULL;
+}
+
+/* Offers the keys without a section, as flags or as the start of a flag's value. */
+static void offer_short_keys(const struct keys *keys) {
+    struct catalog_names words = {0};
+    sweep_add_short_keys(sweep_of(keys), &words);
+    for (size_t i = 0; i < words.count; i++) {
+        const char *word = words.items[i];
+        const struct option *option = option_of(keys, word);
+        bool is_synonym = short_key_alias(word) != NULL && strcmp(word, short_key_usual(short_key_alias(word))) != 0;
+        if (option == NULL || is_synonym) {
+            continue;
+        }
+
+        if (keys->is_flag) {
+            char *flag = cli_keep("--%s", word);
+            bool wants_hyphens = strchr(keys->completion->typed, '_') == NULL;
+            for (char *at = strchr(flag, '_'); wants_hyphens && at != NULL; at = strchr(at, '_')) {
+                *at = '-';
+            }
+            completion_offer(keys->completion, flag, option->help);
+        } else if (!keys->is_varied) {
+            completion_offer(keys->completion, cli_keep("%s=", word), option->help);
+        } else if (is_numeric(option) && option_find(&experiment_options, option->name) != option) {
+            completion_offer(keys->completion, word, option->help);
+        }
+    }
+    catalog_names_free(&words);
+}
+
 static void offer_config_keys(const struct keys *keys) {
-    if (!keys->is_varied) {
-        offer_option(keys, "", option_find(&experiment_options, "algorithm"));
+    if (keys->chosen == NULL) {
+        offer_short_keys(keys);
+    } else if (option_of(keys, keys->chosen) != NULL) {
+        offer_values(keys, option_of(keys, keys->chosen));
     }
     for (size_t i = 0; i < catalog_section_count; i++) {
         if (!keys->is_varied || catalog_sections[i].area != AREA_EXPERIMENT) {
@@ -167,7 +226,11 @@ static void offer_swept_keys(const struct keys *keys) {
         const struct axis *axis = &keys->sweep->axes.items[i];
         if (keys->chosen == NULL) {
             offer_option(keys, "", &(struct option){.name = axis->key, .help = axis->text});
-        } else if (strcmp(keys->chosen, axis->key) == 0) {
+            const char *word = short_key_usual(axis->key);
+            if (keys->completion->typed[0] != '\0' && sweep_find_axis(keys->sweep, word) == axis) {
+                offer_option(keys, "", &(struct option){.name = word, .help = axis->text});
+            }
+        } else if (sweep_find_axis(keys->sweep, keys->chosen) == axis) {
             for (size_t k = 0; k < axis->values.count && k < VALUES_MOST; k++) {
                 completion_offer(keys->completion, axis->values.items[k], "");
             }
@@ -180,9 +243,25 @@ static void offer_swept_keys(const struct keys *keys) {
 /* Returns NULL unless the arguments are valid configs. Never opens a pipe or a terminal, which could block the shell. */
 static struct experiment *load_configs(const struct completion *completion) {
     struct cli_config config = {.command = "ccsim"};
-    bool readable = completion->arguments.count > 0;
     for (size_t i = 0; i < completion->arguments.count; i++) {
-        const char *path = shipped_resolve(config.command, SHIPPED_EXPERIMENT, completion->arguments.items[i]);
+        vector_push(&config.names, completion->arguments.items[i]);
+    }
+    const char *workload = completion->workload != NULL ? preset_workload(completion->workload) : NULL;
+    if (workload != NULL && workload_find(workload)->config.compile == NULL) {
+        vector_push(&config.sets, cli_keep("workload.name=%s", workload));
+        if (config.names.count == 0) {
+            vector_push(&config.names, preset_simulated(config.command, workload).config);
+        }
+    }
+    if (completion->algorithms != NULL) {
+        vector_push(&config.sets, cli_keep("algorithm=%s", completion->algorithms));
+    }
+
+    bool readable = config.names.count > 0;
+    for (size_t i = 0; i < config.names.count; i++) {
+        const char *name = config.names.items[i];
+        const char *path =
+            shipped_has_experiment(name) ? shipped_resolve(config.command, SHIPPED_EXPERIMENT, name) : name;
         struct stat status;
         readable = readable && stat(path, &status) == 0 && S_ISREG(status.st_mode);
         vector_push(&config.files, path);
@@ -238,6 +317,16 @@ void completion_offer_settings(struct completion *completion) {
         offer_stored_figures(keys, completion->arguments.items[0]);
     }
     mem_free(keys.chosen);
+}
+
+void completion_offer_key_flags(struct completion *completion) {
+    offer_with_configs((struct keys){.completion = completion, .is_flag = true}, offer_short_keys);
+}
+
+void completion_offer_key_values(struct completion *completion, const char *key) {
+    completion_skip_items(completion);
+    offer_with_configs((struct keys){.completion = completion, .chosen = cli_keep("%s", setting_key(key))},
+                       offer_config_keys);
 }
 
 void completion_offer_axes(struct completion *completion) {

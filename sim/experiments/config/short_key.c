@@ -46,6 +46,16 @@ const char *short_key_alias(const char *word) {
     return NULL;
 }
 
+const char *short_key_usual(const char *key) {
+    for (size_t i = 0; i < short_key_alias_count; i++) {
+        if (strcmp(short_key_aliases[i].key, key) == 0) {
+            return short_key_aliases[i].word;
+        }
+    }
+    const char *dot = strrchr(key, '.');
+    return dot != NULL ? dot + 1 : key;
+}
+
 bool short_key_fixed(const char *word, struct text *key) {
     const char *aliased = short_key_alias(word);
     if (aliased != NULL) {

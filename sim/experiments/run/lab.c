@@ -24,6 +24,7 @@
 #include "sim/experiments/run/lab_private.h"
 #include "sim/experiments/table/summary_table.h"
 #include "sim/system/jsonout.h"
+#include "sim/system/ownership.h"
 #include "workloads/workload.h"
 
 static enum lab_exit cannot_write(const struct lab *lab) {
@@ -67,6 +68,33 @@ static bool history_may_write(const struct lab *lab, const char *manifest, struc
     return path == NULL || lab_history_allows(path, error);
 }
 
+static bool csv_may_write(const struct lab *lab, const char *manifest, struct text *error) {
+    const char *path = lab->request->csv;
+    if (path == NULL) {
+        return true;
+    }
+    if (folder_needs(lab->folder, manifest, path)) {
+        text_add(error, "--csv: the results in %s need the name %s. Choose another name", lab->folder, path);
+        return false;
+    }
+    return ownership_allows(path, OWNERSHIP_TABLE, error);
+}
+
+/* Copies summary.csv for --csv. The prediction for a measurement is not copied. */
+static bool csv_write(const struct lab *lab) {
+    if (lab->request->csv == NULL || lab->request->summary != NULL) {
+        return true;
+    }
+    struct text summary = {0};
+    bool is_read = outfile_load_bytes(lab->results.summary.path, &summary);
+    bool is_written = is_read && ownership_save(lab->request->csv, OWNERSHIP_TABLE, &summary) == LAB_DONE;
+    if (!is_written) {
+        fprintf(stderr, "ccsim: --csv: the summary is only in %s\n", lab->results.summary.path);
+    }
+    text_free(&summary);
+    return is_written;
+}
+
 bool lab_may_write(const struct lab *lab) {
     const struct experiment_facts *facts = lab->facts;
     struct manifest planned = {
@@ -81,7 +109,8 @@ bool lab_may_write(const struct lab *lab) {
     tables_plan(lab, planned.tables);
     manifest_add(&planned, &content);
     bool good = (lab->request->shard.count > 0 || folder_accepts(lab->folder, text_string(&content), &error)) &&
-                history_may_write(lab, text_string(&content), &error);
+                history_may_write(lab, text_string(&content), &error) &&
+                csv_may_write(lab, text_string(&content), &error);
     if (!good) {
         fprintf(stderr, "ccsim: %s\n", text_string(&error));
     }
@@ -316,7 +345,7 @@ enum lab_exit lab_conclude(struct lab *lab) {
         end = LAB_INCOMPLETE;
     }
     lab_print_warnings(lab);
-    return end;
+    return csv_write(lab) ? end : LAB_INCOMPLETE;
 }
 
 /* After an interruption, writes the finished runs to the result files and prints the command that resumes. */

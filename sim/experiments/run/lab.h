@@ -43,6 +43,7 @@ struct lab_request {
     const char *command;             /* as typed, without --only, -o and -j: the start of replay commands */
     const char *again;               /* the command to suggest after a failure; NULL: built from `command` */
     const char *history;             /* the file for --history, which needs a single run; may be NULL */
+    const char *csv;                 /* the file for a copy of summary.csv; may be NULL */
     const char *selection;           /* the --only arguments, a blank before each; "" if there are none */
     struct picture_style style;
     struct export_request table;

@@ -169,10 +169,6 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     }
     sweep->sql->is_verbatim = request->is_live;
     sweep->assumes_costs = sweep_sql_is_alone(request);
-    if (sweep->assumes_costs && !request->is_live) {
-        mistakes_add(&sweep->notes, sweep_whole(),
-                     "note: without a config, the defaults are " DEFAULT_COSTS ". " CONTENTION_COSTS);
-    }
     text_free(&value);
 }
 
