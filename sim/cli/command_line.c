@@ -2,6 +2,7 @@
  *
  * argp would accept any unique prefix of a flag, and knows no keys. So it gets a copy of the command line in which each
  * long flag has its full name. */
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -188,7 +189,9 @@ static void read_short(struct command_line *line, char *word) {
 
     struct cli_flag flag = {.option = cli_flag_of_key(line->argp, *letter), .typed = word, .name = ""};
     if (flag.option == NULL) {
-        unknown_flag_refuse(line->argp, line->command, letter == word + 1 ? word : cli_keep("-%s", letter));
+        /* The rest of the word may be a password. A letter outside of ASCII has several bytes. */
+        int length = isascii((unsigned char)*letter) ? 1 : (int)strlen(letter);
+        unknown_flag_refuse(line->argp, line->command, cli_keep("-%.*s", length, letter));
     }
     if (letter[1] != '\0') {
         flag.value = letter + 1;

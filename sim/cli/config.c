@@ -1,4 +1,5 @@
 /* config.c - what the commands that read configs have in common: the configs, --workload, the keys, --only and -o. */
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -117,6 +118,12 @@ static void take_key(struct cli_config *config, const char *word) {
     const char *key = setting_key(word);
     bool is_workload = strcmp(key, "workload.name") == 0;
     flag->is_key = true;
+    if (flag->name[0] == '\0' && flag->value[0] == '=') { /* -c=8 */
+        flag->value++;
+    }
+    if (flag->meaning != NULL && flag->value[0] == '-' && !isdigit((unsigned char)flag->value[1])) {
+        cli_bad_usage(config->command, "%s: the value is missing", flag->typed);
+    }
     if (is_workload) {
         flag->value = preset_spell(config->command, flag->value);
     }
@@ -278,7 +285,7 @@ struct experiment_request cli_request(const struct cli_config *config) {
                                        .only_count = config->onlys.count,
                                        .flags = config->flags.items,
                                        .flag_count = config->flags.count,
-                                       .stem = config->stem,
+                                       .preset = config->stem,
                                        .explain_algorithm = cli_explain_algorithm,
                                        .note = print_notes,
                                        .has_seed = config->has_seed,

@@ -130,6 +130,9 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     if (owner_of(name) != NULL) {
         return cli_keep(". It is a flag of ccsim %s", owner_of(name));
     }
+    if (is_key && cli_flag_named(argp, "algorithm") != NULL) {
+        return cli_keep(". For an option of an algorithm, write --set %s=VALUE", name);
+    }
     return is_key ? ". Keys are flags only in ccsim run, plan and trace" : NULL;
 }
 

@@ -119,7 +119,10 @@ static int unknown_word(const char *word) {
 
 static json_t *command_json(const struct cli_command *command) {
     json_t *flags = json_array();
-    for (const struct argp_option *flag = command->parser->options; flag->name != NULL; flag++) {
+    for (const struct argp_option *flag = command->parser->options; !cli_is_table_end(flag); flag++) {
+        if (flag->name == NULL) {
+            continue;
+        }
         json_array_append_new(flags,
                               json_pack("{ss ss? ss}", "name", flag->name, "value", flag->arg, "summary", flag->doc));
     }

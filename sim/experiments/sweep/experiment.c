@@ -165,7 +165,8 @@ static struct experiment *load_one(const struct experiment_request *request, con
     struct experiment *sweep = mem_new(1, sizeof *sweep);
     sweep_read(sweep, request, workload);
     sweep_check_sections(sweep);
-    sweep->stem = request->stem != NULL ? mem_string(request->stem) : stem_of(request->files[0]);
+    sweep->stem = request->preset != NULL ? mem_string(request->preset) : stem_of(request->files[0]);
+    sweep->is_preset = request->preset != NULL;
     sweep->title = mem_string(sweep->own.title[0] != '\0' ? sweep->own.title : sweep->stem);
     sweep_make_axes(sweep, request);
     sweep_check_program(sweep);

@@ -67,7 +67,8 @@ struct experiment_request {
     size_t only_count;
     const struct experiment_flag *flags;
     size_t flag_count;
-    const char *stem; /* if not NULL, replaces the first config's base name */
+    /* If the user named only a workload, and not the config: the name of the results folder. Otherwise NULL. */
+    const char *preset;
     /* Ends the message about an unknown algorithm. Returns false if it has nothing to add. May be NULL. */
     bool (*explain_algorithm)(const char *word, struct text *out);
     bool is_live;     /* the SQL is for a real server, so the model need not accept it */

@@ -84,6 +84,7 @@ struct experiment {
         size_t count, capacity;
     } sources; /* names of the files, then of the arguments */
     size_t file_count;
+    bool is_preset;     /* the user named only a workload, and not the config */
     bool assumes_costs; /* the command line has SQL files and no config, so the default costs apply */
     bool (*explain_algorithm)(const char *word, struct text *out); /* from the request */
     struct mistakes mistakes;

@@ -261,6 +261,23 @@ static void fill_own(struct experiment *sweep) {
     }
 }
 
+/* Says what to do if a flag has replaced the workload, and the config has keys that the new one lacks. */
+static void explain_other_workload(struct experiment *sweep) {
+    const struct setting *name = sweep_find(sweep, "workload", "name");
+    if (name == NULL || name->place.source < sweep->file_count || sweep->workload == NULL || sweep_has_program(sweep)) {
+        return;
+    }
+    for (size_t i = 0; i < sweep->settings.count; i++) {
+        const struct setting *setting = &sweep->settings.items[i];
+        bool is_unknown = setting->area == AREA_WORKLOAD && sweep_option_of(sweep, setting) == NULL;
+        if (is_unknown || setting->area == AREA_PROGRAM) {
+            mistakes_add(&sweep->mistakes, name->place,
+                         "the config has keys of another workload. Use --workload %s without a config", name->value);
+            return;
+        }
+    }
+}
+
 void sweep_check_sections(struct experiment *sweep) {
     for (size_t i = 0; i < sweep->sections.count; i++) {
         check_section(sweep, &sweep->sections.items[i]);
@@ -273,6 +290,9 @@ void sweep_check_sections(struct experiment *sweep) {
     }
     if (!sweep->malformed) {
         check_presence(sweep);
+    }
+    if (sweep->mistakes.count > 0) {
+        explain_other_workload(sweep);
     }
     fill_own(sweep);
 }

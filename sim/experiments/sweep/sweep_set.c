@@ -219,6 +219,10 @@ static void take_set(struct experiment *sweep, const char *word, const char *val
     } else if (value == NULL) {
         mistakes_add(&sweep->mistakes, place, "there is no `=`: expected KEY=VALUE");
     } else if (!set_is_sound(value, &error) || !sweep_resolve(sweep, word, flag, &keys, &error)) {
+        if (flag != NULL && flag->is_key) { /* the value of an unknown flag may be a password */
+            char *typed = sweep->sources.items[place.source];
+            typed[strcspn(typed, " =")] = '\0';
+        }
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     } else if (pass_of(word) == PASS_LEVEL) {
         set_level(sweep, value, place);
