@@ -205,11 +205,11 @@ export class Experiment {
   }
 
   private summarize(point: number, state: Point, batches: string): void {
-    const runs = this.jobsOf(point, state)
-      .map((job) => this.outcomes[job]?.rows["runs.csv"])
-      .join("");
+    const jobs = this.jobsOf(point, state);
+    const rowsOf = (table: RunTable) => jobs.map((job) => this.outcomes[job]?.rows[table]).join("");
+    const runs = rowsOf("runs.csv");
     if (runs === "") return;
-    const answer = this.instance.call("summary", this.config, point, state.wanted, runs, batches);
+    const answer = this.instance.call("summary", this.config, point, state.wanted, runs, rowsOf("types.csv"), batches);
     const { row, starvation, wanted } = answer as { row: string; starvation: string; wanted: number };
     const [cells = {}] = readCsv(this.facts.headers["summary.csv"] + row);
     state.row = row;

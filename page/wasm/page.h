@@ -73,8 +73,9 @@ char *PAGE_EXPORT(page_label)(const char *column, const char *workload);
 char *PAGE_EXPORT(page_run)(const char *config, uint32_t number, uint32_t replication, int64_t warmup_ns);
 /* Applies a figure's keys `only` and `finding`. `summary` has the cells of summary.csv, one in each line. */
 char *PAGE_EXPORT(page_select)(char *summary, uint32_t width, const char *only, const char *finding);
-/* Summarises a point that has `planned` replications from its rows of runs.csv and batches.csv. */
-char *PAGE_EXPORT(page_summary)(const char *config, uint32_t number, uint32_t planned, char *runs, char *batches);
+/* Summarises a point that has `planned` replications from its rows of runs.csv, types.csv and batches.csv. */
+char *PAGE_EXPORT(page_summary)(const char *config, uint32_t number, uint32_t planned, char *runs, char *types,
+                                char *batches);
 
 /* --- page_orders.c --- */
 

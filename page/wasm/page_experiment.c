@@ -10,6 +10,7 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/config/look.h"
 #include "sim/experiments/config/selection.h"
+#include "sim/experiments/results/mark.h"
 #include "sim/experiments/run/lab_private.h"
 #include "workloads/workload.h"
 
@@ -215,7 +216,7 @@ static uint32_t replications_wanted(const struct experiment_facts *facts, const 
     return wanted;
 }
 
-char *page_summary(const char *config, uint32_t number, uint32_t planned, char *runs, char *batches) {
+char *page_summary(const char *config, uint32_t number, uint32_t planned, char *runs, char *types, char *batches) {
     const struct experiment *experiment = load(config);
     CHECK(experiment != NULL);
     const struct experiment_facts *facts = experiment_facts(experiment);
@@ -234,11 +235,12 @@ char *page_summary(const char *config, uint32_t number, uint32_t planned, char *
     rows_summary_row((const char *const *)rows, count, means.count > 0 ? &means : NULL, &row);
     struct csv summary = results_split(experiment, rows_summary_header, &row.bytes, 1);
     struct csv each = results_split(experiment, rows_runs_header, rows, count);
-    struct advice_point point = {.number = number, .means = {&summary.cells, 1}, .runs = &each.cells};
-    advice_look_for_starvation(&(struct advice){0}, experiment, &point);
-    if (point.starvation.kind != STARVATION_NONE) {
-        starvation_add_sentence(&point.starvation, &starvation);
-    }
+    struct csv each_type = results_split(experiment, rows_types_header, &types, 1);
+    struct advice_point point = {.number = number, .means = {&summary.cells, 1}};
+    mark_point(&point, experiment, &each.cells, &each_type.cells);
+    rows_summary_mark(&point.starvation, &row);
+    starvation_add_sentence(&point.starvation, &starvation);
+    csv_free(&each_type);
     uint32_t wanted = facts->precision > 0 ? replications_wanted(facts, &each.cells, planned) : planned;
     csv_free(&summary);
     csv_free(&each);

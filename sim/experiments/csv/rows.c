@@ -93,7 +93,7 @@ void rows_summary_header(const char *const *axes, size_t axis_count, struct text
     for (size_t i = 0; i < count; i++) {
         text_add(row, ",%s,%s_ci95", metrics[i].name, metrics[i].name);
     }
-    text_add(row, ",audit,digest\n");
+    text_add(row, ",audit,digest,starvation\n");
 }
 
 void rows_types_header(const char *const *axes, size_t axis_count, struct text *row) {
@@ -259,12 +259,21 @@ void rows_summary_row(const char *const *runs, size_t count, const struct rows_b
     metric_cells(rows, count, batches, row);
     rows_cell(row, audit_words[audit]);
     cell_digest(row, digest, rows[0].cells[cell_count - 1][0] == '\0');
-    text_add_bytes(row, "\n", 1);
+    text_add(row, ",\n");
     for (size_t r = 0; r < count; r++) {
         rows_run_free(&rows[r]);
     }
     mem_free(rows);
     mem_free(values);
+}
+
+void rows_summary_mark(const struct starvation *starvation, struct text *row) {
+    struct text sentence = {0};
+    starvation_add_sentence(starvation, &sentence);
+    row->length -= strlen("\n");
+    rows_quoted(row, text_string(&sentence));
+    text_add(row, "\n");
+    text_free(&sentence);
 }
 
 /* Unquotes the cell at `from` in place; returns the separator that ends it (',', '\n' or the terminator). */

@@ -6,6 +6,7 @@
  * - series.csv and histograms.csv: like runs.csv up to seed, then the columns of rows_series.c.
  * - waits.csv: like runs.csv up to seed, then the columns of rows_waits.c.
  * - summary.csv: like runs.csv, with `replications` instead of `replication` and a _ci95 column after each metric.
+ *   Its last column is `starvation`.
  *
  * A summary row is computed from the text of the runs' rows, so stored runs and new runs give identical summaries. */
 #ifndef CCSIM_EXPERIMENTS_CSV_ROWS_H
@@ -17,6 +18,7 @@
 
 #include "sim/core/base/text/text.h"
 #include "sim/core/exec/run.h"
+#include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/statistics.h"
 
 /* Adds `cell`, quoted if it needs it. */
@@ -90,6 +92,8 @@ double rows_runs_metric(const char *cells, size_t length, size_t metric);
  * from `batches`, which may be NULL. */
 void rows_summary_header(const char *const *axes, size_t axis_count, struct text *row);
 void rows_summary_row(const char *const *runs, size_t count, const struct rows_batches *batches, struct text *row);
+/* Fills the last cell of a summary row, which rows_summary_row leaves empty. */
+void rows_summary_mark(const struct starvation *starvation, struct text *row);
 
 /* rows_compare_row pairs a point's runs by replication with those of the baseline algorithm `base`. Unpaired runs
  * are ignored. Returns false and adds nothing if there is no pair. */

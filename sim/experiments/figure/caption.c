@@ -8,7 +8,9 @@
 #include <strings.h>
 
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/mark.h"
 #include "sim/experiments/results/reload.h"
 
 enum { LINES_MAX = 4, VALUES_MAX = 8 };
@@ -44,71 +46,37 @@ void caption_add_missing_times(const struct figure *figure, const struct cells *
 
 /* ---- Judging the points ---- */
 
-/* The rows of a file, sorted by their first `keys` cells. The rows of one point keep their order. */
-struct rows_by_point {
-    const struct cells *file;
-    size_t keys, count;
-    size_t *rows;
-};
-
-static int by_point(const void *a, const void *b, void *context) {
-    const struct rows_by_point *sorted = context;
-    size_t left = *(const size_t *)a, right = *(const size_t *)b;
-    int order = cells_compare_points(sorted->file, left, sorted->file, right, sorted->keys);
-    return order != 0 ? order : (left > right) - (left < right);
-}
-
-/* A file with fewer than `keys` columns has no point. Free `rows` with mem_free. */
-static struct rows_by_point sort_by_point(const struct cells *file, size_t keys) {
-    struct rows_by_point sorted = {.file = file, .keys = keys, .rows = mem_new(file->rows + 1, sizeof(size_t))};
-    for (size_t row = 1; row < file->rows && keys <= file->width; row++) {
-        sorted.rows[sorted.count++] = row;
-    }
-    qsort_r(sorted.rows, sorted.count, sizeof *sorted.rows, by_point, &sorted);
-    return sorted;
-}
-
-/* Returns the position of the first sorted row that is not before the point of `row` in `other`. */
-static size_t find_point(const struct rows_by_point *sorted, const struct cells *other, size_t row) {
-    size_t low = 0, high = sorted->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (cells_compare_points(sorted->file, sorted->rows[middle], other, row, sorted->keys) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
-}
-
-struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs,
+struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,
                                    const struct experiment *experiment) {
     struct advice_point *judged = mem_new(summary->rows, sizeof *judged);
-    struct rows_by_point sorted = sort_by_point(runs, cells_keys(summary));
+    struct point_index run_index = point_index_new(runs, cells_keys(summary));
+    struct point_index type_index = point_index_new(types, cells_keys(summary));
     for (size_t row = 1, next = 0; row < summary->rows; row++) {
         struct advice_point *it = &judged[row];
         struct point point;
-        double terminals = 0;
         *it = (struct advice_point){.number = SIZE_MAX, .means = {summary, row}};
         if (reload_find_point(summary, row, experiment, &next, &point)) {
             it->number = next - 1;
-            terminals = (double)point.spec.system.terminals;
             point_free(&point);
         }
-        it->starvation = starvation_judge(cells_read_value, &it->means, terminals);
-        for (size_t i = find_point(&sorted, summary, row);
-             i < sorted.count && cells_same_point(runs, sorted.rows[i], summary, row, sorted.keys); i++) {
-            starvation_judge_replication(&it->starvation, cells_read_value, &(struct cells_row){runs, sorted.rows[i]},
-                                         terminals);
-        }
+
+        struct cells its_runs = point_index_rows(&run_index, it->means);
+        struct cells its_types = point_index_rows(&type_index, it->means);
+        mark_point(it, experiment, &its_runs, &its_types);
+        mem_free(its_runs.cells);
+        mem_free(its_types.cells);
     }
-    mem_free(sorted.rows);
+    point_index_free(&run_index);
+    point_index_free(&type_index);
     return judged;
 }
 
+/* A point without any commit has no times. */
 static bool has_misleading_times(const struct starvation *point) {
-    return point->kind == STARVATION_ONE_TERMINAL || point->partial;
+    if (point->kind == STARVATION_NO_COMMITS) {
+        return point->partial;
+    }
+    return point->kind != STARVATION_NONE;
 }
 
 static bool shows_times(const struct figure *figure) {
@@ -239,8 +207,7 @@ void caption_add(const struct figure *figure, const struct cells *summary, const
         line_free(line);
     }
     if (caption.omitted > 0) {
-        text_add(out, "Further points that starved: %zu. See commits and fairness_jain in runs.csv.\n",
-                 caption.omitted);
+        text_add(out, "Further points that starved: %zu. See the column starvation of summary.csv.\n", caption.omitted);
     }
     vector_free(&caption.keys);
 }

@@ -13,8 +13,8 @@ void caption_add_change(const char *set, struct text *changes);
 void caption_add_missing_times(const struct figure *figure, const struct cells *summary, struct text *caption);
 
 /* Finds the point of each row of summary.csv, and checks it for starvation. Returns an array that is indexed by row; free
- * it with mem_free. `experiment` may be NULL. `runs` holds runs.csv and may be empty. */
-struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs,
+ * it with mem_free. `experiment` may be NULL. `runs` and `types` hold runs.csv and types.csv, and may be empty. */
+struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,
                                    const struct experiment *experiment);
 
 /* For each row of `data`, whether the figure would show a misleading time there. Free the array with mem_free. */

@@ -338,9 +338,15 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
 /* Checks each point for starvation. Without runs.csv, only the means in summary.csv are checked. */
 static enum lab_exit points_judge(struct plot *plot, const struct reload_source *from) {
     enum lab_exit end = reload_optional(&plot->runs, from, "runs");
+    struct csv types = {0};
     if (end == LAB_DONE) {
-        plot->judged = caption_judge(&plot->data[FIGURE_SUMMARY].cells, &plot->runs.cells, plot->experiment);
+        end = reload_optional(&types, from, "types");
     }
+    if (end == LAB_DONE) {
+        plot->judged =
+            caption_judge(&plot->data[FIGURE_SUMMARY].cells, &plot->runs.cells, &types.cells, plot->experiment);
+    }
+    csv_free(&types);
     return end;
 }
 
@@ -361,7 +367,7 @@ static enum lab_exit sources_load(struct plot *plot, enum figure_source source) 
     }
     bool is_empty = source == FIGURE_HISTOGRAMS;
     for (size_t row = 1; is_empty && row < summary->cells.rows; row++) {
-        is_empty = plot->judged[row].starvation.kind == STARVATION_NO_COMMITS && !plot->judged[row].starvation.partial;
+        is_empty = cells_read_value(&plot->judged[row].means, "commits") == 0;
     }
     return is_empty ? LAB_DONE : reload_table(&plot->data[source], &from, figure_sources[source]);
 }

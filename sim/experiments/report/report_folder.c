@@ -21,7 +21,7 @@ static void table_make(struct report_folder *folder, const struct cells *runs) {
         .advice = &advice,
         .baseline = compare->rows > 0 ? cells_named(compare, 1, "compared_to") : NULL,
         .prediction = folder->prediction.cells.rows > 0 ? &folder->prediction.cells : NULL};
-    struct advice_point *points = caption_judge(summary, runs, folder->experiment);
+    struct advice_point *points = caption_judge(summary, runs, &folder->types.cells, folder->experiment);
     summary_rows_add(&table, &(struct advice_point){.means = {summary, 0}}, NULL);
     /* compare.csv has the order of summary.csv, without the baseline's rows. `next` is its first unused row. */
     for (size_t row = 1, next = 1; row < summary->rows; row++) {

@@ -82,8 +82,7 @@ static void print_facts(const struct report_folder *folder) {
 void report_json_print(const struct report_folder *folder) {
     putchar('{');
     print_facts(folder);
-    /* The extra column is SUMMARY_STARVATION. */
-    print_rows("points", &folder->table.cells, folder->summary.cells.width + 1);
+    print_rows("points", &folder->table.cells, cells_column(&folder->table.cells, SUMMARY_STARVATION) + 1);
     print_rows("comparisons", &folder->compare.cells, folder->compare.cells.width);
     if (manifest_is_measured(&folder->manifest)) {
         print_rows("simulated_points", &folder->prediction.cells, folder->prediction.cells.width);

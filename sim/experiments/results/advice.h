@@ -12,47 +12,42 @@
 #include "sim/experiments/sweep/experiment.h"
 
 enum advice_kind {
-    ADVICE_NO_COMMITS,   /* nothing committed */
-    ADVICE_ONE_TERMINAL, /* one client made nearly all commits */
-    ADVICE_POOL,         /* the pool of connections is deadlocked */
-    ADVICE_STUCK,        /* unfinished transactions are far older than any that ended */
-    ADVICE_BURST,        /* the duration ended before a burst did */
-    ADVICE_WIDE,         /* a confidence interval misses `precision`, or exceeds +-10% if that is not set */
-    ADVICE_UNSETTLED,    /* a pilot did not find the end of the warm-up; the severity is its length in seconds */
-    ADVICE_DRIFT,        /* the two halves of the measured time differ */
-    ADVICE_SATURATED,    /* an open system cannot keep up with its arrivals */
-    ADVICE_CORRELATED,   /* batches are too short to be independent */
-    ADVICE_UNMEASURED,   /* the clients or CPUs are outside the range in which the costs were measured */
-    ADVICE_FREE_ABORTS,  /* most attempts were refused at no cost. This kind and the later ones are notes */
-    ADVICE_FREE_POLLS,   /* most transactions sent no statement */
-    ADVICE_LATE_START,   /* the run ended before the start time of a transaction type */
-    ADVICE_DELAYS,       /* many attempts abort, and the algorithms have different defaults of restart.delay */
+    ADVICE_WIDE,        /* a confidence interval misses `precision`, or exceeds +-10% if that is not set */
+    ADVICE_UNSETTLED,   /* a pilot did not find the end of the warm-up; the severity is its length in seconds */
+    ADVICE_DRIFT,       /* the two halves of the measured time differ */
+    ADVICE_CORRELATED,  /* batches are too short to be independent */
+    ADVICE_UNMEASURED,  /* the clients or CPUs are outside the range in which the costs were measured */
+    ADVICE_FREE_ABORTS, /* most attempts were refused at no cost. This kind and the later ones are notes */
+    ADVICE_FREE_POLLS,  /* most transactions sent no statement */
+    ADVICE_LATE_START,  /* the run ended before the start time of a transaction type */
+    ADVICE_DELAYS,      /* many attempts abort, and the algorithms have different defaults of restart.delay */
     ADVICE_KINDS
 };
 
+/* The points that have one kind of warning. */
+struct advice_finding {
+    size_t points, worst_point;
+    double worst;                 /* severity at the worst point; larger is worse */
+    double remedy;                /* at the worst point: replications needed, or the warm-up in seconds */
+    size_t replications;          /* number of replications at the worst point */
+    struct starvation starvation; /* the mark of the worst point; only in advice.marks */
+};
+
 struct advice {
-    struct {
-        size_t points, worst_point;
-        double worst;                 /* severity at the worst point; larger is worse */
-        double remedy;                /* at the worst point: replications needed, or the warm-up in seconds */
-        size_t replications;          /* number of replications at the worst point */
-        struct starvation starvation; /* at the worst point; only for ADVICE_NO_COMMITS and ADVICE_ONE_TERMINAL */
-    } kinds[ADVICE_KINDS];
+    struct advice_finding marks[STARVATION_KINDS];
+    struct advice_finding kinds[ADVICE_KINDS];
 };
 
 /* The results of one point. */
 struct advice_point {
     size_t number;                      /* the point's number in the experiment; SIZE_MAX if it is unknown */
     struct cells_row means;             /* the point's row of summary.csv */
-    const struct cells *runs;           /* the header and the point's rows of runs.csv; NULL: judge only the means */
     const struct rows_batches *batches; /* NULL unless the confidence intervals come from batches */
     struct starvation starvation;
 };
 
-/* Notes all warnings about the point, apart from starvation. Returns the point's cell in the column `range`. */
+/* Notes all warnings about the point, which mark_point has judged. Returns the point's cell in the column `range`. */
 const char *advice_look(struct advice *advice, const struct experiment *experiment, const struct advice_point *point);
-/* Sets point->starvation, and notes a warning if the point or one of its runs starves. It needs point->runs. */
-void advice_look_for_starvation(struct advice *advice, const struct experiment *experiment, struct advice_point *point);
 /* Whether the table has the column `range`: the points are simulated with costs that were measured in a stated range. */
 bool advice_has_range(const struct experiment_facts *facts);
 /* If the calibration of the costs failed its test, adds a warning of one line and returns true. Print it above every
@@ -73,5 +68,14 @@ void advice_print(const struct advice *advice, const struct experiment *experime
 bool advice_is_precise(double mean, double half_width, double precision);
 /* Estimates the number of replications needed to reach `precision`. Returns infinity if the mean is 0. */
 double advice_replications(double mean, double half_width, size_t replications, double precision);
+
+/* Adds `WHAT at 3 of 42 points (worst: algorithm=occ clients=8)`. */
+void advice_add_start(const struct advice_finding *finding, const struct experiment *experiment, const char *what,
+                      struct text *out);
+
+/* --- advice_mark.c --- */
+
+/* Adds the warning about the points that have one kind of mark, with a remedy. */
+void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out);
 
 #endif

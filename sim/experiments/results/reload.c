@@ -25,7 +25,7 @@ static const struct reload_kind {
 static enum csv_type type_of(const char *name, size_t column, const void *context) {
     static const char *const texts[] = {"algorithm",       "workload", "compared_to", "metric",    "audit",
                                         "digest",          "kind",     "place",       "statement", "other_place",
-                                        "other_statement", "cause",    "type"};
+                                        "other_statement", "cause",    "type",        "starvation"};
     const struct manifest_figures *manifest = context;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(name, texts[i]) == 0) {

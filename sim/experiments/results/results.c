@@ -19,8 +19,8 @@ struct results_slot {
     enum slot_state state;
     uint32_t lengths[OUTCOME_TABLES];
     union {
-        char *rows;      /* SLOT_HELD: the job's rows for all tables, concatenated */
-        uint64_t offset; /* SLOT_WRITTEN: the row's position in runs.csv */
+        char *rows;                          /* SLOT_HELD: the job's rows for all tables, concatenated */
+        uint64_t offsets[OUTCOME_TYPES + 1]; /* SLOT_WRITTEN: the positions in runs.csv and types.csv */
     } at;
 };
 
@@ -154,11 +154,13 @@ static void write_rows(struct results *results, bool past_open) {
         }
         if (slot->state == SLOT_HELD) {
             char *rows = slot->at.rows, *next = rows;
-            slot->at.offset = results->tables[OUTCOME_RUNS].size;
             slot->state = SLOT_WRITTEN;
             for (int i = 0; i < OUTCOME_TABLES; i++) {
                 table_write(results, (enum outcome_table)i, next, slot->lengths[i]);
                 next += slot->lengths[i];
+                if (i <= OUTCOME_TYPES) {
+                    slot->at.offsets[i] = results->tables[i].size - slot->lengths[i];
+                }
             }
             mem_free(rows);
         }
@@ -205,14 +207,14 @@ void results_missing(struct results *results, size_t job) {
     write_rows(results, false);
 }
 
-size_t results_rows_of_point(struct results *results, size_t point, char **rows) {
+size_t results_rows_of_point(struct results *results, enum outcome_table table, size_t point, char **rows) {
     size_t count = 0;
     for (size_t job = point; job < results->jobs; job += results->points) {
         const struct results_slot *slot = &results->slots[job];
-        if (slot->state == SLOT_WRITTEN) {
-            char *row = mem_new(slot->lengths[OUTCOME_RUNS] + (size_t)1, 1);
+        if (slot->state == SLOT_WRITTEN && slot->lengths[table] > 0) {
+            char *row = mem_new(slot->lengths[table] + (size_t)1, 1);
             rows[count++] = row;
-            if (!outfile_read(&results->tables[OUTCOME_RUNS], slot->at.offset, row, slot->lengths[OUTCOME_RUNS])) {
+            if (!outfile_read(&results->tables[table], slot->at.offsets[table], row, slot->lengths[table])) {
                 mem_free(rows[--count]);
             }
         }

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "sim/experiments/csv/rows.h"
+#include "sim/experiments/results/mark.h"
 #include "sim/experiments/results/results.h"
 #include "sim/experiments/results/summary_rows.h"
 
@@ -12,9 +13,9 @@ struct point_rows {
     size_t count;
 };
 
-static struct point_rows point_rows_load(struct results *results, size_t point) {
+static struct point_rows point_rows_load(struct results *results, enum outcome_table table, size_t point) {
     struct point_rows rows = {.items = mem_new(results->jobs / results->points, sizeof *rows.items)};
-    rows.count = results_rows_of_point(results, point, rows.items);
+    rows.count = results_rows_of_point(results, table, point, rows.items);
     return rows;
 }
 
@@ -33,7 +34,7 @@ static struct csv compare(struct results *results, size_t point, const struct po
     if (baseline == NULL || !experiment_compared_to(results->experiment, point, &base)) {
         return comparison;
     }
-    struct point_rows base_rows = point_rows_load(results, base);
+    struct point_rows base_rows = point_rows_load(results, OUTCOME_RUNS, base);
     struct text row = {0};
     if (rows_compare_row((const char *const *)rows->items, rows->count, baseline, (const char *const *)base_rows.items,
                          base_rows.count, &row)) {
@@ -49,25 +50,35 @@ static struct csv compare(struct results *results, size_t point, const struct po
     return comparison;
 }
 
+static void point_mark(struct results *results, const struct point_rows *rows, struct advice_point *point) {
+    struct point_rows type_rows = point_rows_load(results, OUTCOME_TYPES, point->number);
+    struct csv types = results_split(results->experiment, rows_types_header, type_rows.items, type_rows.count);
+    struct csv runs = results_split(results->experiment, rows_runs_header, rows->items, rows->count);
+    mark_point(point, results->experiment, &runs.cells, &types.cells);
+    csv_free(&runs);
+    csv_free(&types);
+    point_rows_free(&type_rows);
+}
+
 static void point_write(struct results *results, size_t number, const struct point_rows *rows,
                         struct summary_rows *table) {
     const struct rows_batches *batches =
         results->batches != NULL && results->batches[number].count > 0 ? &results->batches[number] : NULL;
     struct text row = {0};
     rows_summary_row((const char *const *)rows->items, rows->count, batches, &row);
-    outfile_write(&results->summary, row.bytes, row.length);
     struct csv means = results_split(results->experiment, rows_summary_header, &row.bytes, 1);
-    struct csv runs = results_split(results->experiment, rows_runs_header, rows->items, rows->count);
+    struct advice_point point = {.number = number, .means = {&means.cells, 1}, .batches = batches};
+    point_mark(results, rows, &point);
+    rows_summary_mark(&point.starvation, &row);
+    outfile_write(&results->summary, row.bytes, row.length);
+
     struct csv comparison = compare(results, number, rows);
-    struct advice_point point = {.number = number, .means = {&means.cells, 1}, .runs = &runs.cells, .batches = batches};
-    advice_look_for_starvation(&results->advice, results->experiment, &point);
     if (number < RESULTS_REPORT_POINTS) {
         summary_rows_add(table, &point, comparison.cells.rows > 0 ? &(struct cells_row){&comparison.cells, 1} : NULL);
     } else {
         advice_look(&results->advice, results->experiment, &point);
     }
     csv_free(&comparison);
-    csv_free(&runs);
     csv_free(&means);
     text_free(&row);
 }
@@ -80,7 +91,7 @@ bool results_summarize(struct results *results, struct text *error) {
     results->report = results_split(experiment, rows_summary_header, NULL, 0);
     summary_rows_add(&table, &(struct advice_point){.means = {&results->report.cells, 0}}, NULL);
     for (size_t point = 0; point < results->points && results->tables[OUTCOME_RUNS].error == 0; point++) {
-        struct point_rows rows = point_rows_load(results, point);
+        struct point_rows rows = point_rows_load(results, OUTCOME_RUNS, point);
         if (rows.count > 0) {
             point_write(results, point, &rows, &table);
         }

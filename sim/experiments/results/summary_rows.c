@@ -35,10 +35,9 @@ void summary_rows_add(struct summary_rows *rows, const struct advice_point *poin
     struct text *out = &rows->content;
     bool is_header = point->means.row == 0, is_known = facts != NULL && point->number < facts->points;
     const char *range = is_header ? "range" : is_known ? advice_look(rows->advice, rows->experiment, point) : "";
-    csv_push_cells(out, point->means.file, point->means.row, point->means.file->width);
-    if (point->starvation.kind != STARVATION_NONE) {
-        starvation_add_sentence(&point->starvation, out);
-    }
+    /* A stored summary may lack the column of the marks, so the cell always comes from the judgement. */
+    csv_push_cells(out, point->means.file, point->means.row, cells_column(point->means.file, SUMMARY_STARVATION));
+    starvation_add_sentence(&point->starvation, out);
     csv_push(out, is_header ? SUMMARY_STARVATION : "");
     if (facts != NULL && advice_has_range(facts)) {
         csv_push(out, range);

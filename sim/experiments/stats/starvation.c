@@ -1,15 +1,50 @@
-/* starvation.c - detects starvation from the metrics of a run or a point.
- *
- * If client i makes the share p(i) of the commits, Jain's index times the number of clients is 1 / sum p(i)^2.
- * This is the effective number of clients that commit. The largest share is at least the inverse of this number. */
+/* starvation.c - one test for each kind of starvation, and the words for its result. */
 #include "sim/experiments/stats/starvation.h"
 
+#include <math.h>
 #include <string.h>
 
+#include "sim/core/base/text/encoding.h"
 #include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/stats/symptom.h"
+#include "workloads/workload.h"
 
 #define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one client makes at least 80% of the commits */
-enum { COMMITS_MIN = 20 };           /* with fewer commits, one client may make them all by chance */
+#define FAIRNESS_MIN            0.5  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
+#define EXPLAINED_MIN           0.75 /* the share of all time in the system that the response times must explain */
+#define LONG_SHARE              0.1  /* a time is long if it exceeds this share of the measured time */
+#define BACKLOG_SHARE           0.02 /* tolerated growth of the backlog, as a share of the arrivals */
+#define RISING_DRIFT            0.05 /* above this drift, the throughput is still rising */
+enum {
+    COMMITS_MIN = 20,    /* with fewer commits, one client may make them all by chance */
+    BACKLOG_MIN = 10,    /* a backlog may grow by this number of transactions in any run */
+    TYPE_ABORTS_MIN = 3, /* with fewer aborts, a rare type may have started just before the end */
+};
+
+/* One run, or the means of a point. */
+struct starvation_row {
+    starvation_reader *read;
+    const void *cells;
+    const struct run_spec *spec; /* may be NULL */
+    double terminals;
+};
+
+static double value_of(const struct starvation_row *row, const char *column) { return row->read(row->cells, column); }
+
+/* An empty cell counts as 0. */
+static double amount_of(const struct starvation_row *row, const char *column) { return fmax(value_of(row, column), 0); }
+
+static double count_ended(const struct starvation_row *row) {
+    return value_of(row, "commits") + amount_of(row, "rollbacks") + amount_of(row, "gave_up");
+}
+
+static double window_ms(const struct starvation_row *row) { return 1e3 * value_of(row, "sim_seconds"); }
+
+static bool is_burst(const struct starvation_row *row) {
+    return row->spec != NULL && system_is_burst(&row->spec->system);
+}
+
+/* ---- The cause ---- */
 
 static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
 
@@ -42,32 +77,257 @@ static enum starvation_cause cause_of(starvation_reader *read, const void *row) 
     return active > 0 ? STARVATION_UNFINISHED : STARVATION_IDLE;
 }
 
-struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals) {
-    terminals = terminals > 0 ? terminals : read(row, "system.terminals");
-    double commits = read(row, "commits"), effective = read(row, "fairness_jain") * terminals;
-    bool one_terminal = terminals >= 2 && commits >= COMMITS_MIN && effective <= EFFECTIVE_TERMINALS_MAX;
-    if (commits <= 0 || one_terminal) {
-        return (struct starvation){one_terminal ? STARVATION_ONE_TERMINAL : STARVATION_NO_COMMITS, cause_of(read, row),
-                                   most_frequent_abort(read, row), false};
+/* ---- The tests. Each returns the severity, or 0 if the row passes ---- */
+
+static double test_pool(const struct starvation_row *row) {
+    if (row->spec == NULL) {
+        return 0;
+    }
+    struct symptom_stuck stuck = symptom_stuck(row->read, row->cells, row->spec);
+    return stuck.in_pool ? stuck.age_s : 0;
+}
+
+static double test_overload(const struct starvation_row *row) {
+    double seconds = value_of(row, "sim_seconds");
+    double growth = amount_of(row, "backlog_growth_tps");
+    double backlog = growth * seconds;
+    double arrivals = backlog + count_ended(row);
+    bool is_large = backlog > BACKLOG_MIN && backlog > BACKLOG_SHARE * arrivals;
+
+    /* After too short a warm-up, the backlog grows until the throughput has caught up with the arrivals. */
+    double drift = value_of(row, "drift");
+    double gain_of_second_half = count_ended(row) * drift / 2;
+    bool is_filling = drift > RISING_DRIFT && gain_of_second_half > backlog / 2;
+
+    /* Even at full load, chance moves the backlog of one run only by about the root of the arrivals. */
+    double by_chance = value_of(row, "backlog_growth_tps_ci95") * seconds;
+    if (value_of(row, "replications") == 1) {
+        by_chance = sqrt(arrivals);
+    } else if (isnan(by_chance)) {
+        by_chance = 3 * sqrt(arrivals); /* one of many runs is more likely to be an outlier */
+    }
+
+    bool is_overloaded = is_large && !is_filling && backlog > by_chance;
+    return is_overloaded ? growth : 0;
+}
+
+static double test_no_commits(const struct starvation_row *row) {
+    if (value_of(row, "commits") <= 0) {
+        return 1 + amount_of(row, "aborts");
+    }
+    return 0;
+}
+
+static double test_burst(const struct starvation_row *row) {
+    if (is_burst(row) && isnan(value_of(row, "burst_s"))) {
+        return fmax(row->terminals - count_ended(row), 1);
+    }
+    return 0;
+}
+
+/* If client i makes the share p(i) of the commits, Jain's index times the number of clients is 1 / sum p(i)^2.
+ * This is the effective number of clients that commit. The largest share is at least the inverse of this number. */
+static double test_one_terminal(const struct starvation_row *row) {
+    double effective = value_of(row, "fairness_jain") * row->terminals;
+    if (row->terminals >= 2 && value_of(row, "commits") >= COMMITS_MIN && effective <= EFFECTIVE_TERMINALS_MAX) {
+        return 1 + amount_of(row, "aborts");
+    }
+    return 0;
+}
+
+static double test_stuck(const struct starvation_row *row) {
+    if (row->spec == NULL || is_burst(row)) {
+        return 0;
+    }
+    return symptom_stuck(row->read, row->cells, row->spec).age_s;
+}
+
+/* The sum of the response times of the transactions that committed or rolled back. */
+static double ended_ms(const struct starvation_row *row) {
+    return value_of(row, "commits") * value_of(row, "response_mean_ms") +
+           amount_of(row, "rollbacks") * amount_of(row, "rollback_mean_ms");
+}
+
+/* The time that all transactions spent in the system. Measurements lack in_system_ms, and give only a lower bound. */
+static double all_ms(const struct starvation_row *row) {
+    double commits = value_of(row, "commits");
+    if (isnan(value_of(row, "in_system_ms"))) {
+        return value_of(row, "active_mean") * window_ms(row) + commits * amount_of(row, "admission_mean_ms");
+    }
+    return commits * value_of(row, "in_system_ms");
+}
+
+static double test_few_terminals(const struct starvation_row *row) {
+    double commits = value_of(row, "commits");
+    double by_chance = commits / (commits + row->terminals - 1); /* Jain's index if random clients make the commits */
+    double fairness = value_of(row, "fairness_jain") / by_chance;
+
+    /* Clients with different tasks commit unequally, but none starves if all get their answers soon. */
+    double longest_ms = fmax(value_of(row, "response_max_ms"), (all_ms(row) - ended_ms(row)) / row->terminals);
+    bool has_long_times = longest_ms > LONG_SHARE * window_ms(row);
+
+    if (commits >= COMMITS_MIN && fairness < FAIRNESS_MIN && has_long_times && !is_burst(row)) {
+        return 1 - fairness;
+    }
+    return 0;
+}
+
+/* By Little's law, the response times add up to the time that all transactions spent in the system. The sum is too low if
+ * old transactions are unfinished at the end. It is too high if old transactions of the warm-up ended. Both errors can
+ * cancel if the mean transaction takes longer than the whole run. */
+static double test_long_tail(const struct starvation_row *row) {
+    /* No metric has the time of the transactions that gave up. */
+    if (is_burst(row) || amount_of(row, "gave_up") > 0) {
+        return 0;
+    }
+    double ended = ended_ms(row);
+    double all = all_ms(row);
+    double in_system = all / window_ms(row);
+    if (count_ended(row) < in_system) {
+        return in_system / fmax(count_ended(row), 1);
+    }
+
+    bool is_too_low = ended < EXPLAINED_MIN * all;
+    bool is_too_high = all < EXPLAINED_MIN * ended && !isnan(value_of(row, "in_system_ms"));
+    double error_ms = fabs(all - ended);
+    if ((is_too_low || is_too_high) && error_ms > LONG_SHARE * window_ms(row)) {
+        return error_ms / fmax(all, ended);
+    }
+    return 0;
+}
+
+static const struct {
+    const char *fact;
+    double (*test)(const struct starvation_row *row);
+    const char *subject; /* of the clause that gives the cause; NULL: there is no such clause */
+} kinds[STARVATION_KINDS] = {
+    [STARVATION_NONE] = {"", NULL, NULL},
+    [STARVATION_POOL] = {"the pool is deadlocked", test_pool, NULL},
+    [STARVATION_OVERLOAD] = {"the system is overloaded", test_overload, NULL},
+    [STARVATION_NO_COMMITS] = {"nothing committed", test_no_commits, "transactions"},
+    [STARVATION_BURST] = {"the burst did not end", test_burst, NULL},
+    [STARVATION_ONE_TERMINAL] = {"one client made nearly all commits", test_one_terminal,
+                                 "the other clients' transactions"},
+    [STARVATION_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
+    [STARVATION_STUCK] = {"transactions are stuck", test_stuck, NULL},
+    [STARVATION_FEW_TERMINALS] = {"many clients starved", test_few_terminals, NULL},
+    [STARVATION_LONG_TAIL] = {"slow transactions outlast the run", test_long_tail, NULL},
+};
+
+/* ---- The judgement ---- */
+
+static struct starvation judge_row(enum starvation_kind kind, const struct starvation_row *row) {
+    double severity = kinds[kind].test(row);
+    if (severity > 0) {
+        return (struct starvation){.kind = kind,
+                                   .cause = cause_of(row->read, row->cells),
+                                   .abort_reason = most_frequent_abort(row->read, row->cells),
+                                   .severity = severity};
     }
     return (struct starvation){.kind = STARVATION_NONE};
 }
 
-void starvation_judge_replication(struct starvation *point, starvation_reader *read, const void *run,
-                                  double terminals) {
-    struct starvation found = starvation_judge(read, run, terminals);
-    /* An idle replication does not count as starved: under a light load, a run may have no transactions. */
-    if (point->kind == STARVATION_NONE && found.kind != STARVATION_NONE && found.cause != STARVATION_IDLE) {
-        *point = found;
-        point->partial = true;
+/* Returns the judgement of the worst run. */
+static struct starvation judge_runs(enum starvation_kind kind, const struct starvation_evidence *evidence,
+                                    struct starvation_row row) {
+    struct starvation worst = {.kind = STARVATION_NONE};
+    size_t starved = 0;
+    for (size_t i = 0; i < evidence->run_count; i++) {
+        row.cells = evidence->runs[i];
+        struct starvation found = judge_row(kind, &row);
+        /* An idle replication does not count as starved: under a light load, a run may have no transactions. */
+        if (found.kind == STARVATION_NONE || found.cause == STARVATION_IDLE) {
+            continue;
+        }
+        starved++;
+        if (found.severity > worst.severity) {
+            worst = found;
+        }
     }
+    worst.partial = starved > 0 && starved < evidence->run_count;
+    return worst;
 }
 
-const char *starvation_fact(enum starvation_kind kind) {
-    return kind == STARVATION_NO_COMMITS ? "nothing committed" : "one client made nearly all commits";
+static bool has_own_clients(const struct run_spec *spec, const char *name) {
+    if (spec == NULL || spec->workload->types.load == NULL) {
+        return false;
+    }
+    const struct workload_types *types = &spec->workload->types;
+    for (size_t type = 0; type < types->count(spec->workload_options); type++) {
+        if (strcmp(types->name(spec->workload_options, type), name) == 0) {
+            return types->load(spec->workload_options, type).clients > 0;
+        }
+    }
+    return false;
 }
 
-void starvation_add_reason(const struct starvation *starvation, struct text *out) {
+/* One starved client among many hardly changes the metrics of the whole run, so each type is judged by its own counts. */
+static struct starvation judge_types(const struct starvation_evidence *evidence, const struct starvation_row *means) {
+    double committed_waiters = value_of(means, "throughput_tps") * value_of(means, "wait_mean_ms") / 1e3;
+    bool has_lasting_waiter = value_of(means, "blocked_mean") - committed_waiters > 0.5;
+
+    for (size_t i = 0; i < evidence->type_count; i++) {
+        const struct starvation_type *type = &evidence->types[i];
+        /* `waits` omits a wait that began in the warm-up. */
+        bool is_blocked = has_lasting_waiter && (type->waits >= 1 || has_own_clients(evidence->spec, type->name));
+        bool is_aborted = type->aborts >= TYPE_ABORTS_MIN;
+        if (type->ended < 1 && (is_aborted || is_blocked)) {
+            struct starvation found = {.kind = STARVATION_TYPE,
+                                       .cause = is_aborted ? STARVATION_ABORTED : STARVATION_BLOCKED,
+                                       .severity = 1 + type->aborts};
+            memcpy(found.type, type->name,
+                   encoding_prefix_length(type->name, strlen(type->name), sizeof found.type - 1));
+            return found;
+        }
+    }
+    return (struct starvation){.kind = STARVATION_NONE};
+}
+
+static struct starvation judge_kind(enum starvation_kind kind, const struct starvation_evidence *evidence,
+                                    const struct starvation_row *means) {
+    if (kind == STARVATION_TYPE) {
+        return judge_types(evidence, means);
+    }
+
+    struct starvation of_runs = judge_runs(kind, evidence, *means);
+    /* These tests multiply metrics, and a product of means is not the mean of the products. */
+    bool needs_runs = kind == STARVATION_POOL || kind == STARVATION_STUCK || kind == STARVATION_LONG_TAIL;
+    if (needs_runs && evidence->run_count > 0) {
+        return of_runs;
+    }
+    struct starvation of_means = judge_row(kind, means);
+    return of_means.kind != STARVATION_NONE ? of_means : of_runs;
+}
+
+struct starvation starvation_judge_point(const struct starvation_evidence *evidence) {
+    struct starvation_row means = {.read = evidence->read, .cells = evidence->means, .spec = evidence->spec};
+    if (evidence->spec != NULL) {
+        means.terminals = (double)evidence->spec->system.terminals;
+    } else {
+        means.terminals = value_of(&means, "system.terminals");
+    }
+
+    struct starvation found = {.kind = STARVATION_NONE};
+    for (int kind = STARVATION_NONE + 1; kind < STARVATION_KINDS && found.kind == STARVATION_NONE; kind++) {
+        found = judge_kind((enum starvation_kind)kind, evidence, &means);
+    }
+    return found;
+}
+
+struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals) {
+    struct starvation_row run = {.read = read, .cells = row, .terminals = terminals};
+    struct starvation found = judge_row(STARVATION_NO_COMMITS, &run);
+    if (found.kind == STARVATION_NONE) {
+        found = judge_row(STARVATION_ONE_TERMINAL, &run);
+    }
+    return found;
+}
+
+/* ---- The words ---- */
+
+const char *starvation_fact(enum starvation_kind kind) { return kinds[kind].fact; }
+
+void starvation_add_details(const struct starvation *starvation, struct text *out) {
     static const char *const predicates[] = {
         [STARVATION_ABORTED] = "were aborted again and again",
         [STARVATION_ROLLED_BACK] = "were rolled back by their programs",
@@ -75,17 +335,25 @@ void starvation_add_reason(const struct starvation *starvation, struct text *out
         [STARVATION_UNFINISHED] = "did not finish in the measured time",
         [STARVATION_IDLE] = "did not start in the measured time",
     };
-    text_add(out, "%stransactions %s", starvation->kind == STARVATION_ONE_TERMINAL ? "the other clients' " : "",
-             predicates[starvation->cause]);
+    if (starvation->partial) {
+        text_add(out, " in some replications");
+    }
+
+    const char *subject = kinds[starvation->kind].subject;
+    if (subject == NULL) {
+        return;
+    }
+    text_add(out, ", because %s", subject);
+    encoding_add_plain(starvation->type, out);
+    text_add(out, " %s", predicates[starvation->cause]);
     if (starvation->cause == STARVATION_ABORTED && starvation->abort_reason != NULL) {
         text_add(out, " (%s)", starvation->abort_reason);
     }
 }
 
 void starvation_add_sentence(const struct starvation *starvation, struct text *out) {
-    text_add(out, "%s%s, because ", starvation_fact(starvation->kind),
-             starvation->partial ? " in some replications" : "");
-    starvation_add_reason(starvation, out);
+    text_add(out, "%s", starvation_fact(starvation->kind));
+    starvation_add_details(starvation, out);
 }
 
 bool starvation_distorts(const char *column) {

@@ -1,15 +1,30 @@
-/* starvation.h - finds the points at which nothing commits, or at which one client makes nearly all commits.
+/* starvation.h - finds the points whose numbers omit starved or unfinished transactions.
  *
  * Response times cover committed transactions only. At such a point they are missing, or they look excellent although
- * most clients never get an answer. Tables, warnings and captions all take their judgement from here. */
+ * many clients never get an answer. Tables, summary.csv, warnings, figures and the web page all take their mark from here.
+ * The judgement needs only columns of the result files, so stored and measured runs get it too. */
 #ifndef CCSIM_EXPERIMENTS_STATS_STARVATION_H
 #define CCSIM_EXPERIMENTS_STATS_STARVATION_H
 
 #include <stdbool.h>
 
 #include "sim/core/base/text/text.h"
+#include "sim/core/exec/spec/run_spec.h"
 
-enum starvation_kind { STARVATION_NONE, STARVATION_NO_COMMITS, STARVATION_ONE_TERMINAL };
+/* A point gets the first kind that applies. Causes come before their effects. */
+enum starvation_kind {
+    STARVATION_NONE,
+    STARVATION_POOL,          /* the pool of connections is deadlocked */
+    STARVATION_OVERLOAD,      /* an open system cannot keep up with its arrivals */
+    STARVATION_NO_COMMITS,    /* nothing committed */
+    STARVATION_BURST,         /* the duration ended before a burst did */
+    STARVATION_ONE_TERMINAL,  /* one client made nearly all commits */
+    STARVATION_TYPE,          /* the transactions of one type do not end */
+    STARVATION_STUCK,         /* unfinished transactions are far older than any that ended */
+    STARVATION_FEW_TERMINALS, /* many clients made few commits or none */
+    STARVATION_LONG_TAIL,     /* the response times contradict Little's law */
+    STARVATION_KINDS
+};
 
 enum starvation_cause {
     STARVATION_ABORTED,     /* transactions abort again and again */
@@ -23,26 +38,47 @@ struct starvation {
     enum starvation_kind kind;
     enum starvation_cause cause;
     const char *abort_reason; /* the most frequent reason, such as "deadlock"; NULL if nothing aborted */
-    bool partial;             /* found in a replication, but not in the means of its point */
+    bool partial;             /* found only in some replications */
+    char type[64];            /* the name of the starved transaction type, or "" */
+    /* Ranks the points of one kind. For an overload, it is the growth of the backlog per second. For stuck transactions
+     * and a deadlocked pool, it is the age in seconds. For a burst, it is the number of unfinished transactions. */
+    double severity;
 };
 
 /* Returns the value of a column of summary.csv in `row`, or not-a-number if the cell is empty or missing. */
 typedef double starvation_reader(const void *row, const char *column);
 
-/* Judges one row. `terminals` is the point's system.terminals. If it is 0 or not-a-number, the row's column
- * system.terminals is used. If that column is missing too, only STARVATION_NO_COMMITS can be found. */
-struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals);
-/* Means can hide a starved run. Call this with each replication of a point, after judging the means into `point`. */
-void starvation_judge_replication(struct starvation *point, starvation_reader *read, const void *run, double terminals);
+/* The counts of one transaction type, as means over the replications. */
+struct starvation_type {
+    const char *name;
+    double ended; /* commits and rollbacks */
+    double aborts;
+    double waits;
+};
 
-/* "nothing committed" or "one client made nearly all commits". */
+struct starvation_evidence {
+    const struct run_spec *spec; /* NULL if the point's settings are unknown. Some kinds cannot be found then */
+    starvation_reader *read;
+    const void *means;       /* the point's row of summary.csv */
+    const void *const *runs; /* its rows of runs.csv. Means can hide a starved run */
+    size_t run_count;
+    const struct starvation_type *types;
+    size_t type_count;
+};
+
+struct starvation starvation_judge_point(const struct starvation_evidence *evidence);
+/* Judges one run of the planner, and finds only STARVATION_NO_COMMITS and STARVATION_ONE_TERMINAL. The planner has its own
+ * tests for backlogs and hidden delays. */
+struct starvation starvation_judge(starvation_reader *read, const void *row, double terminals);
+
+/* A few words for a caption, such as "nothing committed" or "the system is overloaded". */
 const char *starvation_fact(enum starvation_kind kind);
-/* Adds a clause that can follow "because": "transactions were aborted again and again (deadlock)". */
-void starvation_add_reason(const struct starvation *starvation, struct text *out);
-/* Adds "FACT, because REASON", without a capital or a full stop. */
+/* Adds the words that follow the fact: " in some replications, because transactions stayed blocked". They may be empty. */
+void starvation_add_details(const struct starvation *starvation, struct text *out);
+/* Adds the fact and its details, without a capital or a full stop. Adds nothing for STARVATION_NONE. */
 void starvation_add_sentence(const struct starvation *starvation, struct text *out);
 
-/* Whether the column is a time per committed transaction, which STARVATION_ONE_TERMINAL makes misleading. */
+/* Whether the column is a time per committed transaction, which is misleading at a marked point. */
 bool starvation_distorts(const char *column);
 
 #endif

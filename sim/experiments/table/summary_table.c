@@ -315,8 +315,7 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
                 has_times || (sheet->has_marks && response < sheet->width && cell_of(sheet, r, response)[0] != '\0');
         }
     }
-    text_add(&notes, "\n%s",
-             has_times ? "  The marked times are too low: they omit transactions that never committed.\n" : "");
+    text_add(&notes, "\n%s", has_times ? "  The marked times omit the transactions that did not finish.\n" : "");
     terminal_add_wrapped(out, notes.bytes, 2, width);
     text_free(&notes);
     text_free(&note);

@@ -1,0 +1,86 @@
+/* advice_mark.c - the warning and the remedy for each kind of marked point (starvation.h). */
+#include <math.h>
+
+#include "sim/core/exec/spec/demand.h"
+#include "sim/experiments/results/advice.h"
+
+/* The mean of the configured arrival rate over the measured time. */
+static double arrival_rate(const struct run_spec *spec, double warmup_s) {
+    const struct option_profile *profile = &spec->system.arrival_rate;
+    double window_s = (double)spec->duration_ns / 1e9;
+    double arrivals = 0;
+    double from_s = 0;
+    for (int i = 0; i < profile->count; i++) {
+        double to_s = (double)INFINITY;
+        if (i + 1 < profile->count) {
+            to_s = from_s + (double)profile->period[i].duration_ns / 1e9;
+        }
+        arrivals += profile->period[i].per_second * fmax(fmin(to_s, warmup_s + window_s) - fmax(from_s, warmup_s), 0);
+        from_s = to_s;
+    }
+    return arrivals / window_s + demand_of(spec).own_per_second;
+}
+
+static void add_overload(const struct advice_finding *finding, const struct run_spec *spec, struct text *out) {
+    const char *rate = demand_of(spec).own_per_second > 0 ? "the rates of the types" : "--rate";
+    text_add(out,
+             ": %.9g transactions arrive per second, and the backlog grows by %.9g per second. The response time "
+             "there depends on the length of the run. Lower %s, or remove the bottleneck.",
+             statistics_round(arrival_rate(spec, finding->remedy), 4), statistics_round(finding->worst, 3), rate);
+}
+
+static const char *remedy_of_cause(const struct starvation *starvation) {
+    switch (starvation->cause) {
+    case STARVATION_ABORTED:
+        if (starvation->kind == STARVATION_ONE_TERMINAL) {
+            return "Set system.think_time, or a longer one, so that the winning client pauses between transactions.";
+        }
+        return "Set restart.delay to adaptive or to a longer random time, or set a smaller --pool.";
+    case STARVATION_ROLLED_BACK: return "Check the options and steps of the workload that roll transactions back.";
+    case STARVATION_BLOCKED: return "Run `ccsim trace' to see what they wait for, or set a longer --duration.";
+    case STARVATION_UNFINISHED:
+        return "Set a longer --duration, or check the units of the costs. If a transaction needs several connections, "
+               "raise --pool or set system.connection_timeout.";
+    case STARVATION_IDLE: break;
+    }
+    return "Set a longer --duration, a shorter system.think_time or a higher --rate.";
+}
+
+void advice_add_mark(const struct advice_finding *finding, const struct experiment *experiment, struct text *out) {
+    const struct starvation *starvation = &finding->starvation;
+    struct point point;
+    experiment_point(experiment, finding->worst_point, &point);
+    advice_add_start(finding, experiment, starvation_fact(starvation->kind), out);
+    starvation_add_details(starvation, out);
+
+    switch (starvation->kind) {
+    case STARVATION_POOL:
+        text_add(
+            out,
+            ": transactions hold all connections and queue for further ones. They had hung for %.9g s when the run "
+            "ended, and the response times omit them. Raise --pool or the type's own pool (its key mpl), or set "
+            "system.connection_timeout.",
+            statistics_round(finding->worst, 3));
+        break;
+    case STARVATION_OVERLOAD: add_overload(finding, &point.spec, out); break;
+    case STARVATION_NO_COMMITS:
+    case STARVATION_ONE_TERMINAL: text_add(out, ". %s", remedy_of_cause(starvation)); break;
+    case STARVATION_BURST:
+        text_add(out, ": only %.9g transactions ended, and burst_s omits such runs. Set a longer --duration.",
+                 (double)point.spec.system.terminals - finding->worst);
+        break;
+    case STARVATION_TYPE: text_add(out, ". See types.csv."); break;
+    case STARVATION_STUCK:
+        text_add(out,
+                 ": the unfinished ones were at least %.9g s old on average, far older than any that ended. Run `ccsim "
+                 "trace' to see what they wait for, or set a longer --duration.",
+                 statistics_round(finding->worst, 3));
+        break;
+    case STARVATION_FEW_TERMINALS: text_add(out, ". Set fewer --clients, or a smaller --pool."); break;
+    case STARVATION_LONG_TAIL: text_add(out, ". Set a longer --duration."); break;
+    case STARVATION_NONE:
+    case STARVATION_KINDS: break;
+    }
+    text_add(out, "\n");
+    point_free(&point);
+}

@@ -1,0 +1,65 @@
+#include "sim/experiments/results/mark.h"
+
+#include "sim/core/base/memory.h"
+
+/* Returns the means of each transaction type, and sets `*count`. Free the array with mem_free. */
+static struct starvation_type *types_average(const struct cells *types, size_t *count) {
+    size_t column = cells_column(types, "type");
+    *count = 0;
+    if (column == types->width) {
+        return NULL;
+    }
+
+    struct starvation_type *means = mem_new(types->rows, sizeof *means);
+    double *runs = mem_new(types->rows, sizeof *runs);
+    size_t *numbers = cells_number_values(types, &column, 1);
+    for (struct cells_row row = {types, 1}; row.row < types->rows; row.row++) {
+        struct starvation_type *sum = &means[numbers[row.row]];
+        if (sum->name == NULL) {
+            sum->name = cells_at(types, row.row, column);
+            ++*count;
+        }
+        sum->ended += cells_read_value(&row, "commits") + cells_read_value(&row, "rollbacks");
+        sum->aborts += cells_read_value(&row, "aborts");
+        sum->waits += cells_read_value(&row, "waits");
+        runs[numbers[row.row]]++;
+    }
+
+    for (size_t i = 0; i < *count; i++) {
+        means[i].ended /= runs[i];
+        means[i].aborts /= runs[i];
+        means[i].waits /= runs[i];
+    }
+    mem_free(numbers);
+    mem_free(runs);
+    return means;
+}
+
+void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
+                const struct cells *types) {
+    struct starvation_evidence evidence = {.read = cells_read_value, .means = &point->means};
+    struct point settings = {0};
+    if (point->number != SIZE_MAX) {
+        experiment_point(experiment, point->number, &settings);
+        evidence.spec = &settings.spec;
+    }
+
+    struct cells_row *rows = mem_new(runs->rows + 1, sizeof *rows);
+    const void **addresses = mem_new(runs->rows + 1, sizeof *addresses);
+    for (size_t row = 1; row < runs->rows; row++) {
+        rows[row] = (struct cells_row){runs, row};
+        addresses[evidence.run_count++] = &rows[row];
+    }
+    evidence.runs = addresses;
+    struct starvation_type *type_means = types_average(types, &evidence.type_count);
+    evidence.types = type_means;
+
+    point->starvation = starvation_judge_point(&evidence);
+
+    mem_free(type_means);
+    mem_free(addresses);
+    mem_free(rows);
+    if (evidence.spec != NULL) {
+        point_free(&settings);
+    }
+}

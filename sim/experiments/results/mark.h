@@ -1,0 +1,12 @@
+/* mark.h - judges a point from its rows of the result files (starvation.h). */
+#ifndef CCSIM_EXPERIMENTS_RESULTS_MARK_H
+#define CCSIM_EXPERIMENTS_RESULTS_MARK_H
+
+#include "sim/experiments/results/advice.h"
+
+/* Sets point->starvation. `runs` and `types` hold the header and the point's rows of runs.csv and types.csv. Both may have
+ * 0 rows. `experiment` may be NULL if the point's number is unknown. */
+void mark_point(struct advice_point *point, const struct experiment *experiment, const struct cells *runs,
+                const struct cells *types);
+
+#endif
