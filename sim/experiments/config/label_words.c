@@ -343,6 +343,7 @@ static const struct {
     {"algorithm", "spare_after", "deadlocks until a victim is spared"},
     {"algorithm", "rollback", "rollback of a victim"},
     {"algorithm", "phantoms", "phantom protection"},
+    {"algorithm", "queue", "order of the lock queue"},
     {"algorithm", "upgrade", "place of upgrades in the queue"},
     {"algorithm", "read_only", "reads of read-only transactions"},
     {"algorithm", "retire_until", "accesses with early release"},

@@ -224,6 +224,22 @@ static void the_wounded_let_the_old_go_first(void **state) {
     script_close(&script);
 }
 
+static void a_queue_by_age_spares_younger_waiters(void **state) {
+    (void)state;
+    const char *writers = "w1(x,1) w4(x,4) w2(x,2) w3(x,3) c1 c2 c3 c4";
+    assert_string_equal(killed("wound-wait", NULL, writers, 1), "4");
+    script_expect("wound-wait", "queue=age", writers,
+                  "w1(x,1)=0 w4(x,4)?1 w2(x,2)?1 w3(x,3)?1,2 c1 w2(x,2)!=1 c2 w3(x,3)!=2 c3 w4(x,4)!=3 c4");
+
+    /* A reader that passes the only waiter shares the row at once. */
+    script_expect("wound-wait", "queue=age", "r1(x) w3(x,3) r2(x) c1 c2 c3",
+                  "r1(x)=0 w3(x,3)?1 r2(x)=0 c1 c2 w3(x,3)!=0 c3");
+
+    /* A younger holder is wounded, also if it waits for an upgrade. */
+    assert_string_equal(killed("wound-wait", "queue=age", "w2(x,2) w3(x,3) w1(x,1) c1 c3", 1), "2");
+    assert_string_equal(killed("wound-wait", "queue=age", "r1(x) r3(x) w3(x,3) r2(x) c1 c2", 1), "3");
+}
+
 static void no_wait_never_waits(void **state) {
     (void)state;
     script_expect("no-wait", NULL, "r1(x) r2(x) w2(x,1) c1", "r1(x)=0 r2(x)=0 k2:nowait c1");
@@ -241,4 +257,4 @@ TEST_GROUP(deadlocks, cmocka_unit_test(every_rule_picks_its_victim),
            cmocka_unit_test(the_old_wound_and_the_young_wait), cmocka_unit_test(the_sealed_are_not_wounded),
            cmocka_unit_test(no_wait_never_waits), cmocka_unit_test(a_moved_insert_closes_a_cycle),
            cmocka_unit_test(a_cycle_behind_the_victim_is_broken_too),
-           cmocka_unit_test(the_wounded_let_the_old_go_first))
+           cmocka_unit_test(the_wounded_let_the_old_go_first), cmocka_unit_test(a_queue_by_age_spares_younger_waiters))

@@ -4,27 +4,49 @@
  * locks and waiters ahead of it. It waits for the older ones. An upgrade that would overtake an older waiter aborts
  * its own transaction. A sealed transaction is never wounded, but it will not wait again. So no deadlock can form.
  *
+ * With queue = age, a request for a row passes the younger waiters instead of wounding them. It does not pass a waiting
+ * upgrade, whose owner is a holder too. Requests for predicate locks always queue in order of arrival.
+ *
  * Invariant: a waiting transaction is younger than each of its blockers, except wounded and sealed ones.
  * Paper: Rosenkrantz, Stearns, Lewis, "System level concurrency control for distributed database systems" (1978).
- * Differs from the paper: queues are FIFO, so a transaction also waits for the waiters ahead; U and next-key locks. */
+ * Differs from the paper: a transaction also waits for the waiters ahead; U and next-key locks. */
 #include "sim/core/cc/cc.h"
 #include "sim/core/kit/locking/age_rule.h"
 #include "sim/core/kit/locking/locking.h"
 
+enum queue_order { QUEUE_FIFO, QUEUE_AGE };
+static const char *const queue_choices[] = {"fifo", "age", NULL};
+
 struct wound_wait_options {
     int phantoms;
+    int queue; /* enum queue_order */
 };
 
 static const struct option options[] = {
     LOCKING_OPTION_PHANTOMS(struct wound_wait_options, phantoms),
+    {.name = "queue",
+     .type = OPTION_CHOICE,
+     .offset = offsetof(struct wound_wait_options, queue),
+     .fallback = "fifo",
+     .choices = queue_choices,
+     .flags = OPTION_ADDED,
+     .help = "the order of the transactions that wait for a row. fifo: in order of arrival, so a transaction aborts "
+             "the younger waiters ahead of it. age: the oldest first, so a transaction aborts only lock holders"},
 };
 static const struct option_table table = OPTION_TABLE(options, struct wound_wait_options);
+
+static enum cc_status queue_by_age(struct cc *cc, struct txn *txn) {
+    if (txn->locks.queued != NULL && lock_pass_younger(cc, txn->locks.queued)) {
+        return CC_OK;
+    }
+    return age_rule_wound_wait(cc, txn);
+}
 
 static void start(struct cc *cc) {
     const struct wound_wait_options *chosen = cc->options;
     locking_start(cc, (struct locking){.phantoms = chosen->phantoms,
                                        .waits = true,
-                                       .conflict = age_rule_wound_wait,
+                                       .conflict = chosen->queue == QUEUE_AGE ? queue_by_age : age_rule_wound_wait,
                                        .gap = age_rule_wound_wait_gap});
 }
 

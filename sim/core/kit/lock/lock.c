@@ -342,6 +342,29 @@ void lock_enqueue(struct cc *cc, struct txn *txn, struct row *row, enum lock_mod
     txn->locks.queued = request;
 }
 
+static bool may_pass(const struct lock *request, const struct lock *ahead) {
+    if (ahead == NULL || ahead->upgrades != NULL) {
+        return false;
+    }
+    return ahead->owner->doomed || ahead->owner->age > request->owner->age;
+}
+
+bool lock_pass_younger(struct cc *cc, struct lock *request) {
+    if (request->gap || !may_pass(request, request->previous)) {
+        return false;
+    }
+
+    struct lock *passed = request->previous;
+    while (may_pass(request, passed->previous)) {
+        passed = passed->previous;
+    }
+
+    struct lock_queue *more = lock_more(request->head);
+    list_remove(&more->first, &more->last, request);
+    list_insert(&more->first, &more->last, passed, request);
+    return more->first == request && lock_grant_early(cc, request);
+}
+
 void lock_cancel(struct cc *cc, struct txn *txn) {
     struct lock *request = txn->locks.queued;
     if (request == NULL) {

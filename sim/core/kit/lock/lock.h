@@ -237,6 +237,10 @@ bool lock_acquire(struct cc *cc, struct txn *txn, struct row *row, enum lock_mod
 /* Queues a request that lock_acquire could not grant, and sets txn->locks.queued to it. */
 void lock_enqueue(struct cc *cc, struct txn *txn, struct row *row, enum lock_mode mode);
 
+/* Moves a queued request ahead of the requests of younger or doomed transactions, but not ahead of an upgrade. Returns
+ * true if the request is granted at its new place. A waiting insert keeps its place. */
+bool lock_pass_younger(struct cc *cc, struct lock *request);
+
 /* Withdraws the transaction's request, if it has one. Grants the requests that it held up. */
 void lock_cancel(struct cc *cc, struct txn *txn);
 
