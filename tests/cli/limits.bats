@@ -114,7 +114,7 @@ INI
     lines_of() { sed -n '/^What limits/,/^$/p' | sed -E '/^$/d; s/[0-9-]+%/N/'; }
     export COLUMNS=200
     diff <("$ccsim" run base.ini -o out | lines_of | tee printed) - <<'TEXT'
-What limits the throughput at terminals=32:
+What limits the throughput with 32 clients:
   2pl, wound-wait: the hot row (row 1 of counters). Waits for it take N of the time.
   occ: wasted work. Aborted attempts take N of the CPU time.
 TEXT

@@ -230,7 +230,7 @@ near() { paste -d ' ' - "$1" | awk '{ d = $1 - $3; e = $2 - $4; if (d * d + e * 
     mlr --icsv --onidx filter '$algorithm == "occ" && ${system.terminals} == 4' \
         then stats1 -a mean -f throughput_tps -g time_s out/series.csv >expected
     [ "$(wc -l <expected)" = 5 ]
-    drawn course 'occ, terminals 4' | near expected
+    drawn course 'occ, clients 4' | near expected
     grep -q '>time (s)<' out/course.svg
 }
 
@@ -240,7 +240,7 @@ near() { paste -d ' ' - "$1" | awk '{ d = $1 - $3; e = $2 - $4; if (d * d + e * 
     mlr --icsv --onidx filter '$algorithm == "2pl" && ${system.terminals} == 8 && $metric == "response"' \
         then stats1 -a sum -f count -g below_ms then sort -nf below_ms out/histograms.csv |
         awk '{ x[NR] = $1; sum += $2; y[NR] = sum } END { for (i = 1; i <= NR; i++) print x[i], y[i] / sum }' >expected
-    drawn times '2pl, terminals 8' | near expected
+    drawn times '2pl, clients 8' | near expected
     grep -q '>response time (ms)<' out/times.svg
 }
 

@@ -68,6 +68,16 @@ equals_stored_runs() {
     in_each_release plots
 }
 
+@test "stored results get the wait per commit of a new run" {
+    waits() { jq -ec '[.points[] | .wait_per_commit_ms, .wait_per_commit_ms_ci95] | select(max > 0)'; }
+    derives() {
+        "$ccsim" run stored.ini -o again --json --no-plot | waits >expected
+        "$ccsim" report done --json | waits | diff expected -
+        "$ccsim" run stored.ini -o interrupted --json --no-plot | waits | diff expected -
+    }
+    in_each_release derives
+}
+
 @test "a stored history can be checked" {
     for history in ./*/stored.history; do
         "$ccsim" check --require ser "$history"

@@ -7,6 +7,7 @@
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option.h"
 #include "sim/experiments/config/catalog.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/stats/metrics.h"
 
@@ -24,9 +25,9 @@ static const char *option_unit(const struct option *option) {
 }
 
 const char *label_heading(const char *column) {
-    static const char *const headings[][2] = {{"throughput_tps", "commits/s"},     {"throughput_tps_ci95", "+-"},
-                                              {"abort_rate", "aborted"},           {METRIC_WAIT_PER_COMMIT, "wait ms"},
-                                              {"response_p50_ms", "response p50"}, {"response_p99_ms", "p99 ms"},
+    static const char *const headings[][2] = {{"throughput_tps", "commits/s"}, {"throughput_tps_ci95", "+-"},
+                                              {"abort_rate", "aborted"},       {METRIC_WAIT_PER_COMMIT, "wait ms"},
+                                              {"response_p50_ms", "p50 ms"},   {"response_p99_ms", "p99 ms"},
                                               {"fairness_jain", "fairness"}};
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
         if (strcmp(column, headings[i][0]) == 0) {
@@ -41,11 +42,18 @@ const char *label_short(const char *column) {
     return dot != NULL ? dot + 1 : column;
 }
 
+const char *label_key(const char *column) {
+    const char *word = short_key_usual(column);
+    bool is_load = strncmp(column, "system.", strlen("system.")) == 0 && strcmp(word, label_short(column)) != 0;
+    return is_load ? word : column;
+}
+
 const char *label_after_axis(const char *column, const char *words) {
     size_t length = strcspn(words, " =");
     const char *name = memchr(words, '.', length) != NULL ? column : label_short(column);
     const char *equals = words + length + strspn(words + length, " ");
-    bool is_meant = *equals == '=' && strlen(name) == length && strncmp(name, words, length) == 0;
+    bool is_named = strlen(name) == length && strncmp(name, words, length) == 0;
+    bool is_meant = *equals == '=' && (is_named || short_key_names(words, column));
     return is_meant ? equals + 1 + strspn(equals + 1, " ") : words;
 }
 
@@ -55,9 +63,17 @@ static bool is_own_load(const char *column) {
 }
 
 const char *label_distinct(const char *column, char *const *header, size_t count) {
+    if (label_key(column) != column) {
+        return label_key(column);
+    }
+
     size_t alike = 0;
     for (size_t i = 0; i < count; i++) {
-        alike += strchr(header[i], '.') != NULL && strcmp(label_short(header[i]), label_short(column)) == 0;
+        bool has_same_name = strcmp(label_short(header[i]), label_short(column)) == 0 ||
+                             strcmp(label_key(header[i]), label_short(column)) == 0;
+        if (strchr(header[i], '.') != NULL && has_same_name) {
+            alike++;
+        }
     }
     return alike > 1 || is_own_load(column) ? column : label_short(column);
 }

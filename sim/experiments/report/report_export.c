@@ -132,7 +132,8 @@ static void print_table(const struct report_folder *folder, const struct summary
         terminal_add_wrapped(&out, text_string(&folder->caveats), 0, summary_width());
         text_add(&out, "%s", out.length > 0 ? "\n" : "");
         summary_add(&folder->table.cells, manifest_is_measured(&folder->manifest), &out);
-        report_types_add_lines(&folder->types.cells, manifest_is_measured(&folder->manifest), &out);
+        report_types_add_lines(&folder->types.cells, &folder->table.cells, manifest_is_measured(&folder->manifest),
+                               &out);
         struct ceiling_source source = report_folder_source(folder);
         ceilings_add_wrapped(&source, &out);
         report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), &out);

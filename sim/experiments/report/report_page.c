@@ -188,7 +188,7 @@ static void add_table(const struct report_folder *folder, struct text *out) {
     text_add(out, "<h2>Table</h2>\n");
     add_caveats(folder, out);
     bool has_spread = add_table_panels(folder, &columns, out);
-    report_types_add_html(&folder->types.cells, &columns, out);
+    report_types_add_html(&folder->types.cells, &folder->table.cells, &columns, out);
     add_precision(folder, has_spread, out);
     vector_free(&columns);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/results/results.h"
@@ -55,8 +56,14 @@ static struct report_runs *group_runs(const struct cells *types, size_t keys, si
     return groups;
 }
 
+static void push_mark(const struct point_index *marks, struct cells_row row, struct text *out) {
+    struct cells point = point_index_rows(marks, row);
+    csv_push(out, point.rows > 1 ? cells_named(&point, 1, SUMMARY_STARVATION) : "");
+    mem_free(point.cells);
+}
+
 /* Makes a table like summary.csv, whose last axis is the type. Returns false if no table is to be shown. */
-static bool summarize(const struct cells *types, struct csv *summary) {
+static bool summarize(const struct cells *types, const struct cells *table, struct csv *summary) {
     size_t keys = cells_column(types, "replication"), type = cells_column(types, "type"), rows = 1;
     if (types->rows < 2 || type == types->width || strcmp(cells_at(types, 1, 1), "sql") != 0) {
         return false;
@@ -68,6 +75,9 @@ static bool summarize(const struct cells *types, struct csv *summary) {
     for (size_t column = type + 1; column < types->width; column++) {
         push_names(out, cells_at(types, 0, column));
     }
+    csv_push(out, SUMMARY_STARVATION);
+
+    struct point_index marks = point_index_new(table, keys);
     struct report_runs *groups = group_runs(types, keys, type);
     for (size_t i = 0, points = 0, before = 0; groups[i].count > 0; i++) {
         size_t row = groups[i].items[0];
@@ -81,24 +91,27 @@ static bool summarize(const struct cells *types, struct csv *summary) {
             for (size_t column = type + 1; column < types->width; column++) {
                 add_mean(types, &groups[i], column, out);
             }
+            push_mark(&marks, (struct cells_row){types, row}, out);
         }
         vector_free(&groups[i]);
     }
     csv_take(summary, out, rows);
+    point_index_free(&marks);
     mem_free(groups);
     return true;
 }
 
-void report_types_add_lines(const struct cells *types, bool is_measured, struct text *out) {
+void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out) {
     struct csv summary = {0};
-    if (summarize(types, &summary)) {
+    if (summarize(types, table, &summary)) {
         text_add(out, "\nEach transaction type%s:\n", is_measured ? ", as measured" : "");
         summary_add(&summary.cells, true, out);
     }
     csv_free(&summary);
 }
 
-void report_types_add_html(const struct cells *types, const struct summary_columns *wanted, struct text *out) {
+void report_types_add_html(const struct cells *types, const struct cells *table, const struct summary_columns *wanted,
+                           struct text *out) {
     struct summary_columns columns = {0};
     struct csv summary = {0};
     for (size_t i = 0; i < wanted->count; i++) {
@@ -109,10 +122,10 @@ void report_types_add_html(const struct cells *types, const struct summary_colum
             vector_push(&columns, name);
         }
     }
-    if (summarize(types, &summary)) {
-        struct summary_table table = summary_table_new(&summary.cells, &columns);
-        markup_add_table(MARKUP_HTML, &table, "Each transaction type at the same points.", out);
-        summary_table_free(&table);
+    if (summarize(types, table, &summary)) {
+        struct summary_table shown = summary_table_new(&summary.cells, &columns);
+        markup_add_table(MARKUP_HTML, &shown, "Each transaction type at the same points.", out);
+        summary_table_free(&shown);
     }
     vector_free(&columns);
     csv_free(&summary);

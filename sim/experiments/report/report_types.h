@@ -8,9 +8,10 @@
 #include "sim/experiments/table/summary_table.h"
 
 /* Both add a table with a row for each point and type. They add nothing unless the workload is SQL, because the sweeps
- * of the built-in workloads have hundreds of such rows. */
-void report_types_add_lines(const struct cells *types, bool is_measured, struct text *out);
-void report_types_add_html(const struct cells *types, const struct summary_columns *wanted, struct text *out);
+ * of the built-in workloads have hundreds of such rows. A row has the mark of its point in the summary `table`. */
+void report_types_add_lines(const struct cells *types, const struct cells *table, bool is_measured, struct text *out);
+void report_types_add_html(const struct cells *types, const struct cells *table, const struct summary_columns *wanted,
+                           struct text *out);
 
 /* Appends two columns to the summary in `table`: the type's metric under its full name, and its half-width. Returns
  * false if no point has the type. */

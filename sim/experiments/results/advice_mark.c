@@ -76,8 +76,9 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
                  "trace' to see what they wait for, or set a longer --duration.",
                  statistics_round(finding->worst, 3));
         break;
-    case STARVATION_FEW_TERMINALS: text_add(out, ". Set fewer --clients, or a smaller --pool."); break;
-    case STARVATION_LONG_TAIL: text_add(out, ". Set a longer --duration."); break;
+    case STARVATION_SOME:
+        text_add(out, ". The metric in_system_ms includes them. A longer --duration may let them finish.");
+        break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;
     }

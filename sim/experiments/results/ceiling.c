@@ -112,6 +112,7 @@ static struct limit_verdict judge(const struct ceiling_source *source, size_t ro
         advice_test_has_failed(experiment_facts(source->experiment))) {
         verdict.cause = CAUSE_UNCLEAR;
     }
+    verdict.remedy = limit_remedy(verdict.cause, &point->spec);
     run_result_free(&second);
     run_result_free(&result);
     blames_free(&blames);
@@ -198,6 +199,9 @@ void ceiling_add_sentence(const struct limit_verdict *verdict, double most, stru
     } else if (words->before[0] != '\0') {
         text_add(out, " %s.", words->before);
     }
+    if (verdict->remedy != NULL) {
+        text_add(out, " %s.", verdict->remedy);
+    }
 }
 
 char *ceiling_label(const struct limit_verdict *verdict) {
@@ -215,7 +219,8 @@ char *ceiling_label(const struct limit_verdict *verdict) {
 }
 
 static bool agree(const struct ceiling *a, const struct ceiling *b) {
-    return a->verdict.cause == b->verdict.cause && strcmp(a->verdict.place, b->verdict.place) == 0;
+    return a->verdict.cause == b->verdict.cause && strcmp(a->verdict.place, b->verdict.place) == 0 &&
+           a->verdict.remedy == b->verdict.remedy;
 }
 
 static void add_key(const struct cells *summary, size_t row, size_t column, struct text *out) {
@@ -313,6 +318,19 @@ static void add_line(const struct ceilings *ceilings, size_t first, bool *named,
     text_add(out, "\n");
 }
 
+static void add_heading(const struct ceilings *ceilings, size_t row, struct text *out) {
+    const struct cells *summary = ceilings->summary;
+    text_add(out, "What limits the throughput");
+    if (ceilings->axis == cells_column(summary, "system.terminals")) {
+        const char *clients = cells_at(summary, row, ceilings->axis);
+        text_add(out, " with %s client%s", clients, strcmp(clients, "1") == 0 ? "" : "s");
+    } else if (ceilings->axis > 0) {
+        text_add(out, " at ");
+        add_key(summary, row, ceilings->axis, out);
+    }
+    text_add(out, ":\n");
+}
+
 void ceilings_add(const struct ceilings *ceilings, struct text *out) {
     bool *named = mem_new(ceilings->curves.count, sizeof *named);
     for (size_t i = 0, lines = 0; i < ceilings->curves.count; i++) {
@@ -320,11 +338,7 @@ void ceilings_add(const struct ceilings *ceilings, struct text *out) {
             continue;
         }
         if (lines++ == 0) {
-            text_add(out, "What limits the throughput%s", ceilings->axis > 0 ? " at " : "");
-            if (ceilings->axis > 0) {
-                add_key(ceilings->summary, ceilings->curves.items[i].row, ceilings->axis, out);
-            }
-            text_add(out, ":\n");
+            add_heading(ceilings, ceilings->curves.items[i].row, out);
         }
         add_line(ceilings, i, named, out);
     }

@@ -273,7 +273,7 @@ static void add_types(const struct lab *lab, struct text *out) {
     char *content = path != NULL && strcmp(lab->workload, "sql") == 0 ? outfile_load(path) : NULL;
     struct csv types = {0};
     if (content != NULL && csv_parse(&types, content, path)) {
-        report_types_add_lines(&types.cells, false, out);
+        report_types_add_lines(&types.cells, &lab->results.report.cells, false, out);
     }
     csv_free(&types);
     mem_free(content);

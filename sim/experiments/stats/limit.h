@@ -93,9 +93,13 @@ extern const struct limit_words limit_words[LIMIT_CAUSES];
 
 struct limit_verdict {
     enum limit_cause cause;
-    double share;   /* NaN if the sentence has no share */
-    char place[64]; /* the hot row or the busiest site, or empty */
+    double share;       /* NaN if the sentence has no share */
+    char place[64];     /* the hot row or the busiest site, or empty */
+    const char *remedy; /* the sentence of limit_remedy, or NULL */
 };
+
+/* Returns a sentence that names a form of the point's algorithm without this limit, or NULL. */
+const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec);
 
 struct limit_verdict limit_judge(const struct limit_evidence *evidence, const struct run_spec *spec);
 /* Whether the row that `other` waited for most is hot in `hotspots` too. */

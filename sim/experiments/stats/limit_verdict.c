@@ -233,6 +233,14 @@ struct limit_verdict limit_judge(const struct limit_evidence *evidence, const st
                                                                   : judge_losses(evidence, spec, station.share);
 }
 
+const char *limit_remedy(enum limit_cause cause, const struct run_spec *spec) {
+    bool is_serial_commit = cause == CAUSE_SERIAL_LOG || cause == CAUSE_VALIDATION;
+    if (is_serial_commit && spec->algorithm == cc_find("occ")) {
+        return "Try occ-parallel, which commits several transactions at a time";
+    }
+    return NULL;
+}
+
 bool limit_needs_hotspots(const struct limit_evidence *evidence, const struct run_spec *spec) {
     struct limit_verdict verdict;
     return !judge_early(evidence, spec, &verdict) && busiest_station(evidence).share < SATURATED_FROM &&

@@ -10,7 +10,7 @@
 #include "workloads/workload.h"
 
 #define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one client makes at least 80% of the commits */
-#define FAIRNESS_MIN            0.5  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
+#define FAIRNESS_MIN            0.7  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
 #define EXPLAINED_MIN           0.75 /* the share of all time in the system that the response times must explain */
 #define LONG_SHARE              0.1  /* a time is long if it exceeds this share of the measured time */
 #define BACKLOG_SHARE           0.02 /* tolerated growth of the backlog, as a share of the arrivals */
@@ -196,6 +196,8 @@ static double test_long_tail(const struct starvation_row *row) {
     return 0;
 }
 
+static double test_some(const struct starvation_row *row) { return fmax(test_few_terminals(row), test_long_tail(row)); }
+
 static const struct {
     const char *fact;
     double (*test)(const struct starvation_row *row);
@@ -210,8 +212,7 @@ static const struct {
                                  "the other clients' transactions"},
     [STARVATION_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
     [STARVATION_STUCK] = {"transactions are stuck", test_stuck, NULL},
-    [STARVATION_FEW_TERMINALS] = {"many clients starved", test_few_terminals, NULL},
-    [STARVATION_LONG_TAIL] = {"slow transactions outlast the run", test_long_tail, NULL},
+    [STARVATION_SOME] = {"some transactions starve or outlast the run", test_some, NULL},
 };
 
 /* ---- The judgement ---- */
@@ -291,12 +292,18 @@ static struct starvation judge_kind(enum starvation_kind kind, const struct star
 
     struct starvation of_runs = judge_runs(kind, evidence, *means);
     /* These tests multiply metrics, and a product of means is not the mean of the products. */
-    bool needs_runs = kind == STARVATION_POOL || kind == STARVATION_STUCK || kind == STARVATION_LONG_TAIL;
+    bool needs_runs = kind == STARVATION_POOL || kind == STARVATION_STUCK || kind == STARVATION_SOME;
     if (needs_runs && evidence->run_count > 0) {
         return of_runs;
     }
     struct starvation of_means = judge_row(kind, means);
-    return of_means.kind != STARVATION_NONE ? of_means : of_runs;
+    if (of_means.kind != STARVATION_NONE) {
+        return of_means;
+    }
+    if (of_runs.kind == STARVATION_OVERLOAD && !of_runs.partial) {
+        of_runs.severity = value_of(means, "backlog_growth_tps");
+    }
+    return of_runs;
 }
 
 struct starvation starvation_judge_point(const struct starvation_evidence *evidence) {
@@ -310,6 +317,14 @@ struct starvation starvation_judge_point(const struct starvation_evidence *evide
     struct starvation found = {.kind = STARVATION_NONE};
     for (int kind = STARVATION_NONE + 1; kind < STARVATION_KINDS && found.kind == STARVATION_NONE; kind++) {
         found = judge_kind((enum starvation_kind)kind, evidence, &means);
+    }
+
+    /* Stuck transactions are the extreme case of STARVATION_SOME, which may describe all replications. */
+    if (found.kind == STARVATION_STUCK && found.partial) {
+        struct starvation general = judge_kind(STARVATION_SOME, evidence, &means);
+        if (general.kind != STARVATION_NONE && !general.partial) {
+            return general;
+        }
     }
     return found;
 }

@@ -14,15 +14,14 @@
 /* A point gets the first kind that applies. Causes come before their effects. */
 enum starvation_kind {
     STARVATION_NONE,
-    STARVATION_POOL,          /* the pool of connections is deadlocked */
-    STARVATION_OVERLOAD,      /* an open system cannot keep up with its arrivals */
-    STARVATION_NO_COMMITS,    /* nothing committed */
-    STARVATION_BURST,         /* the duration ended before a burst did */
-    STARVATION_ONE_TERMINAL,  /* one client made nearly all commits */
-    STARVATION_TYPE,          /* the transactions of one type do not end */
-    STARVATION_STUCK,         /* unfinished transactions are far older than any that ended */
-    STARVATION_FEW_TERMINALS, /* many clients made few commits or none */
-    STARVATION_LONG_TAIL,     /* the response times contradict Little's law */
+    STARVATION_POOL,         /* the pool of connections is deadlocked */
+    STARVATION_OVERLOAD,     /* an open system cannot keep up with its arrivals */
+    STARVATION_NO_COMMITS,   /* nothing committed */
+    STARVATION_BURST,        /* the duration ended before a burst did */
+    STARVATION_ONE_TERMINAL, /* one client made nearly all commits */
+    STARVATION_TYPE,         /* the transactions of one type do not end */
+    STARVATION_STUCK,        /* unfinished transactions are far older than any that ended */
+    STARVATION_SOME,         /* many clients hardly commit, or the response times contradict Little's law */
     STARVATION_KINDS
 };
 

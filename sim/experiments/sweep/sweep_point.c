@@ -7,6 +7,7 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
+#include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -336,7 +337,8 @@ static void add_argument(const char *before, const char *key, const char *value,
     text_free(&word);
 }
 
-static void add_point(const struct experiment *experiment, size_t number, const char *before, struct text *out) {
+static void add_point(const struct experiment *experiment, size_t number, bool as_flags, struct text *out) {
+    const char *before = as_flags ? " --only " : " ";
     experiment = sweep_owner(experiment, &number);
     if (experiment->workload_names.count > 1) {
         add_argument(before, "workload.name", experiment->workload->name, out);
@@ -345,17 +347,17 @@ static void add_point(const struct experiment *experiment, size_t number, const 
     sweep_positions(experiment, number, positions);
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
-        add_argument(before, axis->key, axis->values.items[positions[i]], out);
+        add_argument(before, as_flags ? axis->key : label_key(axis->key), axis->values.items[positions[i]], out);
     }
     mem_free(positions);
 }
 
 void experiment_select(const struct experiment *experiment, size_t number, struct text *out) {
-    add_point(experiment, number, " --only ", out);
+    add_point(experiment, number, true, out);
 }
 
 void experiment_tell(const struct experiment *experiment, size_t number, struct text *out) {
-    add_point(experiment, number, " ", out);
+    add_point(experiment, number, false, out);
 }
 
 /* --- building the candidates --- */

@@ -31,7 +31,7 @@ static const char *unmeasurable(const struct run_spec *spec) {
            : spec->warmup_ns == OPTION_AUTO         ? "needs a fixed warm-up. Add --set experiment.warmup=1s"
            : spec->system.connections > 1           ? "does not measure system.connections above 1"
            : spec->system.connection_timeout_ns > 0 ? "does not measure system.connection_timeout"
-           : demand_of(spec).clients > LIVE_TERMINALS_MAX ? "drives at most 10,000 clients. Use system.arrival_rate"
+           : demand_of(spec).clients > LIVE_TERMINALS_MAX ? "drives at most 10,000 clients. Use --rate"
                                                           : NULL;
 }
 

@@ -119,7 +119,7 @@ static void warn(const struct live_bench *bench) {
     }
     if (bench->demand.is_open && system->mpl == OPTION_UNLIMITED &&
         result->admission_sum_ns - bench->tally.late_ns > LATE_SHARE * response_ns) {
-        text_add(warnings, "arrivals queued for one of the %d connections. Set system.mpl to the size of your pool.\n",
+        text_add(warnings, "arrivals queued for one of the %d connections. Set --pool to the size of your pool.\n",
                  LIVE_OPEN_CONNECTIONS);
     }
 }
