@@ -39,14 +39,17 @@ struct cli_command {
     int (*run)(int argc, char **argv);
     const struct argp *parser;
     const char *summary;
-    const char *example; /* the arguments of a typical call */
-    const char *group;   /* the heading above this command in lists; NULL: the previous command's heading */
+    const char *group; /* the heading above this command in lists; NULL: the previous command's heading */
 };
 extern const struct cli_command cli_commands[];
 extern const size_t cli_command_count;
 /* Ignores letter case. Returns NULL if there is no such command. */
 const struct cli_command *cli_find_command(const char *word);
 
+#define CLI_EXAMPLES                                                                \
+    "  ccsim run --workload hot_row\n"                                              \
+    "  ccsim run --workload bank -a 2pl,occ,postgres -c 32 --theta 0,0.4,0.8,1.2\n" \
+    "  ccsim plan --workload hot_row -a 2pl --p99 100ms"
 extern const char cli_about[], cli_exit_codes[];
 extern const struct argp_option cli_common_options[]; /* argp adds these to every command */
 

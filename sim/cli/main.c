@@ -19,12 +19,12 @@ static void print_version(FILE *stream, struct argp_state *state) {
 }
 
 static const char after_commands[] =
-    "`ccsim COMMAND --help' describes a command. `ccsim help WORD' explains an option of a config, "
+    "`ccsim COMMAND --help' describes a command. `ccsim help WORD' explains a key, an experiment, "
     "an algorithm, a workload or a metric.\n\n";
 
 static char *commands_text(void) {
     struct text out = {0};
-    text_add(&out, "%s\v", cli_about);
+    text_add(&out, "%s\n\n%s\v", cli_about, CLI_EXAMPLES);
     for (size_t i = 0; i < cli_command_count; i++) {
         if (cli_commands[i].group != NULL) {
             text_add(&out, "%s%s:\n", i > 0 ? "\n" : "", cli_commands[i].group);
@@ -44,6 +44,9 @@ static _Noreturn void unknown_command(const char *word) {
     }
     char suggestion[128];
     text_suggestion(suggestion, sizeof suggestion, word, names, cli_command_count);
+    if (suggestion[0] == '\0') {
+        cli_bad_usage("ccsim", "there is no command `%s'. These are typical commands:\n%s", word, CLI_EXAMPLES);
+    }
     cli_bad_usage("ccsim", "there is no command `%s'%s", word, suggestion);
 }
 
@@ -92,10 +95,13 @@ int main(int argc, char **argv) {
         own++;
     }
     cli_parse(&argp, own, argv, NULL);
-    mem_free(doc);
     if (own >= argc) {
-        cli_bad_usage("ccsim", "no command given");
+        argp_help(&argp, stderr, ARGP_HELP_SHORT_USAGE | ARGP_HELP_DOC, name);
+        mem_free(doc);
+        return LAB_USAGE;
     }
+    mem_free(doc);
+
     for (size_t i = 0; i < cli_command_count; i++) {
         if (strcmp(argv[own], cli_commands[i].name) == 0) {
             struct text title = {0};

@@ -460,8 +460,6 @@ c.ini:15: unknown key `colour` in [figure f]'
 @test "bad usage" {
     says 2 'ccsim: there is no command `rnu'\''; did you mean run?
 Try `ccsim --help'\'' for more information.' rnu
-    says 2 'ccsim: no command given
-Try `ccsim --help'\'' for more information.'
     says 2 'ccsim run: no config given
 Try `ccsim run --help'\'' for more information.' run
     says 2 'ccsim run: there is no option `--dry-rnu'\''; did you mean --dry-run?

@@ -177,7 +177,7 @@ SH
     fails 2 ':11: the number has a decimal comma' hot.sql --one <(tr . , <hot.1.txt)
     fails 2 ':4: the query mode' hot.sql --one hot.1.txt --many <(sed s/prepared/simple/ hot.16.txt)
     "$ccsim" calibrate hot.sql --one hot.1.txt --log warm.log | grep '275 transactions, but its log has 268'
-    "$ccsim" calibrate hot.sql --one hot.1.txt --isolation rr --test hot.8.txt | grep 'fail, but 0%'
+    "$ccsim" calibrate hot.sql --one hot.1.txt --level rr --test hot.8.txt | grep 'fail, but 0%'
     [ "$("$ccsim" calibrate hot.sql --one hot.1.txt --log hot.log --test hot.8.txt | grep -c '^;.*Check the')" -eq 0 ]
 }
 

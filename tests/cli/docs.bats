@@ -90,7 +90,23 @@ run_all() {
 }
 
 @test "docs/reference/commands.md lists every command" {
-    diff <(ccsim help | sed -n '2,/^$/s/^  \([a-z]*\) .*/\1/p') <(sed -n 's/^| `\([a-z]*\)` |.*/\1/p' docs/reference/commands.md)
+    diff <(ccsim help | sed -n '/^Commands/,/^$/s/^  \([a-z]*\) .*/\1/p') <(sed -n 's/^| `\([a-z]*\)` |.*/\1/p' docs/reference/commands.md)
+}
+
+@test "each help begins with examples, and those that need no server work" {
+    cat >shop.sql <<'SQL'
+CREATE TABLE stock (id int PRIMARY KEY, n int);
+INSERT INTO stock VALUES (1, 0);
+-- transaction order
+UPDATE stock SET n = n + 1 WHERE id = 1;
+SQL
+    ccsim run hot_row_minimal -q --no-plot
+    for command in '' $(ccsim help --json | jq -r '.commands[].name'); do
+        ccsim $command --help | sed '/^ *-/,$d' | grep '^  ccsim ' || { echo "no example of $command" >&2 && false; }
+    done >examples
+    { echo '```sh' && awk '!/ --on | -- pgbench / && !seen[$0]++' examples && echo '```'; } >examples.md
+    [ "$(commands examples.md | wc -l)" -ge 30 ]
+    run_all examples.md
 }
 
 @test "docs, all but those with a test of their own" {

@@ -207,3 +207,59 @@ WORDS
         grep -E "^\| [^|]*${pair%=*}[^|]* \| \`${pair#*=}\`" "$root/docs/reference/engines.md"
     done
 }
+
+@test "ccsim alone prints examples and then the commands" {
+    run "$ccsim"
+    [ "$status" -eq 2 ]
+    [[ "$output" == *'  ccsim run --workload hot_row'*'  plot  '*'  help  '* ]]
+    run "$ccsim" benchmark
+    [[ "$status $output" == 2*'ccsim run --workload hot_row'* ]]
+}
+
+@test "on a terminal, list alone names the lists" {
+    diff <(COLUMNS=80 "$ccsim" list | cut -d' ' -f3) <(COLUMNS=80 "$ccsim" list --json | jq -r 'keys_unsorted[]')
+}
+
+@test "the lists and the entries lead to the main workloads" {
+    "$ccsim" list experiments | cut -d' ' -f1 >names
+    [ "$(head -n 3 names | xargs)" = 'workload_hot_row workload_bank workload_job_queue' ]
+    [ -z "$(sort names | uniq -d)" ]
+    COLUMNS=80 "$ccsim" list workloads | grep 'ccsim run --workload'
+    "$ccsim" help ycsb | grep -x '  ccsim run --workload ycsb'
+    "$ccsim" help mix | absent -e '--workload mix'
+    "$ccsim" help sql | absent -e '--workload sql'
+}
+
+@test "the algorithm none promises nothing" {
+    "$ccsim" list algorithms | grep -E '^none +- '
+    "$ccsim" list algorithms | grep -E '^2pl +SER '
+    "$ccsim" help none | grep 'promises no isolation level'
+    COLUMNS=80 "$ccsim" list algorithms | grep -Ex 'algorithm +promises +summary'
+}
+
+@test "the entry of an experiment is its opening comment" {
+    for name in lecture_bank hot_row; do
+        "$ccsim" help $name >entry
+        sed -n '/^\[/q; s/^; //p' "$configs/$name.ini" | absent -vxFf entry
+        grep -x "  ccsim run $name" entry
+    done
+}
+
+@test "help knows the short keys and the flags" {
+    while IFS='|' read -r word line; do
+        "$ccsim" help "$word" | grep -e "$line" || { echo "$word" && false; }
+    done <<'WORDS'
+clients|^system.terminals$
+--clients|^system.terminals$
+threads| --clients=VALUE
+--pool=8|^system.mpl$
+rate|^system.arrival_rate$
+theta| --theta=VALUE
+jobs| --set jobs=VALUE
+--jobs|worker processes
+-c|^--clients, a flag of run, trace and plan$
+dry-run|^--dry-run, a flag of run$
+WORDS
+    run "$ccsim" help --cleints
+    [[ "$status $output" == 2*'did you mean clients?' ]]
+}

@@ -382,7 +382,6 @@ usage() { # MESSAGE ARGUMENTS...
 }
 
 @test "bad usage" {
-    usage "ccsim: no command given"
     usage "ccsim: there is no command \`rnu'; did you mean run?" rnu
     usage "ccsim: there is no option \`--versoin'; did you mean --version?" --versoin
     usage "ccsim run: no config given" run

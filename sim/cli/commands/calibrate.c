@@ -25,6 +25,7 @@ enum {
     KEY_TEST,
     KEY_ROWS,
     KEY_ISOLATION,
+    KEY_LEVEL,
     KEY_SECONDS,
     KEY_JSON,
     KEY_CPUS,
@@ -38,12 +39,23 @@ enum {
 enum { SECONDS_DEFAULT = 30, SECONDS_MOST = 3600, CPUS_MOST = 4096 };
 
 static const struct argp_option options[] = {
-    {"output", 'o', "FILE", 0, "write the config to FILE (default: standard output)", 0},
+    {.doc = "Measurement:"},
     {"on", ON_TARGET, "TARGET", 0,
      "measure on a real database: postgres, mysql or mariadb for a temporary server, postgresql://..., mysql://... or env:NAME",
      0},
-    {"from", KEY_FROM, "DIR", 0,
-     "test the fit of --on with the stored measurements in DIR, and print its predictions as CSV", 0},
+    {"seconds", KEY_SECONDS, "N", 0,
+     "the length of a pgbench run with one client (default: 30); the other runs scale with it. With --on: the time for all runs (default: 90)",
+     0},
+    {"isolation", KEY_ISOLATION, "rc|rr|ser", 0,
+     "with --one: the database's default level, rc (default), rr or ser. With --on: the level to measure", 0},
+    {"level", KEY_LEVEL, "rc|rr|ser", 0, "the same as --isolation", 0},
+    {"cpus", KEY_CPUS, "N", 0, "the number of the server's CPUs; the config then has CPU times", 0},
+    {.doc = "Tables and scripts:"},
+    {"schema", KEY_SCHEMA, "FILE", 0, "the tables as SQL, such as the output of pg_dump -s; it may also insert rows",
+     0},
+    {"rows", KEY_ROWS, "TABLE=N", 0, "the number of rows of a table", 0},
+    {"define", 'D', "NAME=VALUE", 0, "a variable of the scripts, as in pgbench", 0},
+    {.doc = "Saved measurements:"},
     {"one", KEY_ONE, "REPORT", 0,
      "the output of pgbench -n -r with one client. Give one for each script, in the same order", 0},
     {"log", KEY_LOG, "FILE...", 0, "the logs (pgbench -l) of the preceding --one; they show how much the times vary",
@@ -54,22 +66,16 @@ static const struct argp_option options[] = {
      0},
     {"test", KEY_TEST, "REPORT", 0, "a run with another number of clients; it tests the prediction; may be repeated",
      0},
-    {"cpus", KEY_CPUS, "N", 0, "the number of the server's CPUs; the config then has CPU times", 0},
     {"loaded", KEY_LOADED, "REPORT", 0,
      "with --cpus: a run of one script that keeps all CPUs busy. Give one for each script, in the same order", 0},
     {"ping", KEY_PING, "REPORT", 0,
      "with --cpus: a run of SELECT 1; give one with several clients and one with one client", 0},
     {"busy", KEY_BUSY, "SHARE", 0, "the server's CPU utilization during the preceding report, such as 65%", 0},
     {"tps", KEY_TPS, "N", 0, "the throughput while --busy was measured (default: that of the report)", 0},
-    {"schema", KEY_SCHEMA, "FILE", 0, "the tables as SQL, such as the output of pg_dump -s; it may also insert rows",
-     0},
-    {"rows", KEY_ROWS, "TABLE=N", 0, "the number of rows of a table", 0},
-    {"define", 'D', "NAME=VALUE", 0, "a variable of the scripts, as in pgbench", 0},
-    {"isolation", KEY_ISOLATION, "rc|rr|ser", 0,
-     "with --one: the database's default level, rc (default), rr or ser. With --on: the level to measure", 0},
-    {"seconds", KEY_SECONDS, "N", 0,
-     "the length of a pgbench run with one client (default: 30); the other runs scale with it. With --on: the time for all runs (default: 90)",
-     0},
+    {"from", KEY_FROM, "DIR", 0,
+     "test the fit of --on with the stored measurements in DIR, and print its predictions as CSV", 0},
+    {.doc = "Output:"},
+    {"output", 'o', "FILE", 0, "write the config to FILE (default: standard output)", 0},
     {"json", KEY_JSON, NULL, 0, "print the config and its accuracy as one JSON object", 0},
     {0}};
 
@@ -96,7 +102,7 @@ struct calibrate_arguments {
     struct pgbench_process process; /* its program is NULL if the measurements come from files */
 };
 
-static int parse_level(const char *command, const char *text) {
+static int parse_level(const char *command, const char *flag, const char *text) {
     static const struct {
         const char *name, *sql;
         int level;
@@ -107,7 +113,7 @@ static int parse_level(const char *command, const char *text) {
             return levels[i].level;
         }
     }
-    cli_bad_usage(command, "--isolation: unknown level `%s'; write rc, rr or ser", text);
+    cli_bad_usage(command, "%s: unknown level `%s'; write rc, rr or ser", flag, text);
 }
 
 static size_t count_reports(const struct calibrate_arguments *arguments, int key) {
@@ -196,7 +202,8 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     case KEY_TEST: take_report(arguments, key, "--test: the file's", text); break;
     case KEY_SCHEMA: arguments->calibration.schema_path = cli_named(command, "--schema: the file's", text); break;
     case KEY_ROWS: vector_push(&arguments->calibration.rows, text); break;
-    case KEY_ISOLATION: arguments->calibration.level = parse_level(command, text); break;
+    case KEY_ISOLATION: arguments->calibration.level = parse_level(command, "--isolation", text); break;
+    case KEY_LEVEL: arguments->calibration.level = parse_level(command, "--level", text); break;
     case KEY_SECONDS: arguments->seconds = (int)cli_whole(command, "--seconds", text, 1, SECONDS_MOST); break;
     case ARGP_KEY_ARG: vector_push(&arguments->calibration.arguments, text); break;
     default: return ARGP_ERR_UNKNOWN;
@@ -209,12 +216,14 @@ const struct argp cli_calibrate_parser = {
     .parser = parse,
     .args_doc =
         "FILE.sql... --on TARGET\nSCRIPT... -- pgbench [FLAG...] DATABASE\nSCRIPT... --one REPORT\n--from DIR [SQL_DIR]",
-    .doc =
-        "Makes a config for `ccsim run' and `ccsim plan' from measurements of your database, and says how "
-        "accurate it is. The first form measures PostgreSQL, MySQL or MariaDB in a scratch database, and takes about two minutes. "
-        "The second runs pgbench for about 90 seconds. The third reads pgbench's saved output."
-        "\vA SCRIPT is a pgbench script, or tpcb-like, simple-update or select-only. order.sql@3 gives it the weight 3. "
-        "The scripts really run, so use a copy of your database. See docs/how-to/calibrate.md."};
+    .doc = "Measures your database, and writes a config with its costs.\n\n"
+           "  ccsim calibrate shop.sql --on postgres -o shop.ini\n"
+           "  ccsim calibrate tpcb-like -o mine.ini -- pgbench copy_of_db\v"
+           "The config is for `ccsim run' and `ccsim plan', and calibrate says how accurate it is. The first form "
+           "measures PostgreSQL, MySQL or MariaDB in a scratch database, and takes about two minutes. The second "
+           "runs pgbench for about 90 seconds. The third reads pgbench's saved output.\n\n"
+           "A SCRIPT is a pgbench script, or tpcb-like, simple-update or select-only. order.sql@3 gives it the "
+           "weight 3. The scripts really run, so use a copy of your database. See docs/how-to/calibrate.md."};
 
 /* Checks the forms with --on and --from. */
 static void check_without_pgbench(const struct calibrate_arguments *arguments, bool has_pgbench) {

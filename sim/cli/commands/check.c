@@ -323,6 +323,14 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option check_options[] = {
+    {.doc = "Input:"},
+    {.name = "init",
+     .key = KEY_INIT,
+     .arg = "x=10,y=20",
+     .doc = "the rows that exist at the start and their values (default: every row named, with 0)"},
+    {.name = "pred", .key = KEY_PRED, .arg = "P:v%3=0", .doc = "the condition of predicate P (default: every row)"},
+    {.name = "show-input", .key = KEY_SHOW_INPUT, .doc = SCHEDULE_INPUT_HELP},
+    {.doc = "Output:"},
     {.name = "all",
      .key = KEY_ALL,
      .doc = "also print every reason, the serial orders, the phenomena and the isolation levels"},
@@ -336,27 +344,22 @@ static const struct argp_option check_options[] = {
      .arg = "ru|rc|rr|si|ser",
      .doc =
          "exit with 1 unless this isolation level, defined by outcome, allows every schedule; \"not judged\" also exits with 1"},
-    {.name = "init",
-     .key = KEY_INIT,
-     .arg = "x=10,y=20",
-     .doc = "the rows that exist at the start and their values (default: every row named, with 0)"},
-    {.name = "pred", .key = KEY_PRED, .arg = "P:v%3=0", .doc = "the condition of predicate P (default: every row)"},
-    {.name = "show-input", .key = KEY_SHOW_INPUT, .doc = SCHEDULE_INPUT_HELP},
     {0},
 };
 const struct argp cli_check_parser = {
     .options = check_options,
     .parser = take,
     .args_doc = "SCHEDULE|NAME|FILE|-",
-    .doc = "Judges whether a written schedule is serializable, recoverable and strict, and names its anomalies. "
-           "--all gives the reason for each answer. `-' reads standard input; a file holds one schedule on each "
-           "line, one step on each line, or a table with one column per transaction. `ccsim list schedules' shows "
-           "the names of the prepared schedules.\vSteps: r1(x) read, w1(x) w1(x,5) w1(x,+=5) write, c1 commit, a1 "
-           "roll back, q1(P) read where predicate P holds, i1(z,5) d1(x) insert, delete, u1(x) s1(x) read for "
-           "update, for share, p1(s) f1(s) savepoint and back to it; the number names the transaction. If a schedule "
-           "has no c and no a, all transactions commit at the end. Textbook forms such as R1(A), r1[x] and T1:R(A) "
-           "are accepted too. Lock steps such as sl1(x), xl1(x) and lock-S(A) are judged for two-phase locking. In a "
-           "schedule with lock steps, u1(x) unlocks.\n\nccsim check 'r1(x) r2(x) w1(x) w2(x) c1 c2'",
+    .doc = "Judges whether a written schedule is serializable, recoverable and strict, and names its anomalies.\n\n"
+           "  ccsim check 'r1(x) r2(x) w1(x) w2(x) c1 c2'\n"
+           "  ccsim check last_seat --all\v"
+           "`-' reads standard input; a file holds one schedule on each line, one step on each line, or a table with "
+           "one column per transaction. `ccsim list schedules' shows the names of the prepared schedules.\n\n"
+           "Steps: r1(x) read, w1(x) w1(x,5) w1(x,+=5) write, c1 commit, a1 roll back, q1(P) read where predicate P "
+           "holds, i1(z,5) d1(x) insert, delete, u1(x) s1(x) read for update, for share, p1(s) f1(s) savepoint and "
+           "back to it; the number names the transaction. If a schedule has no c and no a, all transactions commit "
+           "at the end. Textbook forms such as R1(A), r1[x] and T1:R(A) are accepted too. Lock steps such as sl1(x), "
+           "xl1(x) and lock-S(A) are judged for two-phase locking. In a schedule with lock steps, u1(x) unlocks.",
 };
 
 int cli_check(int argc, char **argv) {

@@ -2,7 +2,10 @@
 #include "sim/cli/cli.h"
 
 #include <stdio.h>
+#include <string.h>
 
+#include "sim/cli/abbreviation.h"
+#include "sim/cli/commands/help_entry.h"
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shell/completion.h"
 #include "sim/cli/shell/man.h"
@@ -12,7 +15,8 @@
 #include "sim/experiments/run/lab.h"
 #include "sim/system/jsonout.h"
 
-enum { SUGGESTION_BYTES = 160, KEY_OPTIONS = 256, KEY_METRICS, KEY_FUNCTIONS, KEY_JSON, KEY_MAN, KEY_COMPLETE };
+enum { SUGGESTION_BYTES = 160, EXAMPLE_INDENT = 4 };
+enum { KEY_OPTIONS = 256, KEY_METRICS, KEY_FUNCTIONS, KEY_JSON, KEY_MAN, KEY_COMPLETE };
 
 struct help {
     struct text words;
@@ -52,10 +56,13 @@ const struct argp cli_help_parser = {
     .options = help_options,
     .parser = take,
     .args_doc = "[WORD...]",
-    .doc =
-        "Explains a command, a section or key of a config, an algorithm, a workload, a metric, or a term such as SER "
-        "or write skew. Letter case does not matter. If a word has no entry, the entries that mention it are "
-        "listed. `ccsim help glossary' prints all terms.",
+    .doc = "Explains a command, flag, key, algorithm, workload, experiment, metric or term.\n\n"
+           "  ccsim help job_queue\n"
+           "  ccsim help clients\n"
+           "  ccsim help lecture_bank\n"
+           "  ccsim help write skew\v"
+           "Letter case does not matter. If a word has no entry, the entries that mention it are listed. `ccsim help "
+           "glossary' prints all terms.",
 };
 
 /* Runs the command with --help. */
@@ -79,6 +86,7 @@ static void print_overview_line(const char *name, const char *summary) {
 }
 
 static void print_overview(void) {
+    terminal_print_wrapped(stdout, "Examples:\n" CLI_EXAMPLES "\n\n", EXAMPLE_INDENT);
     puts("Commands (ccsim help COMMAND):");
     for (size_t i = 0; i < cli_command_count; i++) {
         print_overview_line(cli_commands[i].name, cli_commands[i].summary);
@@ -103,8 +111,12 @@ static int unknown_word(const char *word) {
         vector_push(&names, cli_commands[i].name);
     }
     manual_names(&names);
-    text_suggestion(suggestion, sizeof suggestion, word, names.items, names.count);
     struct shipped_list shipped = shipped_list(SHIPPED_ANY);
+    for (size_t i = 0; i < shipped.count; i++) {
+        vector_push(&names, shipped.items[i].name);
+    }
+    text_suggestion(suggestion, sizeof suggestion, word + strspn(word, "-"), names.items, names.count);
+
     const struct shipped_file *file = shipped_find(&shipped, word);
     if (file != NULL) {
         fprintf(stderr, "ccsim help: there is no entry `%s'. It is a file for `ccsim %s'. Read its comments in %s\n",
@@ -162,7 +174,7 @@ static int print_entry(const char *word, bool as_json) {
     if (manual_same_name(word, "glossary")) {
         manual_glossary(&entry);
     }
-    bool found = entry.length > 0 || manual_entry(word, &entry);
+    bool found = entry.length > 0 || help_entry_add(word, &entry);
     if (!found) {
         text_add(&entry, "`%s' has no entry of its own. These entries mention it (ccsim help NAME):\n", word);
         found = manual_search(word, &entry);
@@ -176,8 +188,28 @@ static int print_entry(const char *word, bool as_json) {
     return found ? LAB_DONE : unknown_word(word);
 }
 
+/* Whether the argument is a flag that help does not have. The user then asks what that flag means. */
+static bool is_foreign_flag(const char *argument) {
+    size_t dashes = strspn(argument, "-");
+    const char *name = cli_keep("%.*s", (int)strcspn(argument + dashes, "="), argument + dashes);
+    if (dashes == 0 || *name == '\0') {
+        return false;
+    }
+    if (dashes == 1) {
+        return *name != 'h' && cli_flag_of_key(&cli_help_parser, *name) == NULL;
+    }
+    return cli_flag_named(&cli_help_parser, abbreviation_expand("ccsim help", name)) == NULL;
+}
+
 int cli_help(int argc, char **argv) {
     struct help help = {0};
+    if (argc > 1 && is_foreign_flag(argv[1])) {
+        text_add(&help.words, "%s", argv[1]);
+        argv[1] = argv[0];
+        argv++;
+        argc--;
+    }
+
     cli_parse(&cli_help_parser, argc, argv, &help);
     if ((help.line != NULL) + (help.page != NULL) + help.as_man + help.as_json > 1) {
         cli_bad_usage(argv[0], "the flags ask for different kinds of output. Use one at a time");

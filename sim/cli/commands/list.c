@@ -18,6 +18,11 @@
 
 enum { SUGGESTION_BYTES = 160, KEY_JSON = 256, WIDTH_MAX = 40, SUMMARY_WIDTH_MIN = 45, SUMMARY_INDENT = 4 };
 
+static const char *field(const json_t *object, const char *key) {
+    const char *value = json_string_value(json_object_get(object, key));
+    return value != NULL ? value : "";
+}
+
 /* --- the kinds --- */
 
 static json_t *new_entry(const char *name, const char *summary) {
@@ -30,6 +35,7 @@ static json_t *new_entry(const char *name, const char *summary) {
 static json_t *algorithm_entry(const struct cc_ops *ops) {
     json_t *object = new_entry(ops->name, ops->summary);
     json_object_set_new(object, "promises", json_string(level_names[ops->level]));
+    json_object_set_new(object, "keeps_promise", json_boolean((ops->flags & CC_NO_CERTIFICATE) == 0));
     json_object_set_new(object, "family", json_string(cc_family(ops)));
     json_object_set_new(object, "paper", ops->paper != NULL ? json_string(ops->paper) : json_null());
     return object;
@@ -111,7 +117,23 @@ static void list_shipped(enum shipped_kind kind, bool of_lessons, json_t *list) 
     shipped_list_free(&files);
 }
 
-static void list_experiments(json_t *list) { list_shipped(SHIPPED_EXPERIMENT, false, list); }
+/* The experiments of the demo come first. */
+static void list_experiments(json_t *list) {
+    static const char *const demo[] = {"workload_hot_row", "workload_bank", "workload_job_queue"};
+    list_shipped(SHIPPED_EXPERIMENT, false, list);
+
+    size_t moved = 0;
+    for (size_t d = 0; d < sizeof demo / sizeof demo[0]; d++) {
+        for (size_t i = moved; i < json_array_size(list); i++) {
+            json_t *entry = json_array_get(list, i);
+            if (strcmp(field(entry, "name"), demo[d]) == 0) {
+                json_array_insert(list, moved++, entry);
+                json_array_remove(list, i + 1);
+            }
+        }
+    }
+}
+
 static void list_schedules(json_t *list) { list_shipped(SHIPPED_SCHEDULE, false, list); }
 static void list_sql(json_t *list) { list_shipped(SHIPPED_SQL, false, list); }
 static void list_lessons(json_t *list) { list_shipped(SHIPPED_ANY, true, list); }
@@ -119,21 +141,24 @@ static void list_lessons(json_t *list) { list_shipped(SHIPPED_ANY, true, list); 
 static const struct kind {
     const char *name;
     void (*list)(json_t *list);
+    const char *summary;
+    const char *example; /* a command that uses an entry */
 } kinds[] = {
-    {"algorithms", list_algorithms}, {"workloads", list_workloads},
-    {"metrics", list_metrics},       {"options", list_options},
-    {"reasons", list_reasons},       {"experiments", list_experiments},
-    {"schedules", list_schedules},   {"sql", list_sql},
-    {"lessons", list_lessons},
+    {"algorithms", list_algorithms, "textbook algorithms and database engines", "run --workload bank -a 2pl,si"},
+    {"workloads", list_workloads, "the built-in loads for run --workload", "run --workload hot_row"},
+    {"metrics", list_metrics, "the columns of the results", "help abort_rate"},
+    {"options", list_options, "the keys of a config, which are also flags", "run --workload hot_row --cpus 16"},
+    {"reasons", list_reasons, "the reasons for aborts", "help deadlock"},
+    {"experiments", list_experiments, "prepared configs, each with its question", "help workload_hot_row"},
+    {"schedules", list_schedules, "written schedules for play and check", "play last_seat"},
+    {"sql", list_sql, "SQL examples for play and explore", "explore doctors.sql"},
+    {"lessons", list_lessons, "the lessons of the web page", "play 04_deadlock.sql"},
 };
 enum { KINDS = sizeof kinds / sizeof kinds[0] };
 
 /* --- lines --- */
 
-static const char *field(const json_t *object, const char *key) {
-    const char *value = json_string_value(json_object_get(object, key));
-    return value != NULL ? value : "";
-}
+static bool is_on_terminal(void) { return terminal_width(stdout) != TERMINAL_UNLIMITED; }
 
 /* Adds the entry's name. An option of a workload is followed by the workload's name. */
 static void add_name(const json_t *object, struct text *out) {
@@ -164,7 +189,7 @@ static void add_summary(const json_t *object, struct text *out) {
     if (strcmp(command, "plan") == 0 || strcmp(command, "trace") == 0) {
         text_add(out, " [for ccsim %s]", command);
     }
-    if (lock_point[0] != '\0') {
+    if (lock_point[0] != '\0' && !is_on_terminal()) {
         text_add(out, " [lock point: %s]", lock_point);
     }
 }
@@ -173,11 +198,11 @@ static void add_summary(const json_t *object, struct text *out) {
  * heading in a terminal. In a pipe it is part of each line, so that scripts get one line for each algorithm. */
 static void print_lines(const json_t *list, const char *indent) {
     int width = name_width(list);
-    bool has_headings = terminal_width(stdout) != TERMINAL_UNLIMITED;
+    bool has_headings = is_on_terminal();
     bool below = strlen(indent) + (size_t)width + SUMMARY_WIDTH_MIN > terminal_width(stdout);
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *object = json_array_get(list, i);
-        const char *promise = field(object, "promises");
+        const char *promise = json_is_false(json_object_get(object, "keeps_promise")) ? "-" : field(object, "promises");
         const char *family = field(object, "family");
         if (has_headings && strcmp(family, i > 0 ? field(json_array_get(list, i - 1), "family") : "") != 0) {
             printf("%s%s%s:\n", i > 0 ? "\n" : "", indent, family);
@@ -212,6 +237,23 @@ static json_t *list_of(const struct kind *kind) {
     return list;
 }
 
+static void print_for_reader(const struct kind *kind, const json_t *list) {
+    if (kind->list == list_algorithms) {
+        terminal_print_wrapped(stdout, cli_keep("%-*s promises  summary\n\n", name_width(list) - 4, "algorithm"), 0);
+    }
+    print_lines(list, "");
+    terminal_print_wrapped(stdout, cli_keep("\nTry: ccsim %s\n", kind->example), SUMMARY_INDENT);
+}
+
+static void print_kinds(void) {
+    json_t *list = json_array();
+    for (size_t i = 0; i < KINDS; i++) {
+        json_array_append_new(list, new_entry(cli_keep("ccsim list %s", kinds[i].name), kinds[i].summary));
+    }
+    print_lines(list, "");
+    json_decref(list);
+}
+
 static void print_kind(const struct kind *kind, bool as_json) {
     json_t *list = list_of(kind);
     if (json_array_size(list) == 0) {
@@ -219,6 +261,8 @@ static void print_kind(const struct kind *kind, bool as_json) {
     }
     if (as_json) {
         print_json(list);
+    } else if (is_on_terminal()) {
+        print_for_reader(kind, list);
     } else {
         print_lines(list, "");
     }
@@ -283,10 +327,12 @@ const struct argp cli_list_parser = {
     .options = list_command_options,
     .parser = take,
     .args_doc = "[algorithms|workloads|metrics|options|reasons|experiments|schedules|sql|lessons]",
-    .doc =
-        "Lists the algorithms, workloads, metrics, options and reasons for aborts, each with a summary. "
-        "`ccsim help NAME' prints the details. Also lists the experiments, schedules, SQL examples and lessons that come "
-        "with ccsim, each with its question. `ccsim copy NAME' copies one.",
+    .doc = "Lists the algorithms, workloads, experiments and other things that have a name.\n\n"
+           "  ccsim list workloads\n"
+           "  ccsim list algorithms\n"
+           "  ccsim list experiments\v"
+           "`ccsim help NAME' prints the details. `ccsim copy NAME' copies an experiment or an example. In a pipe, "
+           "each entry is one line without headings, and `ccsim list' alone prints all lists.",
 };
 
 int cli_list(int argc, char **argv) {
@@ -294,6 +340,8 @@ int cli_list(int argc, char **argv) {
     cli_parse(&cli_list_parser, argc, argv, &request);
     if (request.kind != NULL) {
         print_kind(request.kind, request.as_json);
+    } else if (is_on_terminal() && !request.as_json) {
+        print_kinds();
     } else {
         print_all(request.as_json);
     }

@@ -10,12 +10,14 @@
 enum { KEY_NO_PLOT = 256 };
 
 static const struct argp_option options[] = {
+    {.doc = "Output:"},
     {"output", 'o', "DIR", 0,
      "write the result files to DIR (default: the input folder, or results/CONFIG if there are several)", 0},
     {"quiet", 'q', NULL, 0, "do not print the table", 0},
+    TABLE_FLAGS,
+    {.doc = "Figures:"},
     {"no-plot", KEY_NO_PLOT, NULL, 0, "draw no figures", 0},
     STYLE_FLAGS,
-    TABLE_FLAGS,
     {0}};
 
 struct merge_arguments {
@@ -49,9 +51,12 @@ const struct argp cli_merge_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "DIR...",
-    .doc = "Joins the shards of one experiment that `ccsim run --shard K/N' has written to the folders. "
-           "The result files are the same as those of a single `ccsim run'. If runs are missing, merge "
-           "names the shard to compute and exits with 3."};
+    .doc = "Joins the shards of one experiment.\n\n"
+           "  ccsim run hot_row_minimal --shard 1/2 -o part1\n"
+           "  ccsim run hot_row_minimal --shard 2/2 -o part2\n"
+           "  ccsim merge part1 part2 -o whole\v"
+           "The result files are the same as those of a single `ccsim run'. If runs are missing, merge names the "
+           "shard to compute and exits with 3."};
 
 int cli_merge(int argc, char **argv) {
     struct merge_arguments arguments = {.command = argv[0]};

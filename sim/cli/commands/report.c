@@ -41,9 +41,11 @@ const struct argp cli_report_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "DIR",
-    .doc = "Writes one HTML file about the results in DIR: the question, the expected outcome, the figures, the table "
-           "and the command that repeats the experiment. The file has no scripts and needs no other file. "
-           "DIR/measured gets a report of its own."};
+    .doc = "Writes one HTML file about the results in DIR, or prints their table.\n\n"
+           "  ccsim report results/workload_hot_row\n"
+           "  ccsim report results/workload_hot_row --table latex\v"
+           "The report has the question, the expected outcome, the figures, the table and the command that repeats "
+           "the experiment. The file has no scripts and needs no other file. DIR/measured gets a report of its own."};
 
 static int page_write(const struct report_command *arguments, const char *folder) {
     struct text page = {0}, path = {0};

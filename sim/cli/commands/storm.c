@@ -97,22 +97,25 @@ static error_t take(int key, char *text, struct argp_state *state) {
 }
 
 static const struct argp_option storm_options[] = {
-    {"seconds", KEY_SECONDS, "N", 0, "stop after N seconds (default: 10, or no limit with --worlds)", 0},
-    {"worlds", KEY_WORLDS, "N", 0, "stop after N random worlds", 0},
-    {"seed", KEY_SEED, "N", 0, "the seed from which the worlds are drawn (default: taken from the clock)", 0},
-    {"world", KEY_WORLD, "N", 0, "run only the N-th world of the seed, and print its settings", 0},
+    {.doc = "What to test:"},
     {"algorithm", 'a', "NAME,...", 0, "the algorithms to test (default: all)", 0},
+    {"set", KEY_SET, "KEY=VALUE", 0, "set this option in every world, for all algorithms that have it", 0},
     {"workload", KEY_WORKLOAD, "NAME|CONFIG", 0,
      "use only this workload: one of `ccsim list workloads' except sql, with random options, or the workload of a config with its options. Algorithms that cannot run it are skipped",
      0},
-    {"sql", KEY_SQL, NULL, 0,
-     "only play random SQL files, and audit each index against its table. With --world, print the file", 0},
-    {"set", KEY_SET, "KEY=VALUE", 0, "set this option in every world, for all algorithms that have it", 0},
     {"sites", KEY_SITES, "some|only|never", 0,
      "which worlds have several sites: some (default), only or never. With only, algorithms that cannot run "
      "there are skipped",
      0},
+    {"sql", KEY_SQL, NULL, 0,
+     "only play random SQL files, and audit each index against its table. With --world, print the file", 0},
+    {.doc = "Worlds:"},
+    {"seconds", KEY_SECONDS, "N", 0, "stop after N seconds (default: 10, or no limit with --worlds)", 0},
+    {"worlds", KEY_WORLDS, "N", 0, "stop after N random worlds", 0},
+    {"seed", KEY_SEED, "N", 0, "the seed from which the worlds are drawn (default: taken from the clock)", 0},
+    {"world", KEY_WORLD, "N", 0, "run only the N-th world of the seed, and print its settings", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
+    {.doc = "Output:"},
     {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
     {0},
 };
@@ -120,14 +123,15 @@ const struct argp cli_storm_parser = {
     .options = storm_options,
     .parser = take,
     .args_doc = "",
-    .doc = "Tests the algorithms in small random simulations, called worlds. Each world has random "
-           "resources, costs, restart rules and algorithm options, and a random workload. Every run is "
-           "certified and audited. It must finish and release everything that it held. One run in eight is "
-           "repeated and must give the same result."
-           "\v"
-           "A violation is reported on standard error with a command that replays its world, and the exit "
-           "code is 1. The algorithm `none' has no concurrency control and serves as a test of the checks: "
-           "they must catch it in at least one world."};
+    .doc = "Tests the algorithms in small random simulations, called worlds.\n\n"
+           "  ccsim storm -a ssi --seconds 5\n"
+           "  ccsim storm -a 2pl,occ --workload bank --worlds 100\v"
+           "Each world has random resources, costs, restart rules and algorithm options, and a random workload. "
+           "Every run is certified and audited. It must finish and release everything that it held. One run in eight "
+           "is repeated and must give the same result.\n\n"
+           "A violation is reported on standard error with a command that replays its world, and the exit code is 1. "
+           "The algorithm `none' has no concurrency control and serves as a test of the checks: they must catch it "
+           "in at least one world."};
 
 /* Rejects --set unless all values are valid and at least one chosen algorithm has all the options. */
 static void check_settings(const struct arguments *arguments) {

@@ -23,6 +23,7 @@ struct exercises_arguments {
 };
 
 static const struct argp_option options[] = {
+    {.doc = "Exercises:"},
     {"topic", KEY_TOPIC, "TOPIC,...", 0,
      "serializability, recoverability, locking (two-phase), deadlocks, timestamps, validation, snapshots, or all "
      "of these seven (all, the default). Further topics: wait-die, wound-wait, intention-locks",
@@ -33,10 +34,12 @@ static const struct argp_option options[] = {
      "reads and writes, or lock requests, in a schedule, 2 to 4 for each transaction (default: 2 for each, and 2 more)",
      0},
     {"seed", KEY_SEED, "N", 0, "another seed gives other exercises (default: 1)", 0},
+    {.doc = "Output:"},
     {"format", KEY_FORMAT, "html|latex|markdown", 0, "the format of both sheets (default: html)", 0},
     {"output", 'o', "DIR", 0, "the folder for both sheets (default: the current folder)", 0},
-    {"mark", KEY_MARK, "FILE", 0, "mark the ANSWERS to the exercises on this saved sheet", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the sheets, or the marks, as one JSON object", 0},
+    {.doc = "Marking:"},
+    {"mark", KEY_MARK, "FILE", 0, "mark the ANSWERS to the exercises on this saved sheet", 0},
     {0}};
 
 static unsigned topic_named(const char *command, const char *word) {
@@ -98,9 +101,12 @@ const struct argp cli_exercises_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "[ANSWERS_FILE...]",
-    .doc = "Writes a sheet of exercises and a sheet of solutions: exercises.html and solutions.html. About half of the "
-           "answers are yes. With --mark, it reads a saved sheet and marks one file of answers for each student. Every "
-           "valid serial order or cycle is accepted."};
+    .doc = "Writes a sheet of exercises and a sheet of solutions, or marks the answers.\n\n"
+           "  ccsim exercises --topic serializability --count 6 --seed 7\n"
+           "  ccsim exercises --topic deadlocks --format latex -o week3\v"
+           "The sheets are exercises.html and solutions.html. About half of the answers are yes. With --mark, ccsim "
+           "reads a saved sheet and marks one file of answers for each student. Every valid serial order or cycle is "
+           "accepted."};
 
 static void complete_request(const char *command, struct exercise_request *request) {
     int least = request->txns * EXERCISE_ACCESSES_LEAST, most = request->txns * EXERCISE_ACCESSES_MOST;

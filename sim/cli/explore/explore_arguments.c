@@ -20,30 +20,35 @@ enum {
 enum { VALUES_MOST = 64, LIMIT_SECONDS = 60 };
 
 static const struct argp_option options[] = {
+    {.doc = "Algorithms:"},
     {"algorithm", 'a', "NAME,...|all", 0,
      "the algorithm, or a list to compare (default: for SQL the product that the dialect shows, or postgres; otherwise 2pl)",
      0},
     {"level", KEY_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
     {"set", KEY_SET, "KEY=VALUE", 0, "set an option for all algorithms (victim=oldest) or for one (2pl.victim=oldest)",
      0},
+    {.doc = "Search:"},
     {"switch", KEY_SWITCH, "steps|statements", 0,
      "switch sessions also inside a statement (steps, the default), or only between statements", 0},
     {"values", KEY_VALUES, "N", 0, "how many values each random variable takes (default: 2)", 0},
     {"time-limit", KEY_TIME_LIMIT, "TIME", 0,
      "stop searching after this time (default: 60s); a longer time also lifts the limit on work", 0},
     {"jobs", 'j', "N", 0, "use N worker processes (default: one per processor)", 0},
-    {"require", KEY_REQUIRE, "safe", 0, "exit with 1 unless the answer is safe at the default or the named level", 0},
-    {"example", KEY_EXAMPLE, "N|all", 0, "show all steps of finding N, with the reason for each wait", 0},
-    {"save", KEY_SAVE, "DIR", 0, "write each finding's example into this folder, as a file for `ccsim play'", 0},
+    {.doc = "Cures:"},
     {"fix", KEY_FIX, NULL, 0,
      "try the usual cures, search all orders of each, and print the safe ones with their throughput", 0},
     {"costs", KEY_COSTS, "CONFIG", 0,
      "time the cures with the costs of this config, such as one from `ccsim calibrate'", 0},
+    {.doc = "Output:"},
+    {"example", KEY_EXAMPLE, "N|all", 0, "show all steps of finding N, with the reason for each wait", 0},
+    {"save", KEY_SAVE, "DIR", 0, "write each finding's example into this folder, as a file for `ccsim play'", 0},
+    {"require", KEY_REQUIRE, "safe", 0, "exit with 1 unless the answer is safe at the default or the named level", 0},
+    {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm, at the default or the named level", 0},
+    {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
+    {.doc = "Real servers:"},
     {"on", ON_TARGET, "TARGET", 0,
      "test the answer on a real server, which also searches SQL that the model refuses: " LIVE_TARGETS, 0},
     {"existing-tables", ON_EXISTING_TABLES, NULL, 0, "refused, because each order must start with the same rows", 0},
-    {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm, at the default or the named level", 0},
-    {"quiet", 'q', NULL, 0, "print only the line of each level or algorithm, and no progress", 0},
     {0},
 };
 
@@ -111,15 +116,16 @@ const struct argp cli_explore_parser = {
     .options = options,
     .parser = take,
     .args_doc = "FILE|NAME|SCHEDULE|-",
-    .doc =
-        "Plays some transactions in all orders, and says what can go wrong: a deadlock, an error, a broken invariant, "
-        "a result that no serial order gives, or a session that waits forever. Explains the simplest example.\n\n"
-        "The input is SQL with sessions or transaction types, a spec of PostgreSQL's isolation tester, or a schedule "
-        "such as 'r1(x) w1(x) c1 r2(x) w2(x) c2'. Only the order within each session matters. `ccsim list sql' shows "
-        "the examples."
-        "\v"
-        "If neither the file nor --level sets an isolation level, the product's levels are compared. The answer is "
-        "`safe' only after a complete search. A serialization failure is safe, but the application must retry."};
+    .doc = "Plays some transactions in all orders, and says what can go wrong.\n\n"
+           "  ccsim explore doctors.sql -a postgres\n"
+           "  ccsim explore 'r1(x) w1(x) c1 r2(x) w2(x) c2' -a 2pl,si\v"
+           "A finding is a deadlock, an error, a broken invariant, a result that no serial order gives, or a session "
+           "that waits forever. ccsim explains the simplest example.\n\n"
+           "The input is SQL with sessions or transaction types, a spec of PostgreSQL's isolation tester, or a "
+           "schedule such as 'r1(x) w1(x) c1 r2(x) w2(x) c2'. Only the order within each session matters. `ccsim "
+           "list sql' shows the examples.\n\n"
+           "If neither the file nor --level sets an isolation level, the product's levels are compared. The answer "
+           "is `safe' only after a complete search. A serialization failure is safe, but the application must retry."};
 
 void explore_arguments_parse(struct explore_arguments *arguments, int argc, char **argv) {
     *arguments = (struct explore_arguments){.play.command = argv[0], .limit_seconds = LIMIT_SECONDS};

@@ -90,7 +90,7 @@ const struct glossary_term glossary_terms[] = {
     {"overloaded, backlog, saturation",
      "An open system is overloaded if transactions arrive faster than they end. The backlog of unfinished "
      "transactions then grows without a bound.",
-     "backlog_growth_tps, system.arrival_rate"},
+     "backlog_growth_tps, rate"},
     {"csv, results, output, runs.csv, summary.csv, manifest, manifest.json",
      "The results folder holds runs.csv with one row per run, summary.csv with one row per point, and "
      "manifest.json with the config that produced them. `ccsim list metrics' explains the columns.",
@@ -136,7 +136,7 @@ const struct glossary_term glossary_terms[] = {
      "The knee is the point of a curve with the best ratio of throughput to response time. A system thrashes if its "
      "throughput falls as concurrency grows. The universal scalability law is a curve that `ccsim plan' fits to the "
      "measured throughputs.",
-     "plan, system.mpl"},
+     "plan, pool"},
 
     /* The model */
     {"price",
@@ -145,14 +145,13 @@ const struct glossary_term glossary_terms[] = {
      "cost, calibrate, experiment.price_error"},
     {"client, clients, terminal, user, thread, closed system",
      "A client submits one transaction, waits for its end, pauses, and submits the next. A closed system has a fixed "
-     "number of clients, which the key system.terminals sets.",
+     "number of clients, which --clients sets.",
      "system.terminals, system.think_time, open system"},
     {"open system, arrival, Poisson",
-     "In an open system, transactions arrive at a given rate, however many are already running.",
-     "system.arrival_rate, overloaded"},
+     "In an open system, transactions arrive at a given rate, however many are already running.", "rate, overloaded"},
     {"connection pool, pool, pool size, connection, connections, admission, multiprogramming level",
      "A transaction needs a connection from the pool, and queues if none is free. So the pool limits how many "
-     "transactions run at once. The key system.mpl sets the number of connections.",
+     "transactions run at once. The flag --pool sets the number of connections.",
      "system.mpl, admission_mean_ms"},
     {"log flush, log force, group commit, fsync, WAL",
      "A transaction that wrote data flushes the log to disk before it commits. With group commit, one flush serves "

@@ -10,6 +10,7 @@
 #include "sim/core/base/text/terminal.h"
 #include "sim/core/store/level.h"
 #include "sim/core/store/reason.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/schedules/judge/anomaly.h"
 
@@ -147,6 +148,13 @@ static void find_options(const char *word, struct text *out) {
     manual_each_option(visit_option, &search);
 }
 
+static void find_alias(const char *word, struct text *out) {
+    const char *key = short_key_alias(word);
+    if (key != NULL && strchr(key, '.') != NULL) {
+        find_options(key, out);
+    }
+}
+
 /* --- everything else --- */
 
 static void add_table(const char *section, const char *owner, const struct option_table *table, struct text *out) {
@@ -184,14 +192,27 @@ static void find_sections(const char *word, struct text *out) {
     }
 }
 
+static void add_promise(const struct cc_ops *ops, struct text *out) {
+    if ((ops->flags & CC_NO_CERTIFICATE) != 0) {
+        text_add(out, "It promises no isolation level.");
+        return;
+    }
+
+    text_add(out, "It promises %s", level_names[ops->level]);
+    if (ops->product != NULL || (ops->engine != NULL && ops->engine->promise != NULL)) {
+        text_add(out, " with its default options");
+    }
+    if (ops->unrecoverable != NULL) {
+        text_add(out, ", but if recoverability is off, only for committed transactions");
+    }
+    text_add(out, ".");
+}
+
 static void add_algorithm(const struct cc_ops *ops, struct text *out) {
     struct text promise = {0};
     text_add(out, "%s, an algorithm of concurrency control\n", ops->name);
     manual_add_paragraph(ops->summary, out);
-    text_add(&promise, "It promises %s%s%s.", level_names[ops->level],
-             ops->product != NULL || (ops->engine != NULL && ops->engine->promise != NULL) ? " with its default options"
-                                                                                           : "",
-             ops->unrecoverable != NULL ? ", but if recoverability is off, only for committed transactions" : "");
+    add_promise(ops, &promise);
     manual_add_paragraph(text_string(&promise), out);
     if (ops->paper != NULL && strcmp(ops->paper, "none") != 0) {
         manual_add_paragraph(ops->paper, out);
@@ -219,6 +240,14 @@ static void add_own_sections(const struct workload_ops *ops, const char *name, s
     }
 }
 
+/* A workload with sections of its own needs a file that describes the transactions. */
+static void add_workload_example(const struct workload_ops *ops, struct text *out) {
+    if (ops->config.sections == NULL) {
+        text_add(out, "\n  ccsim run --workload %s\n  ccsim copy --workload %s\n\n", ops->name, ops->name);
+        manual_add_paragraph("--workload replaces some of the defaults below. Add --dry-run to see its settings.", out);
+    }
+}
+
 static void find_workloads(const char *word, struct text *out) {
     for (size_t i = 0; i < workload_registry_count; i++) {
         const struct workload_ops *ops = workload_registry[i];
@@ -234,6 +263,7 @@ static void find_workloads(const char *word, struct text *out) {
                 : "Its transactions do not announce their last lock, so 2pl-strict and 2pl-basic hold all "
                   "locks until the commit begins.",
             out);
+        add_workload_example(ops, out);
         add_table("workload", ops->name, ops->options, out);
         add_own_sections(ops, NULL, out);
     }
@@ -372,7 +402,7 @@ static void find_anomalies(const char *word, struct text *out) {
 
 static void find_all(const char *word, struct text *out) {
     static void (*const find[])(const char *word, struct text *out) = {
-        find_sections, find_own_sections, find_algorithms, find_workloads, find_options,
+        find_sections, find_own_sections, find_algorithms, find_workloads, find_alias,  find_options,
         find_metrics,  find_reasons,      find_anomalies,  find_terms,     find_errors,
     };
     size_t before = out->length;
@@ -459,6 +489,9 @@ static void add_short_key(const struct manual_option *entry, void *user) {
 void manual_names(struct catalog_names *names) {
     manual_titles(names);
     manual_each_option(add_short_key, names);
+    for (size_t i = 0; i < short_key_alias_count; i++) {
+        vector_push(names, short_key_aliases[i].word);
+    }
     for (size_t i = 0; i < glossary_term_count; i++) {
         split_names(glossary_terms[i].names, SIZE_MAX, names);
     }

@@ -210,27 +210,32 @@ static error_t take(int key, char *argument, struct argp_state *state) {
 }
 
 static const struct argp_option play_options[] = {
+    {.doc = "Algorithms:"},
     {"algorithm", KEY_ALGORITHM, "NAME,...|all", 0,
      "the algorithms that run the schedule, one after another (default: 2pl). A lesson file names its own default. For SQL, the default is the product that the dialect shows, or postgres",
      0},
+    {"level", KEY_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
+    {"set", KEY_SET, "KEY=VALUE", 0, "set an option for all algorithms (victim=oldest) or for one (2pl.victim=oldest)",
+     0},
+    {.doc = "Input:"},
     {"init", KEY_INIT, "x=10,y=20", 0, "the rows that exist at the start and their values. All other rows are absent",
      0},
     {"pred", KEY_PRED, "'P: v%3=0'", 0, "the condition of predicate P", 0},
-    {"set", KEY_SET, "KEY=VALUE", 0, "set an option for all algorithms (victim=oldest) or for one (2pl.victim=oldest)",
-     0},
-    {"level", KEY_LEVEL, "LEVEL", 0, CLI_LEVEL_HELP, 0},
-    {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm", 0},
+    {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
+    {.doc = "Details:"},
     {"locks", KEY_LOCKS, NULL, 0, "show the lock table after each step", 0},
     {"sql", KEY_SQL, NULL, 0, "show the SQL of each step, and the error messages of a real engine", 0},
-    {"dot", KEY_DOT, NULL, 0, "print the wait-for graph for graphviz instead of the table", 0},
     {"events", KEY_EVENTS, NULL, 0, "describe each event in a sentence, with the waits, locks and versions after it",
      0},
     {"step", KEY_STEP, NULL, 0, "like --events, but wait for a key before each event", 0},
-    {"expect", KEY_EXPECT, NULL, 0, "only check the file's `# expect' lines, and exit with 1 if one does not hold", 0},
+    {.doc = "Other output:"},
+    {"json", KEY_JSON, NULL, 0, "print one line of JSON for each algorithm", 0},
+    {"dot", KEY_DOT, NULL, 0, "print the wait-for graph for graphviz instead of the table", 0},
     {"html", KEY_HTML, "FILE", 0, "play nothing, and write a web page in which you schedule the steps", 0},
-    {"show-input", KEY_SHOW_INPUT, NULL, 0, SCHEDULE_INPUT_HELP, 0},
+    {"expect", KEY_EXPECT, NULL, 0, "only check the file's `# expect' lines, and exit with 1 if one does not hold", 0},
     {"isolationtester", KEY_TESTER, NULL, 0, "for a spec: print what PostgreSQL's isolation tester prints", 0},
     {"export", KEY_EXPORT, "spec", 0, "for SQL: print the play as a spec for PostgreSQL's isolation tester", 0},
+    {.doc = "Real servers:"},
     ON_FLAGS("for SQL: play it on a real server, and mark each difference from the prediction"),
     {0},
 };
@@ -238,18 +243,19 @@ const struct argp cli_play_parser = {
     .options = play_options,
     .parser = take,
     .args_doc = "SCHEDULE|NAME|FILE|-",
-    .doc = "Feeds a written schedule, such as 'r1(x) w2(x,5) c2 w1(x,$x+1) c1', to algorithms step by "
-           "step. Shows the result of each step, the waits, the aborts with their reasons, and the final "
-           "state. `ccsim list schedules' shows the names of the prepared schedules.\n\n"
+    .doc = "Plays a written schedule or SQL sessions step by step.\n\n"
+           "  ccsim play last_seat -a 2pl,si\n"
+           "  ccsim play 'r1(x) w2(x,5) c2 w1(x,$x+1) c1' --locks\n"
+           "  ccsim play doctors.sql -a postgres --level serializable\v"
+           "ccsim shows the result of each step, the waits, the aborts with their reasons, and the final state. "
+           "`ccsim list schedules' shows the names of the prepared schedules.\n\n"
            "A file of SQL has a schema, then statements marked with their sessions: `T1: BEGIN;'. ccsim says which "
            "statement waits for which lock, which fails and why, and which rows come back. Several such files can be "
-           "given. `ccsim list sql' shows the examples. With --on, a real server plays the file, and a "
-           "difference from the prediction gives the exit code 1."
-           "\v"
-           "While a transaction waits, its later steps are put off. An aborted transaction skips its steps "
-           "until it begins again with a step such as b1. Writes without a value, such as w1(x), write "
-           "101, 102, ... in T1 and 201, 202, ... in T2. Steps take no time. Timeouts fire only when no "
-           "step can run."};
+           "given. `ccsim list sql' shows the examples. With --on, a real server plays the file, and a difference "
+           "from the prediction gives the exit code 1.\n\n"
+           "While a transaction waits, its later steps are put off. An aborted transaction skips its steps until it "
+           "begins again with a step such as b1. Writes without a value, such as w1(x), write 101, 102, ... in T1 "
+           "and 201, 202, ... in T2. Steps take no time. Timeouts fire only when no step can run."};
 
 static void check_flags(const struct play_request *request) {
     const struct play_show *show = &request->show;

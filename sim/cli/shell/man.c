@@ -87,18 +87,13 @@ static void print_exit_status(void) {
     print_paragraphs(cli_exit_codes);
 }
 
-static void print_examples(const struct cli_command *command) {
-    const char *doc = command->parser->doc;
+static void print_examples(const char *doc) {
     puts(".SH EXAMPLES\n.nf");
     for (const char *line = doc; *line != '\0'; line = next_line(line)) {
         if (is_example(line)) {
             print_until(line + strspn(line, " "), "\v\n");
             putchar('\n');
         }
-    }
-    if (strstr(doc, example_start) == NULL) {
-        printf("ccsim %s ", command->name);
-        print_paragraphs(command->example);
     }
     puts(".fi");
 }
@@ -118,7 +113,7 @@ void man_print_command(const struct cli_command *command) {
     print_options(cli_common_options);
     print_options(command->parser->options);
     print_exit_status();
-    print_examples(command);
+    print_examples(command->parser->doc);
     puts(".SH SEE ALSO\n.BR ccsim (1)");
 }
 
@@ -144,10 +139,5 @@ void man_print_program(void) {
     puts(".TP\n.I PREFIX/share/doc/ccsim/docs\nThe manual.\nMessages and configs call this folder docs/.");
     puts(".TP\n.I results/NAME\nThe tables, figures and stored runs of an experiment, in the current folder.");
     print_exit_status();
-    puts(".SH EXAMPLES\n.nf");
-    for (size_t i = 0; i < cli_command_count; i++) {
-        printf("ccsim %s ", cli_commands[i].name);
-        print_paragraphs(cli_commands[i].example);
-    }
-    puts(".fi");
+    print_examples(CLI_EXAMPLES);
 }

@@ -1,0 +1,137 @@
+#include "sim/cli/commands/help_entry.h"
+
+#include <string.h>
+
+#include "sim/cli/abbreviation.h"
+#include "sim/cli/cli.h"
+#include "sim/cli/manual/manual.h"
+#include "sim/cli/shipped.h"
+#include "sim/experiments/config/ini.h"
+#include "sim/experiments/config/short_key.h"
+
+static void begin_entry(struct text *out) {
+    if (out->length > 0) {
+        text_add(out, "\n");
+    }
+}
+
+/* --- flags --- */
+
+static const struct argp_option *flag_of(const struct cli_command *command, const char *name) {
+    const struct argp_option *flag = cli_flag_named(command->parser, name);
+    if (flag == NULL && strlen(name) == 1) {
+        return cli_flag_of_key(command->parser, name[0]);
+    }
+    return flag;
+}
+
+/* Commands that describe a flag in the same words share one entry. */
+static void add_flags(const char *name, struct text *out) {
+    for (size_t i = 0; i < cli_command_count; i++) {
+        const struct argp_option *flag = flag_of(&cli_commands[i], name);
+        if (flag == NULL) {
+            continue;
+        }
+
+        struct catalog_names commands = {0};
+        for (size_t k = 0; k < cli_command_count; k++) {
+            const struct argp_option *other = flag_of(&cli_commands[k], name);
+            if (other != NULL && strcmp(other->doc, flag->doc) == 0) {
+                vector_push(&commands, cli_commands[k].name);
+            }
+        }
+
+        bool is_first = commands.count > 0 && commands.items[0] == cli_commands[i].name;
+        if (is_first) {
+            begin_entry(out);
+            text_add(out, "--%s, a flag of ", flag->name);
+            for (size_t k = 0; k < commands.count; k++) {
+                text_add(out, "%s%s", text_separator(k, commands.count, " and "), commands.items[k]);
+            }
+            text_add(out, "\n");
+            manual_add_paragraph(flag->doc, out);
+        }
+        catalog_names_free(&commands);
+    }
+}
+
+/* --- keys --- */
+
+static bool is_workload_key(const char *word) {
+    for (size_t i = 0; i < workload_registry_count; i++) {
+        const struct option_table *table = workload_registry[i]->options;
+        for (size_t k = 0; table != NULL && k < table->count; k++) {
+            if (short_key_is_name(word, table->options[k].name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void add_key_usage(const char *word, struct text *out) {
+    struct text key = {0};
+    bool is_fixed = short_key_fixed(word, &key);
+    if (!is_fixed && !is_workload_key(word)) {
+        return;
+    }
+
+    const char *name = is_fixed ? short_key_usual(key.bytes) : word;
+    bool is_flag = cli_flag_named(&cli_run_parser, abbreviation_expand("ccsim run", name)) != NULL;
+    bool is_hidden = is_flag && short_key_alias(name) == NULL;
+    begin_entry(out);
+    text_add(out, "In run, plan and trace, %s%s=VALUE sets this key.\n", is_hidden ? "--set " : "--", name);
+    text_free(&key);
+}
+
+/* --- experiments --- */
+
+static void add_experiment(const char *word, struct text *out) {
+    struct shipped_list experiments = shipped_list(SHIPPED_EXPERIMENT);
+    const struct shipped_file *file = shipped_find(&experiments, word);
+    if (file != NULL) {
+        struct ini ini = {0};
+        struct mistakes ignored = {0};
+        ini_read(&ini, file->path, 0, &ignored);
+
+        begin_entry(out);
+        text_add(out, "%s, an experiment\n\n  ccsim %s %s%s\n  ccsim copy %s\n", file->name, file->command, file->name,
+                 strcmp(file->command, "plan") == 0 ? " --p99 100ms" : "", file->name);
+        if (ini.description.length > 0) {
+            text_add(out, "\n%s\n", text_trim(ini.description.bytes));
+        }
+        mistakes_free(&ignored);
+        ini_free(&ini);
+    }
+    shipped_list_free(&experiments);
+}
+
+bool help_entry_add(const char *word, struct text *out) {
+    bool is_flag = word[0] == '-';
+    if (is_flag) {
+        word += strspn(word, "-");
+        word = cli_keep("%.*s", (int)strcspn(word, "= "), word);
+        add_flags(word, out);
+    }
+
+    /* The entry `jobs` describes a key of the job queue, and has nothing to do with the flag --jobs. */
+    if (out->length > 0 && short_key_alias(word) == NULL) {
+        return true;
+    }
+
+    struct text entry = {0};
+    if (manual_entry(word, &entry)) {
+        begin_entry(out);
+        text_add(out, "%s", entry.bytes);
+        add_key_usage(word, out);
+    }
+    text_free(&entry);
+
+    if (!is_flag) {
+        add_experiment(word, out);
+    }
+    if (out->length == 0) {
+        add_flags(word, out);
+    }
+    return out->length > 0;
+}
