@@ -240,7 +240,9 @@ WORDS
 @test "the entry of an experiment is its opening comment" {
     for name in lecture_bank hot_row; do
         "$ccsim" help $name >entry
-        sed -n '/^\[/q; s/^; //p' "$configs/$name.ini" | absent -vxFf entry
+        sed -n '/^\[/q; s/^; //p' "$configs/$name.ini" | while IFS= read -r line; do
+            grep -F -e "$line" entry
+        done
         grep -x "  ccsim run $name" entry
     done
 }

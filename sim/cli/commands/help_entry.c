@@ -1,5 +1,6 @@
 #include "sim/cli/commands/help_entry.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "sim/cli/abbreviation.h"
@@ -57,38 +58,57 @@ static void add_flags(const char *name, struct text *out) {
 
 /* --- keys --- */
 
-static bool is_workload_key(const char *word) {
+/* Returns the exact name of a key that some workload has, or NULL. */
+static const char *workload_key(const char *word) {
     for (size_t i = 0; i < workload_registry_count; i++) {
         const struct option_table *table = workload_registry[i]->options;
         for (size_t k = 0; table != NULL && k < table->count; k++) {
             if (short_key_is_name(word, table->options[k].name)) {
-                return true;
+                return table->options[k].name;
             }
         }
     }
-    return false;
+    return NULL;
 }
 
 static void add_key_usage(const char *word, struct text *out) {
     struct text key = {0};
     bool is_fixed = short_key_fixed(word, &key);
-    if (!is_fixed && !is_workload_key(word)) {
+    if (!is_fixed && workload_key(word) == NULL) {
         return;
     }
 
-    const char *name = is_fixed ? short_key_usual(key.bytes) : word;
+    const char *name = is_fixed ? short_key_usual(key.bytes) : workload_key(word);
     bool is_flag = cli_flag_named(&cli_run_parser, abbreviation_expand("ccsim run", name)) != NULL;
     bool is_hidden = is_flag && short_key_alias(name) == NULL;
     begin_entry(out);
-    text_add(out, "In run, plan and trace, %s%s=VALUE sets this key.\n", is_hidden ? "--set " : "--", name);
+    text_add(out, "In run, plan and trace, %s%s=VALUE sets %s.\n", is_hidden ? "--set " : "--", name,
+             is_fixed ? key.bytes : "the workload's key");
     text_free(&key);
 }
 
 /* --- experiments --- */
 
+/* Joins the lines of a paragraph, because a terminal is often narrower than the config. Lists keep their lines. */
+static void add_comment(char *comment, struct text *out) {
+    enum { FULL_LINE = 90 };
+    while (comment != NULL) {
+        const char *line = strsep(&comment, "\n");
+        bool is_full_prose = strlen(line) >= FULL_LINE && line[0] != ' ';
+        bool continues = is_full_prose && comment != NULL && isalnum((unsigned char)comment[0]);
+        text_add(out, "%s%s", line, continues ? " " : "\n");
+    }
+}
+
 static void add_experiment(const char *word, struct text *out) {
     struct shipped_list experiments = shipped_list(SHIPPED_EXPERIMENT);
     const struct shipped_file *file = shipped_find(&experiments, word);
+    for (size_t i = 0; i < experiments.count && file == NULL; i++) {
+        if (manual_same_name(word, experiments.items[i].name)) {
+            file = &experiments.items[i];
+        }
+    }
+
     if (file != NULL) {
         struct ini ini = {0};
         struct mistakes ignored = {0};
@@ -96,9 +116,10 @@ static void add_experiment(const char *word, struct text *out) {
 
         begin_entry(out);
         text_add(out, "%s, an experiment\n\n  ccsim %s %s%s\n  ccsim copy %s\n", file->name, file->command, file->name,
-                 strcmp(file->command, "plan") == 0 ? " --p99 100ms" : "", file->name);
+                 strcmp(file->command, "plan") == 0 ? " --slo OBJECTIVE" : "", file->name);
         if (ini.description.length > 0) {
-            text_add(out, "\n%s\n", text_trim(ini.description.bytes));
+            text_add(out, "\n");
+            add_comment(text_trim(ini.description.bytes), out);
         }
         mistakes_free(&ignored);
         ini_free(&ini);
