@@ -212,5 +212,6 @@ only_fonts() { # FILE...
         '[figure f]' 'x = workload.write_fraction' 'y = abort_rate' >share.ini
     COLUMNS=200 "$ccsim" run share.ini -o out | grep 'write_fraction  *commits/s'
     grep -q 'share of ordinary rows written' out/f.gp
-    "$ccsim" run share.ini --set figure.f.y=aborted 2>&1 | grep -F 'did you mean abort_rate?'
+    "$ccsim" run share.ini --set figure.f.y=aborted -q -o short
+    grep -qF "number('abort_rate')" short/f.gp
 }

@@ -163,14 +163,14 @@ TEXT
 
 @test "plot and report also reach the measured folder inside the named one" {
     run -0 --separate-stderr "$ccsim" plot out
-    [ "$output" = $'out/f.svg\nout/measured/f.svg' ]
+    [ "$output" = "$(printf '%s\n' out/{,measured/}{f,overview}.svg)" ]
     run -0 --separate-stderr "$ccsim" report out
     [ "$output" = $'out/report.html\nout/measured/report.html' ]
     run -0 --separate-stderr "$ccsim" report out --table md
     [[ "$output" != *Measured* && "$stderr" == *'The measured results are in out/measured'* ]]
     rm out/manifest.json
     run -0 "$ccsim" plot out/
-    [ "$output" = out/measured/f.svg ]
+    [ "${lines[0]}" = out/measured/f.svg ]
     "$ccsim" report out --table md | grep -q Measured
 }
 

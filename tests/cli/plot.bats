@@ -45,7 +45,7 @@ small() { "$ccsim" run small.ini -o out "$@"; }
         grep -q '</svg>' "out/$figure.svg"
         grep -qx "out/$figure.svg" table
     done
-    [ "$(ls out | wc -l)" -eq 7 ]
+    [ "$(ls out | wc -l)" -eq 9 ]
 }
 
 @test "title, axes with units, legend" {
@@ -87,7 +87,7 @@ small() { "$ccsim" run small.ini -o out "$@"; }
     rm elsewhere/*.svg elsewhere/*.gp small.ini
     run "$ccsim" plot elsewhere
     [ "$status" -eq 0 ]
-    [ "$output" = $'elsewhere/throughput.svg\nelsewhere/response.svg' ]
+    [ "$output" = $'elsewhere/throughput.svg\nelsewhere/response.svg\nelsewhere/overview.svg' ]
     grep -q '</svg>' elsewhere/throughput.svg
 }
 
@@ -112,7 +112,7 @@ small() { "$ccsim" run small.ini -o out "$@"; }
     grep -q '>By hand<' out/throughput.svg
     rm out/throughput.gp
     run "$ccsim" plot out
-    [ "$output" = $'out/throughput.svg\nout/response.svg' ]
+    [ "$output" = $'out/throughput.svg\nout/response.svg\nout/overview.svg' ]
     absent -q 'By hand' out/throughput.svg
 }
 

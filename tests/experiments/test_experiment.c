@@ -340,7 +340,7 @@ static void set_of_arrivals_takes_the_terminals_away(void **state) {
                                          LIST("system.arrival_rate=500/s 10s, 100/s", ));
     struct run_spec spec = spec_of(experiment, 0);
     assert_int_equal(experiment_facts(experiment)->points, 1);
-    assert_int_equal(experiment_facts(experiment)->figure_count, 0);
+    assert_string_equal(experiment_facts(experiment)->figures[0].x, "algorithm");
     assert_int_equal(spec.system.terminals, 0);
     assert_int_equal(spec.system.arrival_rate.count, 2);
     experiment_free(experiment);
@@ -409,7 +409,7 @@ static void assert_echo_is_the_plan(const char *const *list) {
     experiment_echo(again, &second);
     assert_string_equal(text_string(&first), text_string(&second));
     assert_string_equal(points_of(again), text_string(&points));
-    assert_int_equal(experiment_facts(again)->figure_count, 2);
+    assert_int_equal(experiment_facts(again)->figure_count, 3);
     experiment_free(again);
     text_free(&first);
     text_free(&second);
@@ -467,7 +467,7 @@ static void figures_are_what_the_config_says(void **state) {
     (void)state;
     struct experiment *experiment = load(rich, LIST());
     const struct experiment_facts *facts = experiment_facts(experiment);
-    assert_int_equal(facts->figure_count, 2);
+    assert_int_equal(facts->figure_count, 3);
     const struct figure *first = &facts->figures[0], *second = &facts->figures[1];
     assert_string_equal(first->name, "throughput");
     assert_string_equal(first->title, "Rich");

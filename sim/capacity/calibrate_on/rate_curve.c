@@ -168,7 +168,11 @@ void rate_curve_draw(const struct rate_curve *curves, const char *folder) {
     }
     text_add(&script, "\n");
     if (picture_write(folder, "fit.csv", &data) && picture_write_script(folder, "fit.gp", &script)) {
-        picture_draw(PICTURE_GNUPLOT, folder, "fit", "svg", "gnuplot fit.gp, in that folder", NULL);
+        picture_draw(&(struct picture_job){.program = PICTURE_GNUPLOT,
+                                           .folder = folder,
+                                           .name = "fit",
+                                           .format = "svg",
+                                           .again = "gnuplot fit.gp, in that folder"});
     }
     text_free(&script);
     text_free(&data);

@@ -12,11 +12,16 @@
 #include "sim/experiments/results/measured.h"
 #include "sim/system/jsonout.h"
 
-enum { KEY_JSON = 256, KEY_ONLY };
+enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y };
 
 static const struct argp_option options[] = {
+    {.doc = "What to draw:", .group = 1},
+    {"x", KEY_X, "KEY", 0, "put this setting or metric on the first figure's x axis: --x clients", 0},
+    {"y", KEY_Y, "METRIC", 0, "put this metric on the first figure's y axis: --y p99", 0},
     {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
     {"only", KEY_ONLY, "[KEY=]VALUE,...", 0, "draw only these values of an axis: --only 2pl,occ", 0},
+    {.doc = "Output:", .group = 2},
+    {"output", 'o', "FILE", 0, "write only the first figure, to FILE. Its name ends in .svg, .png or .pdf", 0},
     {"json", KEY_JSON, NULL, 0, "print the names of the files as one JSON object", 0},
     STYLE_FLAGS,
     {0}};
@@ -24,6 +29,7 @@ static const struct argp_option options[] = {
 struct plot_arguments {
     struct picture_style style;
     const char *folder, *command;
+    const char *x, *y, *output;
     VECTOR(const char *) sets, onlys;
     bool json;
 };
@@ -44,6 +50,9 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         return 0;
     }
     switch (key) {
+    case KEY_X: arguments->x = text; break;
+    case KEY_Y: arguments->y = text; break;
+    case 'o': arguments->output = text; break;
     case KEY_JSON: arguments->json = true; break;
     case KEY_ONLY: vector_push(&arguments->onlys, text); break;
     case CLI_SET: take_set(arguments, text); break;
@@ -63,19 +72,59 @@ const struct argp cli_plot_parser = {
     .options = options,
     .parser = parse,
     .args_doc = "DIR",
-    .doc = "Draws the figures in a folder of `ccsim run' or `ccsim trace' again, from its results. The gnuplot "
-           "script of each figure is saved beside it and can be edited. The figures in DIR/measured are drawn too."};
+    .doc = "Draws the figures of a results folder again, without a new simulation.\n\n"
+           "  ccsim plot hot_row_minimal --format pdf --size paper\n"
+           "  ccsim plot hot_row_minimal --y p99 --size slide -o p99.png\n"
+           "  ccsim plot results/hot_row_minimal --only occ\v"
+           "DIR is a folder of `ccsim run' or `ccsim trace', or its name under results/. The gnuplot script of each "
+           "figure is saved beside it and can be edited. The figures in DIR/measured are drawn too."};
+
+/* Returns the format that the name of the output file asks for, as a bit of picture_style.formats. */
+static unsigned output_format(const struct plot_arguments *arguments) {
+    const char *dot = strrchr(arguments->output, '.');
+    for (unsigned i = 0; dot != NULL && i < PICTURE_FORMATS; i++) {
+        if (strcasecmp(dot + 1, picture_formats[i]) == 0) {
+            return 1U << i;
+        }
+    }
+    cli_bad_usage(arguments->command, "-o %s: the file's name must end in .svg, .png or .pdf", arguments->output);
+}
+
+static void check_output(struct plot_arguments *arguments) {
+    unsigned format = output_format(arguments);
+    if (arguments->style.formats != 0 && arguments->style.formats != format) {
+        cli_bad_usage(arguments->command, "-o %s: the file's name sets the format. Leave out --format",
+                      arguments->output);
+    }
+    if (picture_is_unsealed(arguments->output)) {
+        cli_bad_usage(
+            arguments->command,
+            "-o %s: the file exists, and is not a picture as ccsim drew it. Remove it, or choose another name",
+            arguments->output);
+    }
+    arguments->style.formats = format;
+}
 
 int cli_plot(int argc, char **argv) {
     struct plot_arguments arguments = {.command = argv[0]};
     cli_parse(&cli_plot_parser, argc, argv, &arguments);
+    if (arguments.output != NULL) {
+        check_output(&arguments);
+    }
+
     struct jsonout_files files;
     jsonout_files_open(&files, arguments.json);
     struct measured_folders folders = measured_folders(arguments.folder);
     enum lab_exit end = LAB_DONE;
-    for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {
+
+    /* A measured figure also shows the prediction, so it is the one that -o writes. */
+    size_t first = arguments.output != NULL ? folders.count - 1 : 0;
+    for (size_t i = first; end == LAB_DONE && i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],
                                                .style = arguments.style,
+                                               .x = arguments.x,
+                                               .y = arguments.y,
+                                               .output = arguments.output,
                                                .with_trace = true,
                                                .sets = arguments.sets.items,
                                                .set_count = arguments.sets.count,

@@ -136,6 +136,9 @@ static const struct option figure_rows[] = {
      OPTION_OPTIONAL, "one line under the figure"},
     {"limits", OPTION_BOOL, offsetof(struct figure_settings, limits), "no", 0, 0, NULL, 0,
      "write under each curve's name what limits its throughput at the last point"},
+    {"standard", OPTION_BOOL, offsetof(struct figure_settings, standard), "no", 0, 0, NULL, 0,
+     "treat the section as a change to the standard figure of its name, although it sets y or source. The other "
+     "standard figures are then still drawn"},
 };
 
 #define TABLE(rows, type) \

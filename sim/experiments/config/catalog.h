@@ -46,7 +46,7 @@ struct figure_settings {
     char title[OPTION_TEXT_SIZE], x[OPTION_TEXT_SIZE], y[OPTION_TEXT_SIZE], group[OPTION_TEXT_SIZE];
     int kind;                     /* enum figure_kind */
     char value[OPTION_TEXT_SIZE]; /* the metric that ranks the groups of a map */
-    bool lowest, limits;
+    bool lowest, limits, standard;
     int log;    /* enum figure_log */
     int source; /* enum figure_source */
     char x_label[OPTION_TEXT_SIZE], y_label[OPTION_TEXT_SIZE];

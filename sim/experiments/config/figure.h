@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 
 /* The file from which a figure is drawn. */
 enum figure_source {
@@ -37,6 +38,8 @@ struct figure {
     bool lowest;         /* is the lowest value the best? */
     bool log_x, log_y;
     char *x_label, *y_label; /* NULL: derived from the column's name and unit */
+    bool is_standard;        /* ccsim added the figure, so it must not stop a run */
+    bool is_crowded;         /* the overview has too many curves, unless `only` or --only selects some */
     /* The remaining fields are set only if the figure comes from a loaded config. Each pointer may be NULL. */
     char *only;  /* selects the rows to draw (selection.h) */
     char *names; /* display names, in the form `VALUE: name | VALUE: name` */
@@ -47,5 +50,12 @@ struct figure {
     struct figure_variant *variants;
     size_t variant_count;
 };
+
+/* The name of the standard figure with throughput, aborts and waits. */
+#define FIGURE_OVERVIEW "overview"
+
+static inline bool figure_is_overview(const struct figure *figure) {
+    return figure->is_standard && strcmp(figure->name, FIGURE_OVERVIEW) == 0;
+}
 
 #endif

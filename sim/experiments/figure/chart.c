@@ -188,7 +188,8 @@ static void points_check(struct chart *chart, struct chart_curve *curve) {
 static void curve_name(const struct chart *chart, struct chart_curve *curve) {
     size_t row = chart->groups.items[curve->group];
     if (chart->form != CHART_STACKS && (chart->groups.count > 1 || chart->metrics.count == 1)) {
-        bool is_brief = chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
+        bool has_long_names = chart->is_in_row && chart->keys.count > 1;
+        bool is_brief = has_long_names || chart->groups.count * chart->metrics.count > CHART_CURVES_FEW;
         static const size_t algorithm[] = {0}; /* names the only curve of a chart */
         bool is_alone = chart->keys.count == 0 && chart->form == CHART_LINES;
         drawing_add_label(chart->figure, chart->data, is_alone ? algorithm : chart->keys.items,
@@ -226,6 +227,37 @@ static void looks_choose(struct chart *chart) {
     mem_free(looks);
 }
 
+static bool looks_like_earlier_curve(const struct chart *chart, const struct chart_curve *curve) {
+    for (const struct chart_curve *earlier = chart->curves.items; earlier < curve; earlier++) {
+        if (earlier->symbol == curve->symbol && earlier->dashes == curve->dashes) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Gives each curve its own pair of symbol and dashes, for grey print and for colour-blind readers. */
+static void marks_choose(struct chart *chart) {
+    bool repeats_colours = false;
+    for (size_t i = 0; i < chart->curves.count; i++) {
+        repeats_colours |= chart->curves.items[i].look.repeat > 0;
+    }
+
+    /* Dashes normally tell the curves of one colour apart. A row of charts does not merge curves that coincide, so
+     * there the dashes let the lower curve show through. */
+    bool has_symbols = chart->figure->source == FIGURE_SUMMARY;
+    bool has_own_dashes = !has_symbols || (chart->is_in_row && !repeats_colours);
+    bool has_own_symbol = chart->groups.count == 1 || chart->form == CHART_DOTS;
+    for (size_t i = 0; i < chart->curves.count; i++) {
+        struct chart_curve *curve = &chart->curves.items[i];
+        curve->symbol = (has_own_symbol ? i : curve->group) % CHART_SYMBOLS;
+        curve->dashes = (has_own_dashes ? i : curve->look.repeat) % CHART_DASHES;
+        for (int tries = 1; tries < CHART_DASHES && looks_like_earlier_curve(chart, curve); tries++) {
+            curve->dashes = (curve->dashes + 1) % CHART_DASHES;
+        }
+    }
+}
+
 void chart_read(struct chart *chart) {
     chart->x_column = cells_column(chart->data, drawing_x_column(chart->figure));
     chart->x_places = cells_number_values(chart->data, &chart->x_column, chart->figure->source == FIGURE_SUMMARY);
@@ -250,6 +282,11 @@ void chart_read(struct chart *chart) {
         vector_push(&chart->curves, curve);
     }
     looks_choose(chart);
+    marks_choose(chart);
+}
+
+bool chart_has_algorithm_bars(const struct chart *chart) {
+    return chart->form == CHART_BARS && chart->x_column == 0 && chart->curves.count == 1;
 }
 
 double chart_bar_width(const struct chart *chart) {

@@ -12,8 +12,14 @@
 
 enum { CHART_CURVES_MOST = 40, CHART_CURVES_FEW = 8 /* more curves get brief names and thin lines */ };
 
+enum { CHART_SYMBOLS = 10, CHART_DASHES = 5 };
+
 /* On a logarithmic axis, an error bar has no lower half if its half-width reaches this share of the mean. */
 #define CHART_WIDE_INTERVAL 0.9
+
+/* The size of the text and the symbols of charts that stand side by side, relative to those of a single chart. */
+#define CHART_ROW_SCALE        0.82
+#define CHART_ROW_SYMBOL_SCALE 0.67
 
 enum chart_form {
     CHART_LINES,
@@ -38,6 +44,8 @@ struct chart_curve {
     const char *limit; /* words under the name (cells.limits), or NULL */
     size_t leader;     /* the curve that represents this one; normally its own index */
     struct drawing_look look;
+    size_t symbol;
+    size_t dashes;  /* selects a pattern; 0 is a solid line */
     bool has_zeros; /* a logarithmic axis omits some points */
 };
 
@@ -63,6 +71,7 @@ struct chart {
     const struct overlay *overlay; /* NULL unless the chart shows measured points */
     VECTOR(const char *) metrics;
     enum chart_form form;
+    bool is_in_row; /* the chart is narrow, and shares its legend with the charts beside it */
     size_t x_column;
     VECTOR(size_t) keys;             /* the columns that distinguish groups */
     VECTOR(size_t) groups;           /* the first row of each group */
@@ -79,11 +88,13 @@ struct chart {
 
 /* ---- chart.c ---- */
 
-/* Reads the curves. The caller has set figure, data, overlay and metrics. */
+/* Reads the curves. The caller has set figure, data, overlay, metrics and is_in_row. */
 void chart_read(struct chart *chart);
 /* Finds curves that coincide, and lets one of them (the leader) represent the others. The ranges of the axes must be
  * set. */
 void chart_merge(struct chart *chart);
+/* Whether each algorithm has one bar, in its own colour. */
+bool chart_has_algorithm_bars(const struct chart *chart);
 void chart_free(struct chart *chart);
 /* Returns the distance of a curve's bars from the numbered positions of x. */
 double chart_offset(const struct chart *chart, const struct chart_curve *curve);
@@ -103,8 +114,12 @@ double chart_y(const struct chart *chart, double value);
 double chart_add_y_axis(struct chart *chart, struct text *out);
 /* Adds the x axis and its label, which may be NULL. Raises graph.bottom to make room for them. */
 void chart_add_x_axis(struct chart *chart, const char *label, struct text *out);
-/* Adds a `set label` command without its line end. */
+/* Returns `font`, or a smaller size at which the words fit in `width`. */
+double chart_fitting_font(const char *words, double font, double width);
+/* Both add a `set label` command without its line end. */
 void chart_add_label(const struct chart *chart, const char *words, double x, double y, double font, struct text *out);
+void chart_add_bold_label(const struct chart *chart, const char *words, double x, double y, double font,
+                          struct text *out);
 void chart_add_position(const struct chart *chart, double x, double y, struct text *out);
 
 /* ---- chart_measured.c ---- */
@@ -125,6 +140,11 @@ double chart_names_width(const struct chart *chart);
 void chart_add_names(const struct chart *chart, struct text *out);
 /* Adds the legend in a free part of the graph. If there is none, takes the space from the top of chart->graph. */
 void chart_add_legend(struct chart *chart, struct text *out);
+/* Adds the legend of a row of charts at the top of `room`. Returns its height. */
+double chart_add_shared_legend(const struct chart *chart, struct chart_box room, struct text *out);
+/* Adds a piece of the curve with its symbol, or a square of a bar's colour. */
+void chart_add_sample(const struct chart *chart, const struct chart_curve *curve, double x, double y, double width,
+                      struct text *out);
 /* Adds the curve's name, with as many merged names on each line as fit in `width`. Returns the widest line's width. */
 double chart_wrap_name(const struct chart_curve *curve, double font, double width, struct text *out);
 size_t chart_line_count(const struct text *text);
@@ -140,6 +160,11 @@ const struct chart_point *chart_note_point(const struct chart *chart);
 /* Extends the y axis if the note then gets a much better place. Needs chart->graph. */
 void chart_make_room_for_note(struct chart *chart);
 void chart_add_note(const struct chart *chart, struct text *out);
+
+/* ---- chart_row.c ---- */
+
+/* Places the charts side by side. Adds the texts and the axes of each chart to its entry of `commands`. */
+void chart_add_row(struct chart *charts, size_t count, struct drawing_room height, struct text *commands);
 
 /* ---- chart_plot.c ---- */
 

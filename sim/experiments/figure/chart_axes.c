@@ -13,12 +13,22 @@ void chart_add_position(const struct chart *chart, double x, double y, struct te
     text_add(out, "screen %.4f, %.4f", x / chart->data->canvas.width, y / chart->data->canvas.height);
 }
 
-void chart_add_label(const struct chart *chart, const char *words, double x, double y, double font, struct text *out) {
+static void add_label_start(const struct chart *chart, const char *words, double x, double y, struct text *out) {
     text_add(out, "set label ");
     drawing_add_quoted(out, words);
     text_add(out, " at ");
     chart_add_position(chart, x, y, out);
+}
+
+void chart_add_label(const struct chart *chart, const char *words, double x, double y, double font, struct text *out) {
+    add_label_start(chart, words, x, y, out);
     text_add(out, " front font ',%.1f'", font);
+}
+
+void chart_add_bold_label(const struct chart *chart, const char *words, double x, double y, double font,
+                          struct text *out) {
+    add_label_start(chart, words, x, y, out);
+    text_add(out, " front font bold . ',%.1f'", font);
 }
 
 double chart_fraction(const struct chart_axis *axis, double value) {
@@ -229,19 +239,49 @@ static void add_axis(const struct chart_axis *axis, char name, const char *style
 
 /* ---- Labels ---- */
 
-/* Returns `font`, or a smaller size at which the words fit in `width`. */
-static double fitting_font(const char *words, double font, double width) {
+double chart_fitting_font(const char *words, double font, double width) {
     return font * fmin(1, width / fmax(canvas_text_width(words, font), 1));
 }
 
-double chart_add_y_axis(struct chart *chart, struct text *out) {
-    double font = chart->data->canvas.font, height = chart->graph.top - chart->graph.bottom;
-    double most = fmax(3, fmin(height / (1.9 * font), chart->y.log_base > 0 ? 7 : 5.5));
-    double step = linear_step(&chart->y, most), next = ceil(chart->y.to / step) * step;
+static void y_tics(struct chart *chart) {
+    double height = chart->graph.top - chart->graph.bottom;
+    double most = fmax(3, fmin(height / (1.9 * chart->data->canvas.font), chart->y.log_base > 0 ? 7 : 5.5));
+    double step = linear_step(&chart->y, most);
+    double next = ceil(chart->y.to / step) * step;
     if (chart->y.log_base == 0 && next < 1.08 * chart->y.to) { /* a peak is easier to read below a grid line */
         chart->y.to = fmax(chart->y.to, next);
     }
     numeric_tics(&chart->y, most);
+}
+
+/* Graphs that stand side by side all end at a grid line, so they look equally high. */
+static void y_tics_in_row(struct chart *chart) {
+    enum { STEPS_MAX = 6 };
+    struct chart_axis *axis = &chart->y;
+    double highest = extremes(chart).top;
+    axis->to = highest > 0 ? highest : 1;
+    if (strcmp(chart->metrics.items[0], "abort_rate") == 0) {
+        axis->to = fmin(axis->to, 1); /* an error bar may reach beyond 100% */
+    }
+
+    double steps_that_fit = (chart->graph.top - chart->graph.bottom) / (2.5 * chart->data->canvas.font);
+    double step = linear_step(axis, fmax(fmin(steps_that_fit, STEPS_MAX), 2));
+    int last = (int)ceil(axis->to / step - 1e-9);
+    double room_for_values = chart->form == CHART_BARS ? 1.06 : 1.01;
+    axis->to = last * step * room_for_values;
+    for (int i = (int)ceil(axis->from / step); i <= last; i++) {
+        tic_add(axis, i * step);
+    }
+}
+
+double chart_add_y_axis(struct chart *chart, struct text *out) {
+    if (chart->is_in_row && chart->y.log_base == 0) {
+        y_tics_in_row(chart);
+    } else {
+        y_tics(chart);
+    }
+
+    double font = chart->data->canvas.font;
     add_axis(&chart->y, 'y', "offset 0.2, 0", TIC_FONT * font, out);
     double margin = DRAWING_MARGIN * chart->data->canvas.width + 0.6 * font + widest_tic(&chart->y, TIC_FONT * font);
     tics_free(&chart->y);
@@ -255,7 +295,7 @@ static void add_group_names(struct chart *chart, struct text *out) {
     for (size_t g = 0; g < chart->groups.count; g++) {
         drawing_add_label(chart->figure, chart->data, chart->keys.items, chart->keys.count, chart->groups.items[g],
                           chart->groups.count > 4, &names[g]);
-        size = fitting_font(text_string(&names[g]), size, width / (double)chart->groups.count);
+        size = chart_fitting_font(text_string(&names[g]), size, width / (double)chart->groups.count);
     }
     size_t lines = size < 0.65 * font ? 2 : 1;
     size = fmin(lines == 2 ? 1.7 * size : size, TIC_FONT * font);
@@ -271,9 +311,15 @@ static void add_group_names(struct chart *chart, struct text *out) {
     mem_free(names);
 }
 
+/* gnuplot measures the offset in the picture's font, which is larger than the font of a chart in a row. */
+static const char *level_tics(const struct chart *chart) {
+    return chart->is_in_row ? "norotate offset 0, 0.33" : "norotate offset 0, 0.1";
+}
+
 /* Adds the tics of a numbered axis. If they do not fit, names are brief, numbers are thinned out, and words are slanted. */
 static void add_numbered_axis(struct chart *chart, double font, struct text *out) {
-    bool are_numbers = numbered_tics(chart, false);
+    bool is_named_in_legend = chart->is_in_row && chart->x_column == 0;
+    bool are_numbers = numbered_tics(chart, is_named_in_legend);
     double pitch = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
     double fitting = 0.92 * pitch / fmax(widest_tic(&chart->x, 1), 1);
     if (!are_numbers && fitting >= 0.62 * font) {
@@ -282,7 +328,7 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
             has_two_lines |= chart_line_count(&chart->x.tics.items[i].label) > 1;
         }
         chart->graph.bottom += has_two_lines ? CANVAS_LINE * fmin(font, fitting) : 0;
-        add_axis(&chart->x, 'x', "norotate offset 0, 0.1", fmin(font, fitting), out);
+        add_axis(&chart->x, 'x', level_tics(chart), fmin(font, fitting), out);
         return;
     }
     tics_free(&chart->x);
@@ -300,7 +346,28 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
         font = fmin(0.7 * pitch, font * fmin(1, room / widest_tic(&chart->x, font)));
         chart->graph.bottom += 0.7 * widest_tic(&chart->x, font);
     }
-    add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : "norotate offset 0, 0.1", font, out);
+    add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : level_tics(chart), font, out);
+}
+
+/* Puts a tic at each value of x. Returns false, and adds none, if their labels would touch. */
+static bool value_tics(struct chart *chart, double font) {
+    enum { VALUES_MAX = 8 };
+    if (chart->x_rows.count > VALUES_MAX || chart->x_column >= cells_keys(chart->data)) {
+        return false;
+    }
+    for (size_t i = 0; i < chart->x_rows.count; i++) {
+        tic_add(&chart->x, cells_number(chart->data, chart->x_rows.items[i], chart->x_column));
+    }
+
+    const struct chart_tic *tics = chart->x.tics.items;
+    for (size_t i = 1; i < chart->x.tics.count; i++) {
+        double widths = canvas_text_width(tics[i - 1].label.bytes, font) + canvas_text_width(tics[i].label.bytes, font);
+        if (chart_x(chart, tics[i].value) - chart_x(chart, tics[i - 1].value) < widths / 2 + 0.3 * font) {
+            tics_free(&chart->x);
+            return false;
+        }
+    }
+    return true;
 }
 
 void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) {
@@ -323,11 +390,13 @@ void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) 
     }
     if (chart->is_numbered) {
         add_numbered_axis(chart, TIC_FONT * font, out);
+    } else if (chart->is_in_row && value_tics(chart, TIC_FONT * font)) {
+        add_axis(&chart->x, 'x', level_tics(chart), TIC_FONT * font, out);
     } else {
         double size = fabs(chart->x.to),
                digits = size >= 1e6 ? 10 : fmax(3, ceil(fabs(log10(size)))) + (size >= 1e4) + chart->x.is_percent;
         numeric_tics(&chart->x, width / ((0.55 * digits + 0.4) * font));
-        add_axis(&chart->x, 'x', "offset 0, 0.1", TIC_FONT * font, out);
+        add_axis(&chart->x, 'x', level_tics(chart), TIC_FONT * font, out);
     }
     tics_free(&chart->x);
     chart->graph.bottom += DRAWING_TICS_FONTS * font;

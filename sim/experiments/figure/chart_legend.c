@@ -13,13 +13,14 @@ struct legend {
     double left, top, font;
     double room;    /* the available width */
     bool is_column; /* one entry in each row */
+    bool is_bold;
     double width, height;
 };
 
 static bool has_bars(const struct chart *chart) { return chart->form == CHART_BARS || chart->form == CHART_STACKS; }
 
-static void add_sample(const struct chart *chart, const struct chart_curve *curve, double x, double y, double width,
-                       struct text *out) {
+void chart_add_sample(const struct chart *chart, const struct chart_curve *curve, double x, double y, double width,
+                      struct text *out) {
     if (chart->form != CHART_DOTS) {
         double half = has_bars(chart) ? width / 2 : 0;
         text_add(out, has_bars(chart) ? "set object rectangle from " : "set arrow from ");
@@ -39,6 +40,20 @@ static void add_sample(const struct chart *chart, const struct chart_curve *curv
     }
 }
 
+static void add_name_lines(const struct chart *chart, const struct legend *legend, const struct chart_curve *curve,
+                           char *lines, double x, double y, struct text *out) {
+    while (lines != NULL) {
+        const char *line = strsep(&lines, "\n");
+        if (legend->is_bold) {
+            chart_add_bold_label(chart, line, x, y, legend->font, out);
+        } else {
+            chart_add_label(chart, line, x, y, legend->font, out);
+        }
+        text_add(out, " textcolor rgb '%s'\n", look_colours[curve->look.hue].text);
+        y -= LINE * legend->font;
+    }
+}
+
 /* Sets the legend's width and height. Adds its commands unless `out` is NULL. */
 static void legend_lay_out(const struct chart *chart, struct legend *legend, struct text *out) {
     double font = legend->font, sample = chart->form == CHART_LINES ? 2.1 * chart->data->canvas.font : 0.85 * font,
@@ -51,7 +66,8 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
             continue;
         }
         struct text name = {0};
-        double width = indent + chart_wrap_name(curve, font, legend->room - indent, &name);
+        double letter = legend->is_bold ? CANVAS_BOLD * font : font;
+        double width = indent + chart_wrap_name(curve, letter, legend->room - indent, &name);
         if (legend->is_column || x + width > legend->room) {
             x = 0;
             row_top = legend->height;
@@ -60,12 +76,8 @@ static void legend_lay_out(const struct chart *chart, struct legend *legend, str
         legend->height = fmax(legend->height, row_top + LINE * font * (double)chart_line_count(&name));
         if (out != NULL) {
             double y = legend->top - row_top - LINE * font / 2;
-            add_sample(chart, curve, legend->left + x, y, sample, out);
-            for (char *rest = name.bytes; rest != NULL;) {
-                chart_add_label(chart, strsep(&rest, "\n"), legend->left + x + indent, y, font, out);
-                text_add(out, " textcolor rgb '%s'\n", look_colours[curve->look.hue].text);
-                y -= LINE * font;
-            }
+            chart_add_sample(chart, curve, legend->left + x, y, sample, out);
+            add_name_lines(chart, legend, curve, name.bytes, legend->left + x + indent, y, out);
         }
         x += width + GAP * font;
         text_free(&name);
@@ -158,4 +170,50 @@ void chart_add_legend(struct chart *chart, struct text *out) {
         chart_add_paper(chart, chart->legend, out);
     }
     legend_lay_out(chart, &legend, out);
+}
+
+/* Uses the largest font at which the legend needs no more rows than with the smallest font. */
+static double add_rows(const struct chart *chart, struct chart_box room, struct text *out) {
+    static const double fonts[] = {0.9, 0.86, 0.82, 0.78};
+    enum { FONTS = sizeof fonts / sizeof fonts[0] };
+    struct legend legend = {.left = room.left, .top = room.top, .room = room.right - room.left, .is_bold = true};
+    legend.font = fonts[FONTS - 1] * chart->data->canvas.font;
+    legend_lay_out(chart, &legend, NULL);
+    long fewest_rows = lround(legend.height / (LINE * legend.font));
+
+    for (size_t i = 0; i < FONTS; i++) {
+        legend.font = fonts[i] * chart->data->canvas.font;
+        legend_lay_out(chart, &legend, NULL);
+        if (lround(legend.height / (LINE * legend.font)) == fewest_rows) {
+            break;
+        }
+    }
+    legend_lay_out(chart, &legend, out);
+    return legend.height;
+}
+
+double chart_add_shared_legend(const struct chart *chart, struct chart_box room, struct text *out) {
+    if (!chart_has_algorithm_bars(chart) || chart->x_rows.count > CHART_CURVES_FEW) {
+        return add_rows(chart, room, out);
+    }
+
+    /* The bars form one curve, so the legend comes from a copy of the chart that has a curve for each bar. */
+    struct chart_curve bars[CHART_CURVES_FEW] = {0};
+    struct chart copy = *chart;
+    copy.curves.items = bars;
+    copy.curves.count = chart->x_rows.count;
+    struct drawing_look *looks =
+        drawing_looks(chart->figure, chart->data, chart->x_rows.items, copy.curves.count, true);
+    for (size_t i = 0; i < copy.curves.count; i++) {
+        bars[i] = (struct chart_curve){.leader = i, .look.hue = looks[i].hue};
+        drawing_add_label(chart->figure, chart->data, &chart->x_column, 1, chart->x_rows.items[i], false,
+                          &bars[i].name);
+    }
+
+    double height = add_rows(&copy, room, out);
+    for (size_t i = 0; i < copy.curves.count; i++) {
+        text_free(&bars[i].name);
+    }
+    mem_free(looks);
+    return height;
 }

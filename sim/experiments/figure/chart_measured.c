@@ -60,7 +60,10 @@ void chart_shift_measured(struct chart *chart) {
 double chart_add_key(const struct chart *chart, const char *unit, double top, struct text *out) {
     const struct canvas *canvas = &chart->data->canvas;
     double font = KEY_FONT * canvas->font, margin = DRAWING_MARGIN * canvas->width, edge = canvas->width - margin;
-    double start = margin + canvas_text_width(unit, font) + font;
+    double start = margin;
+    if (unit[0] != '\0') {
+        start += canvas_text_width(unit, font) + font;
+    }
     double rest = (KEY_SAMPLE + 3 * KEY_GAP + 1) * font + canvas_text_width("simulated", font);
     struct text words = {0};
     text_add(&words, "measured on %s", text_string(&chart->overlay->measured->server));
@@ -71,7 +74,8 @@ double chart_add_key(const struct chart *chart, const char *unit, double top, st
     chart_add_label(chart, measured, left + (0.5 + KEY_GAP) * font, y, font, out);
     text_add(out, " textcolor rgb '" DRAWING_SOFT "'\nset label '' at ");
     chart_add_position(chart, left + 0.3 * font, y, out);
-    text_add(out, " front point pointtype 7 pointsize 1 linecolor rgb '" DRAWING_SOFT "'\nset arrow from ");
+    text_add(out, " front point pointtype 7 pointsize %g linecolor rgb '" DRAWING_SOFT "'\nset arrow from ",
+             chart->is_in_row ? CHART_ROW_SYMBOL_SCALE : 1);
     chart_add_position(chart, line, y, out);
     text_add(out, " to ");
     chart_add_position(chart, line + KEY_SAMPLE * font, y, out);

@@ -1,6 +1,6 @@
 /* chart_names.c - writes the names of curves at their right ends.
  *
- * Names that would overlap move apart, and a thin line then joins each name to its curve. */
+ * Each name follows its curve's symbol, so that it needs no colour. Names that would overlap move apart, and a thin line then joins each name to its curve. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +22,8 @@ struct curve_names {
     struct name items[CHART_CURVES_MOST]; /* from bottom to top */
     size_t count;
     double font, width, width_most;
+    double sample_width; /* the room for the symbol or the piece of line before each name */
+    bool shows_lines;
 };
 
 size_t chart_line_count(const struct text *text) {
@@ -142,10 +144,23 @@ static double block_place(struct name *first, const struct name *last, double lo
     return bottom;
 }
 
+/* Whether symbols alone cannot tell the curves apart. */
+static bool has_dashes(const struct chart *chart) {
+    for (size_t i = 0; i < chart->curves.count; i++) {
+        if (chart->curves.items[i].dashes > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the names fit. */
 static bool names_try(const struct chart *chart, double size, struct curve_names *names) {
     *names = (struct curve_names){.font = size * chart->data->canvas.font,
                                   .width_most = WIDTH_MOST * chart->data->canvas.width};
+    names->shows_lines = has_dashes(chart);
+    names->sample_width = (names->shows_lines ? 2.3 : 1.2) * chart->data->canvas.font;
+
     bool fit = chart->form == CHART_LINES && chart->figure->source != FIGURE_HISTOGRAMS;
     for (size_t i = 0; fit && i < chart->curves.count; i++) {
         fit = chart->curves.items[i].leader != i || name_insert(chart, &chart->curves.items[i], names);
@@ -174,7 +189,19 @@ static bool names_place(const struct chart *chart, struct curve_names *names) {
 
 double chart_names_width(const struct chart *chart) {
     struct curve_names names;
-    return names_place(chart, &names) ? names.width + (INDENT + 0.8) * names.font : 0;
+    return names_place(chart, &names) ? names.sample_width + names.width + (INDENT + 0.8) * names.font : 0;
+}
+
+static void add_name_sample(const struct chart *chart, const struct curve_names *names, const struct name *name,
+                            struct text *out) {
+    double left = chart->graph.right + INDENT * names->font;
+    double width = names->sample_width - 0.3 * chart->data->canvas.font;
+    double first_line = name->y + (name->height - LINE * names->font) / 2;
+    if (names->shows_lines) {
+        chart_add_sample(chart, name->curve, left, first_line, width, out);
+    } else {
+        chart_add_symbol(chart, name->curve, left + width / 2, first_line, out);
+    }
 }
 
 void chart_add_names(const struct chart *chart, struct text *out) {
@@ -189,6 +216,8 @@ void chart_add_names(const struct chart *chart, struct text *out) {
             chart_add_position(chart, right + (INDENT - 0.15) * font, name->y, out);
             text_add(out, " nohead linewidth 1 linecolor rgb '%s'\n", look_colours[name->curve->look.hue].light);
         }
+        add_name_sample(chart, &names, name, out);
+
         struct text wrapped = {0};
         add_name(name->curve, CANVAS_BOLD * font, names.width_most - INDENT * font, &wrapped);
         size_t bold_lines = chart_line_count(&wrapped), line = 0;
@@ -200,7 +229,7 @@ void chart_add_names(const struct chart *chart, struct text *out) {
             text_add(out, "set label ");
             drawing_add_quoted(out, strsep(&rest, "\n"));
             text_add(out, " at ");
-            chart_add_position(chart, right + INDENT * font, y, out);
+            chart_add_position(chart, right + INDENT * font + names.sample_width, y, out);
             text_add(out, " font %s',%.1f' textcolor rgb '%s'\n", line++ < bold_lines ? "bold . " : "", font,
                      look_colours[name->curve->look.hue].text);
         }

@@ -1,14 +1,11 @@
-/* chart_plot.c - the styles of a chart's curves, and its gnuplot `plot` command.
- *
- * Each colour has its own symbol, for print and for colour-blind readers. Curves of one colour differ in dashes. */
+/* chart_plot.c - the styles of a chart's curves, and its gnuplot `plot` command. */
 #include <string.h>
 
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/stats/starvation.h"
 
-static const int point_types[] = {7, 5, 13, 9, 11, 4, 6, 8, 12, 10};
-static const char *const dashes[] = {"solid", "(10, 4)", "(3, 4)", "(12, 4, 3, 4)", "(6, 6)"};
-enum { POINT_TYPES = sizeof point_types / sizeof point_types[0], DASHES = sizeof dashes / sizeof dashes[0] };
+static const int point_types[CHART_SYMBOLS] = {7, 5, 9, 13, 11, 4, 6, 8, 12, 10};
+static const char *const dashes[CHART_DASHES] = {"solid", "(10, 4)", "(3, 4)", "(12, 4, 3, 4)", "(6, 6)"};
 
 static const char *colour_of(const struct chart_curve *curve) { return look_colours[curve->look.hue].light; }
 
@@ -17,13 +14,14 @@ static const char *point_colour(const struct chart *chart, const struct chart_cu
     return chart->overlay != NULL ? look_colours[curve->look.hue].text : colour_of(curve);
 }
 
-/* Distributions have neither symbols nor names at their ends, so each has its own dashes. */
 void chart_add_line_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     bool is_thin = chart->curves.count > CHART_CURVES_FEW || chart->figure->source == FIGURE_SERIES ||
                    (chart->overlay != NULL && !chart->has_prediction);
-    size_t dash = chart->figure->source == FIGURE_HISTOGRAMS ? curve->group : curve->look.repeat;
-    text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %s", colour_of(curve),
-             (is_thin ? 0.13 : 0.215) * chart->data->canvas.font, dashes[dash % DASHES]);
+    double width = (is_thin ? 0.13 : 0.215) * chart->data->canvas.font;
+    if (chart->is_in_row) {
+        width *= CHART_ROW_SCALE;
+    }
+    text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %s", colour_of(curve), width, dashes[curve->dashes]);
 }
 
 /* A colour becomes paler each time it repeats. Ink is paler from the start, to keep its error bars visible. */
@@ -32,17 +30,29 @@ void chart_add_fill_style(const struct chart_curve *curve, struct text *out) {
              (curve->look.hue == LOOK_INK ? 0.75 : 1) / (1 + 1.2 * (double)curve->look.repeat));
 }
 
+static double point_size(const struct chart *chart, int type) {
+    enum { FILLED_SQUARE = 5, FILLED_CIRCLE = 7 }; /* these look larger than the other symbols */
+    double size = 1;
+    if (type == FILLED_SQUARE) {
+        size = 0.8;
+    } else if (type == FILLED_CIRCLE) {
+        size = 0.86;
+    }
+
+    if (chart->curves.count > CHART_CURVES_FEW) {
+        size *= 0.75;
+    } else if (chart->overlay != NULL) {
+        size *= 1.1;
+    }
+    if (chart->is_in_row) {
+        size *= CHART_ROW_SYMBOL_SCALE;
+    }
+    return size;
+}
+
 static void add_point_style(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
-    size_t repeat = curve->look.repeat / (chart->form == CHART_LINES ? chart->metrics.count : 1);
-    bool is_as_in_key = chart->overlay != NULL && chart->curves.count == 1;
-    int type = point_types[is_as_in_key ? 0 : ((size_t)curve->look.hue + 3 * repeat) % POINT_TYPES];
-    text_add(out, " pointtype %d pointsize %.2f linewidth 1.8 linecolor rgb '%s'", type,
-             (type == 5   ? 0.8
-              : type == 7 ? 0.86
-                          : 1) *
-                 (chart->curves.count > CHART_CURVES_FEW ? 0.75
-                  : chart->overlay != NULL               ? 1.1
-                                                         : 1),
+    int type = point_types[curve->symbol];
+    text_add(out, " pointtype %d pointsize %.2f linewidth 1.8 linecolor rgb '%s'", type, point_size(chart, type),
              point_colour(chart, curve));
 }
 
@@ -179,7 +189,7 @@ static void add_curve(const struct chart *chart, const struct chart_curve *curve
     } else if (chart->form == CHART_DOTS) { /* a level line through the predicted value */
         text_add(out, ":(%g) with xerrorbars pointtype -1", 0.3 * chart_bar_width(chart));
         chart_add_line_style(chart, curve, out);
-    } else if (chart->form == CHART_BARS && chart->x_column == 0 && chart->curves.count == 1) {
+    } else if (chart_has_algorithm_bars(chart)) {
         add_coloured_bars(chart, out);
     } else {
         text_add(out, ":(%g) with boxes", chart_bar_width(chart));

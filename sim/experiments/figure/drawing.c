@@ -33,11 +33,12 @@ static bool has_column(const struct figure *figure, const struct cells *data, co
     return false;
 }
 
-/* The charts of a figure, from top to bottom. */
+/* The charts of a figure, from top to bottom or from left to right. */
 struct panels {
     struct chart charts[FIGURE_UNITS_MOST];
     size_t count;
-    struct text unmeasured; /* the metrics that a measured figure leaves out */
+    struct cells row_data;  /* the data with the smaller font of charts that stand side by side */
+    struct text unmeasured; /* the metrics that a measured or standard figure leaves out */
 };
 
 /* Adds the metric to the chart that has its unit. */
@@ -161,27 +162,10 @@ static void add_x_axes(struct panels *panels, struct drawing_room room, struct t
     }
 }
 
-static void add_chart(struct chart *chart, bool is_first, struct text *out) {
-    const struct canvas *canvas = &chart->data->canvas;
-    if (chart_names_width(chart) > 0) {
-        chart_add_names(chart, out);
-    } else {
-        chart_add_legend(chart, out);
-    }
-    if (is_first) {
-        chart_add_note(chart, out);
-    }
-    text_add(out, "set lmargin at screen %.4f\nset rmargin at screen %.4f\n", chart->graph.left / canvas->width,
-             chart->graph.right / canvas->width);
-    text_add(out, "set bmargin at screen %.4f\nset tmargin at screen %.4f\n", chart->graph.bottom / canvas->height,
-             chart->graph.top / canvas->height);
-    chart_add_plot(chart, out);
-}
-
 /* The height of a graph decides its margins, and the width decides the height of its x axis. A first pass with
  * estimated margins therefore finds the heights. */
-static void add_panels(struct panels *panels, struct drawing_room room, struct text *out) {
-    struct text draft[FIGURE_UNITS_MOST] = {0}, axes[FIGURE_UNITS_MOST] = {0};
+static void add_stack(struct panels *panels, struct drawing_room room, struct text *commands) {
+    struct text draft[FIGURE_UNITS_MOST] = {0};
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
         chart->graph.left = 5 * chart->data->canvas.font;
         chart->graph.right = chart->data->canvas.width - 1.5 * chart->data->canvas.font;
@@ -190,30 +174,81 @@ static void add_panels(struct panels *panels, struct drawing_room room, struct t
     add_y_axes(panels, draft);
     add_x_axes(panels, room, draft);
     chart_make_room_for_note(&panels->charts[0]);
-    add_y_axes(panels, axes);
-    add_x_axes(panels, room, axes);
+    add_y_axes(panels, commands);
+    add_x_axes(panels, room, commands);
+
+    for (size_t i = 0; i < panels->count; i++) {
+        if (chart_names_width(&panels->charts[i]) > 0) {
+            chart_add_names(&panels->charts[i], &commands[i]);
+        } else {
+            chart_add_legend(&panels->charts[i], &commands[i]);
+        }
+        text_free(&draft[i]);
+    }
+    chart_add_note(&panels->charts[0], &commands[0]);
+}
+
+static void add_margins(const struct chart *chart, struct text *out) {
+    const struct canvas *canvas = &chart->data->canvas;
+    text_add(out, "set lmargin at screen %.4f\nset rmargin at screen %.4f\n", chart->graph.left / canvas->width,
+             chart->graph.right / canvas->width);
+    text_add(out, "set bmargin at screen %.4f\nset tmargin at screen %.4f\n", chart->graph.bottom / canvas->height,
+             chart->graph.top / canvas->height);
+}
+
+static void add_panels(struct panels *panels, struct drawing_room room, struct text *out) {
+    struct text commands[FIGURE_UNITS_MOST] = {0};
+    if (panels->charts[0].is_in_row) {
+        chart_add_row(panels->charts, panels->count, room, commands);
+    } else {
+        add_stack(panels, room, commands);
+    }
+
     text_add(out, "unset key\nset errorbars %g\n", panels->charts[0].overlay != NULL ? 0 : 0.6);
     text_add(out, "set pointintervalbox 0.001\n"); /* gnuplot erases a disc of this size behind each error bar */
     text_add(out, "set grid layerdefault ytics linetype 1 linewidth 1.3 linecolor rgb '#e4e2dc'\n%s",
              panels->count > 1 ? "set multiplot\n" : "");
     for (size_t i = 0; i < panels->count; i++) {
-        text_add(out, "%s%s", i > 0 ? "unset label\nunset arrow\nunset object\nunset logscale\n" : "", axes[i].bytes);
-        add_chart(&panels->charts[i], i == 0, out);
-        text_free(&draft[i]);
-        text_free(&axes[i]);
+        text_add(out, "%s%s", i > 0 ? "unset label\nunset arrow\nunset object\nunset logscale\n" : "",
+                 commands[i].bytes);
+        add_margins(&panels->charts[i], out);
+        chart_add_plot(&panels->charts[i], out);
+        text_free(&commands[i]);
     }
     text_add(out, "%s", panels->count > 1 ? "unset multiplot\n" : "");
 }
 
+/* Charts can share a legend if they have the same curves. A note and the curves' limits need a wide chart. */
+static bool fit_in_row(const struct panels *panels, const struct figure *figure, const struct canvas *canvas) {
+    if (panels->count < 2 || figure->source != FIGURE_SUMMARY || figure->note != NULL || figure->limits) {
+        return false;
+    }
+    for (size_t i = 0; i < panels->count; i++) {
+        if (panels->charts[i].metrics.count > 1) {
+            return false;
+        }
+    }
+    return canvas->width > canvas->height;
+}
+
 static void panels_draw(struct panels *panels, const struct figure *figure, const struct cells *data,
                         struct text *script) {
+    if (fit_in_row(panels, figure, &data->canvas)) {
+        panels->row_data = *data;
+        panels->row_data.canvas.font *= CHART_ROW_SCALE;
+        for (size_t i = 0; i < panels->count; i++) {
+            panels->charts[i].data = &panels->row_data;
+            panels->charts[i].is_in_row = true;
+        }
+    }
+
     bool has_points = false;
     for (struct chart *chart = panels->charts; chart < panels->charts + panels->count; chart++) {
         chart_read(chart);
         chart_choose_ranges(chart);
         if (chart->overlay != NULL) {
             chart_shift_measured(chart);
-        } else {
+        } else if (!chart->is_in_row) {
             chart_merge(chart);
         }
         has_points |= chart->has_points;
@@ -239,9 +274,10 @@ static bool charts_script(const struct figure *figure, const struct cells *data,
     bool good = true;
     for (char *rest = metrics; good && rest != NULL;) {
         const char *metric = strsep(&rest, " ");
+        bool lacks_column = figure->is_standard && cells_column(data, metric) == data->width;
         if (data->overlay != NULL && figure->source == FIGURE_HISTOGRAMS && strcmp(figure->x, "wait") == 0) {
             text_add(&panels.unmeasured, "the distribution of waits");
-        } else if (data->overlay != NULL && cells_are_empty(data, metric)) {
+        } else if (lacks_column || (data->overlay != NULL && cells_are_empty(data, metric))) {
             text_add(&panels.unmeasured, "%s%s", panels.unmeasured.length > 0 ? ", " : "", metric);
         } else {
             good = has_column(figure, data, metric, error) && panels_add(&panels, figure, data, metric, error);

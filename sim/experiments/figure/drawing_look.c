@@ -88,7 +88,7 @@ struct drawing_look *drawing_looks(const struct figure *figure, const struct cel
             while (twin < i && !(by_algorithm && has_look[twin] && strcmp(cells_at(data, rows[twin], 0), name) == 0)) {
                 twin++;
             }
-            bool may_share = round == ALGORITHMS && figure->kind != FIGURE_MAP;
+            bool may_share = round == ALGORITHMS && figure->kind != FIGURE_MAP && !figure->is_standard;
             bool has_own = ops != NULL && (may_share || uses[look_of(ops).hue] == 0);
             if (!has_look[i] && (twin < i || has_own || round == OTHERS)) {
                 looks[i].hue = twin < i ? looks[twin].hue : has_own ? look_of(ops).hue : least_used(uses, first_free);

@@ -154,8 +154,17 @@ bool timeline_draw(const char *folder, const struct picture_style *style, const 
     bool good = true;
     for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
         if ((formats >> i & 1) != 0) {
-            good = picture_draw(PICTURE_GNUPLOT, folder, "timeline", picture_formats[i], again, list) && good;
-            good = picture_draw(PICTURE_DOT, folder, "waits", picture_formats[i], again, list) && good;
+            struct picture_job job = {.program = PICTURE_GNUPLOT,
+                                      .folder = folder,
+                                      .name = "timeline",
+                                      .format = picture_formats[i],
+                                      .again = again,
+                                      .list = list};
+            good = picture_draw(&job) && good;
+
+            job.program = PICTURE_DOT;
+            job.name = "waits";
+            good = picture_draw(&job) && good;
         }
     }
     return good;

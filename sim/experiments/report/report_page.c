@@ -15,6 +15,7 @@
 #include "sim/experiments/report/report_waits.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/system/outfile.h"
+#include "sim/system/seal.h"
 
 enum { FIRST_CONFIG = 2 }; /* the configs follow the words `ccsim run` */
 
@@ -103,14 +104,39 @@ static void add_image(const char *title, const char *svg, struct text *out) {
     text_add(out, "\"></figure>\n");
 }
 
+/* Draws the figures again if a picture is missing. Only the config's own figures must succeed. */
+static enum lab_exit draw_missing(const char *folder, const struct manifest_figures *manifest) {
+    bool lacks_any = false;
+    bool lacks_own = false;
+    for (size_t i = 0; i < manifest->count; i++) {
+        struct text name = {0};
+        text_add(&name, "%s.svg", manifest->figures[i].name);
+        if (!manifest->figures[i].is_crowded && !outfile_exists(folder, name.bytes)) {
+            lacks_any = true;
+            lacks_own |= !manifest->figures[i].is_standard;
+        }
+        text_free(&name);
+    }
+    if (!lacks_any) {
+        return LAB_DONE;
+    }
+    enum lab_exit end = plot_draw(&(struct plot_request){.folder = folder});
+    return lacks_own ? end : LAB_DONE;
+}
+
 static enum lab_exit add_figure(const char *folder, const struct figure *figure, struct text *out) {
     struct text path = {0};
     text_add(&path, "%s/%s.svg", folder, figure->name);
-    enum lab_exit end = access(path.bytes, F_OK) == 0 ? LAB_DONE : plot_draw(&(struct plot_request){.folder = folder});
-    char *svg = end == LAB_DONE ? outfile_load(path.bytes) : NULL;
+    if (figure->is_standard && !seal_is_intact(path.bytes)) { /* it was not drawn, or the file is the user's */
+        text_free(&path);
+        return LAB_DONE;
+    }
+
+    enum lab_exit end = LAB_DONE;
+    char *svg = outfile_load(path.bytes);
     if (svg != NULL) {
         add_image(figure->title, svg, out);
-    } else if (end == LAB_DONE) {
+    } else {
         end = LAB_INCOMPLETE;
         fprintf(stderr, "ccsim: %s: %s\n", path.bytes, strerror(errno));
     }
@@ -298,6 +324,7 @@ enum lab_exit report_page_add(const char *path, struct text *out) {
         if (folder.manifest.count > 0) {
             add_caveats(&folder, out);
         }
+        end = draw_missing(path, &folder.manifest);
     }
     for (size_t i = 0; end == LAB_DONE && i < folder.manifest.count; i++) {
         text_add(out, "%s", i == 0 ? "<h2>Figures</h2>\n" : "");

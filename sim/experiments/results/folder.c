@@ -84,8 +84,22 @@ static void folder_close(struct folder *folder) {
     text_free(&folder->moved);
 }
 
+static bool is_standard(const json_t *figure) { return json_is_true(json_object_get(figure, "standard")); }
+
+static bool is_of_standard_figure(const json_t *manifest, const char *file) {
+    const json_t *figures = json_object_get(manifest, "figures");
+    for (size_t i = 0; i < json_array_size(figures); i++) {
+        const json_t *figure = json_array_get(figures, i);
+        const char *name = string_of(json_object_get(figure, "name"));
+        if (strncmp(file, name, strlen(name)) == 0 && file[strlen(name)] == '.') {
+            return is_standard(figure);
+        }
+    }
+    return false;
+}
+
 /* Whether the new results may use this file name. An edited script or table is no obstacle: the script is kept, and the
- * table is set aside. */
+ * table is set aside. A standard figure is left out if its name is taken. */
 static bool may_write(struct folder *folder, const char *file) {
     const char *path = path_of(folder, file);
     if (has_ending(file, ".gp")) {
@@ -97,7 +111,7 @@ static bool may_write(struct folder *folder, const char *file) {
     if (has_ending(file, ".json")) {
         return ownership_allows(path, OWNERSHIP_MANIFEST, folder->error);
     }
-    return picture_allows(folder->name, file, folder->error);
+    return is_of_standard_figure(folder->next, file) || picture_allows(folder->name, file, folder->error);
 }
 
 bool folder_accepts(const char *name, const char *manifest, struct text *error) {
@@ -173,36 +187,58 @@ static void clear_tables(struct folder *folder, bool keep_all) {
 }
 
 /* A sealed picture that will be drawn again is deleted, so that it does not remain if drawing fails. */
+static void clear_picture(struct folder *folder, const json_t *figure, const char *file, bool keep_all) {
+    bool is_sealed = seal_is_intact(path_of(folder, file));
+    if (!is_sealed && is_standard(figure)) {
+        return; /* the user's own file */
+    }
+    bool keep = keep_all || !is_sealed || !will_be_written(folder, file);
+    clear_file(folder, file, keep ? ACTION_SET_ASIDE : ACTION_DELETE);
+}
+
+static void clear_figure(struct folder *folder, const json_t *figure, bool keep_all) {
+    const char *name = string_of(json_object_get(figure, "name"));
+    struct text file = {0};
+    for (int format = 0; format < PICTURE_FORMATS; format++) {
+        text_clear(&file);
+        text_add(&file, "%s.%s", name, picture_formats[format]);
+        clear_picture(folder, figure, text_string(&file), keep_all);
+    }
+
+    text_clear(&file);
+    text_add(&file, "%s.gp", name);
+    if (keep_all || !picture_is_edited(path_of(folder, text_string(&file)))) {
+        clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
+    }
+
+    text_clear(&file);
+    text_add(&file, PICTURE_DATA_NAME, name);
+    clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
+    for (int table = 0; table < 2 && is_measured(folder->previous); table++) {
+        text_clear(&file);
+        text_add(&file, PICTURE_TABLE_NAME, name, table == 0 ? PICTURE_PREDICTION : PICTURE_RANGES);
+        clear_file(folder, text_string(&file), ACTION_SET_ASIDE);
+    }
+    text_free(&file);
+}
+
 static void clear_figures(struct folder *folder, bool keep_all) {
     const json_t *figures = json_object_get(folder->previous, "figures");
-    struct text file = {0};
     for (size_t i = 0; i < json_array_size(figures); i++) {
-        const char *name = string_of(json_object_get(json_array_get(figures, i), "name"));
-        for (int format = 0; format < PICTURE_FORMATS; format++) {
-            text_clear(&file);
-            text_add(&file, "%s.%s", name, picture_formats[format]);
-            bool keep = keep_all || !will_be_written(folder, text_string(&file)) ||
-                        !seal_is_intact(path_of(folder, text_string(&file)));
-            clear_file(folder, text_string(&file), keep ? ACTION_SET_ASIDE : ACTION_DELETE);
-        }
-        text_clear(&file);
-        text_add(&file, "%s.gp", name);
-        if (keep_all || !picture_is_edited(path_of(folder, text_string(&file)))) {
-            clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
-        }
-        text_clear(&file);
-        text_add(&file, PICTURE_DATA_NAME, name);
-        clear_file(folder, text_string(&file), keep_all ? ACTION_SET_ASIDE : ACTION_DELETE);
-        for (int table = 0; table < 2 && is_measured(folder->previous); table++) {
-            text_clear(&file);
-            text_add(&file, PICTURE_TABLE_NAME, name, table == 0 ? PICTURE_PREDICTION : PICTURE_RANGES);
-            clear_file(folder, text_string(&file), ACTION_SET_ASIDE);
+        clear_figure(folder, json_array_get(figures, i), keep_all);
+    }
+
+    /* `ccsim plot` also draws the standard figures that the manifest of an earlier release does not list. */
+    figures = json_object_get(folder->next, "figures");
+    for (size_t i = 0; i < json_array_size(figures); i++) {
+        if (is_standard(json_array_get(figures, i))) {
+            clear_figure(folder, json_array_get(figures, i), keep_all);
         }
     }
+
     if (ownership_holds(path_of(folder, REPORT_PAGE_NAME), OWNERSHIP_PAGE)) {
         clear_file(folder, REPORT_PAGE_NAME, ACTION_SET_ASIDE);
     }
-    text_free(&file);
 }
 
 /* The path of the first config: the word after `ccsim run` in the manifest's command, without the shell's quotes. */

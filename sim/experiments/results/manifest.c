@@ -80,6 +80,8 @@ static json_t *figures_of(const struct manifest *manifest) {
         put(object, "log_y", json_boolean(figure->log_y));
         put(object, "x_label", labelled(figure->x, figure->x_label, manifest->workload));
         put(object, "y_label", labelled(figure->y, figure->y_label, manifest->workload));
+        put(object, "crowded", json_boolean(figure->is_crowded));
+        put(object, "standard", json_boolean(figure->is_standard));
         json_array_append_new(figures, object);
     }
     return figures;
@@ -100,6 +102,9 @@ static json_t *files_of(const struct manifest *manifest) {
         json_array_append_new(files, json_string("compare.csv"));
     }
     for (size_t i = 0; manifest->figure_formats != 0 && i < facts->figure_count; i++) {
+        if (facts->figures[i].is_crowded) {
+            continue;
+        }
         struct text name = {0};
         text_add(&name, "%s.gp", facts->figures[i].name);
         json_array_append_new(files, jsonout_string(text_string(&name)));
@@ -304,6 +309,8 @@ static bool figure_read(const json_t *object, struct figure *figure) {
                               .lowest = json_is_true(json_object_get(object, "lowest")),
                               .log_x = json_is_true(json_object_get(object, "log_x")),
                               .log_y = json_is_true(json_object_get(object, "log_y")),
+                              .is_crowded = json_is_true(json_object_get(object, "crowded")),
+                              .is_standard = json_is_true(json_object_get(object, "standard")),
                               .x_label = words_of(object, "x_label"),
                               .y_label = words_of(object, "y_label")};
     figure->kind = figure->value != NULL ? FIGURE_MAP : kind_of(object);

@@ -412,7 +412,7 @@ enum lab_exit lab_draw(const struct lab *lab, enum lab_exit end) {
     bool lists = !lab->request->quiet && lab->request->table.format == EXPORT_NONE && lab->request->summary == NULL;
     enum lab_exit drawn = plot_draw(
         &(struct plot_request){.folder = lab->folder, .style = lab->request->style, .list = lists ? stdout : NULL});
-    if (lab->facts->has_default_figures && lab->request->style.formats == 0) {
+    if (!lab->facts->has_own_figures && lab->request->style.formats == 0) {
         return end; /* the user asked for no figure, so the run does not need gnuplot */
     }
     return drawn == LAB_INCOMPLETE || (drawn != LAB_DONE && end == LAB_DONE) ? drawn : end;

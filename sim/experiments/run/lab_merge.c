@@ -21,14 +21,14 @@ static struct experiment *load(const struct journal_header *header) {
 }
 
 /* Returns the digest of the header's config, or 0 if it cannot be loaded. The config is loaded and printed again
- * first, because another version may have listed a different set of default options. */
+ * first, because another version may have listed a different set of default options and figures. */
 static uint64_t sweep_of(const struct journal_header *header) {
     struct experiment *experiment = load(header);
     if (experiment == NULL) {
         return 0;
     }
     struct text config = {0};
-    experiment_echo(experiment, &config);
+    experiment_echo_runs(experiment, &config);
     uint64_t sweep = text_digest(0, text_string(&config));
     text_free(&config);
     experiment_free(experiment);

@@ -133,7 +133,7 @@ static void state_facts(struct experiment *sweep, bool is_live) {
         .axes = sweep->axes.count - 1,
         .figures = sweep->figures.items,
         .figure_count = sweep->figures.count,
-        .has_default_figures = sweep->has_default_figures,
+        .has_own_figures = sweep->has_own_figures,
     };
 }
 

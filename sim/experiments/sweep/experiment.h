@@ -43,7 +43,7 @@ struct experiment_facts {
     size_t axes;      /* number of swept keys, not counting the algorithm and the workload */
     const struct figure *figures;
     size_t figure_count;
-    bool has_default_figures; /* the config asks for none */
+    bool has_own_figures; /* some figure is not a standard figure */
 };
 
 /* A flag as the user typed it, for messages. */
@@ -127,6 +127,8 @@ uint64_t experiment_run_key(const struct experiment *experiment, size_t number, 
 
 /* The effective configuration as INI, every option with its value: for the manifest and --dry-run. */
 void experiment_echo(const struct experiment *experiment, struct text *out);
+/* Like experiment_echo without the figures, on which no run depends. */
+void experiment_echo_runs(const struct experiment *experiment, struct text *out);
 
 /* Adds the arguments that select only this point in a replay command: ` --only a=b --only c=d`. */
 void experiment_select(const struct experiment *experiment, size_t number, struct text *out);

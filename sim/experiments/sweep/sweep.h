@@ -28,6 +28,7 @@ struct sweep_section {
     enum area area;
     char *header;
     struct place place;
+    bool is_standard_figure;
 };
 
 struct variant {
@@ -134,7 +135,7 @@ struct experiment {
         struct figure *items;
         size_t count, capacity;
     } figures;
-    bool has_default_figures;
+    bool has_own_figures;
     VECTOR(double) work; /* the rate of work of each point, or empty if it is unknown */
     char *title, *stem, *description;
     struct experiment_facts facts;
@@ -309,11 +310,9 @@ bool sweep_compares(const struct experiment *sweep);
 
 void sweep_make_figures(struct experiment *sweep);
 
-/* --- sweep_default_figure.c --- */
+/* --- sweep_standard_figure.c --- */
 
-/* Adds the sections, if the experiment needs them. The workload must be known. */
-void sweep_add_default_figures(struct experiment *sweep);
-/* Gives these sections the x axis that --set has not given them. The axes must be made. */
-void sweep_complete_default_figures(struct experiment *sweep);
+/* Adds the sections of the standard figures, so that --set can change them. The files must be read. */
+void sweep_add_standard_figures(struct experiment *sweep);
 
 #endif

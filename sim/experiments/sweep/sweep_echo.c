@@ -265,7 +265,7 @@ static void add_figures(const struct experiment *sweep, struct text *out) {
         for (size_t k = 0; section->area == AREA_FIGURE && k < sweep->figures.count; k++) {
             const char *name;
             catalog_area(section->header, &name);
-            if (strcmp(sweep->figures.items[k].name, name) == 0) {
+            if (strcmp(sweep->figures.items[k].name, name) == 0 && has_settings(sweep, section->header)) {
                 add_header(section->header, out);
                 add_given(sweep, section->header, out);
             }
@@ -311,7 +311,7 @@ static void add_sites(const struct experiment *sweep, struct text *out) {
     }
 }
 
-void experiment_echo(const struct experiment *experiment, struct text *out) {
+static void add_config(const struct experiment *experiment, bool with_figures, struct text *out) {
     static const enum area areas[] = {AREA_SYSTEM, AREA_COST, AREA_RESTART};
     struct text echo = {0};
     add_experiment(experiment, &echo);
@@ -326,8 +326,14 @@ void experiment_echo(const struct experiment *experiment, struct text *out) {
     add_algorithms(experiment, &echo);
     add_variants(experiment, &echo);
     add_sweep(experiment, &echo);
-    add_figures(experiment, &echo);
+    if (with_figures) {
+        add_figures(experiment, &echo);
+    }
     sweep_sql_echo(experiment, &echo);
     text_add(out, "%s", text_string(&echo));
     text_free(&echo);
 }
+
+void experiment_echo(const struct experiment *experiment, struct text *out) { add_config(experiment, true, out); }
+
+void experiment_echo_runs(const struct experiment *experiment, struct text *out) { add_config(experiment, false, out); }

@@ -1,4 +1,6 @@
 /* sweep_figure.c - validates the [figure NAME] sections and builds the figures' descriptions. */
+#include "sim/experiments/sweep/sweep_figure.h"
+
 #include <fnmatch.h>
 #include <math.h>
 #include <stdio.h>
@@ -8,8 +10,7 @@
 #include "sim/experiments/config/finding.h"
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
-#include "sim/experiments/stats/metrics.h"
-#include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/stats/metric_name.h"
 
 enum { SUGGESTION_BYTES = 160 };
 
@@ -65,6 +66,26 @@ static bool is_column(const struct experiment *sweep, const struct column_kind *
     return is_one;
 }
 
+/* Returns the metric of this kind for which a short name such as `p99` stands. Returns any other name unchanged. */
+static const char *full_name(const struct experiment *sweep, const struct column_kind *kind, const char *name) {
+    if (is_column(sweep, kind, name)) {
+        return name;
+    }
+    /* A figure shows the wait of the table. In an objective, `wait` is the wait of the committed transactions. */
+    if (strcmp(name, "wait") == 0 && kind->metrics) {
+        return "wait_per_commit_ms";
+    }
+
+    struct metric_name parsed;
+    struct text unused = {0};
+    bool is_metric = metric_name_parse(name, &parsed, &unused) && parsed.type[0] == '\0';
+    text_free(&unused);
+    if (is_metric && is_column(sweep, kind, metric_at(parsed.metric)->name)) {
+        return metric_at(parsed.metric)->name;
+    }
+    return name;
+}
+
 static void refuse_column(struct experiment *sweep, const struct setting *setting, const char *key, const char *name,
                           const struct column_kind *kind) {
     struct catalog_names names = {0};
@@ -82,7 +103,7 @@ static void refuse_column(struct experiment *sweep, const struct setting *settin
 static void check_column(struct experiment *sweep, const char *section, const char *key,
                          const struct column_kind *kind) {
     const struct setting *setting = sweep_find(sweep, section, key);
-    if (setting != NULL && !is_column(sweep, kind, setting->value)) {
+    if (setting != NULL && !is_column(sweep, kind, full_name(sweep, kind, setting->value))) {
         refuse_column(sweep, setting, key, setting->value, kind);
     }
 }
@@ -106,9 +127,10 @@ static void metrics_find(struct experiment *sweep, const struct setting *setting
         refuse_column(sweep, setting, "y", setting->value, kind);
     }
     for (; word != NULL; word = strtok_r(NULL, " \t\n,", &rest)) {
+        const char *pattern = full_name(sweep, kind, word);
         bool matches = false;
         for (size_t i = 0; i < known.count; i++) {
-            if (fnmatch(word, known.items[i], 0) == 0) {
+            if (fnmatch(pattern, known.items[i], 0) == 0) {
                 add_once(found, known.items[i]);
                 matches = true;
             }
@@ -152,10 +174,11 @@ static char *text_or_null(const char *text) { return text[0] != '\0' ? mem_strin
 /* Returns a copy of the column's name, with an alias resolved. Returns NULL for an empty name. */
 static char *column_name(const struct experiment *sweep, const char *name) {
     const struct axis *axis = sweep_find_axis(sweep, name);
-    return text_or_null(axis != NULL ? axis->key : name);
+    return text_or_null(axis != NULL ? axis->key : full_name(sweep, &abscissae[FIGURE_SUMMARY], name));
 }
 
-static void fill(const struct experiment *sweep, const char *section, struct figure_settings *settings) {
+struct figure_settings *sweep_figure_settings(const struct experiment *sweep, const char *section) {
+    struct figure_settings *settings = mem_new(1, sizeof *settings);
     options_default(&figure_options, settings);
     for (size_t i = 0; i < figure_options.count; i++) {
         const struct setting *setting = sweep_find(sweep, section, figure_options.options[i].name);
@@ -165,11 +188,11 @@ static void fill(const struct experiment *sweep, const char *section, struct fig
         }
         text_free(&error);
     }
+    return settings;
 }
 
-/* Sets `value` to `otherwise` if it is empty. */
-static void complete(char *value, const char *otherwise) {
-    if (value[0] == '\0') {
+void sweep_figure_default(char *value, const char *otherwise) {
+    if (value[0] == '\0' && otherwise != NULL) {
         snprintf(value, OPTION_TEXT_SIZE, "%s", otherwise);
     }
 }
@@ -177,13 +200,14 @@ static void complete(char *value, const char *otherwise) {
 static void complete_all(struct figure_settings *settings) {
     bool of_wait = strcmp(settings->x, "wait") == 0;
     if (settings->source == FIGURE_SERIES) {
-        complete(settings->x, "time_s");
-        complete(settings->x_label, "time (s)");
+        sweep_figure_default(settings->x, "time_s");
+        sweep_figure_default(settings->x_label, "time (s)");
     } else if (settings->source == FIGURE_HISTOGRAMS) {
-        complete(settings->x, "response");
-        complete(settings->y, "share_below");
-        complete(settings->x_label, of_wait ? "time blocked by concurrency control (ms)" : "response time (ms)");
-        complete(settings->y_label, "cumulative share of transactions");
+        sweep_figure_default(settings->x, "response");
+        sweep_figure_default(settings->y, "share_below");
+        sweep_figure_default(settings->x_label,
+                             of_wait ? "time blocked by concurrency control (ms)" : "response time (ms)");
+        sweep_figure_default(settings->y_label, "cumulative share of transactions");
     }
 }
 
@@ -297,6 +321,26 @@ static void check_named(struct experiment *sweep, struct place place, const char
     catalog_names_free(&known);
 }
 
+static void check_names(struct experiment *sweep, const char *section, const char *names) {
+    const struct setting *setting = sweep_find(sweep, section, "names");
+    if (setting == NULL || names[0] == '\0') {
+        return;
+    }
+
+    char *entries = mem_string(names);
+    for (char *rest = entries; rest != NULL;) {
+        char *name = strsep(&rest, "|");
+        char *key = strsep(&name, ":");
+        if (name == NULL || name[strspn(name, " \t\n")] == '\0') {
+            mistakes_add(&sweep->mistakes, setting->place,
+                         "names: each entry needs a colon and a name, as in `2pl: Locks | occ: No locks`");
+            break;
+        }
+        check_named(sweep, setting->place, value_named(sweep, text_trim(key)));
+    }
+    mem_free(entries);
+}
+
 static void add_words(struct experiment *sweep, const char *section, const struct figure_settings *settings,
                       struct figure *figure) {
     figure->only = text_or_null(settings->only);
@@ -306,8 +350,8 @@ static void add_words(struct experiment *sweep, const char *section, const struc
     figure->caption = sentence_of(sweep, section, "caption", settings->caption);
     figure->note_at = settings->note_at[0] != '\0' ? title_of(sweep, settings->note_at) : NULL;
     figure->limits = settings->limits;
-    if (settings->limits &&
-        (settings->kind != FIGURE_CURVES || settings->source != FIGURE_SUMMARY || metric_find(settings->x) != NULL)) {
+    bool is_over_metric = figure->x != NULL && metric_find(figure->x) != NULL;
+    if (settings->limits && (settings->kind != FIGURE_CURVES || settings->source != FIGURE_SUMMARY || is_over_metric)) {
         mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "limits")->place,
                      "limits: needs kind = curves, source = summary, and an axis of the sweep as x");
     }
@@ -316,19 +360,7 @@ static void add_words(struct experiment *sweep, const char *section, const struc
     for (size_t i = 0; i < figure->variant_count; i++) {
         figure->variants[i] = (struct figure_variant){sweep->variants.items[i].name, sweep->variants.items[i].ops};
     }
-    for (const char *entry = figure->names; entry != NULL; entry = strchr(entry + 1, '|')) {
-        const char *start = entry + (*entry == '|');
-        const char *colon = start + strcspn(start, ":|");
-        if (*colon != ':' || strchr("|", colon[1 + strspn(colon + 1, " \t\n")]) != NULL) {
-            mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "names")->place,
-                         "names: each entry needs a colon and a name, as in `2pl: Locks | occ: No locks`");
-            break;
-        }
-        struct text key = {0};
-        text_add(&key, "%.*s ", (int)(colon - start), start);
-        check_named(sweep, sweep_find(sweep, section, "names")->place, value_named(sweep, text_trim(key.bytes)));
-        text_free(&key);
-    }
+    check_names(sweep, section, settings->names);
     if (figure->note != NULL && figure->kind == FIGURE_MAP) {
         mistakes_add(&sweep->mistakes, sweep_find(sweep, section, "note")->place,
                      "note: a map takes no note. Use caption");
@@ -347,7 +379,7 @@ static void add_figure(struct experiment *sweep, const char *section, const char
         .x = is_summary ? column_name(sweep, settings->x) : text_or_null(settings->x),
         .y = is_map ? column_name(sweep, settings->y) : metrics_of(sweep, section, settings),
         .group = column_name(sweep, settings->group),
-        .value = is_map ? mem_string(settings->value) : NULL,
+        .value = is_map ? mem_string(full_name(sweep, &value_of_map, settings->value)) : NULL,
         .lowest = is_map && settings->lowest,
         .log_x = settings->log == FIGURE_LOG_X || settings->log == FIGURE_LOG_XY,
         .log_y = settings->log == FIGURE_LOG_Y || settings->log == FIGURE_LOG_XY,
@@ -360,13 +392,6 @@ static void add_figure(struct experiment *sweep, const char *section, const char
     }
     add_words(sweep, section, settings, &figure);
     vector_push(&sweep->figures, figure);
-}
-
-/* Returns true if --set removed the figure's x axis by switching between terminals and arrival_rate. Such a figure
- * is skipped. */
-static bool lost_its_axis(const struct experiment *sweep, const char *section) {
-    const struct setting *x = sweep_find(sweep, section, "x");
-    return x != NULL && sweep->alternative != NULL && strcmp(x->value, sweep->alternative) == 0;
 }
 
 static void check_given(struct experiment *sweep, const struct sweep_section *section, const char *key, bool needs) {
@@ -385,9 +410,8 @@ static void check_source(struct experiment *sweep, const char *section, int sour
     }
 }
 
-static void make_figure(struct experiment *sweep, const struct sweep_section *section, const char *name) {
-    struct figure_settings *settings = mem_new(1, sizeof *settings);
-    fill(sweep, section->header, settings);
+struct figure *sweep_make_figure(struct experiment *sweep, const struct sweep_section *section,
+                                 struct figure_settings *settings) {
     bool is_map = settings->kind == FIGURE_MAP, is_curves = settings->kind == FIGURE_CURVES;
     if (!is_curves && settings->source != FIGURE_SUMMARY) {
         mistakes_add(&sweep->mistakes, section->place, "[%s]: a %s is drawn from the summary", section->header,
@@ -397,8 +421,10 @@ static void make_figure(struct experiment *sweep, const struct sweep_section *se
         mistakes_add(&sweep->mistakes, section->place, "[%s]: stacked bars need a linear y axis. Set log = none",
                      section->header);
     }
-    check_given(sweep, section, "x", settings->source == FIGURE_SUMMARY);
-    check_given(sweep, section, "y", settings->source != FIGURE_HISTOGRAMS);
+
+    bool has_default_axes = section->is_standard_figure && !is_map;
+    check_given(sweep, section, "x", !has_default_axes && settings->source == FIGURE_SUMMARY);
+    check_given(sweep, section, "y", !has_default_axes && settings->source != FIGURE_HISTOGRAMS);
     check_given(sweep, section, "group", is_map);
     check_given(sweep, section, "note_at", settings->note[0] != '\0' && !is_map);
     check_column(sweep, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
@@ -408,21 +434,32 @@ static void make_figure(struct experiment *sweep, const struct sweep_section *se
     check_column(sweep, section->header, "group", &an_axis);
     check_column(sweep, section->header, "value", &value_of_map);
     check_source(sweep, section->header, settings->source);
+
+    const char *name;
+    catalog_area(section->header, &name);
     complete_all(settings);
     add_figure(sweep, section->header, name, settings);
+    struct figure *figure = &sweep->figures.items[sweep->figures.count - 1];
+    figure->is_standard = section->is_standard_figure;
+    return figure;
+}
+
+static void make_own_figure(struct experiment *sweep, const struct sweep_section *section) {
+    sweep_update_axes(sweep, section->header);
+    if (sweep_names_lost_axis(sweep, section->header, "x") || sweep_names_lost_axis(sweep, section->header, "y")) {
+        return; /* a map needs both of its axes */
+    }
+    struct figure_settings *settings = sweep_figure_settings(sweep, section->header);
+    sweep_make_figure(sweep, section, settings);
     mem_free(settings);
 }
 
 void sweep_make_figures(struct experiment *sweep) {
-    if (sweep->has_default_figures && sweep->mistakes.count > 0) {
-        return; /* they would add mistakes about lines that the user never wrote */
-    }
-    sweep_complete_default_figures(sweep);
     for (size_t i = 0; i < sweep->sections.count; i++) {
         const struct sweep_section *section = &sweep->sections.items[i];
-        const char *name;
-        if (catalog_area(section->header, &name) == AREA_FIGURE && !lost_its_axis(sweep, section->header)) {
-            make_figure(sweep, section, name);
+        if (section->area == AREA_FIGURE && !section->is_standard_figure) {
+            make_own_figure(sweep, section);
         }
     }
+    sweep_make_standard_figures(sweep);
 }

@@ -384,9 +384,7 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
         add_section_if_used(sweep, request, "clients");
         add_section_if_used(sweep, request, "rates");
     }
-    if (request->text == NULL) { /* a stored config has them already */
-        sweep_add_default_figures(sweep);
-    }
+    sweep_add_standard_figures(sweep);
     sweep_take_sets(sweep, request, PASS_SQL_AND_ALGORITHMS);
     sweep_sql_read(sweep, request);
     sweep_take_sets(sweep, request, PASS_OTHERS);

@@ -136,8 +136,7 @@ bool picture_write_data(const char *folder, const char *name, const char *source
     return good;
 }
 
-/* Whether the file has content without an intact seal. */
-static bool is_unsealed(const char *path) {
+bool picture_is_unsealed(const char *path) {
     struct stat facts;
     return stat(path, &facts) == 0 && facts.st_size > 0 && !seal_is_intact(path);
 }
@@ -164,9 +163,10 @@ static bool has_origin(const char *folder, const char *file_name) {
 bool picture_allows(const char *folder, const char *file_name, struct text *error) {
     struct text path = {0};
     text_add(&path, "%s/%s", folder, file_name);
-    bool good = seal_is_intact(path.bytes) ||
-                (ownership_allows(path.bytes, OWNERSHIP_PICTURE, error) &&
-                 (!is_unsealed(path.bytes) || has_origin(folder, file_name) || ownership_refuse(path.bytes, error)));
+    bool good =
+        seal_is_intact(path.bytes) ||
+        (ownership_allows(path.bytes, OWNERSHIP_PICTURE, error) &&
+         (!picture_is_unsealed(path.bytes) || has_origin(folder, file_name) || ownership_refuse(path.bytes, error)));
     text_free(&path);
     return good;
 }
@@ -185,6 +185,32 @@ bool picture_may_draw(const char *folder, const char *name, unsigned formats) {
     text_free(&file_name);
     text_free(&error);
     return good;
+}
+
+/* A script of ccsim writes to the file that `picture` names, also after a user has edited it. */
+static bool is_foreign_script(const char *path) {
+    char *script = outfile_load(path);
+    bool is_foreign = script != NULL && strstr(script, "set output picture") == NULL;
+    mem_free(script);
+    return is_foreign;
+}
+
+bool picture_name_is_free(const char *folder, const char *name, unsigned formats) {
+    struct text path = {0};
+    text_add(&path, "%s/%s.gp", folder, name);
+    bool is_taken = is_foreign_script(path.bytes);
+    for (unsigned i = 0; !is_taken && i < PICTURE_FORMATS; i++) {
+        text_clear(&path);
+        text_add(&path, "%s/%s.%s", folder, name, picture_formats[i]);
+        is_taken = (formats >> i & 1) != 0 && picture_is_unsealed(path.bytes);
+    }
+
+    if (is_taken) {
+        fprintf(stderr, "ccsim: note: %s is your own file, and stays as it is. Rename it to get the figure `%s`.\n",
+                path.bytes, name);
+    }
+    text_free(&path);
+    return !is_taken;
 }
 
 /* Appends the digest line. Its wording must not change, or existing scripts would count as edited. */
@@ -336,7 +362,7 @@ static bool complete(const char *folder, const char *script_name, const char *fo
  * another ccsim has just moved the file. */
 static bool make_room(struct outfile *file) {
     struct text place = {0};
-    if (is_unsealed(file->path)) {
+    if (picture_is_unsealed(file->path)) {
         if (outfile_set_aside(file->path, &place)) {
             fprintf(stderr, "ccsim: %s may have been edited, and was moved to %s\n", file->path, text_string(&place));
         } else if (errno != ENOENT) {
@@ -372,32 +398,52 @@ static bool has_fonts(enum picture_program program, const char *folder, const ch
     return coverage != FONT_MISSING;
 }
 
-bool picture_draw(enum picture_program program, const char *folder, const char *name, const char *format,
-                  const char *again, FILE *list) {
-    if (!has_fonts(program, folder, name, format, again)) {
+/* Replaces `file` by a copy under the path `output`, which may be on another file system. */
+static bool move_to(struct outfile *file, const char *output) {
+    struct text content = {0};
+    if (!outfile_load_bytes(file->temporary, &content)) {
+        file->error = errno;
+        text_free(&content);
+        return false;
+    }
+    outfile_close(file);
+    bool good =
+        outfile_open_path(file, output) && outfile_write(file, content.bytes, content.length) && outfile_finish(file);
+    text_free(&content);
+    return good;
+}
+
+bool picture_draw(const struct picture_job *job) {
+    if (!has_fonts(job->program, job->folder, job->name, job->format, job->again)) {
         return false;
     }
     struct text script = {0}, file_name = {0};
     struct outfile file;
-    text_add(&script, "%s.%s", name, programs[program].ending);
-    text_add(&file_name, "%s.%s", name, format);
-    int status = outfile_open(&file, folder, text_string(&file_name))
-                     ? run(program, folder, text_string(&script), format, strrchr(file.temporary, '/') + 1)
-                     : -1;
-    bool good = status == 0 && is_whole(file.temporary, format) &&
-                complete(folder, text_string(&script), format, &file) && make_room(&file) && outfile_commit(&file);
-    if (good && list != NULL) {
-        fprintf(list, "%s\n", file.path);
+    text_add(&script, "%s.%s", job->name, programs[job->program].ending);
+    text_add(&file_name, "%s.%s", job->name, job->format);
+    int status =
+        outfile_open(&file, job->folder, text_string(&file_name))
+            ? run(job->program, job->folder, text_string(&script), job->format, strrchr(file.temporary, '/') + 1)
+            : -1;
+    bool good = status == 0 && is_whole(file.temporary, job->format) &&
+                complete(job->folder, text_string(&script), job->format, &file);
+    if (good && job->output != NULL) {
+        good = move_to(&file, job->output);
+    }
+    good = good && make_room(&file) && outfile_commit(&file);
+
+    if (good && job->list != NULL) {
+        fprintf(job->list, "%s\n", job->output != NULL ? job->output : file.path);
     } else if (status == STATUS_NOT_FOUND) {
         fprintf(stderr,
                 "ccsim: %s is not installed, so %s was not drawn. The CSV files are not affected. run, merge and "
                 "trace accept --no-plot. Install the program (Debian: apt-get install %s); then: %s\n",
-                programs[program].name, file.path, programs[program].package, again);
+                programs[job->program].name, file.path, programs[job->program].package, job->again);
     } else if (file.error != 0) {
-        fprintf(stderr, "ccsim: %s: %s; then: %s\n", file.path, strerror(file.error), again);
+        fprintf(stderr, "ccsim: %s: %s; then: %s\n", file.path, strerror(file.error), job->again);
     } else if (!good) {
-        fprintf(stderr, "ccsim: %s could not draw %s/%s; then: %s\n", programs[program].name, folder,
-                text_string(&script), again);
+        fprintf(stderr, "ccsim: %s could not draw %s/%s; then: %s\n", programs[job->program].name, job->folder,
+                text_string(&script), job->again);
     }
     outfile_close(&file);
     text_free(&script);

@@ -45,6 +45,11 @@ bool picture_write_data(const char *folder, const char *name, const char *source
 bool picture_allows(const char *folder, const char *file_name, struct text *error);
 /* Like picture_allows for each format, with the message on stderr. */
 bool picture_may_draw(const char *folder, const char *name, unsigned formats);
+/* Whether the script and the pictures of a figure would neither replace nor move a file of the user. Prints a note if
+ * they would. */
+bool picture_name_is_free(const char *folder, const char *name, unsigned formats);
+/* Whether the file has content without an intact seal, so that it may hold a user's work. */
+bool picture_is_unsealed(const char *path);
 
 /* Adds the first lines of a gnuplot script that reads the file `data`, which is SOURCE.csv or its copy, and draws NAME.svg. The gnuplot variable `picture`
  * can name another output file, whose extension selects the format. */
@@ -58,10 +63,16 @@ bool picture_write_script(const char *folder, const char *file_name, struct text
 /* Whether the script exists and no longer matches the digest in its last line. */
 bool picture_is_edited(const char *path);
 
-/* Draws NAME.format from NAME.gp or NAME.dot and prints its path on `list`, which may be NULL. On failure, prints a
- * message that suggests the command `again` and returns false. PNG and PDF fail if the installed fonts do not cover
- * the text. */
-bool picture_draw(enum picture_program program, const char *folder, const char *name, const char *format,
-                  const char *again, FILE *list);
+struct picture_job {
+    enum picture_program program;
+    const char *folder, *name, *format;
+    const char *output; /* the file to write; NULL: FOLDER/NAME.FORMAT */
+    const char *again;  /* the command that a message suggests after a failure */
+    FILE *list;         /* receives the path of the picture; may be NULL */
+};
+
+/* Draws a picture from NAME.gp or NAME.dot. Returns false after a message. PNG and PDF fail if the installed fonts do not
+ * cover the text. */
+bool picture_draw(const struct picture_job *job);
 
 #endif

@@ -1,0 +1,65 @@
+#include "sim/experiments/config/figure_x.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/experiments/csv/rows.h"
+
+enum { WIDE_RATIO = 16 /* the highest value, divided by the lowest */ };
+
+enum x_rank { RANK_FIXED, RANK_ALGORITHM, RANK_WORDS, RANK_NUMBERS, RANK_LOAD };
+
+void figure_x_add(struct figure_x *x, const char *cell) {
+    double value = rows_value(cell);
+    if (isnan(value)) {
+        x->has_words = true;
+    }
+    if (x->values == 0 || value < x->lowest) {
+        x->lowest = value;
+    }
+    if (x->values == 0 || value > x->highest) {
+        x->highest = value;
+    }
+    x->values++;
+}
+
+struct figure_x figure_x_of_column(const struct cells *data, size_t column) {
+    struct figure_x x = {.key = cells_at(data, 0, column)};
+    size_t *places = cells_number_values(data, &column, 1);
+    for (size_t row = 1; row < data->rows; row++) {
+        if (places[row] == x.values) {
+            figure_x_add(&x, cells_at(data, row, column));
+        }
+    }
+    mem_free(places);
+    return x;
+}
+
+static enum x_rank rank_of(const struct figure_x *x) {
+    if (x->values < 2) {
+        return RANK_FIXED;
+    }
+    if (strcmp(x->key, "algorithm") == 0) {
+        return RANK_ALGORITHM;
+    }
+    if (strcmp(x->key, "system.terminals") == 0 || strcmp(x->key, "system.arrival_rate") == 0) {
+        return RANK_LOAD;
+    }
+    return x->has_words ? RANK_WORDS : RANK_NUMBERS;
+}
+
+bool figure_x_is_preferred(const struct figure_x *x, const struct figure_x *other) {
+    return rank_of(x) != RANK_FIXED && rank_of(x) >= rank_of(other);
+}
+
+bool figure_x_is_wide(const struct figure_x *x) {
+    return !x->has_words && x->lowest > 0 && isfinite(x->highest) && x->highest >= WIDE_RATIO * x->lowest;
+}
+
+bool figure_x_fits_slide(const struct figure_x *x, size_t points) {
+    if (x->has_words && points > FIGURE_SLIDE_BARS_MAX) {
+        return false;
+    }
+    return points <= FIGURE_SLIDE_CURVES_MAX * x->values;
+}

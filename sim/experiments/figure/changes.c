@@ -1,0 +1,97 @@
+#include "sim/experiments/figure/changes.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "sim/experiments/config/short_key.h"
+#include "sim/experiments/figure/caption.h"
+#include "sim/experiments/results/manifest.h"
+
+void changes_read(struct changes *changes, const char *command) {
+    struct text word = {0};
+    for (const char *at = command; at != NULL && *at != '\0';) {
+        at = manifest_read_word(at, &word);
+        if (strcmp(text_string(&word), "--set") == 0) {
+            at = manifest_read_word(at, &word);
+            vector_push(&changes->sets, mem_string(text_string(&word)));
+        } else if (strcmp(text_string(&word), "--only") == 0) {
+            at = manifest_read_word(at, &word);
+            vector_push(&changes->onlys, mem_string(text_string(&word)));
+        } else if (strcmp(text_string(&word), "--seed") == 0) {
+            struct text set = {0};
+            at = manifest_read_word(at, &word);
+            text_add(&set, "experiment.seed=%s", text_string(&word));
+            vector_push(&changes->sets, set.bytes);
+        }
+    }
+    text_free(&word);
+}
+
+void changes_free(struct changes *changes) {
+    for (size_t i = 0; i < changes->sets.count; i++) {
+        mem_free(changes->sets.items[i]);
+    }
+    for (size_t i = 0; i < changes->onlys.count; i++) {
+        mem_free(changes->onlys.items[i]);
+    }
+    vector_free(&changes->sets);
+    vector_free(&changes->onlys);
+}
+
+/* Whether one of the sets from number `first` on has the key. `key` is KEY or KEY=VALUE. */
+static bool is_set_from(const struct changes *changes, size_t first, const char *key) {
+    size_t length = strcspn(key, "= ");
+    for (size_t i = first; i < changes->sets.count; i++) {
+        const char *set = changes->sets.items[i];
+        if (strcspn(set, "= ") == length && strncasecmp(set, key, length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool changes_set_figure_key(const struct changes *changes, const struct figure *figure, const char *key) {
+    struct text full = {0};
+    text_add(&full, "figure.%s.%s", figure->name, key);
+    bool found = is_set_from(changes, 0, text_string(&full));
+    text_free(&full);
+    return found;
+}
+
+bool changes_set_algorithms(const struct changes *changes) {
+    return is_set_from(changes, 0, "algorithm") || is_set_from(changes, 0, "experiment.algorithm");
+}
+
+bool changes_affect_runs(const struct changes *changes) {
+    for (size_t i = 0; i < changes->sets.count; i++) {
+        if (strncasecmp(changes->sets.items[i], "figure.", strlen("figure.")) != 0) {
+            return true;
+        }
+    }
+    return changes->onlys.count > 0;
+}
+
+static bool is_plotted(const struct figure *figure, const char *set) {
+    return short_key_names(set, figure->group) || short_key_names(set, figure->x) || short_key_names(set, figure->y);
+}
+
+void changes_add_line(const struct changes *changes, const struct figure *figure, struct text *out) {
+    if (changes_set_figure_key(changes, figure, "title")) {
+        return;
+    }
+
+    for (size_t i = 0; i < changes->sets.count; i++) {
+        const char *set = changes->sets.items[i];
+        if (!is_plotted(figure, set) && !is_set_from(changes, i + 1, set)) {
+            caption_add_change(set, out);
+        }
+    }
+
+    const char *before = out->length > 0 ? ". Only: " : "Only: ";
+    for (size_t i = 0; i < changes->onlys.count; i++) {
+        if (!is_plotted(figure, changes->onlys.items[i])) {
+            text_add(out, "%s%s", before, changes->onlys.items[i]);
+            before = "; ";
+        }
+    }
+}

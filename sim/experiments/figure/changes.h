@@ -1,0 +1,30 @@
+/* changes.h - what the command lines of `ccsim run` and `ccsim plot` changed in a config.
+ *
+ * The stored config holds only the resulting values, so the run's changes are read from the stored command. */
+#ifndef CCSIM_EXPERIMENTS_FIGURE_CHANGES_H
+#define CCSIM_EXPERIMENTS_FIGURE_CHANGES_H
+
+#include "sim/core/base/memory.h"
+#include "sim/core/base/text/text.h"
+#include "sim/experiments/config/figure.h"
+
+struct changes {
+    VECTOR(char *) sets;  /* KEY=VALUE; a later entry replaces an earlier one with the same key */
+    VECTOR(char *) onlys; /* the --only arguments that name a key */
+};
+
+/* Collects the --set, --seed and --only of a stored command, which may be NULL. */
+void changes_read(struct changes *changes, const char *command);
+void changes_free(struct changes *changes);
+
+/* Whether --set gave this key of the figure. */
+bool changes_set_figure_key(const struct changes *changes, const struct figure *figure, const char *key);
+bool changes_set_algorithms(const struct changes *changes);
+/* Whether anything but figures was changed. */
+bool changes_affect_runs(const struct changes *changes);
+
+/* Adds the line under a figure's title. It leaves out the keys that the figure plots. Adds nothing if the title itself
+ * comes from --set. */
+void changes_add_line(const struct changes *changes, const struct figure *figure, struct text *out);
+
+#endif

@@ -1,0 +1,182 @@
+/* chart_row.c - puts the charts of a figure side by side, under one legend.
+ *
+ * Each chart shows one metric of the same curves. Its column has a heading, a unit, the graph and the x axis. */
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/config/label.h"
+#include "sim/experiments/figure/chart.h"
+#include "sim/experiments/figure/overview.h"
+
+/* Sizes and distances, relative to the charts' font. */
+static const double HEADING_FONT = 1.15;
+static const double UNIT_FONT = 0.9;
+static const double LINE = 1.35;
+static const double COLUMN_GAP = 1.1;
+
+static const struct heading {
+    const char *metric, *words, *unit;
+} headings[] = {
+    {"throughput_tps", "Throughput", "commits per second"},
+    {"abort_rate", "Aborts", "share of all attempts"},
+    {"wait_per_commit_ms", "Waiting", "ms blocked per commit"},
+};
+
+static void describe_metric(const char *metric, struct text *words, struct text *unit) {
+    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+        if (strcmp(headings[i].metric, metric) == 0) {
+            text_add(words, "%s", headings[i].words);
+            text_add(unit, "%s", headings[i].unit);
+            return;
+        }
+    }
+
+    label_add_words(metric, NULL, words);
+    text_add(unit, "%s", label_unit(metric, NULL));
+    if (words->bytes[0] >= 'a' && words->bytes[0] <= 'z') {
+        words->bytes[0] = (char)(words->bytes[0] - 'a' + 'A');
+    }
+}
+
+/* Adds the heading and the unit at the top of chart->graph, and takes their room from it. */
+static void add_heading(struct chart *chart, bool is_first, struct text *out) {
+    struct text words = {0};
+    struct text unit = {0};
+    describe_metric(chart->metrics.items[0], &words, &unit);
+    if (is_first && chart->figure->y_label[0] != '\0') {
+        text_clear(&unit);
+        text_add(&unit, "%s", chart->figure->y_label);
+    }
+    if (chart->y.log_base > 0) {
+        text_add(&unit, "%slog scale", unit.length > 0 ? ", " : "");
+    }
+
+    struct chart_box *box = &chart->graph;
+    double font = chart->data->canvas.font;
+    double width = box->right - box->left;
+    double size = chart_fitting_font(text_string(&words), HEADING_FONT * font, width / CANVAS_BOLD);
+    chart_add_bold_label(chart, text_string(&words), box->left, box->top - LINE / 2 * HEADING_FONT * font, size, out);
+    text_add(out, " textcolor rgb '" DRAWING_INK "'\n");
+    box->top -= LINE * HEADING_FONT * font;
+
+    size = chart_fitting_font(text_string(&unit), UNIT_FONT * font, width);
+    chart_add_label(chart, text_string(&unit), box->left, box->top - LINE / 2 * UNIT_FONT * font, size, out);
+    text_add(out, " textcolor rgb '" DRAWING_SOFT "'\n");
+    box->top -= (LINE * UNIT_FONT + 0.9) * font;
+
+    text_free(&words);
+    text_free(&unit);
+}
+
+/* Adds the label of the x axis at the bottom of chart->graph, and takes its room from it. */
+static void add_x_label(struct chart *chart, struct text *out) {
+    struct chart_box *box = &chart->graph;
+    double font = chart->data->canvas.font;
+    const char *label = chart->figure->x_label;
+    double size = chart_fitting_font(label, UNIT_FONT * font, box->right - box->left + 2 * COLUMN_GAP * font);
+    chart_add_label(chart, label, (box->left + box->right) / 2, box->bottom + 0.7 * font, size, out);
+    text_add(out, " center textcolor rgb '" DRAWING_SOFT "'\n");
+    box->bottom += 1.2 * font;
+}
+
+/* Writes the value of each bar above it, if all values have room. */
+static void add_bar_values(const struct chart *chart, struct text *out) {
+    double font = chart->data->canvas.font;
+    double pitch = chart_x(chart, 2) - chart_x(chart, 1);
+    double size = chart_fitting_font("0.000", 0.8 * font, pitch);
+    if (chart->form != CHART_BARS || chart->curves.count != 1 || size < 0.55 * font) {
+        return;
+    }
+
+    const struct chart_curve *bars = &chart->curves.items[0];
+    for (size_t i = 0; i < bars->points.count; i++) {
+        const struct chart_point *bar = &bars->points.items[i];
+        double value = chart->y.is_percent ? 100 * bar->y : bar->y;
+        bool would_round_to_all = chart->y.is_percent && value >= 99.5 && value < 100;
+        struct text words = {0};
+        if (would_round_to_all) {
+            text_add(&words, "%.1f", fmin(value, 99.9));
+        } else if (value >= 10) {
+            text_add(&words, "%.0f", value);
+        } else {
+            text_add(&words, "%.2g", round(value * 100) / 100);
+        }
+        text_add(&words, "%s", chart->y.is_percent ? "%" : "");
+
+        double y = chart_y(chart, bar->y + bar->above) + 0.85 * size;
+        chart_add_label(chart, words.bytes, chart_x(chart, bar->x), y, size, out);
+        text_add(out, " center textcolor rgb '" DRAWING_INK "'\n");
+        text_free(&words);
+    }
+}
+
+/* Adds the sentence about retries at the bottom of `room`, under the chart of the waits. */
+static void add_retries(const struct chart *chart, struct chart_box *room, struct text *out) {
+    if (strcmp(chart->metrics.items[0], "wait_per_commit_ms") != 0) {
+        return;
+    }
+    struct text sentence = {0};
+    const struct chart_curve *curve = overview_add_retries(chart, &sentence);
+    if (curve == NULL) {
+        return;
+    }
+
+    double font = chart->data->canvas.font;
+    double size = chart_fitting_font(sentence.bytes, UNIT_FONT * font, room->right - room->left);
+    const char *colour = chart->x_column == 0 ? DRAWING_INK : look_colours[curve->look.hue].text;
+    chart_add_label(chart, sentence.bytes, room->left, room->bottom + 0.6 * font, size, out);
+    text_add(out, " textcolor rgb '%s'\n", colour);
+    room->bottom += 1.5 * font;
+    text_free(&sentence);
+}
+
+/* Divides the width among the charts, and adds all but their plots. The graphs get the same size. */
+static void add_columns(struct chart *charts, size_t count, struct chart_box room, struct text *commands) {
+    double font = charts[0].data->canvas.font;
+    double pitch = (room.right - room.left + COLUMN_GAP * font) / (double)count;
+    double tics_width = 0;
+    for (size_t i = 0; i < count; i++) {
+        charts[i].graph = room;
+        charts[i].graph.left = room.left + (double)i * pitch;
+        charts[i].graph.right = charts[i].graph.left + pitch - COLUMN_GAP * font;
+        add_heading(&charts[i], i == 0, &commands[i]);
+        tics_width = fmax(tics_width, chart_add_y_axis(&charts[i], &commands[i]) - room.left);
+    }
+
+    double bottom = room.bottom;
+    for (size_t i = 0; i < count; i++) {
+        charts[i].graph.left += tics_width;
+        bool is_over_algorithms = charts[i].x_column == 0;
+        if (!is_over_algorithms) {
+            add_x_label(&charts[i], &commands[i]);
+        }
+        chart_add_x_axis(&charts[i], NULL, &commands[i]);
+        bottom = fmax(bottom, charts[i].graph.bottom);
+    }
+    for (size_t i = 0; i < count; i++) {
+        charts[i].graph.bottom = fmin(bottom, charts[i].graph.top - font);
+    }
+}
+
+void chart_add_row(struct chart *charts, size_t count, struct drawing_room height, struct text *commands) {
+    const struct canvas *canvas = &charts[0].data->canvas;
+    struct chart_box room = {.left = DRAWING_MARGIN * canvas->width,
+                             .right = (1 - DRAWING_MARGIN) * canvas->width,
+                             .bottom = height.bottom * canvas->height,
+                             .top = height.top * canvas->height};
+
+    room.top -= chart_add_shared_legend(&charts[0], room, &commands[0]);
+    if (charts[0].has_prediction) {
+        charts[0].graph.right = room.left; /* the key starts at the left margin */
+        room.top -= CANVAS_LINE * canvas->font + chart_add_key(&charts[0], "", room.top, &commands[0]);
+    }
+    room.top -= 0.7 * canvas->font;
+    for (size_t i = 0; i < count; i++) {
+        add_retries(&charts[i], &room, &commands[i]);
+    }
+
+    add_columns(charts, count, room, commands);
+    for (size_t i = 0; i < count; i++) {
+        add_bar_values(&charts[i], &commands[i]);
+    }
+}

@@ -1,0 +1,131 @@
+#include "sim/experiments/figure/overview.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/experiments/config/figure_x.h"
+#include "sim/experiments/config/label.h"
+
+/* ---- Too many curves ---- */
+
+enum { SUGGESTED_ALGORITHMS = 4 };
+
+/* Adds an --only flag with the first `count` values of the column. */
+static void add_only(const struct cells *data, size_t column, size_t count, struct text *out) {
+    struct text only = {0};
+    text_add(&only, "%s=", label_distinct(cells_at(data, 0, column), data->cells, data->width));
+
+    size_t *places = cells_number_values(data, &column, 1);
+    size_t added = 0;
+    for (size_t row = 1; row < data->rows && added < count; row++) {
+        if (places[row] == added) {
+            text_add(&only, "%s%s", added > 0 ? "," : "", drawing_shown(cells_at(data, row, column)));
+            added++;
+        }
+    }
+
+    text_add(out, " --only ");
+    text_add_shell_word(out, text_string(&only));
+    mem_free(places);
+    text_free(&only);
+}
+
+/* Adds flags that leave one curve for each of a few algorithms. */
+static void add_choice(const struct cells *data, const struct figure_x *x, struct text *out) {
+    size_t x_column = cells_column(data, x->key);
+    for (size_t column = 1; column < cells_keys(data); column++) {
+        if (column != x_column && drawing_varies(data, column)) {
+            add_only(data, column, 1, out);
+        }
+    }
+
+    size_t algorithms = figure_x_of_column(data, 0).values;
+    size_t points_left = x_column == 0 ? algorithms : algorithms * x->values;
+    if (figure_x_fits_slide(x, points_left)) {
+        return;
+    }
+    add_only(data, 0, SUGGESTED_ALGORITHMS, out);
+    if (x_column != 0 && x->has_words) {
+        add_only(data, x_column, FIGURE_SLIDE_BARS_MAX / SUGGESTED_ALGORITHMS, out);
+    }
+}
+
+bool overview_check_size(const struct figure *figure, const struct cells *data, const char *folder) {
+    if (data->rows == 0 || figure->source != FIGURE_SUMMARY || cells_column(data, figure->x) >= cells_keys(data)) {
+        return true;
+    }
+    struct figure_x x = figure_x_of_column(data, cells_column(data, figure->x));
+    if (figure_x_fits_slide(&x, data->rows - 1)) {
+        return true;
+    }
+
+    struct text command = {0};
+    text_add(&command, "ccsim plot %s", folder[0] == '-' ? "./" : "");
+    text_add_shell_word(&command, folder);
+    add_choice(data, &x, &command);
+    fprintf(stderr, "ccsim: note: too much varies for one overview. Choose its values, as in: %s\n", command.bytes);
+    text_free(&command);
+    return false;
+}
+
+/* ---- Time that is lost to retries ---- */
+
+static const double ABORT_RATE_MIN = 0.3;    /* below this rate, retries add less than half to the time of a commit */
+static const double HIDDEN_SHARE_MIN = 0.15; /* of the y axis; less time would hardly change the picture */
+
+static double value_at(const struct cells *data, size_t row, const char *metric) {
+    return cells_number(data, row, cells_column(data, metric));
+}
+
+/* Measurements and the results of 0.1.0 have no time in the system. */
+static double time_per_commit_ms(const struct cells *data, size_t row) {
+    double in_system_ms = value_at(data, row, "in_system_ms");
+    return isnan(in_system_ms) ? value_at(data, row, "response_mean_ms") : in_system_ms;
+}
+
+/* Adds a time with two significant digits. */
+static void add_time(double time_ms, struct text *out) {
+    double unit = time_ms > 0 ? pow(10, floor(log10(time_ms)) - 1) : 1;
+    double rounded_ms = round(time_ms / unit) * unit;
+    if (rounded_ms >= 1000) {
+        text_add(out, "%g s", rounded_ms / 1000);
+    } else {
+        text_add(out, "%g ms", rounded_ms);
+    }
+}
+
+const struct chart_curve *overview_add_retries(const struct chart *waits, struct text *out) {
+    const struct cells *data = waits->data;
+    const struct chart_curve *worst_curve = NULL;
+    size_t worst_row = 0;
+    double most_hidden_ms = HIDDEN_SHARE_MIN * waits->y.to;
+    for (size_t c = 0; c < waits->curves.count; c++) {
+        const struct chart_curve *curve = &waits->curves.items[c];
+        for (size_t i = 0; i < curve->points.count; i++) {
+            const struct chart_point *wait = &curve->points.items[i];
+            double hidden_ms = time_per_commit_ms(data, wait->row) - wait->y;
+            bool mostly_retries = value_at(data, wait->row, "abort_rate") >= ABORT_RATE_MIN && hidden_ms > wait->y;
+            if (mostly_retries && hidden_ms > most_hidden_ms) {
+                worst_curve = curve;
+                worst_row = wait->row;
+                most_hidden_ms = hidden_ms;
+            }
+        }
+    }
+    if (worst_curve == NULL) {
+        return NULL;
+    }
+
+    text_add(out, "Waiting omits retries. With them, ");
+    if (waits->keys.count > 0) {
+        text_add(out, "%s", text_string(&worst_curve->name));
+    } else {
+        drawing_add_label(waits->figure, data, &(size_t){0}, 1, worst_row, false, out);
+    }
+    bool has_one_value = waits->x_column == 0 && waits->keys.count == 0;
+    text_add(out, " needs %s", has_one_value ? "" : "up to ");
+    add_time(time_per_commit_ms(data, worst_row), out);
+    text_add(out, " per commit.");
+    return worst_curve;
+}

@@ -1,0 +1,414 @@
+#include "sim/experiments/figure/plot_figure.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/experiments/config/figure_x.h"
+#include "sim/experiments/config/finding.h"
+#include "sim/experiments/config/label.h"
+#include "sim/experiments/csv/rows.h"
+#include "sim/experiments/figure/caption.h"
+#include "sim/experiments/figure/drawing.h"
+#include "sim/experiments/figure/overlay.h"
+#include "sim/experiments/figure/overview.h"
+#include "sim/experiments/results/ceiling.h"
+#include "sim/experiments/results/reload.h"
+
+/* ---- Selected rows and checked sentences ---- */
+
+static bool has_set(const struct plot *plot, const struct figure *figure, const char *key) {
+    return changes_set_figure_key(&plot->changes, figure, key);
+}
+
+/* Warns that the figure is drawn without one of its keys, such as its note. There is no warning after the user has
+ * changed the experiment, because the config is then not at fault. */
+static void warn_left_out(const struct plot *plot, const struct figure *figure, const char *key, struct text *reason) {
+    bool is_changed =
+        changes_affect_runs(&plot->changes) || plot->request->only_count > 0 || manifest_is_measured(&plot->manifest);
+    if (reason->length > 0 && !is_changed) {
+        fprintf(stderr, "ccsim: warning: [figure %s] %s: %s. The figure is drawn without it\n", figure->name, key,
+                text_string(reason));
+    }
+    text_free(reason);
+}
+
+/* The algorithms that --set names are all drawn, unless --set also gives the figure's `only`. */
+static bool draws_all_algorithms(const struct plot *plot, const struct figure *figure) {
+    return changes_set_algorithms(&plot->changes) && !has_set(plot, figure, "only");
+}
+
+static bool selection_choose(struct plot *plot, const struct figure *figure) {
+    const struct cells *summary = &plot->data[FIGURE_SUMMARY].cells;
+    struct selection own = {0}, given = {0};
+    struct text error = {0};
+    bool good = true;
+    plot->selection.terms.count = 0;
+    for (size_t i = 0; good && i < plot->request->only_count; i++) {
+        good = selection_add(&plot->selection, summary, plot->request->onlys[i], &error);
+    }
+    if (!good) {
+        fprintf(stderr, "ccsim: --only: %s\n", text_string(&error));
+        text_free(&error);
+    } else if (figure->only != NULL) {
+        selection_add(&own, summary, figure->only, &error);
+        warn_left_out(plot, figure, "only", &error);
+    }
+    for (size_t i = 0; i < own.terms.count; i++) {
+        size_t column = own.terms.items[i].column;
+        if (!selection_mentions(&plot->selection, column) &&
+            !(column == cells_column(summary, "algorithm") && draws_all_algorithms(plot, figure))) {
+            vector_push(&given.terms, own.terms.items[i]);
+        }
+    }
+    for (size_t i = 0; i < given.terms.count; i++) {
+        vector_push(&plot->selection.terms, given.terms.items[i]);
+    }
+    vector_free(&own.terms);
+    vector_free(&given.terms);
+    return good;
+}
+
+/* Returns the header and the selected rows, or no rows at all if none is selected. Free `cells` with mem_free. */
+static struct cells rows_selected(const struct plot *plot, const struct cells *all) {
+    struct cells data = {.cells = mem_new(all->rows * all->width + 1, sizeof *data.cells), .width = all->width};
+    for (size_t row = 0; row < all->rows; row++) {
+        if (row == 0 || selection_has(&plot->selection, all, row)) {
+            memcpy(&data.cells[data.rows++ * data.width], &all->cells[row * all->width],
+                   all->width * sizeof *data.cells);
+        }
+    }
+    data.rows = data.rows == 1 && all->rows > 1 ? 0 : data.rows;
+    return data;
+}
+
+/* Returns the sentence if it holds, else NULL. The config's sentences do not describe a figure whose axes --set has
+ * replaced. Only a caption may speak of rows that are not drawn. */
+static char *sentence_fill(const struct plot *plot, const struct figure *figure, const char *key, const char *pattern) {
+    bool is_replaced = has_set(plot, figure, "x") || has_set(plot, figure, "y") || has_set(plot, figure, "value") ||
+                       (strcmp(key, "finding") == 0 && has_set(plot, figure, "title"));
+    if (pattern == NULL || (is_replaced && !has_set(plot, figure, key))) {
+        return NULL;
+    }
+    struct cells drawn = rows_selected(plot, &plot->data[FIGURE_SUMMARY].cells);
+    struct text reason = {0};
+    char *sentence = drawn.rows > 0 ? finding_fill(pattern, &drawn, &reason) : NULL;
+    if (sentence == NULL && strcmp(key, "caption") == 0) {
+        text_clear(&reason);
+        sentence = finding_fill(pattern, &plot->data[FIGURE_SUMMARY].cells, &reason);
+    }
+    warn_left_out(plot, figure, key, &reason);
+    mem_free(drawn.cells);
+    return sentence;
+}
+
+/* Warns if the note cannot be drawn, because its point is missing. */
+static void note_check(const struct plot *plot, const struct figure *figure, const struct cells *data) {
+    struct selection point = {0};
+    struct text reason = {0};
+    if (figure->note != NULL && figure->note_at != NULL && figure->source == FIGURE_SUMMARY) {
+        selection_add(&point, data, figure->note_at, &reason);
+    }
+    warn_left_out(plot, figure, "note_at", &reason);
+    vector_free(&point.terms);
+}
+
+/* Adds the starved points among the selected rows. */
+static void add_starved(const struct plot *plot, const struct figure *figure, struct text *caption) {
+    const struct cells *summary = &plot->data[FIGURE_SUMMARY].cells;
+    struct advice_point *judged = mem_new(summary->rows + 1, sizeof *judged);
+    for (size_t row = 1; row < summary->rows; row++) {
+        if (selection_has(&plot->selection, summary, row)) {
+            judged[row] = plot->judged[row];
+        }
+    }
+    caption_add(figure, summary, judged, caption);
+    mem_free(judged);
+}
+
+/* ---- Drawing ---- */
+
+static void add_flag(const char *flag, const char *value, struct text *out) {
+    if (value != NULL) {
+        text_add(out, " %s ", flag);
+        text_add_shell_word(out, value);
+    }
+}
+
+void plot_add_command(const struct plot_request *request, struct text *out) {
+    text_add(out, "ccsim plot %s", request->folder[0] == '-' ? "./" : "");
+    text_add_shell_word(out, request->folder);
+    picture_add_flags(&request->style, out);
+    for (size_t i = 0; i < request->set_count; i++) {
+        add_flag("--set", request->sets[i], out);
+    }
+    for (size_t i = 0; i < request->only_count; i++) {
+        add_flag("--only", request->onlys[i], out);
+    }
+    add_flag("--x", request->x, out);
+    add_flag("--y", request->y, out);
+    add_flag("-o", request->output, out);
+}
+
+/* gnuplot joins the points in the order of the rows. A curve follows x, or the innermost axis if x is a metric. Returns
+ * the cells sorted by that axis, or NULL if they are in order or the axis has words. */
+static char **rows_along(const struct figure *figure, const struct cells *data) {
+    if (figure->source != FIGURE_SUMMARY || figure->kind != FIGURE_CURVES) {
+        return NULL;
+    }
+    size_t end = cells_keys(data), x = cells_column(data, figure->x), along = x < end ? x : end - 1;
+    struct csv_rank *ranks = mem_new(data->rows, sizeof *ranks);
+    bool has_words = false, is_sorted = true;
+    double start = (double)NAN, previous = (double)NAN;
+    for (size_t row = 1; row < data->rows; row++) {
+        double value = rows_value(cells_at(data, row, along));
+        has_words |= isnan(value) && cells_at(data, row, along)[0] != '\0';
+        ranks[row - 1] = (struct csv_rank){.first = isnan(value) ? -(double)INFINITY : value, .row = row};
+        if (!isnan(value)) {
+            start = isnan(start) ? value : start;
+            is_sorted = is_sorted && (value >= previous || value == start); /* the next curve starts again */
+            previous = value;
+        }
+    }
+    char **sorted = has_words || is_sorted ? NULL : csv_sorted(data, ranks);
+    mem_free(ranks);
+    return sorted;
+}
+
+/* Returns cells.limits for the rows of `data`. Free each string and the array. */
+static char **limits_find(const struct plot *plot, const struct figure *figure, const struct cells *data) {
+    char **limits = mem_new(data->rows + 1, sizeof *limits);
+    struct reload_source from = {plot->request->folder, &plot->manifest, plot->experiment};
+    struct csv waits = {0};
+    if (figure->limits && data->overlay == NULL && data->rows > 0 &&
+        reload_optional(&waits, &from, "waits") == LAB_DONE) {
+        struct cells drawn = rows_selected(plot, &plot->data[FIGURE_SUMMARY].cells);
+        struct ceilings ceilings =
+            ceilings_find(&(struct ceiling_source){plot->experiment, &drawn, &waits.cells}, figure->x);
+        for (size_t i = 0; i < ceilings.curves.count; i++) {
+            const struct ceiling *curve = &ceilings.curves.items[i];
+            for (size_t row = 1; row < data->rows; row++) {
+                if (limits[row] == NULL && cells_same_point(data, row, &drawn, curve->row, cells_keys(data))) {
+                    limits[row] = ceiling_label(&curve->verdict);
+                }
+            }
+        }
+        ceilings_free(&ceilings);
+        mem_free(drawn.cells);
+    }
+    csv_free(&waits);
+    return limits;
+}
+
+static struct canvas canvas_of(const struct plot *plot, const struct figure *figure) {
+    struct picture_style style = plot->request->style;
+    if (style.size == NULL && figure_is_overview(figure)) {
+        style.size = "slide";
+    }
+    return picture_canvas(&style);
+}
+
+static bool script_make(const struct plot *plot, const struct figure *figure, struct cells data, struct text *script) {
+    const struct cells *summary = &plot->data[FIGURE_SUMMARY].cells;
+    struct text changes = {0}, caption = {0}, error = {0};
+    bool *misleading = caption_misleading_rows(figure, &data, summary, plot->judged);
+    changes_add_line(&plot->changes, figure, &changes);
+    if (data.overlay != NULL) {
+        const struct text *reason = &plot->manifest.measured.no_prediction;
+        text_add(&changes, "%s%s", changes.length > 0 && reason->length > 0 ? "\n" : "", text_string(reason));
+    } else {
+        caption_add_missing_times(figure, summary, &caption);
+    }
+    if (plot->experiment != NULL && experiment_facts(plot->experiment)->fitted_to[0] != '\0') {
+        text_add(&caption, "Costs fitted to %s.\n", experiment_facts(plot->experiment)->fitted_to);
+    }
+    add_starved(plot, figure, &caption);
+    struct figure filled = *figure;
+    filled.finding = sentence_fill(plot, figure, "finding", figure->finding);
+    filled.note = sentence_fill(plot, figure, "note", figure->note);
+    filled.caption = sentence_fill(plot, figure, "caption", figure->caption);
+    note_check(plot, &filled, &data);
+    data.canvas = canvas_of(plot, figure);
+    char **limits = limits_find(plot, figure, &data);
+    data.limits = limits;
+    data.misleading = misleading;
+    data.changes = changes.bytes;
+    data.caption = caption.bytes;
+    bool good = drawing_script(&filled, &data, script, &error);
+    if (!good) {
+        fprintf(stderr, "ccsim: %s\n", text_string(&error));
+    }
+    mem_free(filled.finding);
+    mem_free(filled.note);
+    mem_free(filled.caption);
+    for (size_t row = 0; row < data.rows; row++) {
+        mem_free(limits[row]);
+    }
+    mem_free(limits);
+    mem_free(misleading);
+    text_free(&changes);
+    text_free(&caption);
+    text_free(&error);
+    return good;
+}
+
+/* Checks each point for starvation. Without runs.csv, only the means in summary.csv are checked. */
+static enum lab_exit points_judge(struct plot *plot, const struct reload_source *from) {
+    enum lab_exit end = reload_optional(&plot->runs, from, "runs");
+    struct csv types = {0};
+    if (end == LAB_DONE) {
+        end = reload_optional(&types, from, "types");
+    }
+    if (end == LAB_DONE) {
+        plot->judged =
+            caption_judge(&plot->data[FIGURE_SUMMARY].cells, &plot->runs.cells, &types.cells, plot->experiment);
+    }
+    csv_free(&types);
+    return end;
+}
+
+/* Loads the summary and the source. If nothing committed, the run wrote no histograms, and their data stay empty. */
+static enum lab_exit sources_load(struct plot *plot, enum figure_source source) {
+    struct reload_source from = {plot->request->folder, &plot->manifest, plot->experiment};
+    struct csv *summary = &plot->data[FIGURE_SUMMARY];
+    enum lab_exit end = reload_table(summary, &from, figure_sources[FIGURE_SUMMARY]);
+    if (end == LAB_DONE && plot->judged == NULL) {
+        end = points_judge(plot, &from);
+    }
+    if (end != LAB_DONE) {
+        return end;
+    }
+    if (manifest_is_measured(&plot->manifest)) {
+        return source == FIGURE_SUMMARY ? reload_optional(&plot->prediction, &from, "prediction")
+                                        : reload_optional(&plot->data[source], &from, figure_sources[source]);
+    }
+    bool is_empty = source == FIGURE_HISTOGRAMS;
+    for (size_t row = 1; is_empty && row < summary->cells.rows; row++) {
+        is_empty = cells_read_value(&plot->judged[row].means, "commits") == 0;
+    }
+    return is_empty ? LAB_DONE : reload_table(&plot->data[source], &from, figure_sources[source]);
+}
+
+static bool files_write(const struct plot_request *request, const struct figure *figure, const struct cells *data,
+                        struct text *script) {
+    struct text content = {0}, script_name = {0}, again = {0};
+    csv_add(data, &content);
+    text_add(&script_name, "%s.gp", figure->name);
+    plot_add_command(request, &again);
+    bool good = picture_write_data(request->folder, figure->name, figure_sources[figure->source], &content) &&
+                picture_write_script(request->folder, text_string(&script_name), script);
+    unsigned formats = picture_figure_formats(&request->style);
+    for (unsigned i = 0; good && i < PICTURE_FORMATS; i++) {
+        if ((formats >> i & 1) == 0) {
+            continue;
+        }
+        struct picture_job job = {.program = PICTURE_GNUPLOT,
+                                  .folder = request->folder,
+                                  .name = figure->name,
+                                  .format = picture_formats[i],
+                                  .output = request->output,
+                                  .again = text_string(&again),
+                                  .list = request->list};
+        good = picture_draw(&job);
+    }
+    text_free(&content);
+    text_free(&script_name);
+    text_free(&again);
+    return good;
+}
+
+static enum lab_exit rows_draw(const struct plot *plot, const struct figure *figure, struct cells data) {
+    const struct plot_request *request = plot->request;
+    char **sorted = data.rows > 0 ? rows_along(figure, &data) : NULL;
+    if (sorted != NULL) {
+        data.cells = sorted;
+    }
+    struct overlay overlay = {.measured = &plot->manifest.measured};
+    data.overlay = manifest_is_measured(&plot->manifest) ? &overlay : NULL;
+
+    struct text script = {0};
+    enum lab_exit end = LAB_USAGE;
+    if (data.overlay != NULL &&
+        !overlay_make(&overlay, request->folder, figure, &data, &plot->prediction.cells, &plot->runs.cells)) {
+        end = LAB_INCOMPLETE;
+    } else if (script_make(plot, figure, data, &script)) {
+        end = files_write(request, figure, &data, &script) ? LAB_DONE : LAB_INCOMPLETE;
+    }
+
+    overlay_free(&overlay);
+    text_free(&script);
+    mem_free(sorted);
+    return end;
+}
+
+/* If --only has left one value of x, lets the curves run along a setting that still varies. */
+static void x_follow(const struct plot *plot, const struct cells *data, struct figure *figure) {
+    bool has_curves = figure->kind == FIGURE_CURVES && figure->source == FIGURE_SUMMARY && data->rows > 0;
+    if (!has_curves || plot->request->only_count == 0 || has_set(plot, figure, "x")) {
+        return;
+    }
+    size_t old_column = cells_column(data, figure->x);
+    if (old_column >= cells_keys(data) || drawing_varies(data, old_column)) {
+        return;
+    }
+
+    struct figure_x best = {0};
+    for (size_t column = 0; column < cells_keys(data); column++) {
+        struct figure_x x = figure_x_of_column(data, column);
+        if (figure_x_is_preferred(&x, &best)) {
+            best = x;
+            figure->x = data->cells[column];
+        }
+    }
+    if (best.key != NULL) {
+        figure->x_label = NULL;
+        figure->log_x = figure_x_is_wide(&best);
+        figure->log_y = figure->log_y && !best.has_words;
+        figure->note = NULL;
+        figure->limits = false;
+    }
+}
+
+/* Returns false after a message if the figure would replace a file of the user, or has too many curves. */
+static bool may_draw(const struct plot_request *request, const struct figure *figure, const struct cells *data) {
+    if (figure_is_overview(figure) && !overview_check_size(figure, data, request->folder)) {
+        return false;
+    }
+    unsigned formats_in_folder = request->output == NULL ? picture_figure_formats(&request->style) : 0;
+    if (figure->is_standard) {
+        return picture_name_is_free(request->folder, figure->name, formats_in_folder);
+    }
+    return picture_may_draw(request->folder, figure->name, formats_in_folder);
+}
+
+/* Returns `given`, or else the column's own label, which `derived` then holds. */
+static char *label_of(const struct plot *plot, const char *column, char *given, struct text *derived) {
+    if (given != NULL) {
+        return given;
+    }
+    label_add(column, plot->experiment != NULL ? experiment_workload(plot->experiment, 0) : NULL, derived);
+    return derived->bytes;
+}
+
+enum lab_exit plot_draw_figure(struct plot *plot, struct figure figure) {
+    enum lab_exit end = sources_load(plot, figure.source);
+    if (end == LAB_DONE && !selection_choose(plot, &figure)) {
+        end = LAB_USAGE;
+    }
+    if (end != LAB_DONE) {
+        plot->is_unreadable = true;
+        return end;
+    }
+
+    struct cells data = rows_selected(plot, &plot->data[figure.source].cells);
+    struct text x_label = {0};
+    struct text y_label = {0};
+    x_follow(plot, &data, &figure);
+    figure.x_label = label_of(plot, figure.x, figure.x_label, &x_label);
+    figure.y_label = label_of(plot, figure.y, figure.y_label, &y_label);
+
+    end = may_draw(plot->request, &figure, &data) ? rows_draw(plot, &figure, data) : LAB_USAGE;
+    text_free(&x_label);
+    text_free(&y_label);
+    mem_free(data.cells);
+    return end;
+}

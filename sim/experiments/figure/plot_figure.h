@@ -1,0 +1,30 @@
+/* plot_figure.h - draws one figure of a results folder. The CSV files are read when the first figure needs them. */
+#ifndef CCSIM_EXPERIMENTS_FIGURE_PLOT_FIGURE_H
+#define CCSIM_EXPERIMENTS_FIGURE_PLOT_FIGURE_H
+
+#include "sim/experiments/config/selection.h"
+#include "sim/experiments/csv/csv.h"
+#include "sim/experiments/figure/changes.h"
+#include "sim/experiments/figure/plot.h"
+#include "sim/experiments/results/manifest.h"
+
+struct plot {
+    const struct plot_request *request;
+    struct manifest_figures manifest;
+    struct experiment *experiment; /* the manifest's config with the request's --set; NULL if it cannot be loaded */
+    struct changes changes;
+    size_t first_own_set; /* the sets from this number on come from `ccsim plot` */
+    struct csv data[FIGURE_SOURCES];
+    struct csv runs, prediction; /* each may have 0 rows */
+    struct advice_point *judged; /* for each row of summary.csv: its point, and whether it starved */
+    struct selection selection;  /* the rows of the figure that is being drawn */
+    bool is_unreadable;          /* a CSV file could not be read, or --only does not fit it */
+};
+
+/* The figure's labels may be NULL. Returns the codes of plot_draw. */
+enum lab_exit plot_draw_figure(struct plot *plot, struct figure figure);
+
+/* Adds the command that repeats the request. */
+void plot_add_command(const struct plot_request *request, struct text *out);
+
+#endif

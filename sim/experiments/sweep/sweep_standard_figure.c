@@ -1,0 +1,159 @@
+/* sweep_standard_figure.c - the figures that need no section in the config.
+ *
+ * An experiment that varies something gets the overview. A config without figures of its own also gets four single
+ * figures. A standard figure has a section like any other, so a config or --set can change its keys. The section holds
+ * only those changes: the other keys are chosen again each time the config is loaded. */
+#include <string.h>
+
+#include "sim/experiments/sweep/sweep_figure.h"
+
+static const struct standard_figure {
+    const char *header;
+    const char *y;
+} standards[] = {
+    {"figure " FIGURE_OVERVIEW, "throughput_tps abort_rate wait_per_commit_ms"},
+    {"figure throughput", "throughput_tps"},
+    {"figure abort_rate", "abort_rate"},
+    {"figure response", "response_p99_ms"},
+    {"figure wait", "wait_per_commit_ms"},
+};
+enum { STANDARDS = sizeof standards / sizeof standards[0] };
+static const struct standard_figure *const overview = &standards[0];
+
+static struct sweep_section *section_of(const struct experiment *sweep, const struct standard_figure *standard) {
+    for (size_t i = 0; i < sweep->sections.count; i++) {
+        if (strcmp(sweep->sections.items[i].header, standard->header) == 0) {
+            return &sweep->sections.items[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- The sections ---- */
+
+static bool names_its_data(const struct experiment *sweep, const char *header) {
+    return sweep_find(sweep, header, "y") != NULL || sweep_find(sweep, header, "source") != NULL;
+}
+
+/* Whether a section with the name of a standard figure only changes that figure, and does not replace it. */
+static bool changes_standard(const struct experiment *sweep, const char *header) {
+    struct figure_settings *settings = sweep_figure_settings(sweep, header);
+    bool says_so = settings->standard;
+    mem_free(settings);
+    return says_so || !names_its_data(sweep, header);
+}
+
+static bool has_own_figures(const struct experiment *sweep) {
+    for (size_t i = 0; i < sweep->sections.count; i++) {
+        const struct sweep_section *section = &sweep->sections.items[i];
+        if (section->area == AREA_FIGURE && !section->is_standard_figure) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sweep_add_standard_figures(struct experiment *sweep) {
+    for (size_t i = 0; i < STANDARDS; i++) {
+        struct sweep_section *section = section_of(sweep, &standards[i]);
+        if (section != NULL) {
+            section->is_standard_figure = changes_standard(sweep, section->header);
+        }
+    }
+    sweep->has_own_figures = has_own_figures(sweep);
+
+    for (size_t i = 0; i < STANDARDS; i++) {
+        bool is_wanted = &standards[i] == overview || !sweep->has_own_figures;
+        if (is_wanted && section_of(sweep, &standards[i]) == NULL) {
+            struct sweep_section section = {.area = AREA_FIGURE,
+                                            .header = mem_string(standards[i].header),
+                                            .place = sweep_whole(),
+                                            .is_standard_figure = true};
+            vector_push(&sweep->sections, section);
+        }
+    }
+}
+
+/* ---- The keys that a section leaves out ---- */
+
+/* Returns the first figure so far that draws curves over a varied setting, or NULL. */
+static const struct figure *model_figure(const struct experiment *sweep) {
+    for (size_t i = 0; i < sweep->figures.count; i++) {
+        const struct figure *figure = &sweep->figures.items[i];
+        bool has_curves = figure->kind == FIGURE_CURVES && figure->source == FIGURE_SUMMARY;
+        if (!has_curves || figure->x == NULL) {
+            continue;
+        }
+        struct figure_x x = sweep_describe_x(sweep, figure->x);
+        if (x.values > 1 && !x.has_words) {
+            return figure;
+        }
+    }
+    return NULL;
+}
+
+static void complete_x(const struct experiment *sweep, const char *header, struct figure_settings *settings) {
+    const struct figure *model = model_figure(sweep);
+    bool is_log;
+    if (settings->x[0] == '\0' && model != NULL) {
+        sweep_figure_default(settings->x, model->x);
+        sweep_figure_default(settings->x_label, model->x_label);
+        is_log = model->log_x;
+    } else {
+        sweep_figure_default(settings->x, sweep_choose_x(sweep).key);
+        struct figure_x x = sweep_describe_x(sweep, settings->x);
+        is_log = figure_x_is_wide(&x);
+    }
+
+    if (is_log && sweep_find(sweep, header, "log") == NULL) {
+        settings->log = FIGURE_LOG_X;
+    }
+}
+
+static void complete_keys(const struct experiment *sweep, const struct standard_figure *standard,
+                          struct figure_settings *settings) {
+    if (settings->source != FIGURE_HISTOGRAMS) {
+        sweep_figure_default(settings->y, standard->y);
+    }
+    if (settings->source == FIGURE_SUMMARY) {
+        complete_x(sweep, standard->header, settings);
+    }
+    if (sweep_describe_x(sweep, "algorithm").values > 1) {
+        sweep_figure_default(settings->group, "algorithm");
+    }
+    for (size_t i = 0; i < sweep->figures.count; i++) {
+        sweep_figure_default(settings->names, sweep->figures.items[i].names);
+    }
+}
+
+static void make_standard(struct experiment *sweep, const struct standard_figure *standard) {
+    const struct sweep_section *section = section_of(sweep, standard);
+    if (section == NULL || !section->is_standard_figure) {
+        return;
+    }
+    if (standard == overview && sweep_choose_x(sweep).values < 2) {
+        return;
+    }
+
+    /* Without this key, the stored config would seem to have a figure of its own. */
+    if (names_its_data(sweep, section->header)) {
+        sweep_put(sweep, section->header, "standard", "yes", section->place);
+    }
+
+    sweep_update_axes(sweep, section->header);
+    struct figure_settings *settings = sweep_figure_settings(sweep, section->header);
+    complete_keys(sweep, standard, settings);
+    struct figure *figure = sweep_make_figure(sweep, section, settings);
+    if (standard == overview) {
+        struct figure_x x = sweep_describe_x(sweep, settings->x);
+        figure->is_crowded = x.values > 0 && !figure_x_fits_slide(&x, sweep->points * sweep->workload_names.count);
+    }
+    mem_free(settings);
+}
+
+void sweep_make_standard_figures(struct experiment *sweep) {
+    /* After a mistake, these figures would add further mistakes about lines that the user never wrote. */
+    for (size_t i = 0; i < STANDARDS && sweep->mistakes.count == 0; i++) {
+        make_standard(sweep, &standards[i]);
+    }
+}
