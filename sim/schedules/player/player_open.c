@@ -26,7 +26,7 @@ static void harness_deadlock(void *context, struct txn *const *cycle, size_t cou
         }
     }
     vector_push(&play->events, event);
-    player_states_note(player);
+    player_states_note_deadlock(player, cycle, count);
 }
 
 /* ---- Rows ---- */

@@ -187,6 +187,8 @@ void player_list_locks(struct player *player);
 /* player_states.c: records play->spans. player_states_note takes the current state as that after the latest event. */
 void player_states_open(struct player *player);
 void player_states_note(struct player *player);
+/* In `cycle`, each transaction waits for the one before it. */
+void player_states_note_deadlock(struct player *player, struct txn *const *cycle, size_t count);
 void player_states_close(struct player *player);
 
 /* player_display.c: applies the given timestamps, and records what the algorithm's `display` offers. */

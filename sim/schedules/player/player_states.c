@@ -3,6 +3,7 @@
  * A queue of n transactions has n^2 waits and lasts for n events, so a copy for each event would take cubic space.
  * Each entry is therefore stored once, with the span of events during which it exists. A new span is linked directly
  * behind its predecessor in the current state. The spans of any one event are thus in display order. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/schedules/player/player_private.h"
@@ -26,6 +27,7 @@ struct topic {
 struct player_states {
     struct topic topics[PLAY_TOPICS];
     struct play_spans current, private_versions;
+    struct play_spans deadlocked; /* all waits of the members of the latest cycle */
     struct indices spare;
     int32_t noted; /* the latest event whose state was taken */
     uint64_t work, span_count;
@@ -49,12 +51,11 @@ static bool has_wait(const struct player_states *states, uint32_t waiter, uint32
 }
 
 /* The transaction that closes a cycle is not yet in the list of waiters. */
-static void list_cycle(struct player *player, const struct play_event *event) {
-    for (uint32_t i = 0; i < event->count; i++) {
-        const uint32_t *cycle = player->play->cycles.items + event->first;
-        uint32_t waiter = number_of(player, cycle[i]), blocker = number_of(player, cycle[(i + 1) % event->count]);
-        if (!has_wait(player->states, waiter, blocker)) {
-            add_wait(player->states, waiter, blocker);
+static void list_cycle(struct player_states *states) {
+    for (size_t i = 0; i < states->deadlocked.count; i++) {
+        const struct play_span *span = &states->deadlocked.items[i];
+        if (!has_wait(states, span->wait.waiter, span->wait.blocker)) {
+            vector_push(&states->current, *span);
         }
     }
 }
@@ -93,7 +94,7 @@ static void list_waits(struct player *player) {
     }
     vector_free(&blockers);
     if (play->events.count > 0 && play->events.items[play->events.count - 1].kind == PLAY_DEADLOCK) {
-        list_cycle(player, &play->events.items[play->events.count - 1]);
+        list_cycle(player->states);
     }
 }
 
@@ -244,6 +245,7 @@ static void finish(struct player *player, int32_t end) {
     }
     vector_free(&states->current);
     vector_free(&states->private_versions);
+    vector_free(&states->deadlocked);
     vector_free(&states->spare);
     mem_free(states);
     player->states = NULL;
@@ -275,6 +277,40 @@ void player_states_note(struct player *player) {
     if (states->work > WORK_MAX || states->span_count > SPANS_MAX) {
         finish(player, event);
     }
+}
+
+static int by_blocker(const void *a, const void *b) {
+    uint32_t first = ((const struct play_span *)a)->wait.blocker;
+    uint32_t second = ((const struct play_span *)b)->wait.blocker;
+    if (first == second) {
+        return 0;
+    }
+    return first < second ? -1 : 1;
+}
+
+void player_states_note_deadlock(struct player *player, struct txn *const *cycle, size_t count) {
+    struct world *world = &player->driver.world;
+    if (player->states == NULL) {
+        return;
+    }
+
+    struct play_spans *waits = &player->states->deadlocked;
+    waits->count = 0;
+    for (size_t i = count; i-- > 0;) {
+        struct txn_list blockers = {0};
+        cc_blockers(world->ops, &world->cc, cycle[i], &blockers, SIZE_MAX);
+        /* PostgreSQL can find a cycle before it queues the request, which then has no blockers. */
+        vector_push(&blockers, cycle[(i + count - 1) % count]);
+
+        uint32_t waiter = number_of(player, player_number(actor_of(cycle[i])));
+        for (size_t k = 0; k < blockers.count; k++) {
+            uint32_t blocker = number_of(player, player_number(actor_of(blockers.items[k])));
+            vector_push(waits, ((struct play_span){.wait = {waiter, blocker}}));
+        }
+        qsort(waits->items + waits->count - blockers.count, blockers.count, sizeof *waits->items, by_blocker);
+        vector_free(&blockers);
+    }
+    player_states_note(player);
 }
 
 void player_states_open(struct player *player) {

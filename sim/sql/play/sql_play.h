@@ -213,7 +213,8 @@ struct sql_play {
     /* NULL, or the real server that played the steps (sim/servers/play). Its record has no schema, programs, locks, causes
      * or verdict. Its relations have only names, and its blockers only sessions. */
     const char *server;
-    int level; /* enum level of a transaction that asks for none, by the product's name for it */
+    int level;            /* enum level of a transaction that asks for none, by the product's name for it */
+    unsigned used_levels; /* bit set of the levels at which statements used tables */
     size_t step_count;
     struct {
         SQL_LIST(struct sql_play_statement);

@@ -76,6 +76,8 @@ struct sql_watcher {
     void (*steps)(void *context, struct sql_client *client);
     void (*replies)(void *context, struct sql_client *client, const struct reply *reply);
     void (*fires)(void *context); /* a timer has fired */
+    /* The deadlock has been recorded, and its victim is not yet aborted. */
+    void (*deadlocks)(void *context, const struct sql_play_event *event);
     /* Replaces the random functions with two bounds. Returns a number from `low` to `high`. */
     int64_t (*draws)(void *context, struct sql_client *client, int64_t low, int64_t high);
 };
@@ -176,6 +178,11 @@ void sql_player_note_span(struct sql_player *player, const struct sql_client *cl
 /* Brings client->locks up to date. New locks count as taken by `statement`. */
 void sql_player_list_locks(struct sql_player *player, struct sql_client *client, uint32_t statement);
 void sql_player_note_moment(struct sql_player *player);
+/* The wait of a client whose request is queued. With `only`, it lists no other blocker. */
+struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct sql_client *client,
+                                              const struct txn *only);
+/* Records a deadlock, whose cycle consists of play->waits from `first` on. The first of them closed the cycle. */
+void sql_player_note_deadlock(struct sql_player *player, uint32_t first);
 /* Records the client's wait as client->wait. Returns false if that is the same wait as before. */
 bool sql_player_note_wait(struct sql_player *player, struct sql_client *client);
 /* Records the next step of a paused client, and returns its index in play->waits. */

@@ -286,9 +286,8 @@ static struct sql_play_wait wait_of(struct sql_player *player, const struct sql_
     return wait;
 }
 
-/* The wait of a client whose request is queued. With `only`, it lists no other blocker. */
-static struct sql_play_wait describe_wait(struct sql_player *player, struct sql_client *client,
-                                          const struct txn *only) {
+struct sql_play_wait sql_player_describe_wait(struct sql_player *player, struct sql_client *client,
+                                              const struct txn *only) {
     struct world *world = &player->driver.world;
     struct sql_held request;
     if (sql_client_advisory(client) != NULL) {
@@ -323,7 +322,7 @@ static uint32_t add_wait(struct sql_player *player, struct sql_play_wait wait) {
 
 bool sql_player_note_wait(struct sql_player *player, struct sql_client *client) {
     CHECK(client->actor != NULL);
-    struct sql_play_wait wait = describe_wait(player, client, NULL);
+    struct sql_play_wait wait = sql_player_describe_wait(player, client, NULL);
     if (client->wait != SQL_PLAY_NONE && player->play->statements.items[client->current].waited) {
         const struct sql_play_target *a = &player->play->waits.items[client->wait].lock.target, *b = &wait.lock.target;
         if (a->scope == b->scope && a->index == b->index && a->key == b->key) {
@@ -344,6 +343,17 @@ uint32_t sql_player_describe_pause(struct sql_player *player, const struct sql_c
     return add_wait(player, wait_of(player, client, &next, next.table != NULL));
 }
 
+void sql_player_note_deadlock(struct sql_player *player, uint32_t first) {
+    const struct sql_play_wait *closer = &player->play->waits.items[first];
+    struct sql_play_event *event = sql_player_note(player, SQL_PLAY_DEADLOCK, closer->session, closer->statement);
+    event->first = first;
+    event->count = (uint32_t)player->play->waits.count - first;
+
+    if (player->watcher.deadlocks != NULL) {
+        player->watcher.deadlocks(player->watcher.context, event);
+    }
+}
+
 /* In `cycle`, each transaction waits for the one before it. The record begins with the one that closed the cycle. */
 void sql_player_on_deadlock(void *context, struct txn *const *cycle, size_t count) {
     struct sql_player *player = context;
@@ -355,12 +365,10 @@ void sql_player_on_deadlock(void *context, struct txn *const *cycle, size_t coun
     uint32_t first = (uint32_t)player->play->waits.count;
     for (size_t i = 0; i < count; i++) {
         struct sql_client *client = sql_client_of(cycle[(closing + count - i) % count]);
-        client->wait = add_wait(player, describe_wait(player, client, cycle[(closing + 2 * count - i - 1) % count]));
+        client->wait =
+            add_wait(player, sql_player_describe_wait(player, client, cycle[(closing + 2 * count - i - 1) % count]));
     }
-    const struct sql_client *closer = sql_client_of(cycle[closing]);
-    struct sql_play_event *event = sql_player_note(player, SQL_PLAY_DEADLOCK, closer->session.number, closer->current);
-    event->first = first;
-    event->count = (uint32_t)count;
+    sql_player_note_deadlock(player, first);
 }
 
 /* ---- Causes ---- */
@@ -449,7 +457,7 @@ static void add_cause(struct sql_player *player, struct sql_client *client, cons
         return;
     }
     if (cause->kind == CAUSE_QUEUED) {
-        client->wait = add_wait(player, describe_wait(player, client, NULL));
+        client->wait = add_wait(player, sql_player_describe_wait(player, client, NULL));
     } else if (cause->kind == CAUSE_REQUEST || cause->kind == CAUSE_LOCKED) {
         note_refused_request(player, client, place, &noted);
     }

@@ -90,8 +90,5 @@ void sql_player_on_metadata_deadlock(void *host, const struct sql_ticket *const 
     for (size_t i = 0; i < count; i++) {
         note_request(player, cycle[i], cycle[(i + 1) % count]->session);
     }
-    int closer = cycle[0]->session->number;
-    struct sql_play_event *event = sql_player_note(player, SQL_PLAY_DEADLOCK, closer, player->clients[closer].current);
-    event->first = first;
-    event->count = (uint32_t)count;
+    sql_player_note_deadlock(player, first);
 }

@@ -205,6 +205,7 @@ static void name_levels(struct sql_play *play) {
             levels |= 1u << statement->level;
         }
     }
+    play->used_levels = levels;
     if (levels == 0 || levels == 1u << play->level) {
         return;
     }
