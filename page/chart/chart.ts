@@ -1,5 +1,6 @@
 // chart.ts - presents a chart in three forms: a picture for the page, a picture for a file, and a table of its numbers.
-import { type Curves, curvesWidth, drawCurves, drawLegend, positionWords, sampleWords } from "./chart_curves";
+import { positionWords } from "./chart_axis";
+import { type Curves, curvesWidth, drawCurves, drawLegend, sampleWords } from "./chart_curves";
 import { type WinnerMap, drawMap, mapWidth } from "./chart_map";
 import {
   type Block,
@@ -9,7 +10,6 @@ import {
   FONT_SIZE,
   PAGE_PALETTE,
   SVG_NAMESPACE,
-  formatNumber,
   paragraph,
   round,
   serialize,
@@ -25,8 +25,9 @@ export interface Chart {
   notes: string[];
 }
 
-const FILE_WIDTH = 800;
-const FILE_HEIGHT = 440;
+/** A file is 16 by 9 cells. Larger cells make room for a long legend or caption. */
+const FILE_CELL_MIN = 60;
+const FILE_PLOT_SHARE_MIN = 0.6;
 const FILE_MARGIN = 20;
 
 const widthOf = (plot: Plot, wanted: number) =>
@@ -41,14 +42,15 @@ function blocksOf(plot: Plot, width: number, height: number, palette: Palette): 
   return [above, drawCurves(plot, width, height - above.height - below.height - legend.height, palette), below, legend];
 }
 
-function stack(chart: Chart, blocks: Block[], innerWidth: number, margin: number, palette: Palette): Shape {
+const heightOf = (blocks: Block[]) => blocks.reduce((sum, { height }) => sum + height, 0);
+
+function stack(chart: Chart, blocks: Block[], width: number, height: number, margin: number, palette: Palette): Shape {
   let top = margin;
   const groups = blocks.map((block) => {
     const transform = `translate(${margin} ${round(top)})`;
     top += block.height;
     return shape("g", { transform }, ...block.shapes);
   });
-  const [width, height] = [innerWidth + 2 * margin, Math.ceil(top + margin)];
   return shape(
     "svg",
     {
@@ -69,20 +71,33 @@ function stack(chart: Chart, blocks: Block[], innerWidth: number, margin: number
 /** The page shows the title and the caption as HTML. A chart with many names can be wider than requested. */
 export function drawForPage(chart: Chart, wantedWidth: number, height: number): Shape {
   const width = widthOf(chart.plot, wantedWidth);
-  return stack(chart, blocksOf(chart.plot, width, height, PAGE_PALETTE), width, 0, PAGE_PALETTE);
+  const blocks = blocksOf(chart.plot, width, height, PAGE_PALETTE);
+  return stack(chart, blocks, width, Math.ceil(heightOf(blocks)), 0, PAGE_PALETTE);
 }
 
-/** The file does not depend on the theme or the window. */
-export function drawForFile(chart: Chart): string {
-  const width = widthOf(chart.plot, FILE_WIDTH);
+/** The title, the plot and the caption, or undefined if they do not fit. */
+function fileBlocks(chart: Chart, width: number, height: number): Block[] | undefined {
   const title = paragraph(chart.title, width, 22);
-  const blocks = [
-    { ...title, shapes: [shape("g", { fill: FILE_PALETTE.ink, "font-weight": 700 }, ...title.shapes)] },
-    ...blocksOf(chart.plot, width, FILE_HEIGHT, FILE_PALETTE),
-    ...chart.notes.map((note) => paragraph(note, width, 14)),
-  ];
-  const svg = stack(chart, blocks, width, FILE_MARGIN, FILE_PALETTE);
-  return `${serialize(shape("svg", { xmlns: SVG_NAMESPACE, ...svg.attributes }, ...svg.children))}\n`;
+  const notes = chart.notes.map((note) => paragraph(note, width, 14));
+  const room = height - heightOf([title, ...notes]);
+  if (room < FILE_PLOT_SHARE_MIN * height || widthOf(chart.plot, width) > width) return undefined;
+
+  const plot = blocksOf(chart.plot, width, room, FILE_PALETTE);
+  if (heightOf(plot) > room) return undefined;
+
+  const bold = shape("g", { fill: FILE_PALETTE.ink, "font-weight": 700 }, ...title.shapes);
+  return [{ ...title, shapes: [bold] }, ...plot, ...notes];
+}
+
+/** The file has the shape of a slide. It does not depend on the theme or the window. */
+export function drawForFile(chart: Chart): string {
+  for (let cell = FILE_CELL_MIN; ; cell = Math.ceil(1.1 * cell)) {
+    const blocks = fileBlocks(chart, 16 * cell - 2 * FILE_MARGIN, 9 * cell - 2 * FILE_MARGIN);
+    if (!blocks) continue;
+
+    const svg = stack(chart, blocks, 16 * cell, 9 * cell, FILE_MARGIN, FILE_PALETTE);
+    return `${serialize(shape("svg", { xmlns: SVG_NAMESPACE, ...svg.attributes }, ...svg.children))}\n`;
+  }
 }
 
 /** Describes the picture for a screen reader: where each curve starts, peaks and ends. */
@@ -93,7 +108,7 @@ export function describe({ plot }: Chart): string {
     if (known.length === 0) return `${name}: no values.`;
     const peak = known.reduce((best, sample) => (sample.y > best.y ? sample : best));
     const notable = known.filter((sample, index) => index === 0 || sample === peak || index === known.length - 1);
-    return `${name}: ${notable.map(({ x, y }) => `${formatNumber(y)} at ${positionWords(plot.x, x)}`).join(", ")}.`;
+    return `${name}: ${notable.map(({ x, y }) => `${positionWords(plot.y, y)} at ${positionWords(plot.x, x)}`).join(", ")}.`;
   });
   return [`Chart of ${plot.y.label} by ${plot.x.label}.`, ...courses].join(" ");
 }
@@ -107,7 +122,9 @@ export function tabulate({ plot }: Chart): string[][] {
     ]);
     return [[`${plot.y.label} (down), ${plot.x.label} (across)`, ...plot.x.names], ...rows];
   }
-  const columns = plot.curves.map(({ samples }) => new Map(samples.map((sample) => [sample.x, sampleWords(sample)])));
+  const columns = plot.curves.map(
+    ({ samples }) => new Map(samples.map((sample) => [sample.x, sampleWords(plot.y, sample)])),
+  );
   const positions = [...new Set(columns.flatMap((column) => [...column.keys()]))]
     .filter(Number.isFinite)
     .sort((a, b) => a - b);

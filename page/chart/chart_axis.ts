@@ -1,10 +1,12 @@
 // chart_axis.ts - chooses the range and the ticks of an axis.
 import { scaleLinear, scaleLog } from "d3-scale";
-import { formatNumber } from "./chart_svg";
+import { formatNumber, formatShare } from "./chart_svg";
 
 export interface Axis {
   label: string;
   log: boolean;
+  /** The values are fractions, which are shown as percentages. */
+  isShare?: boolean;
   /** The values of a sweep. They are the ticks of a logarithmic axis. */
   values?: number[];
   /** The names at the positions 0, 1, 2, ..., if the values are not all numbers. */
@@ -28,7 +30,12 @@ export interface Scale {
 
 const SLACK = 0.997;
 
-const ticksAt = (values: number[]) => values.map((value) => ({ value, words: formatNumber(value) }));
+export function positionWords(axis: Axis, value: number): string {
+  if (axis.names) return axis.names[value] ?? "";
+  return axis.isShare ? formatShare(value) : formatNumber(value);
+}
+
+const ticksAt = (axis: Axis, values: number[]) => values.map((value) => ({ value, words: positionWords(axis, value) }));
 
 export const canShow = (axis: Axis, value: number) => Number.isFinite(value) && (!axis.log || value > 0);
 
@@ -71,13 +78,13 @@ export function scaleOf(axis: Axis, data: number[]): Scale {
   const [low, high] = axis.range ?? fittedRange(axis, data);
   if (!axis.log) {
     const scale = scaleLinear([low, high], [0, 1]).clamp(true);
-    return { place: scale, ticks: ticksAt(scale.ticks(5)) };
+    return { place: scale, ticks: ticksAt(axis, scale.ticks(5)) };
   }
   const scale = scaleLog([low, high], [0, 1]).clamp(true);
   const leadingDigits = high / low > 500 ? /^1e/ : high / low > 8 ? /^[125]e/ : /./;
   const even = scale.ticks().filter((tick) => leadingDigits.test(tick.toExponential()));
   const swept = axis.values?.filter((value) => value > 0).sort((a, b) => a - b);
-  return { place: (value) => (value > 0 ? scale(value) : 0), ticks: ticksAt(swept ?? even) };
+  return { place: (value) => (value > 0 ? scale(value) : 0), ticks: ticksAt(axis, swept ?? even) };
 }
 
 /** Keeps every n-th tick, with the smallest n at which no labels overlap on an axis of this length. */

@@ -1,13 +1,12 @@
 // chart_curves.ts - draws curves with confidence intervals. A curve's name stands at its end if there is room.
-// Curves differ in marker or dashes as well as in colour.
-import { type Axis, type Scale, canShow, fittingTicks, keepAxis, scaleOf } from "./chart_axis";
+// Curves differ in marker or dashes as well as in colour, and each name has its curve's marker before it.
+import { type Axis, type Scale, canShow, fittingTicks, keepAxis, positionWords, scaleOf } from "./chart_axis";
 import {
   type Block,
   type Colour,
   type Palette,
   type Shape,
   LINE_HEIGHT,
-  formatNumber,
   label,
   round,
   shape,
@@ -28,6 +27,8 @@ export interface Sample {
 export interface Curve {
   name: string;
   colour: Colour;
+  /** The number of its marker. */
+  symbol: number;
   samples: Sample[];
 }
 
@@ -47,16 +48,18 @@ interface Frame {
   y: (value: number) => number;
 }
 
-const MARKERS = [
-  "M-5 0a5 5 0 1 0 10 0a5 5 0 1 0-10 0",
-  "M-4.5-4.5h9v9h-9z",
-  "M0-6.5 6 4.5H-6z",
-  "M0-6.5 6 0 0 6.5-6 0z",
-  "M0 6.5 6-4.5H-6z",
-];
-const DASHES = ["none", "10 4", "3 4", "12 4 3 4"];
+const CIRCLE = "M-5 0a5 5 0 1 0 10 0a5 5 0 1 0-10 0";
+const SQUARE = "M-4.5-4.5h9v9h-9z";
+const DIAMOND = "M0-7 6.5 0 0 7-6.5 0z";
+const TRIANGLE = "M0-6.5 6 4.5H-6z";
+const WEDGE = "M0 6.5 6-4.5H-6z";
+/** One for each colour, as in the program's figures. The second half is hollow. */
+const MARKERS = [CIRCLE, SQUARE, DIAMOND, TRIANGLE, WEDGE, SQUARE, CIRCLE, TRIANGLE, DIAMOND, WEDGE];
+const DASHES = ["none", "10 4", "3 4", "12 4 3 4", "20 5", "3 9", "12 3 3 3 3 3", "7 10"];
 const TOP = 14;
 const END_NAMES_MAX = 8;
+/** The room between the end of the x axis and a name. It holds the marker. */
+const NAME_INDENT = 42;
 
 const samplesOf = ({ curves, previous = [] }: Curves) => [...curves, ...previous].flatMap(({ samples }) => samples);
 
@@ -91,9 +94,11 @@ function line(d: string, stroke: string, dashes = 0): Shape {
 
 const dashesOf = ({ dense }: Curves, index: number) => (dense ? index : Math.floor(index / MARKERS.length));
 
-function marker(x: number, y: number, index: number, fill: string, ...children: Shape[]): Shape {
-  const d = MARKERS[index % MARKERS.length] ?? "";
-  return shape("path", { d, transform: `translate(${round(x)} ${y})`, fill }, ...children);
+function marker(x: number, y: number, { symbol, colour }: Curve, palette: Palette, ...children: Shape[]): Shape {
+  const stroke = palette.line(colour);
+  const fill = symbol < MARKERS.length / 2 ? stroke : palette.paper;
+  const transform = `translate(${round(x)} ${round(y)})`;
+  return shape("path", { d: MARKERS[symbol] ?? CIRCLE, transform, fill, stroke, "stroke-width": 1.8 }, ...children);
 }
 
 function cross(x: number, y: number, colour: string): Shape {
@@ -106,11 +111,9 @@ function cross(x: number, y: number, colour: string): Shape {
   });
 }
 
-export const positionWords = (axis: Axis, value: number) => axis.names?.[value] ?? formatNumber(value);
-
-export function sampleWords({ y, halfWidth, starvation }: Sample): string {
-  const mean = Number.isFinite(y) ? formatNumber(y) : "no value";
-  const interval = Number.isFinite(halfWidth) ? ` ± ${formatNumber(Number(halfWidth.toPrecision(2)))}` : "";
+export function sampleWords(axis: Axis, { y, halfWidth, starvation }: Sample): string {
+  const mean = Number.isFinite(y) ? positionWords(axis, y) : "no value";
+  const interval = Number.isFinite(halfWidth) ? ` ± ${positionWords(axis, Number(halfWidth.toPrecision(2)))}` : "";
   return mean + interval + (starvation ? " (starved)" : "");
 }
 
@@ -136,14 +139,18 @@ function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, pale
       const d = `M${x} ${low}V${high}m-4 0h8M${x} ${low}m-4 0h8`;
       shapes.push(shape("path", { class: "interval", d, stroke: colour, "stroke-width": 1.5 }));
     }
-    const tip = shape("title", {}, `${curve.name} at ${positionWords(plot.x, sample.x)}: ${sampleWords(sample)}`);
-    shapes.push(marker(x, y, index, colour, tip));
+    const tip = shape(
+      "title",
+      {},
+      `${curve.name} at ${positionWords(plot.x, sample.x)}: ${sampleWords(plot.y, sample)}`,
+    );
+    shapes.push(marker(x, y, curve, palette, tip));
     if (sample.starvation) shapes.push(cross(x, y, colour));
   }
   return shape("g", { class: "curve" }, ...shapes);
 }
 
-function drawPrevious(plot: Curves, curve: Curve, index: number, frame: Frame, palette: Palette): Shape {
+function drawPrevious(plot: Curves, curve: Curve, frame: Frame, palette: Palette): Shape {
   const colour = palette.line(curve.colour);
   const points = plot.x.names || curve.samples.length === 1 ? curve.samples : [];
   return shape(
@@ -152,7 +159,7 @@ function drawPrevious(plot: Curves, curve: Curve, index: number, frame: Frame, p
     line(pathOf(plot, curve, frame), colour),
     ...points
       .filter((point) => isVisible(plot, point))
-      .map(({ x, y }) => marker(frame.x(x), frame.y(y), index, colour)),
+      .map(({ x, y }) => marker(frame.x(x), frame.y(y), curve, palette)),
   );
 }
 
@@ -161,14 +168,20 @@ function namesWidth({ curves, previous = [], x }: Curves, width: number): number
   // Only the curves of a sweep all end at the right.
   if (!(x.values ?? x.names) || curves.length > END_NAMES_MAX || width < 560) return 0;
   const widest = Math.max(...[...curves, ...previous].map(({ name }) => textWidth(name)));
-  return widest <= width / 4 || (curves.length <= 4 && widest <= width / 2) ? Math.min(widest, width / 4) + 20 : 0;
+  const linesEach = curves.length <= 5 ? 2 : 1;
+  if (widest > (linesEach * width) / 4) return 0;
+  return Math.min(widest, width / 4) + NAME_INDENT + 6;
 }
 
 /** Each name stands at the height of its curve's end. Names that would overlap move apart. */
 function drawNames(plot: Curves, frame: Frame, left: number, width: number, bottom: number, palette: Palette): Shape[] {
-  const names = plot.curves.map(({ name, colour, samples }) => {
-    const end = samples.filter((sample) => isVisible(plot, sample)).at(-1);
-    return { lines: wrap(name, width - 19), colour, top: (end ? frame.y(end.y) : bottom) - LINE_HEIGHT / 2 };
+  const names = plot.curves.map((curve) => {
+    const end = curve.samples.filter((sample) => isVisible(plot, sample)).at(-1);
+    return {
+      lines: wrap(curve.name, width - NAME_INDENT - 5),
+      curve,
+      top: (end ? frame.y(end.y) : bottom) - LINE_HEIGHT / 2,
+    };
   });
   names.sort((a, b) => a.top - b.top);
   let edge = 0;
@@ -178,11 +191,16 @@ function drawNames(plot: Curves, frame: Frame, left: number, width: number, bott
   }
   edge = bottom + LINE_HEIGHT / 2;
   for (const name of names.reverse()) edge = name.top = Math.min(name.top, edge - name.lines.length * LINE_HEIGHT);
-  return names.flatMap(({ lines, colour, top }) =>
-    lines.map((words, row) =>
-      label(words, left + 14, top + 16 + row * LINE_HEIGHT, { fill: palette.text(colour), "font-weight": 700 }),
-    ),
-  );
+
+  return names.map(({ lines, curve, top }) => {
+    const style = { fill: palette.text(curve.colour), "font-weight": 700 };
+    return shape(
+      "g",
+      { class: "curve-name" },
+      marker(left + NAME_INDENT - 13, top + LINE_HEIGHT / 2, curve, palette),
+      ...lines.map((words, row) => label(words, left + NAME_INDENT, top + 16 + row * LINE_HEIGHT, style)),
+    );
+  });
 }
 
 export function drawLegend(plot: Curves, width: number, palette: Palette): Block {
@@ -190,10 +208,11 @@ export function drawLegend(plot: Curves, width: number, palette: Palette): Block
   const indent = 46;
   const shapes: Shape[] = [];
   let [x, y] = [0, 12];
-  plot.curves.forEach(({ name, colour }, index) => {
+  plot.curves.forEach((curve, index) => {
+    const { name, colour } = curve;
     if (x > 0 && x + indent + textWidth(name) > width) [x, y] = [0, y + LINE_HEIGHT];
     shapes.push(line(`M${round(x)} ${y}h38`, palette.line(colour), dashesOf(plot, index)));
-    if (!plot.dense) shapes.push(marker(x + 19, y, index, palette.line(colour)));
+    if (!plot.dense) shapes.push(marker(x + 19, y, curve, palette));
     const lines = wrap(name, width - indent);
     const style = { fill: palette.text(colour), "font-weight": 700 };
     shapes.push(...lines.map((words, row) => label(words, x + indent, y + 5 + row * LINE_HEIGHT, style)));
@@ -257,7 +276,7 @@ export function drawCurves(plot: Curves, width: number, wantedHeight: number, pa
   );
   const shapes = [
     axes,
-    ...(plot.previous ?? []).map((curve, index) => drawPrevious(plot, curve, index, frame, palette)),
+    ...(plot.previous ?? []).map((curve) => drawPrevious(plot, curve, frame, palette)),
     ...plot.curves.map((curve, index) => drawCurve(plot, curve, index, frame, palette)),
     ...(names > 0 ? drawNames(plot, frame, left + length, names, bottom, palette) : []),
   ];

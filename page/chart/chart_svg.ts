@@ -71,7 +71,7 @@ export function serialize(node: Shape | string): string {
 }
 
 function letterWidth(letter: string): number {
-  if (/\p{Mn}/u.test(letter)) return 0;
+  if (/[\p{Mn}\p{Cf}]/u.test(letter)) return 0;
   if (/[ .,:;'()/ijlftr-]/.test(letter)) return 0.38;
   if (/[mwMW%]/.test(letter) || letter >= "\u2e80") return 1;
   return /[a-z\d]/.test(letter) ? 0.64 : 0.76;
@@ -80,6 +80,18 @@ function letterWidth(letter: string): number {
 /** A generous estimate. The viewer of a saved file draws the text with its own fonts. */
 export function textWidth(text: string, size = FONT_SIZE): number {
   return size * Array.from(text).reduce((sum, letter) => sum + letterWidth(letter), 0);
+}
+
+/** Whether the first letter or most letters run from right to left. An Arabic title may start with "2PL". */
+export function isRightToLeft(text: string): boolean {
+  const letters = text.match(/\p{L}/gu) ?? [];
+  const isReversed = (letter = "") => /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/.test(letter);
+  return isReversed(letters[0]) || letters.filter(isReversed).length > letters.length / 2;
+}
+
+/** Gives a line the direction of its whole text. SVG would order the parts of a mixed line from left to right. */
+export function directed(line: string, whole = line): string {
+  return isRightToLeft(whole) ? `\u202b${line}\u202c` : line;
 }
 
 /** Breaks lines at blanks, and inside a word only if the word is wider than a line. */
@@ -95,7 +107,8 @@ export function wrap(text: string, width: number, size = FONT_SIZE): string[] {
     }
     line += piece;
   }
-  return line ? [...lines, line.trimEnd()] : lines;
+  if (line) lines.push(line.trimEnd());
+  return lines.map((each) => directed(each, text));
 }
 
 export function paragraph(text: string, width: number, size = FONT_SIZE, anchor: "start" | "middle" = "start"): Block {
@@ -114,3 +127,5 @@ export function formatNumber(value: number): string {
   if (size >= 1e6) return `${Number((value / 1e6).toPrecision(4))} million`;
   return size >= 1000 ? Math.round(value).toLocaleString("en-US") : String(Number(value.toPrecision(4)));
 }
+
+export const formatShare = (fraction: number) => `${formatNumber(100 * fraction)}%`;

@@ -1,6 +1,6 @@
 // chart_view.ts - shows a chart in the page, with its caption and a table of its numbers.
 import { type Chart, drawForPage, tabulate } from "./chart";
-import { type Shape, FONT_SIZE } from "./chart_svg";
+import { type Shape, FONT_SIZE, directed } from "./chart_svg";
 import { el, svg } from "../ui/dom";
 
 const WIDTH_MIN = 260;
@@ -58,7 +58,7 @@ export class ChartView {
   private draw(): void {
     const { chart, picture } = this;
     if (!chart || !picture.isConnected) return;
-    this.caption.replaceChildren(chart.notes.join(" "));
+    this.caption.replaceChildren(chart.notes.map((note) => directed(note)).join(" "));
     this.table.replaceChildren(this.numbers.open ? tableOf(chart) : "");
     picture.replaceChildren(this.svgOf(chart));
   }

@@ -1,4 +1,5 @@
 // experiment.ts - the experiment view. Every change of the config cancels the running experiment and starts a new one.
+import { isRightToLeft } from "../chart/chart_svg";
 import { ChartView } from "../chart/chart_view";
 import { button, choiceSwitch, el, fill } from "../ui/dom";
 import { chartOf } from "./experiment_chart";
@@ -7,6 +8,7 @@ import { Controls } from "./experiment_controls";
 import { Downloads } from "./experiment_downloads";
 import { figuresOf } from "./experiment_figures";
 import { History, type Run } from "./experiment_history";
+import { Labels } from "./experiment_labels";
 import { FIRST_CONFIG } from "./experiment_settings";
 import { messageOf } from "../runtime/instance";
 import type { Experiment, Figure, Mistake, Simulator } from "../runtime/simulator";
@@ -36,7 +38,8 @@ export class ExperimentView implements View {
   private readonly controls: Controls;
   private readonly chart = new ChartView();
   private readonly history = new History();
-  private readonly title = el("h1", { dir: "auto" }, "Experiment");
+  private readonly labels = new Labels();
+  private readonly title = el("h1", {}, "Experiment");
   private readonly figureButtons = el("div", { class: "figure-buttons" });
   private readonly fit = button(
     "Fit the axes",
@@ -148,7 +151,9 @@ export class ExperimentView implements View {
     this.experiment = experiment;
     if (experiment) {
       this.history.begin(experiment.config);
-      this.showFigures(figuresOf(experiment.facts));
+      const { figures, notes } = this.labels.review(experiment.facts.figures);
+      this.mistakes.append(...notes.map((note) => el("p", { class: "note" }, note)));
+      this.showFigures(figuresOf({ ...experiment.facts, figures }));
       void this.run(experiment);
     } else {
       this.configPanel.open = true;
@@ -192,6 +197,11 @@ export class ExperimentView implements View {
     this.draw();
   }
 
+  private showTitle(title: string): void {
+    this.title.textContent = title.trim() || "Experiment";
+    this.title.dir = isRightToLeft(title) ? "rtl" : "ltr";
+  }
+
   private showProblems(sentences: string[]): void {
     const more = sentences.length > 1 ? [`This is the first of ${sentences.length} errors.`] : [];
     this.problems.replaceChildren(
@@ -231,14 +241,21 @@ export class ExperimentView implements View {
       algorithms: this.simulator.algorithms,
       rows: experiment.rows.bind(experiment),
       label: (column: string) => this.simulator.label(column, workloads[0] ?? ""),
+      isShare: (column: string) => this.simulator.isShare(column, workloads[0] ?? ""),
     };
     return {
       config: experiment.config,
       figures: figuresOf(experiment.facts),
       chartOf: (figure) => {
         const { summaries, finding } = experiment.select(figure);
-        const title = experiment.done === experiment.total && finding ? finding : figure.title;
-        return chartOf({ ...figure, title }, { ...results, summaries });
+        const chart = chartOf(figure, { ...results, summaries });
+        if (experiment.done < experiment.total) return chart;
+
+        // A caption has formulas like a finding, and can also refer to results that the figure omits.
+        const caption = experiment.select({ finding: figure.caption }).finding;
+        if (caption) chart.notes.unshift(caption);
+        if (finding) chart.title = finding;
+        return chart;
       },
     };
   }
@@ -261,11 +278,11 @@ export class ExperimentView implements View {
     this.element.classList.toggle("outdated", summaries.length === 0);
     this.downloads.offer(undefined);
     this.fit.setAttribute("aria-disabled", String(this.history.isEmpty));
-    this.title.textContent = figure?.title.trim() || "Experiment";
+    this.showTitle(figure?.title ?? "");
     if (!experiment || !figure || summaries.length === 0) return;
     const run = this.runOf(experiment);
     const chart = this.history.compare(figure, run);
-    if (chart.title.trim()) this.title.textContent = chart.title;
+    this.showTitle(chart.title);
     this.chart.show(chart);
     // A saved picture shows only the current config.
     if (this.state === "done") this.downloads.offer({ experiment, chart: run.chartOf(figure), name: figure.name });

@@ -1,9 +1,9 @@
 // experiment_chart.ts - turns the results that have arrived so far into the chart of one figure. The rules are those of docs/reference/figures.md.
 import type { Chart } from "../chart/chart";
-import { type Axis, canShow } from "../chart/chart_axis";
-import { type Curve, type Curves, type Sample, positionWords } from "../chart/chart_curves";
+import { type Axis, canShow, positionWords } from "../chart/chart_axis";
+import { type Curve, type Curves, type Sample } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
-import type { Colour } from "../chart/chart_svg";
+import { type Colour, directed, formatShare } from "../chart/chart_svg";
 import type { Algorithm, Figure, Row, Summary } from "../runtime/simulator";
 
 export interface Results {
@@ -12,6 +12,7 @@ export interface Results {
   summaries: Summary[];
   rows: (table: "series.csv" | "histograms.csv") => Row[];
   label: (column: string) => string;
+  isShare: (column: string) => boolean;
   algorithms: Algorithm[];
   /** For the curves that have no colour of their own. */
   colours: Colour[];
@@ -66,10 +67,30 @@ function coloursOf(algorithms: string[], { variants }: Figure, results: Results)
   });
 }
 
-/** The name that the figure's key `names` gives to a value. */
-function givenName({ names }: Figure, value: string): string | undefined {
+/** Each colour has its own marker, so an algorithm keeps both in all charts. */
+function lookOf(colour: Colour | undefined, { colours }: Results): Pick<Curve, "colour" | "symbol"> {
+  return { colour: colour ?? INK, symbol: colours.findIndex((hue) => hue.colour === colour?.colour) };
+}
+
+/** The name that the figure's key `names` gives to a value, which it writes as VALUE or as SETTING=VALUE. */
+function givenName({ names }: Figure, column: string, value: string): string | undefined {
+  const written = value === "inf" ? "unlimited" : value;
+  const spellings = [written, `${column}=${written}`, `${column.slice(column.lastIndexOf(".") + 1)}=${written}`];
   const pairs = (names ?? "").split("|").map((pair) => /^([^:]*):(.*)$/s.exec(pair));
-  return pairs.find((pair) => pair?.[1]?.trim() === (value === "inf" ? "unlimited" : value))?.[2]?.trim();
+  return pairs.find((pair) => spellings.includes(pair?.[1]?.trim() ?? ""))?.[2]?.trim();
+}
+
+/** A value of a setting, as a reader sees it. */
+function valueName(figure: Figure, column: string, value: string, results: Results): string {
+  const given = givenName(figure, column, value);
+  if (given !== undefined) return directed(given);
+  if (value === "inf") return "unlimited";
+  if (results.isShare(column) && Number.isFinite(numberOf(value))) return formatShare(Number(value));
+  return value;
+}
+
+function axisOf(column: string, label: string | null, log: boolean, results: Results): Axis {
+  return { label: label ?? results.label(column), log, isShare: results.isShare(column) };
 }
 
 function curveName(row: Row, columns: string[], figure: Figure, results: Results): string {
@@ -77,10 +98,10 @@ function curveName(row: Row, columns: string[], figure: Figure, results: Results
     const algorithm = column === "algorithm" && algorithmOf(value, results);
     if (algorithm) return `${algorithm.title} (${value})`;
     const needsLabel = results.axes.includes(column) && /^([\d.e+-]+|yes|no|inf|unlimited)$/.test(value);
-    return needsLabel ? `${results.label(column)} = ${value}` : value;
+    return needsLabel ? `${results.label(column)} = ${valueName(figure, column, value, results)}` : value;
   };
   return columns
-    .map((column) => givenName(figure, cell(row, column)) ?? words(column, cell(row, column)))
+    .map((column) => givenName(figure, column, cell(row, column)) ?? words(column, cell(row, column)))
     .filter(Boolean)
     .join(", ");
 }
@@ -92,13 +113,13 @@ function positionsOf(figure: Figure, results: Results): string[] {
 }
 
 function xAxisOf(figure: Figure, results: Results): Axis {
-  const axis = { label: figure.x_label ?? results.label(figure.x), log: figure.log_x };
+  const axis = axisOf(figure.x, figure.x_label, figure.log_x, results);
   if (!placeColumns(results).includes(figure.x)) return axis;
   const names = positionsOf(figure, results);
   const values = names.map(numberOf);
   return values.every(Number.isFinite)
     ? { ...axis, values }
-    : { ...axis, log: false, names: names.map((name) => (name === "inf" ? "unlimited" : name)) };
+    : { ...axis, log: false, names: names.map((name) => valueName(figure, figure.x, name, results)) };
 }
 
 function meanCurves(figure: Figure, results: Results): Curves {
@@ -122,12 +143,12 @@ function meanCurves(figure: Figure, results: Results): Curves {
         halfWidth: halfWidthOf(cells, figure.y),
         starvation,
       }));
-    return { name, colour: colours[index] ?? INK, samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples };
+    return { name, ...lookOf(colours[index], results), samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples };
   });
   return {
     kind: "curves",
     x,
-    y: { label: figure.y_label ?? results.label(figure.y ?? ""), log: figure.log_y },
+    y: axisOf(figure.y ?? "", figure.y_label, figure.log_y, results),
     curves,
     dense: false,
   };
@@ -168,7 +189,7 @@ function denseCurves(figure: Figure, results: Results): Curves {
     results,
   );
   const curves = results.summaries.map(({ cells, starvation }, index) => ({
-    colour: colours[index] ?? INK,
+    ...lookOf(colours[index], results),
     name: curveName(cells, columns, figure, results) + (starvation ? " *" : ""),
     samples: (isSeries ? timeSeries : distribution)(rows.get(keyOf(cells, columns)) ?? [], figure),
   }));
@@ -178,7 +199,7 @@ function denseCurves(figure: Figure, results: Results): Curves {
   return {
     kind: "curves",
     x: { label: figure.x_label ?? x, log: figure.log_x },
-    y: { label: figure.y_label ?? y, log: figure.log_y },
+    y: { label: figure.y_label ?? y, log: figure.log_y, isShare: !isSeries || results.isShare(figure.y ?? "") },
     curves,
     dense: true,
   };
@@ -248,7 +269,7 @@ function rank(points: Summary[], figure: Figure, groups: string[], colours: Colo
   if (!best) return undefined;
   const winner = cell(best.cells, group);
   return {
-    winner: winner + (best.starvation ? " *" : ""),
+    winner: directed(givenName(figure, group ?? "", winner) ?? winner) + (best.starvation ? " *" : ""),
     colour: colours[groups.indexOf(winner)] ?? INK,
     lead: second ? leadOf(best.cells, second.cells, figure) : "",
   };
@@ -258,7 +279,7 @@ function mapChart(figure: Figure, results: Results): Chart {
   const columns = [figure.x, figure.y ?? ""] as const;
   const axis = (column: string, label: string | null) => ({
     label: label ?? results.label(column),
-    names: distinct(results, [column]),
+    names: distinct(results, [column]).map((value) => valueName(figure, column, value, results)),
   });
   const [x, y] = [axis(columns[0], figure.x_label), axis(columns[1], figure.y_label)];
   const groups = distinct(results, [figure.group ?? ""]);
@@ -266,8 +287,8 @@ function mapChart(figure: Figure, results: Results): Chart {
   const first = results.summaries[0]?.cells ?? {};
   const shown = results.summaries.filter(({ cells }) => keyOf(cells, others) === keyOf(first, others));
   const points = groupBy(shown, ({ cells }) => keyOf(cells, [...columns]));
-  const cells = y.names.map((row) =>
-    x.names.map((column) =>
+  const cells = distinct(results, [columns[1]]).map((row) =>
+    distinct(results, [columns[0]]).map((column) =>
       rank(points.get(`${column}\n${row}`) ?? [], figure, groups, coloursOf(groups, figure, results)),
     ),
   );

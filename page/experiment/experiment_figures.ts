@@ -4,7 +4,7 @@ import type { Facts, Figure } from "../runtime/simulator";
 const STANDARD_METRICS = [
   { y: "throughput_tps", name: "Throughput", y_label: "commits per second" },
   { y: "abort_rate", name: "Aborts", y_label: "share of attempts that were aborted" },
-  { y: "wait_mean_ms", name: "Waits", y_label: "mean time blocked per commit (ms)" },
+  { y: "wait_per_commit_ms", name: "Waits", y_label: "time blocked per commit (ms)" },
   { y: "fairness_jain", name: "Fairness", y_label: "fairness (1: all clients commit equally often)" },
 ];
 const RESPONSE = { y: "response_p95_ms", name: "Response time", y_label: "response time, 95th percentile (ms)" };

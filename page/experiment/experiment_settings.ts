@@ -99,7 +99,7 @@ export const WORKLOADS: Workload[] = [
     sliders: [
       slider("Hot rows", "workload.hot_rows", "1", `0 ${COUNTS}`),
       SKEW,
-      slider("Write share", "workload.write_fraction", "0%", SHARES),
+      slider("Writes to other rows", "workload.write_fraction", "0%", SHARES),
     ],
   },
   {
@@ -127,7 +127,7 @@ export const WORKLOADS: Workload[] = [
     sliders: [CLAIM, slider("Time per job", "workload.work_time", "10ms", PRICES)],
     // As in configs/lecture_job_queue.ini. A claim pays the CPU time of a row for each job that it skips.
     settings: {
-      "workload.work_time": "exp(20ms)",
+      "workload.work_time": "20ms",
       "cost.cpu_access": "exp(20us)",
       "system.cpus": "16",
       "system.think_time": "exp(1ms)",
@@ -146,7 +146,7 @@ export const WORKLOADS: Workload[] = [
     name: "edit_form",
     title: "Edit forms",
     sliders: [slider("Documents", "workload.rows", "100", SIZES), SKEW],
-    settings: { "workload.editing": "exp(200ms)" },
+    settings: { "workload.editing": "200ms" },
   },
   {
     name: "phantom",

@@ -9,6 +9,7 @@ export type Entry =
   | "sql_algorithm"
   | "open"
   | "label"
+  | "is_share"
   | "run"
   | "select"
   | "summary"

@@ -116,8 +116,8 @@ export interface Play {
 /** What the page knows about a schedule besides its play. */
 export interface Outline {
   rows: { name: string; id: number; table: string | null; site: string; parent: string | null }[];
-  /** The player invents the value of a write such as w1(x). `mode` is that of a lock request. */
-  steps: { invents: boolean; inserts: boolean; row: string | null; mode: string | null }[];
+  /** The player invents the value of a write such as w1(x). `mode` is that of a lock request, and `level` that of a begin. */
+  steps: { invents: boolean; inserts: boolean; row: string | null; mode: string | null; level: string | null }[];
   /** The contents of the rows matter: a step has a value, searches, inserts, deletes or returns to a savepoint. */
   hasValues: boolean;
   hasLocks: boolean;

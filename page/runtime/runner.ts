@@ -28,6 +28,7 @@ export interface Figure {
   only?: string | null;
   names?: string | null;
   finding?: string | null;
+  caption?: string | null;
   /** The sections `[algorithm NAME]`. */
   variants?: { name: string; type: string }[];
 }
@@ -148,7 +149,7 @@ export class Experiment {
   }
 
   /** The points that a figure draws, and its finding if these points bear it out. */
-  select({ only, finding }: Figure): { summaries: Summary[]; finding: string | null } {
+  select({ only, finding }: Pick<Figure, "only" | "finding">): { summaries: Summary[]; finding: string | null } {
     const all = this.summaries();
     if (!all[0] || !(only ?? finding)) return { summaries: all, finding: null };
     const header = Object.keys(all[0].cells);

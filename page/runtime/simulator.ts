@@ -129,6 +129,11 @@ export class Simulator {
   label(column: string, workload: string): string {
     return this.instance.call("label", column, workload) as string;
   }
+
+  /** Whether the column holds fractions, which are shown as percentages. */
+  isShare(column: string, workload: string): boolean {
+    return this.instance.call("is_share", column, workload) as boolean;
+  }
 }
 
 function failure(error: unknown): Mistake {

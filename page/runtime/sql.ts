@@ -51,6 +51,14 @@ export interface SqlLock {
   waits: boolean;
 }
 
+export interface SqlWait {
+  step: number;
+  session: number;
+  blocker: number;
+  on: string;
+  isQueued: boolean;
+}
+
 /** An index with a locked gap. A key has a value for each column. */
 export interface Index {
   table: string;
@@ -96,8 +104,12 @@ export interface SqlGame {
   conflicts: { from: number; to: number; first: number; second: number; range: boolean }[];
   /** The sessions of the cycle that the certifier has found. Each must precede the next. */
   cycle: number[];
-  /** The waits of each deadlock. Each waits for the next. */
-  deadlocks: { step: number; on: string; isQueued: boolean }[][];
+  /** `waits` is the whole wait-for graph at the moment of the deadlock. */
+  deadlocks: { cycle: SqlWait[]; waits: SqlWait[] }[];
+  /** The wait-for graph after the last click. */
+  waits: SqlWait[];
+  /** The levels at which statements have used tables: "SERIALIZABLE". */
+  levels: string[];
   /** "yes", or "no: write skew (T1, T2)" */
   verdict: string;
 }

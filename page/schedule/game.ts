@@ -46,6 +46,8 @@ export class Game {
   /** The line of each schedule in the short notation. */
   lines: number[] = [];
   isSql = false;
+  /** The text sets the level of every transaction, so the default level has no effect. */
+  isLevelFixed = false;
   algorithm = "";
   /** The session of each click. */
   order: number[] = [];
@@ -73,6 +75,13 @@ export class Game {
     return this.family ? Object.keys(this.family) : (this.find(this.algorithm)?.levels ?? []);
   }
 
+  /** The levels at which the transactions run. */
+  get usedLevels(): string[] {
+    const used = new Set(this.script?.levels.map((level) => level ?? this.level));
+    return used.size > 0 ? [...used] : [this.level];
+  }
+
+  /** The default level. */
   get level(): string {
     return this.levels.find((level) => this.family?.[level] === this.algorithm) ?? this.scene?.level ?? "";
   }
@@ -115,6 +124,7 @@ export class Game {
     const script = this.read(this.algorithm);
     if (Array.isArray(script)) {
       this.script = this.scene = undefined;
+      this.isLevelFixed = false;
       this.mistakes = script;
       return;
     }
@@ -127,6 +137,7 @@ export class Game {
     if (setup.order?.at(-1) === AS_WRITTEN) this.followed = order.length;
     if (order.slice(0, this.followed).some((session, index) => session !== script.written[index])) this.followed = 0;
     this.play(order);
+    this.isLevelFixed = this.setsAllLevels(script);
   }
 
   run(session: number): void {
@@ -147,6 +158,7 @@ export class Game {
   }
 
   setLevel(level: string): void {
+    if (this.isLevelFixed) return;
     const sibling = this.family?.[level];
     if (sibling) {
       this.choose(sibling);
@@ -182,16 +194,28 @@ export class Game {
     [this.scene, this.mistakes] = Array.isArray(scene) ? [undefined, scene] : [scene, []];
   }
 
+  private setsAllLevels({ levels }: Script): boolean {
+    if (levels.length === 0) return false;
+    if (!levels.includes(null)) return true;
+
+    // SQL may ask for the level that is also the default. A play with another default shows that.
+    const other = this.levels.find((level) => !this.usedLevels.includes(level));
+    if (!other || !this.isSql || !/isolation/i.test(this.setup.text)) return false;
+    const sibling = this.family?.[other];
+    const script = sibling ? this.read(sibling) : this.read(this.algorithm, atLevel(this.setup, other));
+    return !Array.isArray(script) && !script.levels.includes(null);
+  }
+
   private find(algorithm: string) {
     return this.simulator.algorithms.find(({ name }) => name === algorithm);
   }
 
   /** An option that no compared algorithm has is passed on, so that the simulator reports it. */
-  private read(algorithm: string): Script | Mistake[] {
-    const { text, index } = this.setup;
+  private read(algorithm: string, setup = this.setup): Script | Mistake[] {
+    const { text, index } = setup;
     const applies = (option: string, name: string) =>
       this.find(name)?.options.some((key) => [key, `${name}.${key}`].includes(option.split("=")[0]?.trim() ?? ""));
-    const options = this.setup.options.filter(
+    const options = setup.options.filter(
       (option) =>
         applies(option, algorithm) === true ||
         (algorithm === this.algorithm && !this.compared.some((name) => applies(option, name))),

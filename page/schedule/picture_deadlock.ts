@@ -1,58 +1,99 @@
 // picture_deadlock.ts - the wait-for graph. A wait has the waiter's colour, and passes a lock in its holder's colour.
-import type { Child } from "../ui/dom";
-import {
-  along,
-  arrow,
-  between,
-  box,
-  colour,
-  drawing,
-  figure,
-  glyph,
-  INK,
-  LETTER,
-  line,
-  node,
-  onRing,
-  text,
-  type Point,
-} from "./picture";
-import { lastMark, nameOf, type Deadlock, type Scene, type Script } from "./scene";
-import { victimOf } from "./scene_deadlock";
+// The waits of the cycle are thick. They stay faintly after they have ended.
+import { svg } from "../ui/dom";
+import { arrow, box, colour, drawing, figure, glyph, INK, LETTER, node, onRing, text, type Point } from "./picture";
+import { NODE_RADIUS, Router } from "./picture_routes";
+import { lastMark, nameOf, type Deadlock, type Scene, type Script, type Wait } from "./scene";
+import { isSameEdge, victimOf } from "./scene_deadlock";
+
+const MARGIN = 54;
+
+/** The cycle comes first, from its lowest session on. */
+function sessionsOf({ cycle, waits }: Deadlock, scene: Scene): number[] {
+  const members = cycle.map(({ session }) => session);
+  const start = members.indexOf(Math.min(...members));
+  const others = [...waits, ...scene.waits].flatMap(({ session, blocker }) => [session, blocker]);
+  return [...new Set([...members.slice(start), ...members, ...others])];
+}
+
+function waitWords(script: Script, { session, blocker, isQueued }: Wait): string {
+  if (isQueued) return `${nameOf(script, session)} waits behind ${nameOf(script, blocker)}`;
+  return `${nameOf(script, session)} waits for ${nameOf(script, blocker)}’s lock`;
+}
+
+/** What has become of a session whose wait in the cycle has ended. */
+function endWords(script: Script, scene: Scene, { session, blocker }: Wait): string {
+  const name = nameOf(script, session);
+  if (lastMark(scene, session)?.kind === "waits") return `${name} is no longer blocked by ${nameOf(script, blocker)}`;
+
+  const hasFailed = scene.marks.slice(scene.fresh).some((mark) => mark.session === session && mark.kind === "failed");
+  return hasFailed ? `${name} no longer waits` : `${name} goes on`;
+}
+
+function drawLock({ blocker, on, isQueued }: Wait, [x, y]: Point, width: number): SVGElement {
+  return svg(
+    "g",
+    {},
+    box([x, y], width, colour(blocker), isQueued),
+    glyph("lock", [x - width / 2 + 22, y], colour(blocker)),
+    text([x + 14, y], on, 20, INK, "mono", width - 44),
+  );
+}
+
+function captionOf(hasEnded: boolean, isOnlyCycle: boolean): string {
+  if (hasEnded) return "Wait-for graph. Faint waits have ended.";
+  return isOnlyCycle ? "Wait-for graph" : "Wait-for graph. The cycle is bold.";
+}
 
 export function waitForGraph(script: Script, scene: Scene, deadlock: Deadlock): HTMLElement {
-  const { waits } = deadlock;
-  const victim = victimOf(scene, deadlock);
-  const count = waits.length;
-  const start = waits.findIndex(({ session }) => waits.every((other) => other.session >= session));
-  const radius = count === 2 ? 142 : 70 + 32 * count;
-  const points: Point[] = [];
+  const { cycle } = deadlock;
+  const sessions = sessionsOf(deadlock, scene);
+  const isPair = sessions.length === 2;
+  const radius = isPair ? 142 : 70 + 32 * sessions.length;
+  const at = (session: number) => onRing(sessions.indexOf(session), sessions.length, radius);
+
+  // The cycle is routed first, so its arrows keep their places after the abort.
+  const inCycle = cycle.map((edge) => scene.waits.find((wait) => isSameEdge(wait, edge)) ?? edge);
+  const waits = [...new Set([...inCycle, ...scene.waits])];
+  const ended = waits.filter((wait) => !scene.waits.includes(wait));
+  const isOpen = ended.length === 0 && !victimOf(scene, deadlock);
+  const router = new Router(sessions.map(at));
+
+  const extent = sessions.map(at);
+  const arrows: SVGElement[] = [];
+  const labels: SVGElement[] = [];
   const spoken: string[] = [];
-  const nodes: Child[] = [];
-  const edges = waits.flatMap(({ session, on, isQueued }, i): Child[] => {
-    const holder = waits[(i + 1) % count]?.session;
-    const [a, b] = [onRing(i - start, count, radius), onRing(i + 1 - start, count, radius)];
-    const lock = onRing(i + 0.5 - start, count, count === 2 ? 122 : radius);
-    const via = between(between(a, b, 0.5), lock, 1.55);
-    const isVictim = victim?.session === session;
-    const stillWaits = !isVictim && lastMark(scene, session)?.kind === "waits";
-    const owner = stillWaits || isVictim ? holder : session;
-    const width = Math.min(count === 2 ? 210 : 140, 66 + 20 * LETTER * on.length);
-    const other = nameOf(script, holder);
-    const words = `${nameOf(script, session)} ${stillWaits ? `waits ${isQueued ? `behind ${other}` : `for ${other}’s lock`}` : isVictim ? "no longer waits" : "goes on"}`;
+  for (const wait of waits) {
+    const width = Math.min(isPair ? 210 : 140, 66 + 20 * LETTER * wait.on.length);
+    const { from, via, to, label, hasRoom } = router.add(at(wait.session), at(wait.blocker), width);
+    const [x, y] = label;
+    extent.push([x + Math.sign(x) * (width / 2 - 44), y * (isPair ? 1.05 : 0.9)]);
+
+    let words = waitWords(script, wait);
+    if (ended.includes(wait)) {
+      words = endWords(script, scene, wait);
+      arrows.push(arrow(from, via, to, "var(--waste)", 2.5, "dashed faint"));
+    } else {
+      arrows.push(arrow(from, via, to, colour(wait.session), isOpen && inCycle.includes(wait) ? 5 : 2.5, "dashed"));
+      if (hasRoom) labels.push(drawLock(wait, label, width));
+    }
     spoken.push(words);
-    points.push(a, [lock[0] + Math.sign(lock[0]) * (width / 2 - 44), lock[1] * (count === 2 ? 1.05 : 0.9)]);
-    nodes.push(node(a, 46, nameOf(script, session), session, isVictim && victim.ends === "abort"));
-    return [
-      stillWaits
-        ? arrow(along(a, via, 52), via, along(b, via, 52), colour(session), 4, "dashed")
-        : line(`M${(isVictim ? b : a).join()}L${lock.join()}`, colour(owner), 4),
-      box(lock, width, colour(owner), isQueued && stillWaits),
-      glyph("lock", [lock[0] - width / 2 + 22, lock[1]], colour(owner)),
-      text([lock[0] + 14, lock[1]], on, 20, INK, "mono", width - 44),
-      count === 2 && text([0, lock[1] * 1.34], words, 17, colour(session), "", 380),
-    ];
-  });
-  const shapes = [...edges, ...nodes, !victim && text([0, 0], "deadlock", 25, INK, "bold")];
-  return figure("deadlock", "Wait-for graph", drawing(spoken.join(", "), points, 54, shapes));
+    if (isPair) labels.push(text([0, y * 1.36], words, 17, colour(wait.session), "", 380));
+  }
+
+  const isOnlyCycle = waits.length === cycle.length;
+  if (isOpen && isOnlyCycle) labels.push(text([0, 0], "deadlock", 25, INK, "bold"));
+
+  const aborted = scene.marks
+    .slice(deadlock.at)
+    .filter(({ ends }) => ends === "abort")
+    .map(({ session }) => session);
+  const nodes = sessions.map((session) =>
+    node(at(session), NODE_RADIUS, nameOf(script, session), session, aborted.includes(session)),
+  );
+  return figure(
+    "deadlock",
+    captionOf(!isOpen, isOnlyCycle),
+    drawing(spoken.join(", "), extent, MARGIN, [...arrows, ...labels, ...nodes]),
+  );
 }

@@ -67,11 +67,23 @@ export interface Arrow {
   sentence?: string;
 }
 
+/** An edge of the wait-for graph. */
+export interface Wait {
+  session: number;
+  turn: number;
+  blocker: number;
+  on: string;
+  /** The session waits behind the blocker's request, not for a lock that the blocker holds. */
+  isQueued: boolean;
+}
+
 export interface Deadlock {
   /** The number of marks before it was found. */
   at: number;
-  /** Each waits for the next: for its lock, or behind its request if `isQueued` is set. */
-  waits: { session: number; turn: number; on: string; isQueued: boolean }[];
+  /** Each session waits for the next. */
+  cycle: Wait[];
+  /** All waits at that moment, also outside the cycle. */
+  waits: Wait[];
 }
 
 export interface Scene {
@@ -89,6 +101,11 @@ export interface Scene {
   invariants: string[];
   broken: string[];
   conflicts: Arrow[];
+  /** The conflicts of the transactions that the latest click has rolled back. */
+  undoneConflicts: Arrow[];
+  /** For the precedence graph: each leads from a write that was rolled back to a read of that write. */
+  abortedReads: Arrow[];
+  waits: Wait[];
   deadlocks: Deadlock[];
   /** The option `victim`. */
   victimRule: string | null;
@@ -110,6 +127,8 @@ export interface Script {
   sessions: { name: string; turns: Turn[]; hasAddedCommit?: boolean }[];
   /** The session of each turn, in the order of the text. */
   written: number[];
+  /** The isolation levels of the transactions, as values of the option. null stands for the default level. */
+  levels: (string | null)[];
   /** A schedule without values, or with lock steps, is one table of steps beside this picture. */
   sheet?: "graph" | "locks";
   /** The rows of the lock table, each below its parent. */

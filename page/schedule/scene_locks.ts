@@ -1,7 +1,7 @@
 // scene_locks.ts - reads the locks and waits of a play in the short notation. `now` is the number of an event.
 import { after, type Outline, type Play } from "../runtime/play";
 import type { Index } from "../runtime/sql";
-import { count, listed, type Deadlock, type Script } from "./scene";
+import { count, listed, type Deadlock, type Script, type Wait } from "./scene";
 
 export type SessionOf = (transaction: number) => number;
 
@@ -23,24 +23,39 @@ function queueOf({ states }: Play, now: number, transaction: number | undefined)
   return { request, ahead: locks.filter(({ on, granted }, i) => on === request?.on && (granted || i < place)) };
 }
 
-export function deadlockWaits(play: Play, { steps }: Outline, now: number, sessionOf: SessionOf): Deadlock["waits"] {
-  return (play.events[now]?.cycle ?? []).map((transaction, i, cycle) => {
+/** Reads the wait-for graph after an event from the program's waits. `cycle` is empty unless the event is a deadlock. */
+export function waitsAfter(play: Play, { steps }: Outline, now: number, sessionOf: SessionOf): Omit<Deadlock, "at"> {
+  const waitsOf = (transaction: number, blockers: number[]): Wait[] => {
     const step = waitingStep(play, now, transaction);
+    const turn = count(play.program.slice(0, step), (each) => each.transaction === transaction);
     const { request, ahead } = queueOf(play, now, transaction);
-    const obstacles = ahead.filter((lock) => lock.transaction === cycle[(i + 1) % cycle.length]);
-    return {
-      session: sessionOf(transaction),
-      turn: count(play.program.slice(0, step), (each) => each.transaction === transaction),
-      on: request?.on ?? steps[step]?.row ?? "",
-      isQueued: obstacles.length > 0 && !obstacles.some(({ granted }) => granted),
-    };
-  });
+    const on = request?.on ?? steps[step]?.row ?? "";
+
+    return blockers.map((blocker) => {
+      const obstacles = ahead.filter((lock) => lock.transaction === blocker);
+      const isQueued = obstacles.length > 0 && !obstacles.some(({ granted }) => granted);
+      return { session: sessionOf(transaction), turn, blocker: sessionOf(blocker), on, isQueued };
+    });
+  };
+
+  const members = play.events[now]?.cycle ?? [];
+  const waiters = new Set(after(play.states.waits, now).map(({ transaction }) => transaction));
+  return {
+    cycle: members.flatMap((member, i) => waitsOf(member, [members[(i + 1) % members.length] ?? member])),
+    waits: [...waiters].flatMap((waiter) => waitsOf(waiter, blockersOf(play, now, waiter))),
+  };
+}
+
+function blockersOf({ states }: Play, now: number, transaction: number): number[] {
+  return after(states.waits, now)
+    .filter((wait) => wait.transaction === transaction)
+    .map((wait) => wait.for);
 }
 
 /** Why a lock request waits. The algorithm names the blockers, so no table of modes is needed here. */
 export function waitSentence(play: Play, now: number): string | undefined {
   const { transaction = 0 } = play.events[now] ?? {};
-  const blockers = after(play.states.waits, now).flatMap((wait) => (wait.transaction === transaction ? wait.for : []));
+  const blockers = blockersOf(play, now, transaction);
   const { request, ahead } = queueOf(play, now, transaction);
   // A blocker that upgrades is listed twice, and its request is the stronger lock.
   const obstacles = blockers.flatMap((blocker) => ahead.filter((lock) => lock.transaction === blocker).at(-1) ?? []);

@@ -16,8 +16,8 @@ import {
   type Script,
   type Table,
 } from "./scene";
-import { precedence } from "./scene_graph";
-import { deadlockWaits, indexOf, treeOf, waitSentence, type SessionOf } from "./scene_locks";
+import { precedence, type Edges } from "./scene_graph";
+import { indexOf, treeOf, waitsAfter, waitSentence, type SessionOf } from "./scene_locks";
 
 type Run = Played["schedules"][0] & { play: Play };
 
@@ -171,6 +171,17 @@ function sceneOf(run: Run, script: Script, order: number[], sessionOf: SessionOf
     events.findIndex(({ during }) => during >= order.length - 1),
   );
   const marksBefore = (end: number) => marked.filter(({ index }) => index < end).length;
+
+  let edges: Edges = { conflicts: [], undoneConflicts: [], abortedReads: [] };
+  if (script.sheet === "graph") {
+    edges = precedence(play, outline, marked, marksBefore(first));
+  } else if (isOver) {
+    edges.conflicts = judgedConflicts(
+      play,
+      marked.map(({ event }) => event),
+    );
+  }
+
   return {
     marks,
     fresh: marksBefore(first),
@@ -181,17 +192,10 @@ function sceneOf(run: Run, script: Script, order: number[], sessionOf: SessionOf
     bookkeeping: events.at(-1)?.state ?? [],
     invariants: [],
     broken: [],
-    conflicts:
-      script.sheet === "graph"
-        ? precedence(play, marked)
-        : isOver
-          ? judgedConflicts(
-              play,
-              marked.map(({ event }) => event),
-            )
-          : [],
+    ...edges,
+    waits: waitsAfter(play, outline, events.length - 1, sessionOf).waits,
     deadlocks: events.flatMap(({ cycle }, index) =>
-      cycle ? { at: marksBefore(index), waits: deadlockWaits(play, outline, index, sessionOf) } : [],
+      cycle ? { at: marksBefore(index), ...waitsAfter(play, outline, index, sessionOf) } : [],
     ),
     victimRule,
     endsWell: play.verdict?.serializable !== false,
@@ -220,6 +224,16 @@ function shortOf(op: string, mode?: string | null): string {
   return { b: "begin", c: "commit", a: "abort", v: "validate" }[short] ?? short;
 }
 
+/** A transaction can ask for a level in its first step. */
+function levelsOf({ play: { program }, outline }: Run): Script["levels"] {
+  const levels = new Map<number, string | null>();
+  for (const [step, { transaction }] of program.entries()) {
+    const asked = outline.steps[step]?.level;
+    if (!levels.has(transaction)) levels.set(transaction, asked ? levelValue(asked) : null);
+  }
+  return [...levels.values()];
+}
+
 export function readNotation(
   simulator: Simulator,
   text: string,
@@ -243,6 +257,7 @@ export function readNotation(
       ),
       hasAddedCommit: program.slice(outline.steps.length).some(({ transaction }) => transaction === number),
     })),
+    levels: levelsOf(written),
     sheet: outline.hasLocks ? "locks" : outline.hasValues ? undefined : "graph",
     tree: outline.hasLocks ? treeOf(outline) : undefined,
     written: program.map(({ transaction }) => sessionOf(transaction)),

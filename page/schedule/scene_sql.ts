@@ -1,6 +1,6 @@
 // scene_sql.ts - the scenes of SQL sessions.
 import type { Mistake, Simulator } from "../runtime/simulator";
-import type { SqlEvent, SqlGame, SqlLock, SqlStatement } from "../runtime/sql";
+import type { SqlEvent, SqlGame, SqlLock, SqlStatement, SqlWait } from "../runtime/sql";
 import { levelValue } from "../ui/address";
 import {
   contested,
@@ -14,6 +14,7 @@ import {
   type Script,
   type Table,
   type Turn,
+  type Wait,
 } from "./scene";
 
 function turnsOf(statements: SqlStatement[]): SqlStatement[][] {
@@ -120,6 +121,14 @@ function deed(game: SqlGame, number: number, { brief, kind }: Mark): string {
   return cell && brief.startsWith("inserts") ? `${words} into ${cell.table}` : words;
 }
 
+/** Leaves the rows out of the long reason for a failure under SSI. */
+function briefReason(why: string): string {
+  if (!why.includes("; a serial order needs each reader")) return why;
+  return why
+    .replace(/ read [^;]*?, and did not see (\S+ \w+) of [^;]*/g, " did not see $1")
+    .replace("; a serial order needs each reader before its writer, which may", ". A serial order may");
+}
+
 function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): string | undefined {
   const step = game.play.steps[event.step ?? -1];
   if (event.kind === "broken" || event.kind === "deadlock") return undefined;
@@ -127,7 +136,8 @@ function sentenceOf(game: SqlGame, event: SqlEvent, mark: Mark | undefined): str
   if (event.kind === "put off") return `${step.session} still waits, so the statement is put off.`;
   if (!mark) return undefined;
   if (mark.kind === "waits") return tidy(event.sentence);
-  if (step.outcome === "error") return tidy(`${step.why ?? step.message ?? ""} (error ${step.code ?? ""})`);
+  if (step.outcome === "error")
+    return tidy(`${briefReason(step.why ?? step.message ?? "")} (error ${step.code ?? ""})`);
   if (mark.brief === "no effect") return `${step.session} has no open transaction to commit.`;
   if (mark.kind === "skipped") return `${step.session} skips the statement.`;
   const ending = mark.ends === "commit" && step.count ? " No transaction is open, so this commits at once." : "";
@@ -150,6 +160,14 @@ function shortNames(names: string[]): string[] {
     if (key === undefined) return names[i]?.replace(/^the /, "") ?? "";
     return isShared ? key : `${part?.[2]?.replace("the index ", "") ?? ""}: ${key}`;
   });
+}
+
+/** A lock keeps its short name from a deadlock to the waits that remain. */
+function waitReader(game: SqlGame, places: ReturnType<typeof placesOf>): (wait: SqlWait) => Wait {
+  const all = [...game.deadlocks.flatMap(({ cycle, waits }) => [...cycle, ...waits]), ...game.waits];
+  const names = [...new Set(all.map(({ on }) => on))];
+  const short = shortNames(names);
+  return ({ step, on, ...edge }) => ({ ...edge, turn: places[step]?.turn ?? 0, on: short[names.indexOf(on)] ?? on });
 }
 
 function tablesOf(game: SqlGame, sessionOf: (step: number | null) => number | undefined): Table[] {
@@ -210,6 +228,7 @@ function conflictsOf({ play, conflicts, cycle }: SqlGame, marks: Mark[], marksOf
 export function sqlScene(game: SqlGame, order: number[]): Scene {
   const { play } = game;
   const places = placesOf(game);
+  const waitOf = waitReader(game, places);
   const marks: Mark[] = [];
   const marksOf = play.steps.map((): number[] => []);
   const clicked = places.filter((place) => place?.session === order.at(-1)).at(-1);
@@ -226,16 +245,8 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
       mark = { ...place, ...outcomeOf(game, step), code: play.steps[step]?.code ?? undefined };
       if (!place.isMain && mark.kind !== "failed" && event.kind === "done") mark = undefined;
     } else if (event.kind === "deadlock") {
-      const cycle = game.deadlocks[deadlocks.length] ?? [];
-      const names = shortNames(cycle.map(({ on }) => on));
-      const waits = cycle.map(({ step, isQueued }, i) => ({
-        session: 0,
-        turn: 0,
-        ...places[step],
-        on: names[i] ?? "",
-        isQueued,
-      }));
-      deadlocks.push({ at: marks.length, waits });
+      const { cycle = [], waits = [] } = game.deadlocks[deadlocks.length] ?? {};
+      deadlocks.push({ at: marks.length, cycle: cycle.map(waitOf), waits: waits.map(waitOf) });
     }
     const isClicked = place && place.session === clicked?.session && place.turn === clicked.turn;
     if (isClicked && (mark || place.isMain)) fresh ??= marks.length;
@@ -255,6 +266,9 @@ export function sqlScene(game: SqlGame, order: number[]): Scene {
     invariants: game.invariants.map(({ name }) => name),
     broken: play.broken,
     conflicts: conflictsOf(game, marks, marksOf),
+    undoneConflicts: [],
+    abortedReads: [],
+    waits: game.waits.map(waitOf),
     deadlocks,
     victimRule: game.victimRule,
     level: levelValue(play.level),
@@ -288,16 +302,28 @@ export function readSql(simulator: Simulator, text: string, algorithm: string, o
   const ends = start.sessions.flatMap(({ statements }, session) =>
     statements.filter(({ last }) => last).map((statement) => ({ ...statement, session })),
   );
-  const script: Script = {
+  const written = ends.sort((a, b) => a.line - b.line || a.column - b.column).map(({ session }) => session);
+
+  // A statement is compiled when it runs, so only a whole play finds a wrong column.
+  const whole = simulator.playSql(text, algorithm, options, written, true);
+  if ("mistake" in whole) return inBytes(text, whole.mistake);
+
+  return {
     sessions: start.sessions.map(({ name, statements }) => ({ name, turns: displayed(turnsOf(statements)) })),
     verdicts: verdictsOf(text, start),
-    written: ends.sort((a, b) => a.line - b.line || a.column - b.column).map(({ session }) => session),
+    written,
+    levels: whole.levels.map((level) => (level === whole.play.level ? null : levelValue(level))),
     play(order, isWritten) {
       const game = simulator.playSql(text, algorithm, options, order, isWritten);
-      return "mistake" in game ? inBytes(text, game.mistake) : sqlScene(game, order);
+      if ("mistake" in game) return inBytes(text, game.mistake);
+
+      // An abort removes the victim's versions, so its cycle is taken from the play before the click.
+      const scene = sqlScene(game, order);
+      if (!scene.marks.slice(scene.fresh).some(({ ends }) => ends === "abort")) return scene;
+      const earlier = order.slice(0, -1);
+      const before = simulator.playSql(text, algorithm, options, earlier, isWritten);
+      if ("mistake" in before) return scene;
+      return { ...scene, undoneConflicts: findCycle(latestConflicts(sqlScene(before, earlier))) };
     },
   };
-  // A statement is compiled when it runs, so only a whole play finds a wrong column.
-  const whole = script.play(script.written, true);
-  return Array.isArray(whole) ? whole : script;
 }

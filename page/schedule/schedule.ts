@@ -4,12 +4,14 @@ import { scheduleAddress, type ScheduleSetup } from "../ui/address";
 import { AlgorithmMenu } from "../ui/algorithm_menu";
 import { button, el, fill, paragraphs, scroller, type Child } from "../ui/dom";
 import { icon } from "../ui/icon";
+import { downloadPicture, type PictureFormat } from "../ui/picture_file";
 import { Game, type ScheduleState } from "./game";
 import { waitForGraph } from "./picture_deadlock";
 import { precedenceGraph } from "./picture_graph";
 import { indexPicture } from "./picture_index";
-import { nameOf, type Deadlock, type Scene, type Script } from "./scene";
-import { frozenAt, victimOf, victimReason } from "./scene_deadlock";
+import { slideOf } from "./picture_slide";
+import { listed, nameOf, type Deadlock, type Scene, type Script } from "./scene";
+import { frozenAt, stuckSessions, victimOf, victimReason } from "./scene_deadlock";
 import { comparisonTable } from "./schedule_comparison";
 import { describeMistake, Editor } from "./schedule_editor";
 import { sayingOf, type Saying } from "./schedule_sentence";
@@ -65,6 +67,8 @@ export class ScheduleView {
       },
       { id: "open-editor" },
     ),
+    svg: this.downloadButton("svg"),
+    png: this.downloadButton("png"),
   };
 
   /** The view keeps `setup` up to date. */
@@ -157,6 +161,18 @@ export class ScheduleView {
     return element;
   }
 
+  private downloadButton(format: PictureFormat): HTMLElement {
+    const save = () => {
+      const picture = this.stage.querySelector("figure");
+      if (!picture) return;
+      downloadPicture(picture.id, format, slideOf(picture), (sentence) => {
+        fill(this.warnings, el("p", { class: "problem", role: "alert" }, sentence));
+      });
+    };
+    const name = format.toUpperCase();
+    return button(`${name} ↓`, save, { "data-download": format, title: `Download the picture as ${name}` });
+  }
+
   /** Without a session, the next written turn runs. At a deadlock, only the step that caused it is finished. */
   private run(session?: number): void {
     const { game } = this;
@@ -190,7 +206,7 @@ export class ScheduleView {
     // A button with the `disabled` attribute would lose the keyboard focus.
     for (const tool of [tools.undo, tools.restart]) tool.ariaDisabled = String(order.length === 0);
     this.ending.hidden = true;
-    this.stage.hidden = !scene;
+    for (const part of [this.stage, tools.svg, tools.png]) part.hidden = !scene;
     fill(this.time, script && scene && !script.sheet && timeline(script, scene)).hidden = !scene || !!script?.sheet;
     this.drawSentence();
     if (script && scene) this.drawStage(script, scene);
@@ -204,10 +220,25 @@ export class ScheduleView {
     this.scrollToLatest(scrollTop);
   }
 
+  /** The menu sets the default level, but its chosen entry names the levels that the transactions really have. */
+  private drawLevels(): void {
+    const { levels, level, usedLevels, isLevelFixed } = this.game;
+    const used = listed(usedLevels.map(levelName));
+    const menu = this.levels;
+    if (isLevelFixed) {
+      fill(menu, el("option", { value: usedLevels.join() }, used));
+    } else {
+      fill(menu, ...levels.map((value) => el("option", { value }, value === level ? used : levelName(value))));
+      menu.value = level;
+    }
+    menu.disabled = isLevelFixed;
+    menu.title = isLevelFixed ? "Each transaction sets its own level. Change it under “Edit”." : "";
+    menu.hidden = levels.length < 2;
+  }
+
   private drawControls(): void {
     const { game, setup } = this;
-    fill(this.levels, ...game.levels.map((value) => el("option", { value }, levelName(value)))).value = game.level;
-    this.levels.hidden = game.levels.length < 2;
+    this.drawLevels();
     this.menu.show(game.algorithm);
     const lines = setup.text.split("\n");
     const label = (line: number, i: number) =>
@@ -255,7 +286,7 @@ export class ScheduleView {
   private saying(script: Script, scene: Scene): Saying {
     const { deadlock, guess, game } = this;
     if (!deadlock) return sayingOf(script, scene, game.state.ended);
-    if (guess === undefined) return { words: `${deadlock.waits.length > 2 ? "None" : "Neither"} can go on. ` };
+    if (guess === undefined) return { words: `${stuckSessions(script, deadlock)} can go on. ` };
     const { session, code } = victimOf(scene, deadlock) ?? {};
     return {
       lead: guess === "skipped" ? "The victim:" : guess === session ? "Yes:" : "No:",
@@ -287,10 +318,10 @@ export class ScheduleView {
     this.say.lastElementChild?.replaceWith(el("div", {}, ...buttons));
   }
 
-  private answers(script: Script, { waits }: Deadlock): HTMLElement[] {
-    return [...waits.map(({ session }) => session).sort((a, b) => a - b), -1].map((session) =>
+  private answers(script: Script, { cycle }: Deadlock): HTMLElement[] {
+    return [...cycle.map(({ session }) => session).sort((a, b) => a - b), -1].map((session) =>
       button(
-        nameOf(script, session) || (waits.length > 2 ? "All" : "Both"),
+        nameOf(script, session) || (cycle.length > 2 ? "All" : "Both"),
         () => {
           this.draw(session);
         },
@@ -315,7 +346,7 @@ export class ScheduleView {
           { id: "next" },
         ),
       );
-    if (isBad && stronger)
+    if (isBad && stronger && !this.game.isLevelFixed)
       ways.push(
         button(
           `Try ${levelName(stronger)} `,

@@ -42,9 +42,41 @@ function blockedInsert(script: Script, { index, marks, fresh }: Scene): string |
   return `${lead} ${nameOf(script, insert.session)}’s ${insert.inserts.join(", ")} cannot get past ${owners} lock.`;
 }
 
+/** Keeps the conclusion of the program's long reason for an abort under SSI. The reads stay unless the graph shows them. */
+function shortened(sentence: string, { undoneConflicts }: Scene): string {
+  const plain = sentence.replace(/; T\d+ is refused\.$/, ".");
+  const parts =
+    /^(.*\. )(.*); neither reader saw the change, so a serial order needs ([^;,.]*)(, which is impossible)?/.exec(
+      plain,
+    );
+  if (!parts) return plain;
+
+  const [, refusal = "", reads = "", order = "", isCycle] = parts;
+  const evidence = undoneConflicts.length > 0 ? "" : `${reads}. `;
+  const danger = isCycle ? "is impossible" : "risks a cycle";
+  return `${refusal}${evidence}A serial order needs ${order}, which ${danger}.`;
+}
+
+/** The verdict that follows the sentence of the last step. */
+function sheetVerdict(script: Script, { abortedReads: [read], marks, fresh, serializable, verdict }: Scene): string {
+  if (read && serializable === false) {
+    const source = `${nameOf(script, read.first)}’s ${read.row ?? ""}`;
+    return `The result is not serializable: ${nameOf(script, read.second)} read ${source}, which was never committed.`;
+  }
+  const explainsAbort = marks.slice(fresh).some(({ ends }) => ends === "abort");
+  return explainsAbort && serializable ? "The rest is serializable." : verdict;
+}
+
+/** A run that ends well owes that to its last failure, if it has one. */
+function lastWords(scene: Scene, isBad: boolean): string {
+  const failure = scene.marks.filter(({ kind }) => kind === "failed").at(-1)?.sentence;
+  if (!failure || isBad) return scene.verdict;
+  return shortened(failure, scene);
+}
+
 export function sayingOf(script: Script, scene: Scene, hasEnded: boolean): Saying {
   const { marks, broken, invariants, serializable, verdict } = scene;
-  const latest = scene.sentences.join(" ");
+  const latest = scene.sentences.map((sentence) => shortened(sentence, scene)).join(" ");
   if (marks.length === 0 && !latest)
     return { words: script.sheet ? OPENINGS[script.sheet] : "Who runs next? You decide." };
   if (broken.length > 0) {
@@ -66,15 +98,14 @@ export function sayingOf(script: Script, scene: Scene, hasEnded: boolean): Sayin
       ),
     );
     return {
-      lead: scene.endsWell ? "Not serializable if all commit." : "Not serializable.",
+      lead: scene.endsWell ? "Not conflict-serializable if all commit." : "Not conflict-serializable.",
       words: `${order}.`,
       isBad: !scene.endsWell,
     };
   }
   const isBad = invariants.length === 0 && serializable === false;
   if (hasEnded && (script.sheet !== "locks" || serializable !== null)) {
-    const failure = marks.filter(({ kind }) => kind === "failed").at(-1)?.sentence;
-    const words = script.sheet ? `${latest} ${verdict}` : failure && !isBad ? failure : verdict;
+    const words = script.sheet ? `${latest} ${sheetVerdict(script, scene)}` : lastWords(scene, isBad);
     return { lead: invariants.length > 0 ? "The rule holds." : "", words, isBad };
   }
   const reasons = freshConflicts(scene)

@@ -8,6 +8,7 @@ import {
   latestConflicts,
   remainder,
   sentTurns,
+  type Arrow,
   type Mark,
   type Scene,
   type Script,
@@ -27,6 +28,17 @@ function link(frame: DOMRect, from: Element, to: Element, isAcross: boolean, ton
   const start: Point = isAcross ? [a.x + (sx * a.w) / 2, a.y + sy * a.h] : [a.x + sx * a.w, a.y + 5 * sy];
   const end: Point = isAcross ? [b.x - (sx * b.w) / 2, b.y - sy * (b.h + 3)] : [b.x - sx * b.w, b.y - 5 * sy];
   return arrow(start, between(start, end, 0.5), end, tone, 2.6);
+}
+
+/** The conflicts that get arrows: a cycle, or else the cycle that an abort has just broken, or else the new conflicts. */
+function linksOf(script: Script, scene: Scene, cycle: Arrow[]): { conflicts: Arrow[]; tone: string } {
+  const isBad = scene.broken.length > 0 || scene.serializable === false;
+  if (cycle.length > 0) return { conflicts: cycle, tone: isBad || script.sheet === "graph" ? RED : INK };
+  if (isBad && scene.abortedReads.length > 0) return { conflicts: scene.abortedReads, tone: RED };
+
+  const prevented = findCycle(scene.undoneConflicts);
+  if (prevented.length > 0) return { conflicts: prevented, tone: "var(--waste)" };
+  return { conflicts: freshConflicts(scene), tone: INK };
 }
 
 /** The turns that have not run, without the commits that the player adds. */
@@ -86,15 +98,12 @@ export function timeline(
     links,
     ...pills,
   );
-  const isBad =
-    cycle.length > 0 && (script.sheet === "graph" || scene.broken.length > 0 || scene.serializable === false);
+  const { conflicts, tone } = linksOf(script, scene, cycle);
   new ResizeObserver(() => {
     const isAcross = getComputedStyle(element).getPropertyValue("--across") !== "";
-    const arrows = (cycle.length > 0 ? cycle : freshConflicts(scene)).map(
+    const arrows = conflicts.map(
       ({ from, to }) =>
-        pills[from] &&
-        pills[to] &&
-        link(links.getBoundingClientRect(), pills[from], pills[to], isAcross, isBad ? RED : INK),
+        pills[from] && pills[to] && link(links.getBoundingClientRect(), pills[from], pills[to], isAcross, tone),
     );
     fill(links, ...arrows);
   }).observe(element);

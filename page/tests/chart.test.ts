@@ -43,6 +43,7 @@ function chart(summary: string, figure: Partial<Figure> = {}, details = "") {
       summaries: rows.map((cells, point) => ({ point, cells, starvation: cells.starvation ?? "" })),
       rows: () => rowsOf(details),
       label: (column) => column,
+      isShare: (column) => column.endsWith("share"),
       algorithms: [LOCKING],
       colours: [hue("#00f"), hue("#0a0"), hue("#a0a")],
     },
@@ -75,7 +76,7 @@ test("series are averaged, and histograms are pooled", () => {
     ["1;3", "2;5"],
   );
   const buckets = "algorithm,metric,below_ms,count | a,wait,9,1 | a,response,1,7 | a,wait,3,1 | a,wait,9,2";
-  assert.deepEqual(table("algorithm | a", { source: "histograms", x: "wait" }, buckets).slice(1), ["3;0.25", "9;1"]);
+  assert.deepEqual(table("algorithm | a", { source: "histograms", x: "wait" }, buckets).slice(1), ["3;25%", "9;100%"]);
 });
 
 test("a map shows leads and ties, and does not rank the times of starved points", () => {
@@ -193,4 +194,33 @@ test("a chart has the wanted height, also with a legend or upright names", () =>
   for (const rows of ["a,1,5 | b,1,6", names])
     for (const width of [300, 800])
       assert.equal(drawForPage(chart(`algorithm,s.n,y | ${rows}`), width, 500).attributes.height, 500);
+});
+
+test("shares are percentages on both axes", () => {
+  const figure = { x: "s.share", y: "share" };
+  const rows = "algorithm,s.share,share,share_ci95 | a,0.1,0.5,0.02";
+  assert.equal(table(rows, figure)[1], "10%;50% ± 2%");
+  assert.match(drawForFile(chart(rows, figure)), />50%<.*>10%</);
+});
+
+test("each line of an Arabic text runs from right to left, also if it begins with a Latin name", () => {
+  assert.deepEqual(wrap("2PL بيستنى (OCC)", 130), ["\u202b2PL بيستنى\u202c", "\u202b(OCC)\u202c"]);
+  assert.deepEqual(wrap("The last מקום", 500), ["The last מקום"]);
+});
+
+test("each name has the marker of its curve before it", () => {
+  const svg = drawForFile(chart("algorithm,s.n,y | a,1,5 | b,1,5 | c,1,5"));
+  const markers = (pattern: RegExp) => new Map(Array.from(svg.matchAll(pattern), ([, path, name]) => [path, name]));
+  const ofNames = markers(/<path d="([^"]+)" transform[^>]+><\/path><text[^>]+>(\w)</g);
+  assert.equal(ofNames.size, 3);
+  assert.deepEqual(ofNames, markers(/<path d="([^"]+)"[^>]+><title>(\w)/g));
+});
+
+test("a file is 16:9, however long its title and its legend are", () => {
+  for (const count of [1, 12, 48]) {
+    const rows = Array.from({ length: count }, (_, index) => `a rather long name of curve ${index},1,5`);
+    const svg = drawForFile(chart(["algorithm,s.n,y", ...rows].join(" | "), { title: "A title. ".repeat(count) }));
+    const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(svg) ?? [];
+    assert.equal(Number(width) / Number(height), 16 / 9);
+  }
 });

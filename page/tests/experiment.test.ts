@@ -5,7 +5,18 @@ import { join, resolve } from "node:path";
 import { test } from "node:test";
 import type { Page } from "puppeteer-core";
 import { experimentEnd, shown } from "./browser";
-import { assertAccessible, ccsim, download, folder, inBrowsers, MARKUP, press, replaceText, withPage } from "./student";
+import {
+  assertAccessible,
+  ccsim,
+  download,
+  folder,
+  inBrowsers,
+  MARKUP,
+  pngSize,
+  press,
+  replaceText,
+  withPage,
+} from "./student";
 
 const drawn = (page: Page, selector: string) => page.$eval(selector, (element) => element.innerHTML);
 const curves = (page: Page, kind = ".curve") =>
@@ -33,7 +44,7 @@ async function slidesAndDownloads(page: Page): Promise<void> {
   for (const name of ["runs.csv", "summary.csv"]) {
     assert.ok((await download(page, name, name)).equals(readFileSync(join(folder, "slider", name))), `${name} differs`);
   }
-  assert.equal((await download(page, "png", "throughput.png")).toString("latin1", 1, 4), "PNG");
+  assert.deepEqual(pngSize(await download(page, "png", "throughput.png")), [1920, 1080]);
   const svg = String(await download(page, "svg", "throughput.svg"));
   assert.match(svg, /<svg.*occ.*<\/svg>/s);
   assert.doesNotMatch(svg, /var\(--|light-dark|previous/);
@@ -99,6 +110,19 @@ async function claimsJobs(page: Page): Promise<void> {
   assert.deepEqual([await peak(), await curves(page, ".previous")], [waiting, []]);
 }
 
+async function dropsOldLabel(page: Page): Promise<void> {
+  const show = async (y: string, label: string) => {
+    const figure = `[figure own]\nx = system.terminals\ny = ${y}\ny_label = ${label}\ncaption = One queue.`;
+    await replaceText(page, "[name=config]", `${QUEUE}\n${figure}`);
+    await assertFinishes(page);
+    await press(page, ".figure-buttons button");
+    return shown(page, "figure");
+  };
+  assert.match(await show("throughput_tps", "jobs done"), /jobs done.*One queue/s);
+  assert.doesNotMatch(await show("abort_rate", "jobs done"), /jobs done/);
+  assert.match(await show("abort_rate", "jobs lost"), /jobs lost\s+0%/);
+}
+
 async function opensWrittenExperiment(): Promise<void> {
   const config = resolve("configs/hot_row_minimal.ini");
   const words = [config, "--set", `experiment.title=${MARKUP}`, "--only", "system.terminals=4", "--seed", "5"];
@@ -124,5 +148,6 @@ inBrowsers(() => {
     withPage("#experiment", claimsJobs));
   void test("a figure selects and names its curves, and states a finding while it holds", () =>
     withPage("#experiment", statesFindings));
+  void test("a changed axis loses its old label", () => withPage("#experiment", dropsOldLabel));
   void test("run --html opens with its experiment; too many rows are refused", opensWrittenExperiment);
 });

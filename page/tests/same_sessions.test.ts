@@ -1,7 +1,6 @@
 // The scheduler answers a student's clicks as `ccsim play` answers a file that has the statements in that order.
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { SqlGame, SqlPlay } from "../runtime/sql";
@@ -10,27 +9,9 @@ import { findCycle, isUndone, latestConflicts, remainder } from "../schedule/sce
 import { sqlScene } from "../schedule/scene_sql";
 import { parseAddress, scheduleAddress, type ScheduleSetup } from "../ui/address";
 import { ccsim, read, root, simulator } from "./module";
+import { gameOf, nativePlays } from "./games";
 import { HEADER, randomSchedule } from "./random_schedule";
 import { picker, randomSql } from "./random_sql";
-
-const gameOf = (text: string, algorithm?: string, ...options: string[]) =>
-  new Game(simulator, { text, algorithms: algorithm ? [algorithm] : [], options, index: 0 });
-
-async function nativePlays(texts: string[], algorithm: string, options: string[]): Promise<SqlPlay[]> {
-  const folder = mkdtempSync(join(tmpdir(), "ccsim-"));
-  const files = texts.map((text, index) => {
-    writeFileSync(join(folder, `${index}.sql`), text);
-    return join(folder, `${index}.sql`);
-  });
-  const settings = options.map((option) => `--set=${option}`);
-  const { status, stdout, stderr } = await ccsim(["play", ...files, "--json", "-a", algorithm, ...settings], "");
-  rmSync(folder, { recursive: true });
-  assert.equal(status, 0, stderr);
-  return stdout
-    .trimEnd()
-    .split("\n")
-    .map((line) => JSON.parse(line, (key, value: unknown) => (key === "file" ? undefined : value)) as SqlPlay);
-}
 
 function play(text: string, algorithm: string, options: string[], order: number[], isWritten: boolean): SqlGame {
   const game = simulator.playSql(text, algorithm, options, order, isWritten);
@@ -146,7 +127,7 @@ void test("a deadlock is counted, and its victim's steps are undone", () => {
     assert.ok(game.scene);
     assert.deepEqual([isUndone(game.scene, 0), isUndone(game.scene, 1)], [false, true]);
     assert.deepEqual(
-      game.scene.deadlocks[0]?.waits.map(({ session, on }) => `${session}: ${on}`),
+      game.scene.deadlocks[0]?.cycle.map(({ session, on }) => `${session}: ${on}`),
       ["1: id = 1", "0: id = 2"],
     );
     game.undo(Infinity);

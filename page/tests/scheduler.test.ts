@@ -11,9 +11,11 @@ import {
   assertAccessible,
   ccsim,
   chooseRare,
+  download,
   folder,
   inBrowsers,
   MARKUP,
+  pngSize,
   press,
   replaceText,
   withPage,
@@ -43,11 +45,25 @@ async function blocksAndDeadlocks(page: Page): Promise<void> {
   assert.match(await shown(page, "#sentence"), /^Yes: T2/);
 }
 
+async function drawsAllWaits(page: Page): Promise<void> {
+  await page.setViewport({ width: 390, height: 844 });
+  await advance(page, 7);
+  assert.equal(await spoken(page), "T2 waits for T1’s lock, T1 waits for T2’s lock, T3 waits for T1’s lock");
+  await page.click("#answer-1");
+  assert.equal(await spoken(page), "T2 no longer waits, T1 goes on, T3 waits for T1’s lock");
+  assert.ok(await page.$eval("#next", (next) => next.getBoundingClientRect().bottom + scrollY <= innerHeight));
+
+  assert.deepEqual(pngSize(await download(page, "png", "deadlock.png")), [1920, 1080]);
+  const svg = String(await download(page, "svg", "deadlock.svg"));
+  assert.match(svg, /Wait-for graph.*>T3</s);
+  assert.doesNotMatch(svg, /var\(--/);
+}
+
 async function closesCycle(page: Page): Promise<void> {
   await advance(page, 3);
   assert.equal(await spoken(page), "T2 before T1");
   await advance(page, 1);
-  assert.match(await shown(page, "#sentence"), /^Not serializable/);
+  assert.match(await shown(page, "#sentence"), /^Not conflict-serializable/);
   assert.equal((await page.$$("#graph .cycle")).length, 2);
   await page.waitForSelector(".links .arrow:nth-child(2):last-child");
   await assertAccessible(page);
@@ -58,6 +74,7 @@ async function queuesRequests(page: Page): Promise<void> {
   assert.match(await shown(page, "#locks"), /shop\tT1 IXT2 IS\tT3 ST4 IX/);
   assert.match(await shown(page, "#sentence"), /^T4 waits for T3. Its IX fits all holders/);
   await assertAccessible(page);
+  assert.match(String(await download(page, "svg", "locks.svg")), />shop<.*>T1<.*>IX</s);
 }
 
 async function sellsTheSeatTwice(page: Page): Promise<void> {
@@ -144,6 +161,8 @@ async function opensWrittenSql(): Promise<void> {
 inBrowsers(() => {
   void test("an insert stops at a gap, and a deadlock asks for its victim", () =>
     withPage(example("sql/gap_deadlock.sql"), blocksAndDeadlocks));
+  void test("a waiter outside the cycle is drawn on a phone, and the picture is downloaded", () =>
+    withPage("#schedule=r4(e) w1(a) w1(d) w2(b) w3(d) w1(b) w2(a) r4(f) r4(g) r4(h) c1 c2 c3 c4", drawsAllWaits));
   void test("a step closes a cycle", () =>
     withPage("#schedule=r1(x) r2(x) w1(x) w2(x) c1 c2&algorithm=none", closesCycle));
   void test("lock requests queue", () => withPage(example("schedules/lock_requests.txt"), queuesRequests));

@@ -81,6 +81,8 @@ export async function download(page: Page, kind: string, name: string): Promise<
   return readFileSync(path);
 }
 
+export const pngSize = (png: Buffer) => [png.readUInt32BE(16), png.readUInt32BE(20)];
+
 export async function violations(page: Page): Promise<string[]> {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(`${axeSource};0`);
   return page.evaluate(async () => {

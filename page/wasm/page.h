@@ -69,6 +69,7 @@ char *PAGE_EXPORT(page_trace)(const char *config, char *sets);
 
 char *PAGE_EXPORT(page_open)(const char *config);
 char *PAGE_EXPORT(page_label)(const char *column, const char *workload);
+char *PAGE_EXPORT(page_is_share)(const char *column, const char *workload);
 /* Simulates one run of point `number`. `warmup_ns` is negative if no earlier run of the point has reported it. */
 char *PAGE_EXPORT(page_run)(const char *config, uint32_t number, uint32_t replication, int64_t warmup_ns);
 /* Applies a figure's keys `only` and `finding`. `summary` has the cells of summary.csv, one in each line. */

@@ -46,12 +46,12 @@ static json_t *describe_figure(const struct figure *figure) {
         const struct figure_variant *at = &figure->variants[i];
         json_array_append_new(variants, json_pack("{s:s, s:s}", "name", at->name, "type", at->type->name));
     }
-    return json_pack("{ss ss ss ss ss ss? ss? ss? sb sb sb ss? ss? ss? ss? ss? so}", "kind",
+    return json_pack("{ss ss ss ss ss ss? ss? ss? sb sb sb ss? ss? ss? ss? ss? ss? so}", "kind",
                      figure->kind == FIGURE_MAP ? "map" : "curves", "name", figure->name, "title", figure->title,
                      "source", figure_sources[figure->source], "x", figure->x, "y", figure->y, "group", figure->group,
                      "value", figure->value, "lowest", figure->lowest, "log_x", figure->log_x, "log_y", figure->log_y,
                      "x_label", figure->x_label, "y_label", figure->y_label, "only", figure->only, "names",
-                     figure->names, "finding", figure->finding, "variants", variants);
+                     figure->names, "finding", figure->finding, "caption", figure->caption, "variants", variants);
 }
 
 static json_t *list_colours(void) {
@@ -107,6 +107,10 @@ char *page_label(const char *column, const char *workload) {
     struct text label = {0};
     label_add(column, workload, &label);
     return page_answer(page_string(&label));
+}
+
+char *page_is_share(const char *column, const char *workload) {
+    return page_answer(json_boolean(label_is_share(column, workload)));
 }
 
 char *page_select(char *summary, uint32_t width, const char *only, const char *finding) {

@@ -40,6 +40,7 @@ struct page_ledger {
     VECTOR(struct page_search) searches;
     /* The caller owns this list. It gets the writes that are rolled back, or overwritten before their commit. */
     json_t *undone;
+    json_t *deadlocks; /* the caller owns and fills this list */
 };
 
 /* A value as a string, so that JavaScript does not round it. */

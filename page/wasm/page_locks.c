@@ -4,35 +4,59 @@
 
 #include "page/wasm/page.h"
 #include "page/wasm/page_ledger.h"
+#include "sim/core/kit/txn/family.h"
 #include "sim/sql/key/sql_key_name.h"
 #include "sim/sql/show/sql_words.h"
 
-/* ---- Deadlocks ---- */
+/* ---- The wait-for graph ---- */
 
-static json_t *wait_json(const struct sql_play *play, const struct sql_play_wait *wait, int next) {
-    struct text target = {0};
-    bool is_queued = false;
-    if (wait->has_target || wait->lock.mode != NULL) {
-        sql_words_add_target(play, &wait->lock.target, wait->lock.gap, &target);
-    }
+static void add_edges(const struct sql_play *play, const struct sql_play_wait *wait, json_t *edges) {
     for (size_t i = 0; i < wait->blockers.count; i++) {
-        is_queued |= wait->blockers.items[i].session == next && wait->blockers.items[i].lock.waits;
+        const struct sql_play_blocker *blocker = &wait->blockers.items[i];
+        struct text target = {0};
+        if (wait->has_target || wait->lock.mode != NULL) {
+            sql_words_add_target(play, &wait->lock.target, wait->lock.gap, &target);
+        }
+        json_array_append_new(edges, json_pack("{si si si so sb}", "step", (int)wait->statement, "session",
+                                               wait->session, "blocker", blocker->session, "on", page_string(&target),
+                                               "isQueued", blocker->lock.waits));
     }
-    return json_pack("{si so sb}", "step", (int)wait->statement, "on", page_string(&target), "isQueued", is_queued);
 }
 
-json_t *page_locks_deadlocks(const struct sql_play *play) {
-    json_t *list = json_array();
-    for (size_t i = 0; i < play->events.count; i++) {
-        const struct sql_play_event *event = &play->events.items[i];
-        json_t *cycle = event->kind == SQL_PLAY_DEADLOCK ? json_array() : NULL;
-        for (uint32_t k = 0; cycle != NULL && k < event->count; k++) {
-            const struct sql_play_wait *waits = &play->waits.items[event->first];
-            json_array_append_new(cycle, wait_json(play, &waits[k], waits[(k + 1) % event->count].session));
-        }
-        (void)json_array_append_new(list, cycle);
+/* A transaction that is woken or doomed keeps the state of a waiter until it runs. A poll wakes every waiter. */
+static bool is_blocked(const struct sql_player *player, const struct sql_client *client) {
+    if (!sql_client_waits(client)) {
+        return false;
     }
-    return list;
+    bool is_woken = client->actor->wait_event == EVENT_WAKE && !player->driver.world.engine.polls;
+    return !is_woken && !family_is_doomed(&client->actor->txn);
+}
+
+/* `closer` is the session whose request closes a cycle, or -1. It may not have the state of a waiter yet. */
+static json_t *list_waits(struct sql_player *player, int closer) {
+    json_t *edges = json_array();
+    for (size_t i = 0; i < player->client_count; i++) {
+        struct sql_client *client = &player->clients[i];
+        const struct sql_ticket *ticket = sql_metadata_newest(&player->server.metadata, &client->session);
+        struct sql_play_wait wait = {0};
+        if (ticket != NULL && ticket->state == SQL_TICKET_WAITS) {
+            wait = sql_player_describe_ticket(player, ticket, NULL);
+        } else if (client->session.number == closer || is_blocked(player, client)) {
+            wait = sql_player_describe_wait(player, client, NULL);
+        }
+        add_edges(player->play, &wait, edges);
+    }
+    return edges;
+}
+
+json_t *page_locks_waits(struct sql_player *player) { return list_waits(player, -1); }
+
+json_t *page_locks_deadlock(struct sql_player *player, const struct sql_play_event *deadlock) {
+    json_t *cycle = json_array();
+    for (uint32_t i = 0; i < deadlock->count; i++) {
+        add_edges(player->play, &player->play->waits.items[deadlock->first + i], cycle);
+    }
+    return json_pack("{so so}", "cycle", cycle, "waits", list_waits(player, deadlock->session));
 }
 
 /* ---- The index ---- */

@@ -172,8 +172,10 @@ static json_t *outline_of(const struct schedule *schedule) {
         enum lock_mode mode = schedule_lock_modes[step->lock];
         has_values |= (puts && !invents) || inserts || step->conditional || step->kind == SCHEDULE_DELETE ||
                       step->kind == SCHEDULE_ROLLBACK_TO || step->predicate != SCHEDULE_NONE;
-        json_array_append_new(steps, json_pack("{sb sb ss? ss?}", "invents", invents, "inserts", inserts, "row", row,
-                                               "mode", mode != MODE_NONE ? lock_mode_names[mode] : NULL));
+        const char *level = step->level != 0 ? level_sql_names[step->level - 1] : NULL;
+        json_array_append_new(steps,
+                              json_pack("{ss? sb sb ss? ss?}", "level", level, "invents", invents, "inserts", inserts,
+                                        "row", row, "mode", mode != MODE_NONE ? lock_mode_names[mode] : NULL));
     }
     return json_pack("{so so sb sb sb}", "rows", rows, "steps", steps, "hasValues", has_values, "hasLocks",
                      schedule->has_lock_steps, "hasValidation", schedule->has_validation);

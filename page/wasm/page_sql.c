@@ -140,11 +140,22 @@ static void add_state(struct page_game *game, json_t *answer) {
     sql_player_note_moment(&game->player);
     play->moments = NULL;
     json_object_set_new(answer, "index", page_locks_index(&game->player));
+    json_object_set_new(answer, "waits", page_locks_waits(&game->player));
     json_object_set_new(answer, "invariants", rules);
     json_object_set_new(answer, "sessions", sessions_json(game));
     json_object_set_new(answer, "tables", page_ledger_tables(&game->ledger, locks));
     json_object_set_new(answer, "locks", locks);
     json_object_set_new(answer, "conflicts", page_ledger_conflicts(&game->ledger));
+}
+
+static json_t *levels_json(const struct sql_play *play) {
+    json_t *list = json_array();
+    for (int level = 0; level < LEVEL_COUNT; level++) {
+        if ((play->used_levels & 1u << level) != 0) {
+            json_array_append_new(list, json_string(level_sql_names[level]));
+        }
+    }
+    return list;
 }
 
 static void add_record(const struct sql_play *play, json_t *answer) {
@@ -157,13 +168,19 @@ static void add_record(const struct sql_play *play, json_t *answer) {
     sql_words_add_verdict(play, &verdict);
     json_object_set_new(answer, "play", sql_show_json(play));
     json_object_set_new(answer, "details", details_json(play));
-    json_object_set_new(answer, "deadlocks", page_locks_deadlocks(play));
+    json_object_set_new(answer, "levels", levels_json(play));
     json_object_set_new(answer, "verdict", page_string(&verdict));
+}
+
+static void on_deadlock(void *context, const struct sql_play_event *event) {
+    struct page_ledger *ledger = context;
+    json_array_append_new(ledger->deadlocks, page_locks_deadlock(ledger->player, event));
 }
 
 static void play_game(struct page_game *game, const struct page_choice *choice, const char *order, bool is_written,
                       json_t *answer) {
     struct sql_watcher watcher = page_ledger_watcher(&game->ledger);
+    watcher.deadlocks = on_deadlock;
     is_written = is_written && !game->script.is_spec && game->participants.types.count == 0;
     struct sql_play_request request = {.script = &game->script,
                                        .algorithm = choice->algorithm,
@@ -173,6 +190,8 @@ static void play_game(struct page_game *game, const struct page_choice *choice, 
                                        .gives_up = !is_written};
     game->ledger.player = &game->player;
     game->ledger.undone = json_array();
+    game->ledger.deadlocks = json_array();
+    json_object_set_new(answer, "deadlocks", game->ledger.deadlocks);
     json_object_set_new(answer, "victimRule", page_victim_rule(choice));
     json_object_set_new(answer, "undone", game->ledger.undone);
     if (sql_player_begin(&game->player, &game->play, &request, &game->mistake)) {
