@@ -330,6 +330,9 @@ static const struct experiment *workload_component(const struct experiment *swee
 }
 
 static void note_setting(struct experiment *sweep, const struct setting *setting, const char *varied) {
+    if (sweep->is_preset && setting->place.source < sweep->file_count) {
+        return; /* the user did not write this setting */
+    }
     struct finding finding = {.place = setting->place, .varied = varied};
     if (is_for_absent_algorithm(sweep, setting)) {
         mistakes_add(&sweep->notes, setting->place, "note: %s has no effect, because %s does not run", setting->key,
