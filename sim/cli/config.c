@@ -98,6 +98,7 @@ static bool split_setting(struct experiment_flag *flag) {
 
 static void take_set(struct cli_config *config, const char *text) {
     struct experiment_flag *flag = current_flag(config);
+    flag->typed = cli_keep("--set %s", text);
     vector_push(&config->sets, split_setting(flag) ? make_setting(flag, flag->name) : text);
 }
 
@@ -105,6 +106,7 @@ static void take_set(struct cli_config *config, const char *text) {
 static void take_only(struct cli_config *config, const char *text) {
     struct experiment_flag *flag = current_flag(config);
     flag->meaning = NULL;
+    flag->typed = cli_keep("--only %s", text);
     flag->setting = text;
     if (split_setting(flag)) {
         flag->setting = cli_keep("%s=%s", flag->name, setting_value(setting_key(flag->name), flag->value));

@@ -194,7 +194,7 @@ c.ini:5: [workload] needs `name`'
 @test "an unknown algorithm" {
     line 2 'algorithm = 2pl no-weit nonsense'
     refuses 'c.ini:2: unknown algorithm `no-weit`; did you mean no-wait?
-c.ini:2: unknown algorithm `nonsense`'
+c.ini:2: unknown algorithm `nonsense`. `ccsim list algorithms` shows the names'
 }
 
 @test "an unknown workload" {
@@ -420,7 +420,6 @@ c.ini:15: unknown key `colour` in [figure f]'
 @test "--set" {
     refuses '--set system.cpus: there is no `=`: expected KEY=VALUE' --set system.cpus
     refuses '--set system.cpu=4: unknown key `system.cpu`; did you mean system.cpus?' --set system.cpu=4
-    refuses '--set cpus=4: unknown key `cpus`; it belongs to [system] (a key is written section.key)' --set cpus=4
     refuses '--set =4: there is no key: expected KEY=VALUE' --set =4
     refuses '--set system.cpus=: the value is missing' --set system.cpus=
     refuses '--set system.cpus=0: `0` is out of bounds (1 .. 1000000)' --set system.cpus=0

@@ -48,7 +48,7 @@ write_sql() {
     write_sql
     same add.sql '--step 5' variables.step=5
     same sql_bank '--ordered 1' variables.ordered=1
-    "$ccsim" run inventory --dry-run --set 'n=uniform(1,2)' | grep 'let n *= uniform(1, *2)'
+    "$ccsim" run inventory --dry-run --newest 'uniform(1,2)' | grep 'let newest *= uniform(1, *2)'
     refused 'no flag or key `int`' run add.sql --int 5
     refused 'table.stock.rows, table.reservation.rows or table.sale.rows' run inventory --rows 5
 }
@@ -58,7 +58,7 @@ write_sql() {
     "$ccsim" run --dry-run --no-certify --histograms bank | diff - full
     same bank '-a si -a occ -c 2 -c 4' algorithm=si,occ system.terminals=4 2>notes
     grep -e '-c 4 replaces -c 2' notes
-    "$ccsim" run --workload job_queue -a all --dry-run | grep '^algorithm.*wound-wait.*postgres'
+    "$ccsim" run --workload job_queue -a all --dry-run | grep '^\[tidb-optimistic]'
 }
 
 @test "--only, --vary and plot take short keys" {

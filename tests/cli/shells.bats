@@ -45,9 +45,9 @@ lessons() { ccsim list lessons --json | jq -r "[.[] | select(.command == \"$1\")
     for command in $(candidates ''); do
         grep -qF "ccsim\\-$command (1)" ccsim.1
         ccsim help --man "$command" >"$command.1"
-        ccsim "$command" --usage | grep -oP '\[\K--[a-z-]+' | sort >flags
+        ccsim "$command" --usage | grep -oP '\[\K--[a-z0-9-]+' | sort >flags
         candidates "$command -" | sort | diff - flags
-        mandoc -T ascii "$command.1" | sed 's/.\x08//g' | sed -n '/^OPTIONS/,$p' | grep -oP '^ {5,7}(-., )?\K--[a-z-]+' |
+        mandoc -T ascii "$command.1" | sed 's/.\x08//g' | sed -n '/^OPTIONS/,$p' | grep -oP '^ {5,7}(-., )?\K--[a-z0-9-]+' |
             sort | diff - flags
     done
     [ -e run.1 ]

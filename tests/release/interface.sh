@@ -102,7 +102,7 @@ commands_and_flags() {
     local name
     "$ccsim" help | sed -nE 's/^  (\w+)  .*/\1/p' | while read -r name; do
         printf 'command or section\t%s\n' "$name"
-        "$ccsim" "$name" --help 2>/dev/null | grep -oE '^ {2,6}(-., )?--[a-z-]+' | grep -oE -- '-[^ ,]+' | label "flag\t$name"
+        "$ccsim" "$name" --help 2>/dev/null | grep -oE '^ {2,6}(-., )?--[a-z0-9-]+' | grep -oE -- '-[^ ,]+' | label "flag\t$name"
     done
 }
 
