@@ -194,9 +194,7 @@ static _Noreturn void refuse_without_config(const struct cli_config *config) {
                           flag->hint != NULL ? flag->hint : "");
         }
     }
-    cli_bad_usage(
-        config->command,
-        "no config given. Name a file, an experiment or a workload, such as --workload hot_row. `ccsim list experiments' and `ccsim list workloads' show the names");
+    cli_bad_usage(config->command, "no config given. Name a file, an experiment, or a workload: --workload hot_row");
 }
 
 /* Replaces the settings of workload.name by those that a shared config needs. These come first, so --title wins. */

@@ -18,6 +18,12 @@ const char *preset_workload(const char *word) {
     return NULL;
 }
 
+const char *preset_meant(const char *word) {
+    const char *name = preset_workload(word);
+    bool is_experiment = name != NULL && manual_same_name(word, name) && shipped_has_experiment(name);
+    return is_experiment ? NULL : name;
+}
+
 static void add_names(const struct catalog_names *names, struct text *out) {
     for (size_t i = 0; i < names->count; i++) {
         text_add(out, "%s%s", text_separator(i, names->count, " and "), names->items[i]);

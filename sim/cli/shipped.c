@@ -288,9 +288,9 @@ static void refuse_sql_example(const char *command, const char *word) {
 /* Refuses a word that belongs behind a flag. */
 static void refuse_value(const char *command, const char *word) {
     double number;
-    if (preset_workload(word) != NULL && shipped_has_experiment("workload_any") && strchr(word, '.') == NULL) {
-        cli_bad_usage(command, "there is no file or experiment `%s'. Use: %s --workload %s", word, command,
-                      preset_workload(word));
+    const char *workload = preset_meant(word);
+    if (workload != NULL && shipped_has_experiment("workload_any")) {
+        cli_bad_usage(command, "there is no file or experiment `%s'. Use: %s --workload %s", word, command, workload);
     }
     if (cc_find(word) != NULL || text_parse_number(word, &number)) {
         cli_bad_usage(

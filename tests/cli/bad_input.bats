@@ -459,9 +459,9 @@ c.ini:15: unknown key `colour` in [figure f]'
 @test "bad usage" {
     says 2 'ccsim: there is no command `rnu'\''; did you mean run?
 Try `ccsim --help'\'' for more information.' rnu
-    says 2 'ccsim run: no config given
+    says 2 'ccsim run: no config given. Name a file, an experiment, or a workload: --workload hot_row
 Try `ccsim run --help'\'' for more information.' run
-    says 2 'ccsim run: there is no option `--dry-rnu'\''; did you mean --dry-run?
+    says 2 'ccsim run: there is no flag or key `dry-rnu'\''; did you mean --dry-run?
 Try `ccsim run --help'\'' for more information.' run --dry-rnu c.ini
     says 2 'ccsim list: there is no list of `algoritms'\''; did you mean algorithms?
 Try `ccsim list --help'\'' for more information.' list algoritms

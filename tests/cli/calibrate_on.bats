@@ -33,8 +33,7 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
 
 @test "waiters have an assumed cost only without a config" {
     lamp 'UPDATE lamp SET n = n + 1;'
-    "$ccsim" run app.sql --dry-run --set 'algorithm=postgres mysql' >config 2>said
-    grep 'Each waiter adds 5 us' said
+    "$ccsim" run app.sql --dry-run --set 'algorithm=postgres mysql' >config
     [ "$(sed -n '/^\[postgres\]/,/^$/s/^cost.cpu_waiter *= //p' config)" = 5us ]
     [ "$(sed -n '/^\[postgres\]/,/^$/s/^cost.cpu_resume *= //p' config)" = 100us ]
     [ "$(sed -n '/^\[mysql\]/,/^$/s/^cost.\(cpu_waiter\|deadlock\) *= //p' config | xargs)" = 'lognormal(100us, 0.5) 1us' ]

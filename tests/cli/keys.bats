@@ -58,7 +58,9 @@ write_sql() {
     "$ccsim" run --dry-run --no-certify --histograms bank | diff - full
     same bank '-a si -a occ -c 2 -c 4' algorithm=si,occ system.terminals=4 2>notes
     grep -e '-c 4 replaces -c 2' notes
-    "$ccsim" run --workload job_queue -a all --dry-run | grep '^\[tidb-optimistic]'
+    "$ccsim" run --workload job_queue -a all --dry-run >all
+    grep '^\[tidb-optimistic]' all
+    absent '^algorithm *= none' all
 }
 
 @test "--only, --vary and plot take short keys" {
@@ -80,6 +82,7 @@ write_sql() {
     refused '--rows needs a value' run bank --rows -q
     refused '-c -T: the value is missing' run bank -c -T 5
     refused 'did you mean --quiet?' run --quite bank
+    refused 'did you mean --seed?' run bank --sede 3
     refused 'a flag of ccsim plan' run bank --p99 1s
     refused 'a list needs commas' run bank -a 2pl occ
     refused 'thousands separator' run bank -R 1,000

@@ -122,7 +122,7 @@ near() { jq -en "input | $1 | debug | (. / ($2) - 1 | fabs) < ${3:-0.01}"; } # F
 --vary occ.cost.log_force|does not apply to 2pl
 --vary cost.log_force --to 5kg|--to
 --vary cost.log_force --from 0|above 0
---vary system.arrival_rate|--set system.terminals=8: plan varies system.arrival_rate
+--vary system.arrival_rate|--set system.terminals=8: plan varies the rate
 CASES
 }
 

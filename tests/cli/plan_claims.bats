@@ -104,6 +104,6 @@ CASES
     [[ $output == *"no load of their own"* ]]
     run -0 orders --from 50/s --to 50/s --slo 'order.p99 < 1s'
     [[ $output != *"no load of their own"* ]]
-    run -2 plan --vary pool --slo 'p99 < 1s'
+    run -2 plan --vary system.pool --slo 'p99 < 1s'
     [[ $output == *system.mpl* ]]
 }

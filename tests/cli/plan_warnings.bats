@@ -89,6 +89,6 @@ shop() {
 }
 
 @test "a wrong name of the clients or of a metric leads to the right one" {
-    "$ccsim" plan hot.ini --vary clients --slo 'commits > 1' 2>&1 | grep 'is system.terminals'
+    "$ccsim" plan hot.ini --vary system.clients --slo 'commits > 1' 2>&1 | grep 'did you mean system.terminals'
     plan --slo 'slowness < 50ms' 2>&1 | grep 'such as response_p95_ms'
 }

@@ -384,8 +384,8 @@ usage() { # MESSAGE ARGUMENTS...
 @test "bad usage" {
     usage "ccsim: there is no command \`rnu'; did you mean run?" rnu
     usage "ccsim: there is no option \`--versoin'; did you mean --version?" --versoin
-    usage "ccsim run: no config given" run
-    usage "ccsim run: there is no option \`--sede'; did you mean --seed?" run small.ini --sede 3
+    usage "ccsim run: no config given. Name a file, an experiment, or a workload: --workload hot_row" run
+    usage "ccsim run: there is no option \`--quite'; did you mean --quiet?" run small.ini --quite
     usage "ccsim run: -j: \`0' is not a whole number from 1 to 1024" run small.ini -j 0
     usage "ccsim run: -j: \`two' is not a whole number from 1 to 1024" run small.ini -j two
     usage "ccsim run: --seed: \`-1' is not a whole number from 0 to 9223372036854775807" run small.ini --seed -1

@@ -149,7 +149,7 @@ int cli_copy(int argc, char **argv) {
     cli_parse(&cli_copy_parser, argc, argv, &arguments);
     struct shipped_list list = shipped_list(SHIPPED_ANY);
     const struct shipped_file *file = shipped_find(&list, arguments.name);
-    const char *workload = arguments.workload != NULL ? arguments.workload : preset_workload(arguments.name);
+    const char *workload = arguments.workload != NULL ? arguments.workload : preset_meant(arguments.name);
     struct preset preset = {0};
     struct shipped_file renamed;
     if (file == NULL && workload != NULL) {

@@ -165,6 +165,9 @@ static void set_all_algorithms(struct experiment *sweep, struct place place) {
     struct text left_out = {0};
     for (size_t i = 0; i < cc_registry_count; i++) {
         const struct cc_ops *ops = cc_registry[i];
+        if (strcmp(ops->name, "none") == 0) {
+            continue; /* its runs are meant to fail their checks */
+        }
         if ((ops->flags & CC_NEEDS_FOOTPRINT) != 0 && !has_footprints(sweep)) {
             text_add(&left_out, " %s,", ops->name);
         } else {
