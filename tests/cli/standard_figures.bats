@@ -95,7 +95,7 @@ x_of() {
     hot=(workload_hot_row -q -o out --no-caption --set replications=1 --set warmup=2s --set duration=5s --set 'clients=1,64')
     "$ccsim" run "${hot[@]}" --set algorithm=2pl,occ
     seconds=$(mlr --icsv --onidx tail -n 1 'then' put -q 'print fmtnum($in_system_ms / 1000, "%.2g")' out/summary.csv)
-    grep -q "Optimistic (occ) needs up to $seconds s per commit" out/overview.svg
+    grep -q "takes up to $seconds s under Optimistic (occ)" out/overview.svg
     "$ccsim" run "${hot[@]}" --set algorithm=2pl
     absent retries out/overview.svg
 }
@@ -180,4 +180,10 @@ x_of() {
         [ "$(cut -d ' ' -f 2 <<<"$named" | sort -u | wc -l)" -eq 3 ]
         [ "$named" = "$(grep -v '#000000' "$script" | grep -o 'with points .* notitle' | sed 's/with points //; s/ notitle//' | sort -u)" ]
     done
+}
+
+@test "the overview crosses out an overloaded point in each graph, and says why" {
+    "$ccsim" run --workload hot_row -q -o out -a 2pl --rate 50,200 --runs 1 --warmup 1 -T 5
+    [ "$(grep -c "strstrt(' 1 ',.* pointtype 2 " out/overview.gp)" -eq 3 ]
+    grep -q 'Crosses mark the points at which the system is overloaded' out/overview.svg
 }

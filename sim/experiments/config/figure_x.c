@@ -50,7 +50,10 @@ static enum x_rank rank_of(const struct figure_x *x) {
 }
 
 bool figure_x_is_preferred(const struct figure_x *x, const struct figure_x *other) {
-    return rank_of(x) != RANK_FIXED && rank_of(x) >= rank_of(other);
+    if (rank_of(x) != rank_of(other)) {
+        return rank_of(x) > rank_of(other);
+    }
+    return rank_of(x) != RANK_FIXED && x->values >= other->values;
 }
 
 bool figure_x_is_wide(const struct figure_x *x) {

@@ -21,7 +21,7 @@ void figure_x_add(struct figure_x *x, const char *cell);
 struct figure_x figure_x_of_column(const struct cells *data, size_t column);
 
 /* Whether `x` varies, and makes at least as good an x axis as `other`. The load is best. Then come other numbers,
- * words, and the algorithm. */
+ * words, and the algorithm. Among equals, more values are better. */
 bool figure_x_is_preferred(const struct figure_x *x, const struct figure_x *other);
 
 /* Whether the values are so far apart that they need a logarithmic axis. */

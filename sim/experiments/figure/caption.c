@@ -12,13 +12,23 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/results/mark.h"
 #include "sim/experiments/results/reload.h"
+#include "sim/experiments/stats/metrics.h"
 
 enum { LINES_MAX = 4, VALUES_MAX = 8 };
+
+void caption_add_setting(const char *set, struct text *out) {
+    size_t length = strcspn(set, "=");
+    struct text key = {0};
+    text_add(&key, "%.*s", (int)length, set);
+    text_add(out, "%s%s", label_key(text_string(&key)), set + length);
+    text_free(&key);
+}
 
 void caption_add_change(const char *set, struct text *changes) {
     if (strncasecmp(set, "figure.", strlen("figure.")) != 0 &&
         strncasecmp(set, "experiment.title", strlen("experiment.title")) != 0) {
-        text_add(changes, "%s%s", changes->length == 0 ? "Changed: " : "; ", set);
+        text_add(changes, "%s", changes->length == 0 ? "Changed: " : "; ");
+        caption_add_setting(set, changes);
     }
 }
 
@@ -91,11 +101,17 @@ static bool shows_times(const struct figure *figure) {
     return figure->source == FIGURE_HISTOGRAMS || starvation_distorts(figure->x) || starvation_distorts(figure->y);
 }
 
+bool caption_crosses_all(const struct figure *figure) {
+    bool has_points = figure->source == FIGURE_SUMMARY && figure->kind != FIGURE_MAP;
+    return has_points && (figure->is_standard || strstr(figure->y, METRIC_WAIT_PER_COMMIT) != NULL);
+}
+
 bool *caption_misleading_rows(const struct figure *figure, const struct cells *data, const struct cells *summary,
                               const struct advice_point *judged) {
     bool *misleading = mem_new(data->rows, sizeof *misleading);
     size_t count = cells_keys(summary), point = 1;
-    for (size_t row = 1; shows_times(figure) && row < data->rows; row++) {
+    bool has_marks = shows_times(figure) || caption_crosses_all(figure);
+    for (size_t row = 1; has_marks && row < data->rows; row++) {
         size_t tried = 0;
         while (tried < summary->rows && !cells_same_point(data, row, summary, point, count)) {
             point = (point + 1) % summary->rows;
@@ -183,20 +199,41 @@ static const char *marking_of(const struct figure *figure) {
     return figure->source == FIGURE_SUMMARY ? "Crossed-out points are misleading" : "Curves with * are misleading";
 }
 
+/* Adds the sentence that explains the crosses or stars, if the figure has any. */
+static void add_marking(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,
+                        struct text *out) {
+    const char *fact = NULL;
+    for (size_t row = 1; row < summary->rows; row++) {
+        if (!has_misleading_times(&judged[row].starvation)) {
+            continue;
+        }
+        const char *its_fact = starvation_fact(judged[row].starvation.kind);
+        bool is_same = fact == NULL || strcmp(fact, its_fact) == 0;
+        fact = is_same ? its_fact : "transactions starved or did not finish";
+    }
+    if (fact == NULL) {
+        return;
+    }
+
+    if (shows_times(figure)) {
+        text_add(out, "%s: their times omit the transactions that did not finish.\n", marking_of(figure));
+    } else if (caption_crosses_all(figure)) {
+        text_add(out, "Crosses mark the points at which %s.\n", fact);
+    }
+}
+
 void caption_add(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,
                  struct text *out) {
     struct caption caption = {.summary = summary};
-    bool misleads = false;
     choose_columns(&caption, figure);
     for (size_t row = 1; row < summary->rows; row++) {
-        if (judged[row].starvation.kind != STARVATION_NONE) {
+        bool has_only_cross = figure_is_overview(figure) && has_misleading_times(&judged[row].starvation);
+        if (judged[row].starvation.kind != STARVATION_NONE && !has_only_cross) {
             note_point(&caption, row, &judged[row].starvation);
         }
-        misleads = misleads || has_misleading_times(&judged[row].starvation);
     }
-    if (misleads && shows_times(figure)) {
-        text_add(out, "%s: their times omit the transactions that never commit.\n", marking_of(figure));
-    }
+
+    add_marking(figure, summary, judged, out);
     for (size_t i = 0; i < caption.count; i++) {
         struct caption_line *line = &caption.lines[i];
         if (line->points > VALUES_MAX) {

@@ -5,6 +5,8 @@
 #include "sim/experiments/figure/drawing.h"
 #include "sim/experiments/results/advice.h"
 
+/* Adds KEY=VALUE with the usual word for the key, such as clients=32. */
+void caption_add_setting(const char *set, struct text *out);
 /* Adds one KEY=VALUE of --set to the line under a title, unless the key only concerns titles or figures. */
 void caption_add_change(const char *set, struct text *changes);
 
@@ -17,7 +19,9 @@ void caption_add_missing_times(const struct figure *figure, const struct cells *
 struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,
                                    const struct experiment *experiment);
 
-/* For each row of `data`, whether the figure would show a misleading time there. Free the array with mem_free. */
+/* Whether a starved point gets a cross for every metric of the figure, and not only for the times that it distorts. */
+bool caption_crosses_all(const struct figure *figure);
+/* For each row of `data`, whether the figure marks it as starved. Free the array with mem_free. */
 bool *caption_misleading_rows(const struct figure *figure, const struct cells *data, const struct cells *summary,
                               const struct advice_point *judged);
 

@@ -90,7 +90,8 @@ void changes_add_line(const struct changes *changes, const struct figure *figure
     const char *before = out->length > 0 ? ". Only: " : "Only: ";
     for (size_t i = 0; i < changes->onlys.count; i++) {
         if (!is_plotted(figure, changes->onlys.items[i])) {
-            text_add(out, "%s%s", before, changes->onlys.items[i]);
+            text_add(out, "%s", before);
+            caption_add_setting(changes->onlys.items[i], out);
             before = "; ";
         }
     }

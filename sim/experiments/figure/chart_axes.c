@@ -5,6 +5,7 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/figure/chart.h"
+#include "sim/experiments/stats/metrics.h"
 
 static const double TIC_FONT = 0.9,
                     TIC_DROP = 1.24; /* size, and distance below the axis, relative to the canvas's font */
@@ -200,6 +201,8 @@ static bool numbered_tics(struct chart *chart, bool is_brief) {
                 are_numbers = false;
             } else if (isfinite(rows_value(cell))) {
                 add_number(&chart->x, rows_value(cell), &tic.label);
+            } else if (chart->is_in_row && isinf(rows_value(cell))) {
+                text_add(&tic.label, "∞");
             } else {
                 text_add(&tic.label, "%s", drawing_shown(cell));
                 are_numbers = false;
@@ -254,11 +257,29 @@ static void y_tics(struct chart *chart) {
     numeric_tics(&chart->y, most);
 }
 
+/* Aborts or waits below this value hardly matter. An axis that ended lower would make their noise look like a finding. */
+static double negligible_value(const struct chart *chart) {
+    const double share = 0.01;
+    if (strcmp(chart->metrics.items[0], "abort_rate") == 0) {
+        return share;
+    }
+    if (strcmp(chart->metrics.items[0], METRIC_WAIT_PER_COMMIT) != 0) {
+        return 0;
+    }
+
+    size_t response = cells_column(chart->data, "response_mean_ms");
+    double shortest_ms = (double)NAN;
+    for (size_t row = 1; row < chart->data->rows; row++) {
+        shortest_ms = fmin(shortest_ms, cells_number(chart->data, row, response));
+    }
+    return isnan(shortest_ms) ? 0 : share * shortest_ms;
+}
+
 /* Graphs that stand side by side all end at a grid line, so they look equally high. */
 static void y_tics_in_row(struct chart *chart) {
     enum { STEPS_MAX = 6 };
     struct chart_axis *axis = &chart->y;
-    double highest = extremes(chart).top;
+    double highest = fmax(extremes(chart).top, negligible_value(chart));
     axis->to = highest > 0 ? highest : 1;
     if (strcmp(chart->metrics.items[0], "abort_rate") == 0) {
         axis->to = fmin(axis->to, 1); /* an error bar may reach beyond 100% */
@@ -311,6 +332,17 @@ static void add_group_names(struct chart *chart, struct text *out) {
     mem_free(names);
 }
 
+/* Breaks each name of one line after its first word. */
+static void tics_break(struct chart_axis *axis) {
+    for (size_t i = 0; i < axis->tics.count; i++) {
+        struct text *label = &axis->tics.items[i].label;
+        size_t length = strcspn(text_string(label), " _-");
+        if (length > 0 && length < label->length && chart_line_count(label) == 1) {
+            label->bytes[length] = '\n';
+        }
+    }
+}
+
 /* gnuplot measures the offset in the picture's font, which is larger than the font of a chart in a row. */
 static const char *level_tics(const struct chart *chart) {
     return chart->is_in_row ? "norotate offset 0, 0.33" : "norotate offset 0, 0.1";
@@ -321,6 +353,9 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
     bool is_named_in_legend = chart->is_in_row && chart->x_column == 0;
     bool are_numbers = numbered_tics(chart, is_named_in_legend);
     double pitch = (chart->graph.right - chart->graph.left) / (chart->x.to - chart->x.from);
+    if (chart->is_in_row && widest_tic(&chart->x, font) > pitch) {
+        tics_break(&chart->x);
+    }
     double fitting = 0.92 * pitch / fmax(widest_tic(&chart->x, 1), 1);
     if (!are_numbers && fitting >= 0.62 * font) {
         bool has_two_lines = false;
@@ -344,7 +379,7 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
     if (is_slanted) {
         double room = fmin((chart->graph.top - chart->graph.bottom) / 2, 1.4 * (chart->graph.left + pitch / 2));
         font = fmin(0.7 * pitch, font * fmin(1, room / widest_tic(&chart->x, font)));
-        chart->graph.bottom += 0.7 * widest_tic(&chart->x, font);
+        chart->graph.bottom += 0.7 * widest_tic(&chart->x, font) - 0.5 * font;
     }
     add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : level_tics(chart), font, out);
 }

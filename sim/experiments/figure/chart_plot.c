@@ -1,6 +1,7 @@
 /* chart_plot.c - the styles of a chart's curves, and its gnuplot `plot` command. */
 #include <string.h>
 
+#include "sim/experiments/figure/caption.h"
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/stats/starvation.h"
 
@@ -21,7 +22,9 @@ void chart_add_line_style(const struct chart *chart, const struct chart_curve *c
     if (chart->is_in_row) {
         width *= CHART_ROW_SCALE;
     }
-    text_add(out, " linecolor rgb '%s' linewidth %.1f dashtype %s", colour_of(curve), width, dashes[curve->dashes]);
+    /* In SVG, gnuplot gives an arrow the dashes of the previous arrow, unless their widths or colours differ. */
+    width += 0.01 * (double)curve->dashes;
+    text_add(out, " linecolor rgb '%s' linewidth %.2f dashtype %s", colour_of(curve), width, dashes[curve->dashes]);
 }
 
 /* A colour becomes paler each time it repeats. Ink is paler from the start, to keep its error bars visible. */
@@ -31,11 +34,11 @@ void chart_add_fill_style(const struct chart_curve *curve, struct text *out) {
 }
 
 static double point_size(const struct chart *chart, int type) {
-    enum { FILLED_SQUARE = 5, FILLED_CIRCLE = 7 }; /* these look larger than the other symbols */
+    enum { FILLED_SQUARE = 5, FILLED_CIRCLE = 7, FILLED_DIAMOND = 13 }; /* these look larger than the other symbols */
     double size = 1;
     if (type == FILLED_SQUARE) {
         size = 0.8;
-    } else if (type == FILLED_CIRCLE) {
+    } else if (type == FILLED_CIRCLE || type == FILLED_DIAMOND) {
         size = 0.86;
     }
 
@@ -214,6 +217,14 @@ static void add_error_bars(const struct chart *chart, const struct chart_curve *
              chart->form == CHART_BARS ? "#000000" : point_colour(chart, curve));
 }
 
+static bool takes_crosses(const struct chart *chart, const struct chart_curve *curve) {
+    if (chart->form == CHART_STACKS) {
+        return curve->metric + 1 == chart->metrics.count; /* the top layer */
+    }
+    return caption_crosses_all(chart->figure) || starvation_distorts(chart->figure->x) ||
+           starvation_distorts(chart->metrics.items[curve->metric]);
+}
+
 /* Crosses out the misleading points of a curve. */
 static void add_crosses(const struct chart *chart, const struct chart_curve *curve, struct text *out) {
     struct text rows = {0};
@@ -224,7 +235,8 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
     }
     if (rows.length > 0) {
         add_using(chart, curve, "data", text_string(&rows), out);
-        text_add(out, " with points pointtype 2 pointsize 1.2 linewidth 1.5 linecolor rgb '#000000' notitle");
+        text_add(out, " with points pointtype 2 pointsize %g linewidth 1.5 linecolor rgb '#000000' notitle",
+                 chart->is_in_row ? 0.95 : 1.2);
     }
     text_free(&rows);
 }
@@ -248,9 +260,7 @@ void chart_add_plot(const struct chart *chart, struct text *out) {
         }
     }
     for (size_t i = 0; is_summary && i < count; i++) {
-        if (is_stack ? curves[i].metric + 1 == chart->metrics.count
-                     : starvation_distorts(chart->figure->x) ||
-                           starvation_distorts(chart->metrics.items[curves[i].metric])) {
+        if (takes_crosses(chart, &curves[i])) {
             add_crosses(chart, &curves[i], &plot);
         }
     }

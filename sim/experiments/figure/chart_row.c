@@ -7,6 +7,7 @@
 #include "sim/experiments/config/label.h"
 #include "sim/experiments/figure/chart.h"
 #include "sim/experiments/figure/overview.h"
+#include "sim/experiments/stats/metrics.h"
 
 /* Sizes and distances, relative to the charts' font. */
 static const double HEADING_FONT = 1.15;
@@ -19,7 +20,7 @@ static const struct heading {
 } headings[] = {
     {"throughput_tps", "Throughput", "commits per second"},
     {"abort_rate", "Aborts", "share of all attempts"},
-    {"wait_per_commit_ms", "Waiting", "ms blocked per commit"},
+    {METRIC_WAIT_PER_COMMIT, "Waiting", "ms blocked per commit"},
 };
 
 static void describe_metric(const char *metric, struct text *words, struct text *unit) {
@@ -98,12 +99,17 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
             text_add(&words, "%.1f", fmin(value, 99.9));
         } else if (value >= 10) {
             text_add(&words, "%.0f", value);
+        } else if (bar->y < 0.001 * chart->y.to && value < 0.5) {
+            text_add(&words, "0");
         } else {
-            text_add(&words, "%.2g", round(value * 100) / 100);
+            text_add(&words, "%.2g", value);
         }
         text_add(&words, "%s", chart->y.is_percent ? "%" : "");
 
         double y = chart_y(chart, bar->y + bar->above) + 0.85 * size;
+        if (drawing_misleads(chart->data, bar->row)) {
+            y += 0.4 * font; /* above the cross */
+        }
         chart_add_label(chart, words.bytes, chart_x(chart, bar->x), y, size, out);
         text_add(out, " center textcolor rgb '" DRAWING_INK "'\n");
         text_free(&words);
@@ -112,7 +118,7 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
 
 /* Adds the sentence about retries at the bottom of `room`, under the chart of the waits. */
 static void add_retries(const struct chart *chart, struct chart_box *room, struct text *out) {
-    if (strcmp(chart->metrics.items[0], "wait_per_commit_ms") != 0) {
+    if (strcmp(chart->metrics.items[0], METRIC_WAIT_PER_COMMIT) != 0) {
         return;
     }
     struct text sentence = {0};

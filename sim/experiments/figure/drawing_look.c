@@ -30,10 +30,28 @@ void drawing_add_algorithm(const char *name, struct text *out) {
     }
 }
 
+/* A flag such as --level gives each algorithm an axis of its own, with the same name and the same values. Returns whether one of `others` is such a twin of the column. */
+static bool has_twin(const struct cells *data, size_t column, const size_t *others, size_t count) {
+    for (size_t k = 0; k < count; k++) {
+        bool is_twin = strcmp(label_short(cells_at(data, 0, column)), label_short(cells_at(data, 0, others[k]))) == 0;
+        for (size_t row = 1; is_twin && row < data->rows; row++) {
+            is_twin = strcmp(cells_at(data, row, column), cells_at(data, row, others[k])) == 0;
+        }
+        if (is_twin) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void drawing_add_label(const struct figure *figure, const struct cells *data, const size_t *columns, size_t count,
                        size_t row, bool is_brief, struct text *label) {
     for (size_t k = 0; k < count; k++) {
         size_t column = columns[k];
+        if (has_twin(data, column, columns, k)) {
+            continue;
+        }
+
         const char *name = cells_at(data, 0, column), *value = cells_at(data, row, column);
         bool is_algorithm = strcmp(name, "algorithm") == 0;
         text_add(label, "%s", k > 0 ? ", " : "");
@@ -45,7 +63,9 @@ void drawing_add_label(const struct figure *figure, const struct cells *data, co
             continue;
         }
         if (!is_algorithm && strcmp(name, "workload") != 0) {
-            for (const char *at = label_distinct(name, data->cells, data->width); *at != '\0'; at++) {
+            bool stands_for_twins = has_twin(data, column, &columns[k + 1], count - k - 1);
+            const char *key = stands_for_twins ? label_short(name) : label_distinct(name, data->cells, data->width);
+            for (const char *at = key; *at != '\0'; at++) {
                 text_add_bytes(label, *at == '_' ? " " : at, 1);
             }
             text_add(label, " ");

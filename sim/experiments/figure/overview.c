@@ -95,6 +95,27 @@ static void add_time(double time_ms, struct text *out) {
     }
 }
 
+static void add_retry_sentence(const struct chart *waits, const struct chart_curve *curve, size_t row,
+                               struct text *out) {
+    double time_ms = time_per_commit_ms(waits->data, row);
+    text_add(out, "Waiting omits retries. With them, the mean commit ");
+    if (time_ms > 1000 * value_at(waits->data, row, "sim_seconds")) {
+        text_add(out, "can take longer than the run");
+    } else {
+        text_add(out, "takes %s", chart_has_algorithm_bars(waits) ? "" : "up to ");
+        add_time(time_ms, out);
+    }
+
+    text_add(out, " under ");
+    bool name_lacks_algorithm = waits->keys.count == 0;
+    if (name_lacks_algorithm) {
+        drawing_add_label(waits->figure, waits->data, &(size_t){0}, 1, row, false, out);
+    } else {
+        text_add(out, "%s", text_string(&curve->name));
+    }
+    text_add(out, ".");
+}
+
 const struct chart_curve *overview_add_retries(const struct chart *waits, struct text *out) {
     const struct cells *data = waits->data;
     const struct chart_curve *worst_curve = NULL;
@@ -117,15 +138,6 @@ const struct chart_curve *overview_add_retries(const struct chart *waits, struct
         return NULL;
     }
 
-    text_add(out, "Waiting omits retries. With them, ");
-    if (waits->keys.count > 0) {
-        text_add(out, "%s", text_string(&worst_curve->name));
-    } else {
-        drawing_add_label(waits->figure, data, &(size_t){0}, 1, worst_row, false, out);
-    }
-    bool has_one_value = waits->x_column == 0 && waits->keys.count == 0;
-    text_add(out, " needs %s", has_one_value ? "" : "up to ");
-    add_time(time_per_commit_ms(data, worst_row), out);
-    text_add(out, " per commit.");
+    add_retry_sentence(waits, worst_curve, worst_row, out);
     return worst_curve;
 }

@@ -73,7 +73,7 @@ static const char *full_name(const struct experiment *sweep, const struct column
     }
     /* A figure shows the wait of the table. In an objective, `wait` is the wait of the committed transactions. */
     if (strcmp(name, "wait") == 0 && kind->metrics) {
-        return "wait_per_commit_ms";
+        return METRIC_WAIT_PER_COMMIT;
     }
 
     struct metric_name parsed;
