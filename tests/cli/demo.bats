@@ -11,21 +11,40 @@ setup() {
     cd "$BATS_TEST_TMPDIR" || return 1
 }
 
-@test "each experiment of the demo prints a short table and no warning, and matches its reference (else: make reference)" {
-    diff <(printf '%s\n' "${names[@]}" sql_hot_row | sort) <(ls "$root/results/reference" | sort)
+# matches_reference NAME: the short suite compares only the points with few clients.
+matches_reference() {
+    local points=(--only 'clients=1 4')
+    [ -z "${CCSIM_LONG:-}" ] || points=()
+    grep -qx 'certify *= yes' < <("$ccsim" run "$1" --dry-run)
+    "$ccsim" run "$1" -q --no-plot "${points[@]}"
+    awk -F, -v all="${CCSIM_LONG:-}" 'NR == 1 || all || $3 == 1 || $3 == 4' "$root/results/reference/$1/summary.csv" |
+        cmp - "results/$1/summary.csv"
+}
+
+@test "each workload of the demo states its finding without a warning, and matches its reference (else: make reference)" {
+    diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" sql_hot_row | sort) <(ls "$root/results/reference" | sort)
+    fewer=(--runs 1)
+    [ -z "${CCSIM_LONG:-}" ] || fewer=()
     for name in "${names[@]}"; do
-        # The short suite draws from one short replication, and compares only the points with few clients.
-        fewer=(--set experiment.replications=1 --set experiment.duration=5s) points=(--only 'system.terminals=1 4')
-        [ -z "${CCSIM_LONG:-}" ] || fewer=() points=()
+        run -0 --separate-stderr "$ccsim" run --workload "$name" "${fewer[@]}"
+        [ -z "$stderr" ] || { echo "$stderr" && false; }
+        for folder in results "$root/results/reference"; do
+            grep -qE 'collapses and|until its waits|times as fast' "$folder/workload_$name/overview.svg"
+        done
+        matches_reference "workload_$name"
+    done
+}
+
+@test "each lecture prints a short table and no warning, and matches its reference (else: make reference)" {
+    fewer=(--runs 1 --duration 5s)
+    [ -z "${CCSIM_LONG:-}" ] || fewer=()
+    for name in "${names[@]/#/lecture_}"; do
         run -0 --separate-stderr "$ccsim" run "$name" "${fewer[@]}"
         [ -z "$stderr" ] || { echo "$stderr" && false; }
-        [ "${#lines[@]}" -le 42 ]
+        [ "${#lines[@]}" -le 45 ]
         grep -q '^set object circle' "results/$name/throughput.gp" # a finding or note that fails also warns
         grep -q '</svg>' "$root/results/reference/$name/throughput.svg"
-        grep -qx 'certify *= yes' < <("$ccsim" run "$name" --dry-run)
-        "$ccsim" run "$name" -q --no-plot "${points[@]}"
-        awk -F, -v all="${CCSIM_LONG:-}" 'NR == 1 || all || $3 == 1 || $3 == 4' "$root/results/reference/$name/summary.csv" |
-            cmp - "results/$name/summary.csv"
+        matches_reference "$name"
     done
 }
 

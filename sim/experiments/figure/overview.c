@@ -98,7 +98,7 @@ static void add_time(double time_ms, struct text *out) {
 static void add_retry_sentence(const struct chart *waits, const struct chart_curve *curve, size_t row,
                                struct text *out) {
     double time_ms = time_per_commit_ms(waits->data, row);
-    text_add(out, "Waiting omits retries. With them, the mean commit ");
+    text_add(out, "Waiting omits retries. With them, an average transaction ");
     if (time_ms > 1000 * value_at(waits->data, row, "sim_seconds")) {
         text_add(out, "can take longer than the run");
     } else {
