@@ -107,7 +107,7 @@ write_sql() {
     refused 'is not a value of the axis' plan bank --p99 1s --o algorithm=silo
     "$ccsim" run --workload job_queue --d --jobs 8 2>&1 | grep -e '--set workload.jobs=8'
     "$ccsim" run --workload tpcc --d --think-time 1s 2>&1 | grep -e '--set workload.think_time=1s'
-    "$ccsim" run --workload bank --d --jobs 8 -R 50 2>&1 >/dev/null | absent .
+    "$ccsim" run --workload bank --d --jobs 8 -R 50 --delay 0,10ms,100ms,adaptive 2>&1 >/dev/null | absent .
     refused '--set jobs=5000' run --workload job_queue --jobs 5000
     "$ccsim" check -h | diff - <("$ccsim" check --help)
 }

@@ -57,10 +57,20 @@ bool sweep_commas_fit(const struct option *option, const char *text, struct text
     return fits;
 }
 
+/* Whether several commas without a blank separate values, as in `1ms,2ms,4ms`. */
+static bool is_tight_list(const char *text) {
+    size_t commas = 0;
+    for (const char *at = strchr(text, ','); at != NULL; at = strchr(at + 1, ',')) {
+        commas++;
+    }
+    return commas > 1 && strpbrk(text, " (") == NULL;
+}
+
 void sweep_note_commas(struct experiment *sweep, const struct option *option, const char *text, struct place place) {
     struct text error = {0};
     char *pointed = spelling_with_points(text);
-    if (pointed != NULL && sweep_commas_fit(option, text, &error) && sweep_list_fits(option, pointed)) {
+    if (pointed != NULL && !is_tight_list(text) && sweep_commas_fit(option, text, &error) &&
+        sweep_list_fits(option, pointed)) {
         mistakes_add(&sweep->notes, place,
                      "note: `%s` is read as a list. For a decimal number, write `%s`. For a list without this note, "
                      "put a blank after the comma",
