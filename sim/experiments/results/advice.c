@@ -135,6 +135,9 @@ static void look_for_symptoms(struct advice *advice, const struct experiment *ex
     if (symptom_free_polls(cells_read_value, row, spec)) {
         note(advice, ADVICE_FREE_POLLS, point, cells_read_value(row, "throughput_tps"), 0, 0);
     }
+    if (symptom_shortened_work(cells_read_value, row, spec)) {
+        note(advice, ADVICE_SHORTENED, point, cells_read_value(row, "abort_rate"), 0, 0);
+    }
     struct text delays = {0};
     experiment_add_unequal_delays(experiment, &delays);
     if (delays.length > 0 && cells_read_value(row, "abort_rate") > 0.25) {
@@ -295,6 +298,17 @@ static void add_symptom(const struct advice *advice, enum advice_kind kind, cons
     }
 }
 
+static void add_shortened(const struct advice *advice, const struct experiment *experiment, struct text *out) {
+    struct point point;
+    experiment_point(experiment, advice->kinds[ADVICE_SHORTENED].worst_point, &point);
+    add_start(advice, ADVICE_SHORTENED, experiment, "retries shorten the work", out);
+    text_add(out,
+             ": each attempt draws workload.%s again, and the short attempts commit. This raises the throughput. "
+             "Set a fixed time to compare the algorithms.",
+             symptom_random_pause(&point.spec)->name);
+    point_free(&point);
+}
+
 static void add_warning(const struct advice *advice, enum advice_kind kind, const struct experiment *experiment,
                         struct text *out) {
     double worst = advice->kinds[kind].worst;
@@ -303,6 +317,7 @@ static void add_warning(const struct advice *advice, enum advice_kind kind, cons
     case ADVICE_LATE_START:
     case ADVICE_FREE_ABORTS:
     case ADVICE_FREE_POLLS: add_symptom(advice, kind, experiment, out); break;
+    case ADVICE_SHORTENED: add_shortened(advice, experiment, out); break;
     case ADVICE_WIDE: add_wide(advice, experiment, out); break;
     case ADVICE_UNSETTLED:
         add_start(advice, kind, experiment, "the pilot run reached no steady state", out);

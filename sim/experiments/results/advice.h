@@ -19,6 +19,7 @@ enum advice_kind {
     ADVICE_UNMEASURED,  /* the clients or CPUs are outside the range in which the costs were measured */
     ADVICE_FREE_ABORTS, /* most attempts were refused at no cost. This kind and the later ones are notes */
     ADVICE_FREE_POLLS,  /* most transactions sent no statement */
+    ADVICE_SHORTENED,   /* mainly the attempts with a short random pause committed */
     ADVICE_LATE_START,  /* the run ended before the start time of a transaction type */
     ADVICE_DELAYS,      /* many attempts abort, and the algorithms have different defaults of restart.delay */
     ADVICE_KINDS

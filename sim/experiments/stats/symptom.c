@@ -16,6 +16,7 @@
 #define STUCK_SHARE      0.1  /* a stuck transaction has also waited for this share of the measured time */
 #define STUCK_SHARE_POOL 0.01 /* a deadlock of the pool never ends, so a smaller share is enough */
 #define FREE_ABORT_SHARE 0.1  /* a free abort pays less than this share of one access, on average */
+#define SHORTENED_SHARE  0.7  /* shortened work takes less than this share of its usual time */
 enum { SAMPLE_MIN = 100 };    /* in a smaller sample, random costs can have a low mean by chance */
 
 static double window_ms(const struct run_spec *spec) { return (double)spec->duration_ns / 1e6; }
@@ -110,6 +111,41 @@ bool symptom_free_polls(starvation_reader *read, const void *row, const struct r
            ended >= SAMPLE_MIN &&
            cpu_ms(read, row, spec, read(row, "cpu_utilization"), "time_useful_ms", ended) <
                ended * mean_ms(&spec->cost.cpu_access) / 2;
+}
+
+static const struct distribution *pause_of(const struct run_spec *spec, const struct option *option) {
+    return (const void *)((const char *)spec->workload_options + option->offset);
+}
+
+const struct option *symptom_random_pause(const struct run_spec *spec) {
+    static const char *const names[] = {"app_time", "work_time", "editing"};
+    if (spec->workload->options == NULL) {
+        return NULL;
+    }
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        const struct option *option = option_find(spec->workload->options, names[i]);
+        bool is_pause = option != NULL && option->type == OPTION_DISTRIBUTION;
+        if (is_pause && pause_of(spec, option)->kind != DISTRIBUTION_CONSTANT) {
+            return option;
+        }
+    }
+    return NULL;
+}
+
+bool symptom_shortened_work(starvation_reader *read, const void *row, const struct run_spec *spec) {
+    const struct option *option = symptom_random_pause(spec);
+    if (option == NULL || read(row, "aborts") < SAMPLE_MIN) {
+        return false;
+    }
+
+    double pause_ms = mean_ms(pause_of(spec, option));
+    double committed_ms = read(row, "time_useful_ms");
+    double aborted_ms = read(row, "time_aborted_ms") / read(row, "restarts_per_commit");
+
+    /* Some settings put the pause between two transactions. The aborted attempts are then short too. */
+    bool is_pause_inside = aborted_ms > SHORTENED_SHARE * pause_ms;
+    return is_pause_inside && committed_ms < SHORTENED_SHARE * fmin(pause_ms, aborted_ms);
 }
 
 double symptom_clients(starvation_reader *read, const void *row, const struct run_spec *spec) {

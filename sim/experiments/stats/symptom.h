@@ -20,6 +20,11 @@ bool symptom_free_aborts(starvation_reader *read, const void *row, const struct 
 /* Whether most transactions of a mix ended without paying for any row. */
 bool symptom_free_polls(starvation_reader *read, const void *row, const struct run_spec *spec);
 
+/* The workload's option for a pause inside a transaction, if that pause is random. Otherwise NULL. */
+const struct option *symptom_random_pause(const struct run_spec *spec);
+/* Whether mainly the attempts that drew a short pause committed, so that retries shortened the work. */
+bool symptom_shortened_work(starvation_reader *read, const void *row, const struct run_spec *spec);
+
 /* The clients that a point has at the server. In an open system, these are the transactions that run on average. */
 double symptom_clients(starvation_reader *read, const void *row, const struct run_spec *spec);
 /* Whether a point lies outside the range in which the costs were measured. A bound of 0 is not stated. Costs
