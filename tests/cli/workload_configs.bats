@@ -1,0 +1,41 @@
+#!/usr/bin/env bats
+# The included settings give meaningful comparisons. tests/cc/test_liveness.c runs all algorithms on the main workloads.
+bats_require_minimum_version 1.5.0
+
+load common
+
+@test "with the shared settings, each workload commits, has conflicts and keeps its invariant" {
+    names=$("$ccsim" list workloads --json | jq -r '.[].name' | grep -vxE 'hot_row|bank|job_queue|mix|sql|idle')
+    [ "$(wc -l <<<"$names")" -ge 9 ]
+    for name in $names; do
+        echo "$name"
+        "$ccsim" run --workload "$name" -a occ -c 16 -T 2 --replications 1 --no-plot --json >result.json
+        jq -e '.points[0] | .throughput_tps > 10 and .abort_rate > 0.02 and .audit != "broken"' result.json
+    done
+}
+
+@test "in the lecture's queue, a retry does not shorten the job" {
+    "$ccsim" run lecture_job_queue -a for-update,optimistic -c 64 -T 2 --replications 1 --no-plot --json >result.json
+    jq -e '.points | length == 2 and all(.throughput_tps > 45 and .throughput_tps <= 50)' result.json
+}
+
+@test "a note says when retries shorten a random pause" {
+    queue=(run --workload job_queue -c 16 -T 2 --replications 1 --no-plot --fresh)
+    run -0 "$ccsim" "${queue[@]}" -a 2pl,occ,ssi --work-time 'exp(20ms)'
+    [[ "$output" == *"retries shorten the work at 1 of 3 points (algorithm=occ"*workload.work_time* ]]
+
+    run -0 "$ccsim" "${queue[@]}" -a occ
+    [[ "$output" != *shorten* ]]
+    run -0 "$ccsim" "${queue[@]}" -a occ --work-time 'exp(20ms)' --set workload.work=outside
+    [[ "$output" != *shorten* ]]
+}
+
+@test "wound-wait queues by age, and its setting causes no note under other algorithms" {
+    for name in hot_row bank job_queue ycsb; do
+        short=(run --workload "$name" --warmup 0 -T 1 --replications 1 --no-plot --fresh)
+        run -0 "$ccsim" "${short[@]}" -c 1
+        [[ "$output" != *note:* ]]
+        "$ccsim" "${short[@]}" -c 64 -a wound-wait,wound-wait-fifo --json >result.json
+        jq -e '.points[0].aborts < .points[1].aborts' result.json
+    done
+}
