@@ -173,6 +173,10 @@ struct cc_ops {
                             enum patience patience);
     /* The row does not match the statement's condition, so its lock may be released. */
     void (*unmatched)(struct cc *cc, struct txn *txn, struct row *row);
+    /* A scan has waited to read the row, and the row no longer bounds a gap. The repeated read has returned CC_OK but
+     * does not count, so its locks may be released. The scan then looks for its next row again, in the same instant.
+     * If the function is NULL, the scan reads the absent row like any other. */
+    void (*vanished)(struct cc *cc, struct txn *txn, struct row *row);
     /* Called when a statement ends. For a failed statement, `rollback` is called first. */
     void (*statement_end)(struct cc *cc, struct txn *txn, bool failed);
     unsigned silent_levels; /* levels at which statement_end is called only for failed statements, a bit set */
@@ -193,7 +197,7 @@ struct cc_ops {
      * Required if the algorithm ever returns CC_WAIT. */
     void (*blockers)(struct cc *cc, const struct txn *waiting, struct txn_list *out, size_t most);
     /* Whether a scan must treat the record as the end of a gap although its row is absent, for example because the
-     * record has a gap lock. A NULL function means no. */
+     * record has the gap's timestamp. A NULL function means no. */
     bool (*bounds_gap)(const struct record *record);
     /* Optional, for speed (sim/core/exec/fast/refusal.h). `txn` has aborted and is about to begin again. Returns a reason only if
      * a first access to `record` is certain to be refused for that reason, and otherwise REASON_NONE. The walker then

@@ -129,8 +129,10 @@ struct store {
     VECTOR(struct dead) debris;        /* heap only: space left by versions that were rolled back */
     uint64_t removed;                  /* versions freed by store_purge and store_vacuum so far */
     bool (*bounds_gap)(const struct record *); /* the algorithm's cc_ops.bounds_gap; may be NULL */
-    uint64_t rows_met;                         /* the last result of harness.meet_rows */
-    struct version_index *version_index;       /* NULL until a snapshot meets a long chain */
+    /* Another test that store_next is called with; may be NULL. It holds only for records that an attempt has. */
+    bool (*has_gap_lock)(const struct record *);
+    uint64_t rows_met;                   /* the last result of harness.meet_rows */
+    struct version_index *version_index; /* NULL until a snapshot meets a long chain */
     bool is_out_of_order;   /* a version was linked below another one, or committed out of the chain's order */
     struct fast_paths fast; /* kept here because algorithms, workloads and exec can all reach the store */
     const struct harness *harness;

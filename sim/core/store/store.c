@@ -215,6 +215,16 @@ static inline bool bounds_gap(const struct table *table, const struct record *re
     return bounds != NULL && bounds(record);
 }
 
+bool store_bounds_gap(const struct table *table, int64_t key, const struct record *record,
+                      bool (*is_bound)(const struct record *)) {
+    return bounds_gap(table, record, table_is_dense(table, key), is_bound);
+}
+
+/* Whether `is_bound` is known to be false for all vacant keys (invariant 7). */
+static bool rejects_vacant(const struct store *store, bool (*is_bound)(const struct record *)) {
+    return is_bound == NULL || is_bound == store->bounds_gap || is_bound == store->has_gap_lock;
+}
+
 /* `place` is key - first_key. Returns the first place from there on that is not known to be vacant. */
 static uint64_t skip_vacant(const struct key_set *vacant, uint64_t place) {
     return vacant != NULL ? key_set_next_outside(vacant, place) : place;
@@ -255,7 +265,7 @@ static void note_vacant(struct store *store, struct table *table, uint64_t from,
 static uint64_t next_dense(struct store *store, struct table *table, uint64_t from,
                            bool (*is_bound)(const struct record *)) {
     uint64_t passed = 0;
-    if (is_bound != NULL && is_bound != store->bounds_gap) {
+    if (!rejects_vacant(store, is_bound)) {
         return next_place(table, NULL, from, is_bound, &passed);
     }
     uint64_t place = next_place(table, table->vacant, from, is_bound, &table->passed);
@@ -281,7 +291,7 @@ static struct key_node *search_sparse(const struct table *table, int64_t first, 
 static struct key_node *next_sparse(const struct store *store, struct table *table, int64_t first, int64_t last,
                                     bool (*is_bound)(const struct record *)) {
     enum { SHORT_RUN = 8 };
-    if (is_bound != NULL && is_bound != store->bounds_gap) {
+    if (!rejects_vacant(store, is_bound)) {
         return search_sparse(table, first, last, is_bound);
     }
     struct key_node *node = key_order_shown_from(table->sparse, first);

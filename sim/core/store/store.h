@@ -127,10 +127,14 @@ static inline void store_release(struct store *store, struct table *table, int64
     }
 }
 
-/* Returns the first record with a key >= `key` that bounds a gap, and puts its key into *found. A record bounds a
- * gap unless its only state is a committed absent row. Even then it does if `is_bound` (may be NULL) returns true.
- * If there is no such record, the result is table->end with the key INT64_MAX. Does not pin the record.
- * If `is_bound` is NULL or store->bounds_gap, a run of deleted rows is skipped in amortised logarithmic time. */
+/* Whether the record of `key` bounds a gap. It does unless its only state is a committed absent row. Even then it does
+ * if `is_bound` (may be NULL) returns true. */
+bool store_bounds_gap(const struct table *table, int64_t key, const struct record *record,
+                      bool (*is_bound)(const struct record *));
+
+/* Returns the first record with a key >= `key` that bounds a gap, and puts its key into *found. If there is no such
+ * record, the result is table->end with the key INT64_MAX. Does not pin the record. If `is_bound` is NULL,
+ * store->bounds_gap or store->has_gap_lock, a run of deleted rows is skipped in amortised logarithmic time. */
 struct record *store_next(struct store *store, struct table *table, int64_t key,
                           bool (*is_bound)(const struct record *), int64_t *found);
 

@@ -175,6 +175,22 @@ static bool takes_further_connections(const struct run_spec *spec) {
     return workload_has_rule(spec->workload, spec->workload_options, connects_later);
 }
 
+static bool passes_over_deleted_rows(const struct cc_ops *algorithm) {
+    static const char *const others[] = {"bamboo", "spanner", NULL};
+    bool is_sqlserver = product_dialect(algorithm, NULL) == SQL_SQLSERVER;
+    return algorithm->vanished != NULL || is_sqlserver || is_among(algorithm->name, others);
+}
+
+/* An insert that is rolled back also leaves a deleted row. In SQL, so does an update of an indexed column. */
+static bool may_lock_deleted_rows(const struct run_spec *spec) {
+    if (!passes_over_deleted_rows(spec->algorithm)) {
+        return false;
+    }
+    const char *name = spec->workload->name;
+    bool mix_deletes = strcmp(name, "mix") == 0 && mix_deletes_or_has_subquery(spec->workload_options);
+    return mix_deletes || may_find_no_row(spec) || scans_inserts(spec) || strcmp(name, "sql") == 0;
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -233,6 +249,8 @@ static const struct correction corrections[] = {
     {"failed_source", 1, certifies_inserts_from_subqueries},
     /* A plain search of InnoDB's index visits the rows that have entered its range since the snapshot. */
     {"innodb_unseen_entries", 1, uses_index_of_innodb},
+    /* A scan passes over a deleted row, even if the row has gap locks or the scan has waited for it. */
+    {"deleted_rows", 1, may_lock_deleted_rows},
     {0},
 };
 

@@ -203,7 +203,7 @@ static enum cc_status spanner_statement(struct cc *cc, struct txn *txn, enum int
 }
 
 static bool spanner_bounds_gap(const struct record *record) {
-    return ((const struct spanner_record *)(const void *)(record + 1))->entered || lock_bounds_gap(record);
+    return ((const struct spanner_record *)(const void *)(record + 1))->entered;
 }
 
 /* A gap lock on a private insert would split a gap that other transactions have locked. So the scan locks the whole gap

@@ -126,7 +126,7 @@ static const struct cc_ops with_snapshots = {
     .release = locking_release,
     .abort = mixed_abort,
     .blockers = locking_blockers,
-    .bounds_gap = lock_bounds_gap,
+    .vanished = lock_forget_row,
 };
 
 static const struct cc_ops *variant(const void *chosen) {

@@ -6,6 +6,9 @@
  * With recoverable = yes, a commit waits for the writers of all data that the transaction read or overwrote. With
  * recoverable = no, a transaction may commit after reading data that is rolled back later (G1a).
  *
+ * A scan cannot pass over a row whose deletion is uncommitted, but it needs only S there. With U or X, the workers of
+ * a job queue would get past one deleted job for each commit, and would never reach a waiting job.
+ *
  * Invariants: see sim/core/kit/locking/lockpoint.h and sim/core/kit/validate/cascade.h. A transaction keeps X on a written row as long as it may use
  * the row again, so it never rewrites a value that another transaction has seen.
  * Paper: Eswaran, Gray, Lorie, Traiger (1976). For recoverability and cascades: Bernstein, Hadzilacos, Goodman,
@@ -52,8 +55,34 @@ static bool is_unrecoverable(const void *chosen) {
     return !((const struct two_phase_basic_options *)chosen)->recoverable;
 }
 
+static bool is_scanning(const struct txn *txn) {
+    return txn->scans.count > 0 && txn->scans.items[txn->scans.count - 1].statement == txn->statement;
+}
+
+/* Whether another transaction has deleted the row, and no other transaction can still write it. */
+static bool is_deleted_and_released(struct cc *cc, const struct txn *txn, const struct row *row) {
+    const struct lock *strongest = lock_granted(lock_head_of(row->record));
+    bool has_other_writer = strongest != NULL && strongest->mode == MODE_X && strongest->owner != txn;
+    if (has_other_writer || row->own != NULL) {
+        return false;
+    }
+    return store_newest(cc->store, row->table, row->key, row->record)->absent;
+}
+
+/* If the scan has waited for U or X on the deleted row, it keeps only S. So do the scans that wait behind it. */
+static void share_with_scans(struct cc *cc, const struct txn *txn, struct lock *lock) {
+    if (lock != NULL && lock->mode != MODE_S && lock_before(lock, txn->statement) <= MODE_S) {
+        lock_share(cc, lock, is_scanning);
+    }
+}
+
 static enum cc_status basic_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                  enum patience patience, struct version **seen) {
+    if (intent >= SEE_UPDATE && is_scanning(txn) && !locking_is_queued(txn) && is_deleted_and_released(cc, txn, row)) {
+        share_with_scans(cc, txn, row->lock);
+        intent = SEE_SHARE;
+    }
+
     enum cc_status status = lockpoint_read(cc, txn, row, intent, patience, seen);
     row->claimed = CLAIMED_NOT; /* basic_claim must run: it records the dependency on the writer */
     return status == CC_OK ? cascade_meet(cc, cascade_of(cc), txn, row, *seen, CASCADE_READ, patience) : status;

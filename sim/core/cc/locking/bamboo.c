@@ -277,5 +277,4 @@ const struct cc_ops cc_bamboo = {
     .release = lock_release_all,
     .abort = bamboo_abort,
     .blockers = age_lock_blockers,
-    .bounds_gap = lock_bounds_gap,
 };

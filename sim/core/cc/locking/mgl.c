@@ -273,6 +273,12 @@ static enum cc_status mgl_range(struct cc *cc, struct txn *txn, const struct ran
     return status;
 }
 
+static void mgl_vanished(struct cc *cc, struct txn *txn, struct row *row) {
+    lock_forget_row(cc, txn, row);
+    count_again(cc, txn);
+    tail_of(txn)->statement = 0; /* the range is no longer protected up to this row */
+}
+
 /* ---- Rollbacks ---- */
 
 static void mgl_statement_end(struct cc *cc, struct txn *txn, bool failed) {
@@ -318,6 +324,6 @@ const struct cc_ops cc_mgl = {
     .abort = locking_abort,
     .timer = timer,
     .blockers = locking_blockers,
-    .bounds_gap = lock_bounds_gap,
+    .vanished = mgl_vanished,
     .granule = mgl_granule,
 };

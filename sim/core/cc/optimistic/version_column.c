@@ -122,5 +122,5 @@ const struct cc_ops cc_version_column = {
     .abort = locking_abort,
     .timer = duration_timer,
     .blockers = locking_blockers,
-    .bounds_gap = lock_bounds_gap,
+    .vanished = lock_forget_row,
 };

@@ -133,13 +133,27 @@ static void escalate_if_due(struct cc *cc, struct txn *txn, const struct table *
 
 /* ---- Reads ---- */
 
+/* If the key for which the scan has waited has left the index, the scan releases it. The next key's range covers it. */
+static void release_vanished(struct cc *cc, struct txn *txn) {
+    struct row *awaited = &txn->rows.items[sqlserver_txn_of(txn)->range_row];
+    bool is_gone = awaited->key != INT64_MAX && !store_bounds_gap(awaited->table, awaited->key, awaited->record, NULL);
+    if (is_gone && awaited->read_statement == 0 && txn->locks.queued == NULL) {
+        sqlserver_unlock_key(cc, txn, awaited);
+    }
+}
+
 static enum cc_status protect_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                     enum patience patience) {
     if (!sqlserver_txn_of(txn)->holds_range) {
         return CC_OK;
     }
-    enum cc_status status =
-        sqlserver_lock_range(cc, txn, txn_row_number(txn, range->row), mode_to_examine(intent), patience);
+    if (txn->state == TXN_WAITING) {
+        release_vanished(cc, txn);
+    }
+
+    uint32_t number = txn_row_number(txn, range->row);
+    sqlserver_txn_of(txn)->range_row = number;
+    enum cc_status status = sqlserver_lock_range(cc, txn, number, mode_to_examine(intent), patience);
     if (status == CC_OK) {
         escalate_if_due(cc, txn, range->table);
     }
@@ -346,7 +360,7 @@ static const struct engine engine = {.name = "SQL Server",
     .statement = begin_statement, .range = protect_range, .read = read_row, .claim = claim_row,                 \
     .unmatched = leave_unmatched, .statement_end = sqlserver_statement_end, .silent_levels = ~(1u << LEVEL_RC), \
     .rollback = sqlserver_rollback, .commit = commit, .release = sqlserver_release, .abort = abort_txn,         \
-    .timer = sqlserver_timer, .blockers = blockers, .bounds_gap = lock_bounds_gap
+    .timer = sqlserver_timer, .blockers = blockers
 
 /* ALLOW_SNAPSHOT_ISOLATION is on in the runs in which a transaction may ask for SNAPSHOT. */
 static bool keeps_versions(const void *values, unsigned asked) {

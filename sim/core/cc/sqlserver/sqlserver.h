@@ -44,6 +44,7 @@ struct sqlserver_txn {
     /* The current statement. */
     uint64_t stamp;           /* the statement's snapshot, with READ_COMMITTED_SNAPSHOT */
     int64_t until_escalation; /* further row locks until the statement tries to lock the table */
+    uint32_t range_row;       /* index in txn->rows of the key whose range a scan has requested last */
     bool inserts, holds_range, uses_index, timed_out;
 };
 

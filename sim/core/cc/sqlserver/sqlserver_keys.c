@@ -117,7 +117,7 @@ enum cc_status sqlserver_lock_range(struct cc *cc, struct txn *txn, uint32_t num
 static uint32_t seek(struct cc *cc, struct txn *txn, uint32_t number) {
     struct table *table = txn->rows.items[number].table;
     int64_t key;
-    const struct record *record = store_next(cc->store, table, txn->rows.items[number].key, lock_bounds_gap, &key);
+    const struct record *record = store_next(cc->store, table, txn->rows.items[number].key, NULL, &key);
     return txn_row_number(txn, record == table->end ? txn_row_of_end(txn, table) : txn_row(txn, cc->store, table, key));
 }
 
@@ -146,18 +146,22 @@ enum cc_status sqlserver_lock_new_key(struct cc *cc, struct txn *txn, uint32_t n
     if (status != CC_OK) {
         return status;
     }
-    uint32_t next = sqlserver_of(cc)->has_ranges ? seek(cc, txn, number) : number;
-    if (next != number && !lock_gap_is_free(txn, &txn->rows.items[next])) {
-        return wait_for_gap(cc, txn, &txn->rows.items[next], patience);
+
+    const struct row *row = &txn->rows.items[number];
+    struct lock_insert insert = {0};
+    if (sqlserver_of(cc)->has_ranges && !store_bounds_gap(row->table, row->key, row->record, NULL)) {
+        insert = lock_insert_check(cc, txn, row->table, row->key);
     }
+    if (insert.blocked_at != NULL) {
+        return wait_for_gap(cc, txn, insert.blocked_at, patience);
+    }
+
     if (txn->locks.queued != NULL && txn->locks.queued->gap) {
         lock_cancel(cc, txn);
     }
     status = sqlserver_lock_key(cc, txn, number, MODE_X, patience);
-    const struct lock *split = txn->rows.items[next].gap;
-    if (status == CC_OK && next != number && split != NULL) { /* the transaction's range lock covers both halves */
-        lock_gap(cc, txn, &txn->rows.items[number]);
-        txn->rows.items[number].gap->since[MODE_S] = split->since[MODE_S];
+    if (status == CC_OK) {
+        lock_insert_split(cc, txn, &txn->rows.items[number], insert);
     }
     return status;
 }

@@ -405,7 +405,34 @@ bool statement_pass_over_read(struct world *world, struct actor *actor, enum cc_
     return walker_goes_on(actor);
 }
 
+/* Whether the row for which a scan has waited is gone, and the algorithm lets scans pass over such a row. */
+static bool has_vanished(const struct world *world, struct actor *actor) {
+    if (actor->txn.state != TXN_WAITING || !actor->step.scan || world->ops->vanished == NULL) {
+        return false;
+    }
+    const struct row *row = row_of(actor);
+    return !store_bounds_gap(row->table, row->key, row->record, world->ops->bounds_gap);
+}
+
+/* The row costs no time, so the scans that waited for it reach the next row in the order of their wake-ups. */
+static __attribute__((noinline)) bool pass_vanished(struct world *world, struct actor *actor) {
+    struct txn *txn = &actor->txn;
+    struct version *seen = NULL;
+    enum cc_status status =
+        world->ops->read(&world->cc, txn, row_of(actor), (enum intent)txn->intent, patience_of(&actor->step), &seen);
+    if (!walker_passes(world, actor, status)) {
+        return statement_pass_over_read(world, actor, status, seen);
+    }
+
+    world->ops->vanished(&world->cc, txn, row_of(actor));
+    actor->phase = PHASE_LOCATE;
+    return true;
+}
+
 static __attribute__((noinline)) bool read_any(struct world *world, struct actor *actor) {
+    if (has_vanished(world, actor)) {
+        return pass_vanished(world, actor);
+    }
     return read_row(world, actor, row_of(actor), KNOWN_NOTHING);
 }
 

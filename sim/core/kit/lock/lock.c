@@ -8,6 +8,7 @@
 void lock_table_start(struct cc *cc) {
     pool_init(&cc->locks, sizeof(struct lock));
     pool_init(&cc->queues, sizeof(struct lock_queue));
+    cc->store->has_gap_lock = lock_bounds_gap;
 }
 
 void lock_table_stop(struct cc *cc) {
@@ -480,6 +481,20 @@ void lock_weaken(struct cc *cc, struct lock *lock, enum lock_mode mode) {
     if (lock_more(head) != NULL) {
         grant_waiters(cc, head);
     }
+}
+
+void lock_share(struct cc *cc, struct lock *lock, bool (*only_reads)(const struct txn *waiter)) {
+    struct lock_queue *more = lock_more(lock->head);
+    struct lock *first = more != NULL ? more->first : NULL;
+    for (struct lock *request = first; request != NULL; request = request->next) {
+        if (request->upgrades == NULL && !lock_only_reads(request->mode) && only_reads(request->owner)) {
+            request->mode = MODE_S;
+            more->strong--;
+        }
+    }
+
+    note_since(lock, MODE_S, lock->owner->statement);
+    lock_weaken(cc, lock, MODE_S);
 }
 
 static bool is_waited_for(const struct lock *lock) {

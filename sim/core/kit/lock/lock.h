@@ -21,6 +21,9 @@
  *  3. A transaction waits for at most one request. The request is granted before the transaction is woken.
  *  4. Gap locks are compatible with each other. Only an insert into the gap waits for them. A new gap lock wakes the
  *     waiting inserts, because it is a new blocker for them.
+ *  5. A gap lock covers the keys between its record and the previous record at which scans stop. Scans pass over a
+ *     deleted row, unless cc_ops.bounds_gap says otherwise. So a deletion widens a locked gap. Only an insert narrows
+ *     it, and then the inserting transaction is its only holder and keeps both halves (lock_insert.c).
  * Gray and Reuter, Transaction Processing (1993), chapter 8; next-key locking after Mohan, ARIES/KVL (1990). */
 #ifndef CCSIM_CORE_KIT_LOCK_LOCK_H
 #define CCSIM_CORE_KIT_LOCK_LOCK_H
@@ -247,7 +250,17 @@ void lock_cancel(struct cc *cc, struct txn *txn);
 /* Locks the gap before `row`. Never waits. */
 void lock_gap(struct cc *cc, struct txn *txn, struct row *row);
 
-/* Whether `txn` may insert into the gap before `bound`: no other transaction has locked it. */
+/* The gap locks that cover the key of an insert. */
+struct lock_insert {
+    struct row *blocked_at; /* the first record with such a lock of another transaction; NULL: the insert may proceed */
+    const struct lock *own; /* the earliest such lock of the inserting transaction, or NULL */
+};
+/* Checks the records above `key`, up to the first one at which scans stop. May move txn->rows. */
+struct lock_insert lock_insert_check(struct cc *cc, struct txn *txn, struct table *table, int64_t key);
+/* For an insert of `row` that may proceed: if `txn` has locked the gap, it also locks the half before `row`. */
+void lock_insert_split(struct cc *cc, struct txn *txn, struct row *row, struct lock_insert insert);
+
+/* Whether no other transaction has a gap lock on the record of `bound`. */
 bool lock_gap_is_free(const struct txn *txn, struct row *bound);
 /* An older transaction, not doomed, that waits to insert into the gap before `row`, or NULL. */
 struct txn *lock_gap_older_inserter(const struct txn *txn, const struct row *row);
@@ -256,6 +269,9 @@ void lock_gap_enqueue(struct cc *cc, struct txn *txn, struct row *bound);
 
 /* Weakens a granted lock. MODE_NONE releases it. */
 void lock_weaken(struct cc *cc, struct lock *lock, enum lock_mode mode);
+/* Weakens a lock from U or X to S. Also weakens the new requests on its record whose owner passes the test `only_reads`.
+ * Not for relaxed FIFO. */
+void lock_share(struct cc *cc, struct lock *lock, bool (*only_reads)(const struct txn *waiter));
 /* Releases all locks at the end of the attempt. Leaves dangling pointers in row->lock and row->gap. */
 void lock_release_all(struct cc *cc, struct txn *txn);
 
@@ -276,6 +292,8 @@ void lock_rollback(struct cc *cc, struct txn *txn, uint32_t mark, bool keeps_rea
 /* After lock_rollback for a failed statement: releases the locks that this statement took, except those on a duplicate
  * key. */
 void lock_forget_statement(struct cc *cc, struct txn *txn, uint32_t statement);
+/* For cc_ops.vanished: releases the locks that the current scan took on the row and on the gap before it. */
+void lock_forget_row(struct cc *cc, struct txn *txn, struct row *row);
 
 /* Adds the transactions that `waiting` waits for, each once, at most `most`: the holders of conflicting locks, then the
  * owners of the requests ahead. With `line_only`, the first request in the queue shows only holders, later requests
@@ -333,7 +351,8 @@ void lock_enqueue_relaxed(struct cc *cc, struct txn *txn, struct row *row, enum 
  * a request would not end a deadlock. */
 void lock_relaxed_blockers(const struct txn *waiting, struct txn_list *out, size_t most, bool for_search);
 
-/* For cc_ops.bounds_gap. */
+/* Whether the record has a gap lock. As cc_ops.bounds_gap, it makes scans visit and lock such deleted rows, which slows
+ * down a queue. An algorithm that checks its inserts with lock_insert_check or locking_enter_gap does not need that. */
 bool lock_bounds_gap(const struct record *record);
 
 /* For display: shows the granted locks of a record, then its queue in order, its gap locks and the waiting inserts. */

@@ -1,5 +1,5 @@
-/* lock_rollback.c - weakens or releases locks when statements are undone. */
-#include "sim/core/kit/lock/lock.h"
+/* lock_rollback.c - weakens or releases locks when statements are undone, or when a scan steps back. */
+#include "sim/core/kit/lock/lock_private.h"
 
 enum lock_mode lock_before(const struct lock *lock, uint32_t mark) {
     for (int mode = MODE_X; mode > MODE_NONE; mode--) {
@@ -47,5 +47,25 @@ void lock_forget_statement(struct cc *cc, struct txn *txn, uint32_t statement) {
         if (lock_before(lock, statement) == MODE_NONE && !lock_row(lock)->kept) {
             lock_weaken(cc, lock, MODE_NONE);
         }
+    }
+}
+
+void lock_forget_row(struct cc *cc, struct txn *txn, struct row *row) {
+    if (row->gap != NULL && row->gap->since[MODE_S] == txn->statement) {
+        lock_weaken(cc, row->gap, MODE_NONE);
+    }
+
+    if (lock_is_thin_of(txn, lock_head_of(row->record))) {
+        lock_inflate(cc, txn, row);
+    }
+    if (row->lock == NULL) {
+        return;
+    }
+
+    /* The statement may have read the row before the scan, as the source of its value. */
+    bool was_read = row->read_statement == txn->statement;
+    enum lock_mode mode = lock_left(row->lock, txn->statement, was_read);
+    if (mode != (enum lock_mode)row->lock->mode) {
+        lock_weaken(cc, row->lock, mode);
     }
 }

@@ -218,37 +218,33 @@ enum cc_status locking_read(struct cc *cc, struct txn *txn, struct row *row, enu
     return is_free ? read_free(cc, txn, row, intent, claimed, seen) : read_shared(cc, txn, row, intent, patience, seen);
 }
 
+/* Whether scans stop at the key, and it has a row or a gap lock. An insert of this key splits no gap. */
+static bool is_bound(const struct cc *cc, const struct row *row) {
+    return store_bounds_gap(row->table, row->key, row->record, lock_bounds_gap) &&
+           store_bounds_gap(row->table, row->key, row->record, cc->store->bounds_gap);
+}
+
 enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row) {
-    uint32_t number = txn_row_number(txn, row);
-    int64_t bound_key;
-    const struct record *record = txn_next_record(txn, cc->store, row->table, row->key, lock_bounds_gap, &bound_key);
-    if (record == row->record) { /* the key already bounds a gap, so no gap is split */
-        if (!cc->keeps_programs) {
-            return CC_OK;
-        }
-        /* After a partial rollback of an insert, the key may still lie inside a range that was scanned earlier.
-         * Check the next gap. */
-        txn_next_record(txn, cc->store, row->table, row->key + 1, lock_bounds_gap, &bound_key);
-    }
-    struct row *bound =
-        bound_key == INT64_MAX ? txn_row_of_end(txn, row->table) : txn_row(txn, cc->store, row->table, bound_key);
-    if (lock_gap_is_free(txn, bound)) {
-        lock_cancel(cc, txn);
-        if (bound->gap != NULL) { /* both halves of the split gap keep the statement that locked it */
-            row = &txn->rows.items[number];
-            lock_gap(cc, txn, row);
-            if (bound->gap->since[MODE_S] < row->gap->since[MODE_S]) {
-                row->gap->since[MODE_S] = bound->gap->since[MODE_S];
-            }
-        }
+    /* After a partial rollback of an insert, even a bound may lie inside a range that was scanned earlier. */
+    if (is_bound(cc, row) && !cc->keeps_programs) {
         return CC_OK;
     }
+
+    uint32_t number = txn_row_number(txn, row);
+    struct lock_insert insert = lock_insert_check(cc, txn, row->table, row->key);
+    struct row *bound = insert.blocked_at;
+    if (bound == NULL) {
+        lock_cancel(cc, txn);
+        lock_insert_split(cc, txn, &txn->rows.items[number], insert);
+        return CC_OK;
+    }
+
     if (!locking_of(cc)->waits) {
         txn_explain_lock(cc, txn, bound, MODE_NONE);
         return txn_refuse(txn, locking_of(cc)->reason);
     }
     if (txn->locks.queued != NULL && txn->locks.queued->head != lock_head_of(bound->record)) {
-        lock_cancel(cc, txn); /* meanwhile another insert split the gap */
+        lock_cancel(cc, txn); /* the gap was split meanwhile, or its remaining locks lie on another record */
     }
     if (txn->locks.queued == NULL) {
         lock_gap_enqueue(cc, txn, bound);

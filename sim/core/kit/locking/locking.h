@@ -10,6 +10,9 @@
  * If a transaction inserts into a gap that it has locked, its lock covers both halves. With phantoms = predicate, a
  * scan takes a predicate lock instead of gap locks, and does not lock rows that cannot match (predicate_lock.h).
  *
+ * A scan passes over deleted rows, because the gap before the next row covers their keys. If a row is deleted while the
+ * scan waits for it, the scan releases its lock. So the workers of a job queue move on to the next job in their order.
+ *
  * At SERIALIZABLE, all locks are held until the deferred writes are done. A rollback to a savepoint releases write
  * locks, but reads stay protected (cc.h, law 7). Lower levels release some locks earlier (Berenson et al. 1995,
  * table 2):
@@ -110,6 +113,6 @@ enum cc_status locking_enter_gap(struct cc *cc, struct txn *txn, struct row *row
     .record_size = sizeof(struct lock_head), .stop = locking_stop, .begin = locking_begin, .range = locking_range,  \
     .read = locking_read, .claim = locking_claim, .statement_end = locking_statement_end,                           \
     .silent_levels = 1u << LEVEL_SER, .rollback = locking_rollback, .back = locking_back, .commit = locking_commit, \
-    .release = locking_release, .abort = locking_abort, .blockers = locking_blockers, .bounds_gap = lock_bounds_gap
+    .release = locking_release, .abort = locking_abort, .blockers = locking_blockers, .vanished = lock_forget_row
 
 #endif

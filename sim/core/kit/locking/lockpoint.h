@@ -57,6 +57,6 @@ void lockpoint_timer(struct cc *cc, struct txn *txn, int tag);
 /* The fields of cc_ops that all algorithms with a lock point share. */
 #define LOCKPOINT_OPS                                                                                               \
     .levels = 1u << LEVEL_SER, .level = LEVEL_SER, .record_size = sizeof(struct lock_head), .begin = locking_begin, \
-    .range = lockpoint_range, .release = locking_release, .timer = lockpoint_timer, .bounds_gap = lock_bounds_gap
+    .range = lockpoint_range, .release = locking_release, .timer = lockpoint_timer, .vanished = lock_forget_row
 
 #endif
