@@ -20,7 +20,7 @@ export interface Sample {
   y: number;
   /** Half the width of the 95% confidence interval, or NaN. */
   halfWidth: number;
-  /** Says why the point starved, if it did. */
+  /** Says why the numbers omit starved or unfinished transactions, if they do. */
   starvation?: string | undefined;
 }
 
@@ -53,15 +53,20 @@ const SQUARE = "M-4.5-4.5h9v9h-9z";
 const DIAMOND = "M0-7 6.5 0 0 7-6.5 0z";
 const TRIANGLE = "M0-6.5 6 4.5H-6z";
 const WEDGE = "M0 6.5 6-4.5H-6z";
-/** One for each colour, as in the program's figures. The second half is hollow. */
-const MARKERS = [CIRCLE, SQUARE, DIAMOND, TRIANGLE, WEDGE, SQUARE, CIRCLE, TRIANGLE, DIAMOND, WEDGE];
-const DASHES = ["none", "10 4", "3 4", "12 4 3 4", "20 5", "3 9", "12 3 3 3 3 3", "7 10"];
+/** In the order of the program's figures. The second half is hollow. */
+const MARKERS = [CIRCLE, SQUARE, TRIANGLE, DIAMOND, WEDGE, SQUARE, CIRCLE, TRIANGLE, DIAMOND, WEDGE];
+const DASHES = ["none", "10 7", "3 4", "12 4 3 4", "20 5", "3 9", "12 3 3 3 3 3", "7 10"];
 const TOP = 14;
 const END_NAMES_MAX = 8;
 /** The room between the end of the x axis and a name. It holds the marker. */
 const NAME_INDENT = 42;
 
 const samplesOf = ({ curves, previous = [] }: Curves) => [...curves, ...previous].flatMap(({ samples }) => samples);
+
+/** The values that the y axis must include for a sample. An interval does not extend it beyond 100%. */
+function extentOf({ isShare }: Axis, y: number, halfWidth: number): number[] {
+  return [y, Math.min(y + halfWidth, isShare ? 1 : Infinity)];
+}
 
 /** Draws `plot` on the axes of `earlier`. Intervals do not move an axis, because those of the first runs are very wide. */
 export function keepAxes(plot: Curves, earlier?: Curves): Curves {
@@ -76,7 +81,7 @@ export function keepAxes(plot: Curves, earlier?: Curves): Curves {
     y: keepAxis(
       plot.y,
       earlier?.y,
-      samples.flatMap(({ y, halfWidth }) => (earlier ? y : [y, y + halfWidth])),
+      samples.flatMap(({ y, halfWidth }) => (earlier ? y : extentOf(plot.y, y, halfWidth))),
     ),
   };
 }
@@ -92,13 +97,25 @@ function line(d: string, stroke: string, dashes = 0): Shape {
   });
 }
 
-const dashesOf = ({ dense }: Curves, index: number) => (dense ? index : Math.floor(index / MARKERS.length));
+function coincide(a: Sample[], b: Sample[]): boolean {
+  const tolerance = 0.03 * Math.max(...a.map(({ y }) => y));
+  return a.every(({ y }, index) => Math.abs(y - (b[index]?.y ?? NaN)) <= tolerance);
+}
+
+function dashesOf({ dense, curves }: Curves, index: number): number {
+  if (dense) return index;
+
+  // A curve that lies on earlier curves has gaps, through which they show.
+  const covered = curves.slice(0, index).filter(({ samples }) => coincide(samples, curves[index]?.samples ?? []));
+  return covered.length + Math.floor(index / MARKERS.length);
+}
 
 function marker(x: number, y: number, { symbol, colour }: Curve, palette: Palette, ...children: Shape[]): Shape {
   const stroke = palette.line(colour);
-  const fill = symbol < MARKERS.length / 2 ? stroke : palette.paper;
+  const kind = symbol % MARKERS.length;
+  const fill = kind < MARKERS.length / 2 ? stroke : palette.paper;
   const transform = `translate(${round(x)} ${round(y)})`;
-  return shape("path", { d: MARKERS[symbol] ?? CIRCLE, transform, fill, stroke, "stroke-width": 1.8 }, ...children);
+  return shape("path", { d: MARKERS[kind] ?? CIRCLE, transform, fill, stroke, "stroke-width": 1.8 }, ...children);
 }
 
 function cross(x: number, y: number, colour: string): Shape {
@@ -114,10 +131,13 @@ function cross(x: number, y: number, colour: string): Shape {
 export function sampleWords(axis: Axis, { y, halfWidth, starvation }: Sample): string {
   const mean = Number.isFinite(y) ? positionWords(axis, y) : "no value";
   const interval = Number.isFinite(halfWidth) ? ` ± ${positionWords(axis, Number(halfWidth.toPrecision(2)))}` : "";
-  return mean + interval + (starvation ? " (starved)" : "");
+  return mean + interval + (starvation ? ` (${starvation})` : "");
 }
 
 const isVisible = (plot: Curves, { x, y }: Sample) => canShow(plot.x, x) && canShow(plot.y, y);
+
+/** Without commits, a time has no value. Its cross stands at the top, because the bottom would suggest a short time. */
+const heightOf = (y: number, frame: Frame) => (Number.isFinite(y) ? frame.y(y) : TOP);
 
 function pathOf(plot: Curves, { samples }: Curve, frame: Frame): string {
   const steps = samples.map((sample, index) => {
@@ -145,7 +165,11 @@ function drawCurve(plot: Curves, curve: Curve, index: number, frame: Frame, pale
       `${curve.name} at ${positionWords(plot.x, sample.x)}: ${sampleWords(plot.y, sample)}`,
     );
     shapes.push(marker(x, y, curve, palette, tip));
-    if (sample.starvation) shapes.push(cross(x, y, colour));
+  }
+
+  for (const { x, y, starvation } of curve.samples) {
+    if (!starvation || !canShow(plot.x, x)) continue;
+    shapes.push(cross(frame.x(x), heightOf(y, frame), colour));
   }
   return shape("g", { class: "curve" }, ...shapes);
 }
@@ -176,11 +200,11 @@ function namesWidth({ curves, previous = [], x }: Curves, width: number): number
 /** Each name stands at the height of its curve's end. Names that would overlap move apart. */
 function drawNames(plot: Curves, frame: Frame, left: number, width: number, bottom: number, palette: Palette): Shape[] {
   const names = plot.curves.map((curve) => {
-    const end = curve.samples.filter((sample) => isVisible(plot, sample)).at(-1);
+    const end = curve.samples.filter((sample) => isVisible(plot, sample) || sample.starvation).at(-1);
     return {
       lines: wrap(curve.name, width - NAME_INDENT - 5),
       curve,
-      top: (end ? frame.y(end.y) : bottom) - LINE_HEIGHT / 2,
+      top: (end ? heightOf(end.y, frame) : bottom) - LINE_HEIGHT / 2,
     };
   });
   names.sort((a, b) => a.top - b.top);
@@ -251,7 +275,7 @@ export function drawCurves(plot: Curves, width: number, wantedHeight: number, pa
   );
   const yScale = scaleOf(
     plot.y,
-    samples.flatMap(({ y, halfWidth }) => [y, y + halfWidth]),
+    samples.flatMap(({ y, halfWidth }) => extentOf(plot.y, y, halfWidth)),
   );
   const left = Math.round(12 + Math.max(30, ...yScale.ticks.map(({ words }) => textWidth(words))));
   const names = namesWidth(plot, width);

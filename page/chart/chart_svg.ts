@@ -84,7 +84,7 @@ export function textWidth(text: string, size = FONT_SIZE): number {
 
 /** Whether the first letter or most letters run from right to left. An Arabic title may start with "2PL". */
 export function isRightToLeft(text: string): boolean {
-  const letters = text.match(/\p{L}/gu) ?? [];
+  const letters = text.replace(/\u2067.*?\u2069/g, "").match(/\p{L}/gu) ?? [];
   const isReversed = (letter = "") => /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/.test(letter);
   return isReversed(letters[0]) || letters.filter(isReversed).length > letters.length / 2;
 }
@@ -93,6 +93,9 @@ export function isRightToLeft(text: string): boolean {
 export function directed(line: string, whole = line): string {
   return isRightToLeft(whole) ? `\u202b${line}\u202c` : line;
 }
+
+/** Keeps an Arabic name from changing the direction of the English sentence around it. */
+export const isolated = (name: string) => (isRightToLeft(name) ? `\u2067${name}\u2069` : name);
 
 /** Breaks lines at blanks, and inside a word only if the word is wider than a line. */
 export function wrap(text: string, width: number, size = FONT_SIZE): string[] {

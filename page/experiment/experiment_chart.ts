@@ -3,7 +3,7 @@ import type { Chart } from "../chart/chart";
 import { type Axis, canShow, positionWords } from "../chart/chart_axis";
 import { type Curve, type Curves, type Sample } from "../chart/chart_curves";
 import type { MapCell } from "../chart/chart_map";
-import { type Colour, directed, formatShare } from "../chart/chart_svg";
+import { type Colour, directed, formatShare, isolated } from "../chart/chart_svg";
 import type { Algorithm, Figure, Row, Summary } from "../runtime/simulator";
 
 export interface Results {
@@ -32,7 +32,9 @@ const distinct = ({ summaries }: Results, columns: string[]) => [
   ...new Set(summaries.map(({ cells }) => keyOf(cells, columns))),
 ];
 const placeColumns = ({ axes }: Results) => ["algorithm", "workload", ...axes];
-const isTimePerCommit = (column: string | null) => /^(response|wait|admission)_/.test(column ?? "");
+/** As starvation_distorts: the column is a time of the committed transactions only. */
+const omitsUnfinished = (column: string | null) =>
+  column !== "wait_per_commit_ms" && /^(response|wait|admission)_/.test(column ?? "");
 const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
 
 function groupBy<Item, Key>(items: Item[], key: (item: Item) => Key): Map<Key, Item[]> {
@@ -65,11 +67,6 @@ function coloursOf(algorithms: string[], { variants }: Figure, results: Results)
     const isFirst = own.findIndex((other) => other?.colour === algorithm?.colour) === index;
     return algorithm && isFirst ? algorithm : (free.shift() ?? results.colours[index % results.colours.length] ?? INK);
   });
-}
-
-/** Each colour has its own marker, so an algorithm keeps both in all charts. */
-function lookOf(colour: Colour | undefined, { colours }: Results): Pick<Curve, "colour" | "symbol"> {
-  return { colour: colour ?? INK, symbol: colours.findIndex((hue) => hue.colour === colour?.colour) };
 }
 
 /** The name that the figure's key `names` gives to a value, which it writes as VALUE or as SETTING=VALUE. */
@@ -143,7 +140,12 @@ function meanCurves(figure: Figure, results: Results): Curves {
         halfWidth: halfWidthOf(cells, figure.y),
         starvation,
       }));
-    return { name, ...lookOf(colours[index], results), samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples };
+    return {
+      name,
+      colour: colours[index] ?? INK,
+      symbol: index,
+      samples: isSwept ? samples.sort((a, b) => a.x - b.x) : samples,
+    };
   });
   return {
     kind: "curves",
@@ -189,7 +191,8 @@ function denseCurves(figure: Figure, results: Results): Curves {
     results,
   );
   const curves = results.summaries.map(({ cells, starvation }, index) => ({
-    ...lookOf(colours[index], results),
+    colour: colours[index] ?? INK,
+    symbol: index,
     name: curveName(cells, columns, figure, results) + (starvation ? " *" : ""),
     samples: (isSeries ? timeSeries : distribution)(rows.get(keyOf(cells, columns)) ?? [], figure),
   }));
@@ -216,11 +219,11 @@ function starvedNotes(curves: Curve[], axis: Axis): string[] {
         ({ starvation }) => starvation ?? "",
       ),
       ([reason, points]) =>
-        `× ${name}, ${axis.label} = ${points.map(({ x }) => positionWords(axis, x)).join(", ")}: ${reason}.`,
+        `× ${isolated(name)}, ${isolated(axis.label)} = ${points.map(({ x }) => positionWords(axis, x)).join(", ")}: ${reason}.`,
     ),
   );
   return notes.length > STARVED_NOTES_MAX
-    ? [...notes.slice(0, STARVED_NOTES_MAX), "× Clients also starved at the other crossed points."]
+    ? [...notes.slice(0, STARVED_NOTES_MAX), "× The other crossed points also omit unfinished transactions."]
     : notes;
 }
 
@@ -232,6 +235,7 @@ function curvesChart(figure: Figure, results: Results): Chart {
   const starved = plot.dense
     ? reasonsOf(results).map((reason) => `* Here ${reason}.`)
     : starvedNotes(plot.curves, plot.x);
+  const abortsOften = results.summaries.some(({ cells }) => valueOf(cells, "abort_rate") > 0.5);
   const notes = [
     defined.some(({ halfWidth }) => halfWidth >= 0) && "Bars show 95% confidence intervals.",
     defined.length === 0 &&
@@ -241,9 +245,11 @@ function curvesChart(figure: Figure, results: Results): Chart {
     defined.some(({ x, y }) => !canShow(plot.x, x) || !canShow(plot.y, y)) &&
       "Values of 0 are not drawn on a log scale.",
     omitted > 0 && `Only the first ${CURVES_MAX} curves are drawn. The CSV files contain all results.`,
+    figure.y === "wait_per_commit_ms" && abortsOften && "An algorithm that aborts can be slow without being blocked.",
     ...starved,
+    samples.some(({ y, starvation }) => starvation && !Number.isFinite(y)) && "A cross at the top edge has no value.",
     starved.length > 0 &&
-      isTimePerCommit(figure.y) &&
+      omitsUnfinished(figure.y) &&
       "Times cover committed transactions only, so the marked values look better than they are.",
   ];
   return { title: figure.title, plot, notes: notes.filter((note) => note !== false) };
@@ -263,7 +269,7 @@ function rank(points: Summary[], figure: Figure, groups: string[], colours: Colo
   const { value, group, lowest } = figure;
   const [best, second] = points
     .filter(
-      ({ cells, starvation }) => Number.isFinite(valueOf(cells, value)) && !(starvation && isTimePerCommit(value)),
+      ({ cells, starvation }) => Number.isFinite(valueOf(cells, value)) && !(starvation && omitsUnfinished(value)),
     )
     .sort((a, b) => (valueOf(a.cells, value) - valueOf(b.cells, value)) * (lowest ? 1 : -1));
   if (!best) return undefined;
@@ -297,7 +303,7 @@ function mapChart(figure: Figure, results: Results): Chart {
   ];
   if (others.length > 0) notes.push(`The map shows only ${curveName(first, others, figure, results)}.`);
   if (cells.flat().some((best) => best?.winner.endsWith(" *")))
-    notes.push("* Here nothing committed, or one client made nearly all commits.");
+    notes.push("* These numbers omit transactions that did not finish.");
   return { title: figure.title, plot: { kind: "map", x, y, cells }, notes };
 }
 

@@ -1,52 +1,51 @@
-// experiment_figures.ts - lists the figures that the experiment view offers: the config's own, then the standard metrics on the same axes.
+// experiment_figures.ts - lists the figures that the experiment view offers. The page draws one metric at a time, so it
+// replaces the program's overview with a figure for each standard metric that has none.
 import type { Facts, Figure } from "../runtime/simulator";
 
-const STANDARD_METRICS = [
-  { y: "throughput_tps", name: "Throughput", y_label: "commits per second" },
-  { y: "abort_rate", name: "Aborts", y_label: "share of attempts that were aborted" },
-  { y: "wait_per_commit_ms", name: "Waits", y_label: "time blocked per commit (ms)" },
+const METRICS = [
+  { y: "throughput_tps", name: "Throughput" },
+  { y: "abort_rate", name: "Aborts" },
+  { y: "wait_per_commit_ms", name: "Waits" },
   { y: "fairness_jain", name: "Fairness", y_label: "fairness (1: all clients commit equally often)" },
+  { y: "response_p99_ms", name: "Response time" },
+  { y: "anomalies", name: "Anomalies" },
 ];
-const RESPONSE = { y: "response_p95_ms", name: "Response time", y_label: "response time, 95th percentile (ms)" };
-const ANOMALIES = { y: "anomalies", name: "Anomalies", y_label: "commits with an anomaly" };
 
-const showsMeans = ({ kind, source }: Figure) => kind === "curves" && source === "summary";
+const showsResponse = ({ y }: Pick<Figure, "y">) => y?.startsWith("response_") === true;
+const metricOf = ({ source, y }: Figure) => METRICS.find((metric) => source === "summary" && metric.y === y);
 
-function standardFigure({ figures, axes, title }: Facts): Figure {
-  const model = figures.find(({ source, x }) => source === "summary" && axes.includes(x));
-  return {
-    kind: "curves",
-    source: "summary",
-    name: "",
-    title,
-    x: model?.x ?? axes.at(-1) ?? "algorithm",
-    x_label: model?.x_label ?? null,
-    log_x: model?.log_x ?? false,
-    y: null,
-    y_label: null,
-    log_y: false,
-    group: model?.group ?? null,
-    value: null,
-    lowest: false,
-    only: model?.only ?? null,
-    names: model?.names ?? null,
-    variants: model?.variants ?? [],
-  };
+/** A figure on the x axis of the overview. An experiment that varies nothing has no overview. */
+function standardFigure(title: string, overview: Figure | undefined, metric: Pick<Figure, "y" | "name">): Figure {
+  const { x = "algorithm", x_label = null, log_x = false, group = null, only, names, variants } = overview ?? {};
+  const axes = { x, x_label, log_x, y_label: null, log_y: false };
+  const curves = { group, only, names, variants };
+  return { kind: "curves", source: "summary", title, value: null, lowest: false, ...axes, ...curves, ...metric };
 }
 
 /** Each figure's `name` is unique, and is the text of its button. */
-export function figuresOf(facts: Facts): Figure[] {
-  const missing = new Set(STANDARD_METRICS);
-  if (!facts.figures.some(({ x, y }) => x === "response" || y?.startsWith("response_"))) missing.add(RESPONSE);
-  if (facts.figures.length === 0) missing.add(ANOMALIES);
-  const own = facts.figures.map((figure) => {
-    const metric = [...missing].find(({ y }) => y === figure.y && showsMeans(figure));
-    if (!metric)
-      return { ...figure, name: figure.name.replaceAll("_", " ").replace(/^[a-z]/, (first) => first.toUpperCase()) };
-    missing.delete(metric);
-    return { ...figure, name: metric.name, y_label: figure.y_label ?? metric.y_label };
-  });
-  const all = [...own, ...Array.from(missing, (metric) => ({ ...standardFigure(facts), ...metric }))];
+export function figuresOf({ figures, title }: Facts): Figure[] {
+  const overview = figures.find(({ name, source }) => name === "overview" && source === "summary");
+  const all = figures
+    .filter(({ kind, y }) => kind === "map" || !y?.includes(" "))
+    .map((figure) => ({
+      ...figure,
+      name: figure.name.replaceAll("_", " ").replace(/^[a-z]/, (first) => first.toUpperCase()),
+    }));
+
+  for (const metric of METRICS) {
+    const own = all.find((figure) => metricOf(figure) === metric);
+    const isCovered = showsResponse(metric) && all.some(showsResponse);
+    if (own) own.name = metric.name;
+    else if (!isCovered) all.push(standardFigure(title, overview, metric));
+  }
+
+  // The figure of the overview's first metric gets its sentences.
+  const main = all.find(({ source, y }) => source === "summary" && y === overview?.y?.split(" ")[0]);
+  if (main) {
+    main.finding ??= overview?.finding;
+    main.caption ??= overview?.caption;
+  }
+
   return all.map((figure, index) => {
     const earlier = all.slice(0, index).filter(({ name }) => name === figure.name).length;
     return earlier > 0 ? { ...figure, name: `${figure.name} (${earlier + 1})` } : figure;

@@ -282,12 +282,23 @@ function axisTrack({ key, stops, complement }: Slider, axis: string): Track {
   }));
 }
 
+/** The key that holds the value. That can also be an axis with a single value, or a key of [workload NAME]. */
+function keyIn(config: string, { key }: Slider): string {
+  const axis = readValue(config, `sweep.${key}`);
+  if (axis && !/[\s,]|\.\./.test(axis)) return `sweep.${key}`;
+
+  const ofSection = key.replace(/^workload\./, () => `workload ${workloadOf(config)}.`);
+  return readValue(config, ofSection) === undefined ? key : ofSection;
+}
+
 export function trackOf(config: string, definition: Slider): Track {
-  const { key, stops, fallback, complement, words } = definition;
+  const { stops, fallback, complement, words } = definition;
+  const key = keyIn(config, definition);
   // The key stands with its section in the sweep, and in the section of an algorithm.
   const axis =
-    readValue(config, `sweep.${key}`) ?? (words && entriesOf(config).find((entry) => entry.key === key)?.value);
-  if (axis !== undefined) return axisTrack(definition, axis);
+    readValue(config, `sweep.${definition.key}`) ??
+    (words && entriesOf(config).find((entry) => entry.key === definition.key)?.value);
+  if (axis !== undefined && !key.startsWith("sweep.")) return axisTrack(definition, axis);
   const current = readValue(config, key) ?? fallback;
   if (words) {
     const position = stops.indexOf(current.toLowerCase().replaceAll("-", "_"));

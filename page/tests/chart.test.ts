@@ -91,6 +91,15 @@ test("starved points are crossed out and named", () => {
   assert.deepEqual(starved.notes, ["× a, s.n = 2, 4: one won."]);
 });
 
+test("a marked point without a value has its cross and its reason", () => {
+  const rows = "algorithm,s.n,wait_mean_ms,wait_per_commit_ms,starvation | a,1,5,5 | a,2,,,nothing committed";
+  const figure = { y: "wait_per_commit_ms" };
+  assert.match(drawForFile(chart(rows, figure)), /class="starved"/);
+  assert.equal(table(rows, figure)[2], "2;no value (nothing committed)");
+  assert.doesNotMatch(chart(rows, figure).notes.join(), /look better/);
+  assert.match(chart(rows, { y: "wait_mean_ms" }).notes.join(), /look better/);
+});
+
 test("an interval reaches one half-width to each side", () => {
   const svg = drawForFile(chart("algorithm,s.n,y,y_ci95 | a,1,4 | a,2,6,2 | a,3,8"));
   const interval = /class="interval" d="M\S+ ([\d.]+)V([\d.]+)/.exec(svg);
@@ -138,11 +147,14 @@ test("text without blanks is wrapped too", () => {
   assert.ok(wrap(title, 100).every((line) => textWidth(line) <= 100));
 });
 
-test("the standard metrics follow the config's figures and use its axis", () => {
-  const figures = figuresOf({ axes: ["s.n", "s.m"], figures: [FIGURE, { ...FIGURE, y: "abort_rate" }] } as Facts);
+test("the standard metrics follow the config's figures and use the axis of the overview", () => {
+  const overview = { ...FIGURE, name: "overview", y: "throughput_tps abort_rate", finding: "Locking wins" };
+  const figures = figuresOf({ figures: [FIGURE, { ...FIGURE, y: "abort_rate" }, overview] } as Facts);
+  assert.equal(figures.find(({ finding }) => finding)?.name, "Throughput");
+  assert.equal(figures.find(({ name }) => name === "Waits")?.y, "wait_per_commit_ms");
   assert.deepEqual(
     figures.map(({ name }) => name),
-    ["Main", "Aborts", "Throughput", "Waits", "Fairness", "Response time"],
+    ["Main", "Aborts", "Throughput", "Waits", "Fairness", "Response time", "Anomalies"],
   );
   assert.ok(figures.every(({ x }) => x === "s.n"));
 });
@@ -223,4 +235,10 @@ test("a file is 16:9, however long its title and its legend are", () => {
     const [, width, height] = /viewBox="0 0 (\d+) (\d+)"/.exec(svg) ?? [];
     assert.equal(Number(width) / Number(height), 16 / 9);
   }
+});
+
+test("a curve that covers another one is dashed", () => {
+  const dashed = (y: number) =>
+    drawForFile(chart(`algorithm,s.n,y | a,1,5 | a,2,9 | b,1,5 | b,2,${y}`)).match(/dasharray="\d/g)?.length;
+  assert.deepEqual([dashed(9), dashed(7)], [1, undefined]);
 });

@@ -10,6 +10,7 @@ import {
   changeWorkload,
   systemSliders,
   trackOf,
+  workloadSliders,
 } from "../experiment/experiment_settings";
 
 const program = `${process.env.CCSIM_BUILD_DIR ?? "build"}/ccsim`;
@@ -49,4 +50,21 @@ test("the job queue's settings leave with it, unless the user has changed them",
   assert.equal(dryRun(changeWorkload(queue, "bank")), dryRun(bank));
   const withCpus = (config: string) => writeValue(config, "system.cpus", "2");
   assert.equal(dryRun(changeWorkload(withCpus(queue), "bank")), dryRun(withCpus(bank)));
+});
+
+test("a slider shows and changes a value in the workload's own section", () => {
+  const config = `${changeWorkload(FIRST_CONFIG, "smallbank")}\n[workload smallbank]\nhot_customers = 20\n`;
+  const [slider] = workloadSliders(config);
+  assert.ok(slider);
+  const { stops, position } = trackOf(config, slider);
+  assert.equal(stops[position]?.value, "20");
+  assert.match(dryRun(writeValue(config, stops[position].key, "50")), /^hot_customers *= 50/m);
+});
+
+test("a slider moves an axis that has a single value", () => {
+  const config = writeValue(FIRST_CONFIG, "sweep.system.terminals", "32");
+  const [clients] = systemSliders(config);
+  assert.ok(clients);
+  const { stops, position } = trackOf(config, clients);
+  assert.deepEqual(stops[position + 1], { words: "64", key: "sweep.system.terminals", value: "64" });
 });

@@ -79,10 +79,7 @@ static json_t *describe_experiment(const struct experiment *experiment) {
         json_array_append_new(workloads, json_string(experiment_workload(experiment, i)));
     }
     for (size_t i = 0; i < facts->figure_count; i++) {
-        const struct figure *figure = &facts->figures[i];
-        if (figure->kind == FIGURE_MAP || strchr(figure->y, ' ') == NULL) { /* the page draws one metric at a time */
-            json_array_append_new(figures, describe_figure(figure));
-        }
+        json_array_append_new(figures, describe_figure(&facts->figures[i]));
     }
     for (int i = 0; i < OUTCOME_TABLES; i++) {
         json_object_set_new(headers, results_table_names[i], header_of(experiment, results_table_headers[i]));
