@@ -202,7 +202,7 @@ only_fonts() { # FILE...
         '[table a]' 'rows = 5' '[table b]' 'rows = 5' '[transaction t]' 'let k = 1' 'steps = r(a k) r(b k)' \
         '[sweep]' 'table.a.rows = 5 6' 'table.b.rows = 7 8' 'system.terminals = 1 2' \
         '[figure f]' 'x = system.terminals' 'y = throughput_tps' >two.ini
-    "$ccsim" run two.ini -o out | grep 'table.a.rows  *table.b.rows  *terminals'
+    "$ccsim" run two.ini -o out | grep 'table.a.rows  *table.b.rows  *clients'
     grep -q 'table.a.rows 5, table.b.rows 7' out/f.gp
 }
 

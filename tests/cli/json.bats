@@ -45,7 +45,7 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
         mlr -S --icsv --ojson --no-auto-unflatten cat "out/${pair#*:}.csv" |
             jq 'map(with_entries(if .key == "digest" or .value == "inf" then . elif .value == "" then .value = null
                 else .value = (.value | tonumber? // .) end))' >expected
-        jq ".${pair%:*} | map(del(.starvation))" answer | diff - expected
+        jq ".${pair%:*}" answer | diff - expected
     done
     mv answer whole
     ccsim report out --json | cmp - whole

@@ -38,8 +38,8 @@ INI
     jq '.measured = {server: "Server 1.2", temporary: true, settings: {fsync: "on"}, no_prediction: null, notes: ["A note."]}
         | .host.processors = 6 | .command = "ccsim run c.ini --on sqlite"' out/manifest.json >$m/manifest.json
     keys=algorithm,workload,variables.step,system.terminals
-    rows $m/summary.csv "$keys,replications,throughput_tps,throughput_tps_ci95,commits,aborts,abort_rate,wait_mean_ms,fairness_jain,cpu_utilization" \
-        1,1,2,100,50,100,0,0,0,1, 1,2,2,200,50,200,0,0,1,1, 2,1,2,300,50,300,0,0,0,1, 2,2,2,600,900,600,1200,0.667,12,1,
+    rows $m/summary.csv "$keys,replications,throughput_tps,throughput_tps_ci95,commits,aborts,abort_rate,wait_mean_ms,blocked_mean,fairness_jain,cpu_utilization" \
+        1,1,2,100,50,100,0,0,0,0,1, 1,2,2,200,50,200,0,0,1,0.2,1, 2,1,2,300,50,300,0,0,0,0,1, 2,2,2,600,900,600,1200,0.667,9,7.2,1,
     rows $m/prediction.csv "$keys,replications,throughput_tps,abort_rate,cpu_utilization" 1,1,2,110,0,1 1,2,2,990,0,1 2,2,2,440,0.5,1
     rows $m/runs.csv "$keys,replication,throughput_tps" 1,1,1,90 1,2,1,180 2,1,1,270 2,2,1,500 1,1,2,110 1,2,2,220 2,1,2,330 2,2,2,700
     rows $m/waits.csv "$keys,replication,seed,kind,place,statement,count,wait_ms" '2,2,1,1,statement,c.ini:23,UPDATE t,,7200'
@@ -131,15 +131,15 @@ drawn() {
 @test "tables have the simulated value beside the measured one, and no empty column" {
     "$ccsim" report $m --table text >table
     diff - table <<'TEXT'
-step  terminals  commits/s     +-  simulated  aborted  wait ms
-   1          1      100.0   50.0      110.0     0.0%     0.00
-   1          2      200.0   50.0      990.0     0.0%     1.00
+step  clients  commits/s     +-  simulated  aborted  wait ms
+   1        1      100.0   50.0      110.0     0.0%     0.00
+   1        2      200.0   50.0      990.0     0.0%     1.00
 
-   2          1      300.0   50.0          -     0.0%     0.00
-   2          2      600.0  900.0      440.0    66.7%    12.00
+   2        1      300.0   50.0          -     0.0%     0.00
+   2        2      600.0  900.0      440.0    66.7%    12.00
 
-sqlite loses the most time at variables.step=2 system.terminals=2: for each
-commit, 12 ms in waits and 2 aborts.
+sqlite loses the most time at variables.step=2 clients=2: for each commit, 12 ms
+in waits and 2 aborts.
 Statements that wait, by share of all waiting:
   100%  c.ini:23  UPDATE t
 TEXT

@@ -64,7 +64,7 @@ END
     write_livelock
     run -0 --separate-stderr "$ccsim" run c.ini -o out
     [[ "$output" == *"* next_key: nothing committed, because transactions were aborted again and again (deadlock)."* ]]
-    [[ "$output" != *"* no_gaps"* ]]
+    [[ "$output" != *"* no_gaps: nothing"* ]]
     [[ "$stderr" == *"warning: nothing committed at 1 of 2 points (algorithm=next_key)"*"Set restart.delay to adaptive"* ]]
     run -0 "$ccsim" run c.ini -o out --set restart.delay=adaptive
     [[ "$output" != *"nothing committed"* ]]

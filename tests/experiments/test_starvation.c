@@ -20,12 +20,13 @@ static void assert_mark(const char *runs_text, const char *types_text, const cha
     csv_free(&types);
 }
 
-#define SOME    "some transactions starve or outlast the run"
-#define OPEN    "sim_seconds,active_mean,commits,backlog_growth_tps,drift\n"
-#define TIMES   "sim_seconds,active_mean,commits,response_mean_ms,in_system_ms,rollbacks,rollback_mean_ms,gave_up\n"
-#define CLIENTS "sim_seconds,active_mean,system.terminals,commits,fairness_jain,response_max_ms\n"
-#define WAITS   "commits,throughput_tps,wait_mean_ms,blocked_mean\n"
-#define TYPES   "type,commits,rollbacks,aborts,waits\n"
+#define SOME  "some transactions starve or outlast the run"
+#define OPEN  "sim_seconds,active_mean,commits,backlog_growth_tps,drift\n"
+#define TIMES "sim_seconds,active_mean,commits,response_mean_ms,in_system_ms,rollbacks,rollback_mean_ms,gave_up\n"
+#define CLIENTS \
+    "sim_seconds,active_mean,system.terminals,commits,fairness_jain,response_max_ms,in_system_ms,time_useful_ms\n"
+#define WAITS "commits,throughput_tps,wait_mean_ms,blocked_mean\n"
+#define TYPES "type,commits,rollbacks,aborts,waits\n"
 
 static void a_growing_backlog_is_an_overload(void **state) {
     (void)state;
@@ -49,9 +50,10 @@ static void response_times_must_obey_littles_law(void **state) {
 
 static void unequal_clients_starve_only_if_times_are_long(void **state) {
     (void)state;
-    assert_mark(CLIENTS "10,8,8,1000,0.4,6000\n", "", SOME);
-    assert_mark(CLIENTS "10,8,8,1000,0.4,100\n", "", "");
-    assert_mark(CLIENTS "10,8,1000,100,0.09,6000\n", "", ""); /* most clients are thinking */
+    assert_mark(CLIENTS "10,8,8,1000,0.4,6000,80,10\n", "", SOME);
+    assert_mark(CLIENTS "10,8,8,1000,0.4,100,80,10\n", "", "");
+    assert_mark(CLIENTS "10,8,8,1000,0.4,6000,80,75\n", "", "");    /* some clients run long reports */
+    assert_mark(CLIENTS "10,8,1000,100,0.09,6000,80,10\n", "", ""); /* most clients are thinking */
 }
 
 static void a_rare_type_starves_only_if_it_is_hindered(void **state) {

@@ -210,7 +210,7 @@ static void report_shows_a_line_per_point(void **state) {
     summary_add(&csv.cells, false, &report);
     csv_free(&csv);
     assert_contains(report.bytes, "algorithm");
-    assert_contains(report.bytes, "terminals");
+    assert_contains(report.bytes, "clients");
     assert_contains(report.bytes, "fast, 2pl");
     assert_contains(report.bytes, "100.0");
     assert_contains(report.bytes, "20.0%");

@@ -222,11 +222,26 @@ static void add_marking(const struct figure *figure, const struct cells *summary
     }
 }
 
+/* Orders the rows by the listed axis, so that a caption does not depend on the order of the sweep. Free the array with
+ * mem_free. */
+static struct csv_rank *rows_by_value(const struct caption *caption) {
+    const struct cells *summary = caption->summary;
+    struct csv_rank *ranks = mem_new(summary->rows, sizeof *ranks);
+    for (size_t row = 1; row < summary->rows; row++) {
+        double value = cells_number(summary, row, caption->along);
+        ranks[row - 1] = (struct csv_rank){.first = isnan(value) ? 0 : value, .row = row};
+    }
+    mem_free(csv_sorted(summary, ranks));
+    return ranks;
+}
+
 void caption_add(const struct figure *figure, const struct cells *summary, const struct advice_point *judged,
                  struct text *out) {
     struct caption caption = {.summary = summary};
     choose_columns(&caption, figure);
-    for (size_t row = 1; row < summary->rows; row++) {
+    struct csv_rank *ranks = rows_by_value(&caption);
+    for (size_t i = 0; i + 1 < summary->rows; i++) {
+        size_t row = ranks[i].row;
         bool has_only_cross = figure_is_overview(figure) && has_misleading_times(&judged[row].starvation);
         if (judged[row].starvation.kind != STARVATION_NONE && !has_only_cross) {
             note_point(&caption, row, &judged[row].starvation);
@@ -246,5 +261,6 @@ void caption_add(const struct figure *figure, const struct cells *summary, const
     if (caption.omitted > 0) {
         text_add(out, "Further points that starved: %zu. See the column starvation of summary.csv.\n", caption.omitted);
     }
+    mem_free(ranks);
     vector_free(&caption.keys);
 }

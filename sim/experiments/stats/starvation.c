@@ -10,7 +10,7 @@
 #include "workloads/workload.h"
 
 #define EFFECTIVE_TERMINALS_MAX 1.25 /* up to this value, one client makes at least 80% of the commits */
-#define FAIRNESS_MIN            0.7  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
+#define FAIRNESS_MIN            0.5  /* the lowest tolerated fairness, as a share of the fairness that chance gives */
 #define EXPLAINED_MIN           0.75 /* the share of all time in the system that the response times must explain */
 #define LONG_SHARE              0.1  /* a time is long if it exceeds this share of the measured time */
 #define BACKLOG_SHARE           0.02 /* tolerated growth of the backlog, as a share of the arrivals */
@@ -162,11 +162,14 @@ static double test_few_terminals(const struct starvation_row *row) {
     double by_chance = commits / (commits + row->terminals - 1); /* Jain's index if random clients make the commits */
     double fairness = value_of(row, "fairness_jain") / by_chance;
 
-    /* Clients with different tasks commit unequally, but none starves if all get their answers soon. */
+    /* Clients with different tasks commit unequally. None starves if all get their answers soon, or if the slow ones
+     * spend their time on useful work. */
+    double lost_share = 1 - value_of(row, "time_useful_ms") / value_of(row, "in_system_ms");
+    bool is_working = lost_share < (1 - fairness) / 2;
     double longest_ms = fmax(value_of(row, "response_max_ms"), (all_ms(row) - ended_ms(row)) / row->terminals);
     bool has_long_times = longest_ms > LONG_SHARE * window_ms(row);
 
-    if (commits >= COMMITS_MIN && fairness < FAIRNESS_MIN && has_long_times && !is_burst(row)) {
+    if (commits >= COMMITS_MIN && fairness < FAIRNESS_MIN && has_long_times && !is_working && !is_burst(row)) {
         return 1 - fairness;
     }
     return 0;
