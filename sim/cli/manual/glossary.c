@@ -38,9 +38,9 @@ const struct glossary_term glossary_terms[] = {
      "abort_rate, restart.delay, rollbacks"},
     {"wait ms, wait, blocked, blocking",
      "A transaction is blocked while concurrency control makes it wait for another transaction. The column `wait "
-     "ms' is the mean of this time per committed transaction.",
-     "wait_mean_ms, blocked_mean"},
-    {"response, response time, latency, response p50, p99 ms",
+     "ms' is the blocked time of all transactions, divided by the commits.",
+     "wait_per_commit_ms, wait_mean_ms, blocked_mean"},
+    {"response, response time, latency, response p50, p50 ms, p99 ms",
      "The time from the submission of a transaction to the end of its commit, in milliseconds. It includes restarts "
      "and the queue for a connection. Only committed transactions count.",
      "response_p50_ms, response_p99_ms, percentile, starvation"},
@@ -53,8 +53,8 @@ const struct glossary_term glossary_terms[] = {
      "fairness_jain, starvation"},
     {"starvation, livelock, *, nothing committed",
      "A transaction starves if it never commits while others do. In a livelock, transactions abort one another again "
-     "and again, and none commits. The table of a run marks times with * if nothing committed, or if one client made "
-     "nearly all commits. These times omit the starved transactions.",
+     "and again, and none commits. The table of a run marks times with * if they omit starved or unfinished "
+     "transactions, as in an overloaded system. The column `starvation' of summary.csv gives the reason.",
      "fairness, restart.delay, system.think_time"},
     {"ok, broken",
      "The result of the audit: whether the workload's invariant held at the end of the run. For example, transfers "
