@@ -72,6 +72,7 @@ struct mgl_table {
 struct mgl_txn {
     enum granule goal;
     uint32_t pending; /* while waiting for a new lock: 1 + its index in txn->rows; else 0 */
+    uint32_t awaited; /* the value of `pending` before the latest read */
     /* The statement number of the latest scan, and the key after the last key that this scan visited. */
     uint32_t statement;
     int64_t upto;
@@ -184,6 +185,7 @@ static enum cc_status lock_for(struct cc *cc, struct txn *txn, uint32_t number, 
 static enum cc_status mgl_read(struct cc *cc, struct txn *txn, struct row *row, enum intent intent,
                                enum patience patience, struct version **seen) {
     uint32_t number = txn_row_number(txn, row);
+    tail_of(txn)->awaited = tail_of(txn)->pending;
     enum cc_status status = lock_for(cc, txn, number, locking_mode_to_see[intent], patience);
     if (status == CC_OK) {
         row = &txn->rows.items[number];
@@ -238,6 +240,26 @@ static bool page_covers(struct cc *cc, struct txn *txn, const struct range *rang
     return true;
 }
 
+/* The page on which a wait has just given the transaction its first lock, or NULL. That lock protects nothing yet.
+ * `pending` is a value of mgl_txn.pending. */
+static struct row *awaited_page(struct txn *txn, uint32_t pending) {
+    if (pending == 0) {
+        return NULL;
+    }
+    struct row *page = &txn->rows.items[pending - 1];
+    bool is_granted = granule_level(page) == GRANULE_PAGE && page->lock != NULL;
+    return is_granted ? page : NULL;
+}
+
+/* The rows of a page may be deleted while a scan waits for it. If the scan kept the page, the scans behind it would
+ * wait there and fall behind new ones. */
+static void release_passed_page(struct cc *cc, struct txn *txn, const struct range *range) {
+    struct row *page = awaited_page(txn, tail_of(txn)->pending);
+    if (page != NULL && (range->tail || page->key != granule_page(cc, range->row->key))) {
+        lock_weaken(cc, page->lock, MODE_NONE);
+    }
+}
+
 static enum cc_status mgl_range(struct cc *cc, struct txn *txn, const struct range *range, enum intent intent,
                                 enum patience patience) {
     struct mgl_txn *tail = tail_of(txn);
@@ -245,6 +267,8 @@ static enum cc_status mgl_range(struct cc *cc, struct txn *txn, const struct ran
     if (options_of(cc)->phantoms == PHANTOMS_NONE) {
         return CC_OK;
     }
+    release_passed_page(cc, txn, range);
+
     uint32_t number = txn_row_number(txn, range->row);
     uint32_t whole = granule_of_table(cc, granules, txn, range->table);
     enum lock_mode mode = locking_mode_to_see[intent];
@@ -274,7 +298,12 @@ static enum cc_status mgl_range(struct cc *cc, struct txn *txn, const struct ran
 }
 
 static void mgl_vanished(struct cc *cc, struct txn *txn, struct row *row) {
+    struct row *page = awaited_page(txn, tail_of(txn)->awaited);
+    if (page != NULL) {
+        lock_weaken(cc, page->lock, MODE_NONE);
+    }
     lock_forget_row(cc, txn, row);
+
     count_again(cc, txn);
     tail_of(txn)->statement = 0; /* the range is no longer protected up to this row */
 }
