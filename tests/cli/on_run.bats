@@ -93,6 +93,7 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     run measure --set system.terminals=8 "${burst[@]}"
     [[ "$output" == *"100%  app.sql:5  BEGIN IMMEDIATE"* ]]
     holds measured/types '$type == "hold" ? $commits >= 2 && $wait_mean_ms > 50 && $wait_mean_ms < $response_mean_ms : $wait_mean_ms == 0'
+    holds measured/types '$type == "hold" ? $wait_per_commit_ms > 50 : $wait_per_commit_ms == 0'
     holds measured/runs '$blocked_mean > 0 && $blocked_mean < $active_mean'
 }
 
