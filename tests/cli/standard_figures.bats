@@ -95,7 +95,7 @@ x_of() {
     hot=(workload_hot_row -q -o out --no-caption --set replications=1 --set warmup=2s --set duration=5s --set 'clients=1,64')
     "$ccsim" run "${hot[@]}" --set algorithm=2pl,occ
     seconds=$(mlr --icsv --onidx tail -n 1 'then' put -q 'print fmtnum($in_system_ms / 1000, "%.2g")' out/summary.csv)
-    grep -q "takes up to $seconds s under Optimistic (occ)" out/overview.svg
+    grep -q "reaches $seconds s under Optimistic (occ)" out/overview.svg
     "$ccsim" run "${hot[@]}" --set algorithm=2pl
     absent retries out/overview.svg
 }
@@ -186,4 +186,19 @@ x_of() {
     "$ccsim" run --workload hot_row -q -o out -a 2pl --rate 50,200 --runs 1 --warmup 1 -T 5
     [ "$(grep -c "strstrt(' 1 ',.* pointtype 2 " out/overview.gp)" -eq 3 ]
     grep -q 'Crosses mark the points at which the system is overloaded' out/overview.svg
+}
+
+@test "the overview names the pool's queue and a broken invariant" {
+    "$ccsim" run --workload hot_row -q -o pool -a 2pl -c 32 --pool 1,32 --runs 1 --warmup 1 -T 3
+    grep -q 'Waiting omits the queue for the pool' pool/overview.svg
+    "$ccsim" run --workload doctors -q -o skew -a si,ssi -c 8 --runs 1 -T 3
+    grep -q 'invariant broke under si\.' skew/overview.svg
+}
+
+@test "--title replaces the overview's finding, and its caption speaks only of drawn curves" {
+    "$ccsim" run --workload hot_row -q -o out -a 2pl,occ -c 8,64 --runs 1 --title Mine
+    grep -q '>Mine<' out/overview.svg
+    grep -q 'will abort' out/overview.svg
+    "$ccsim" plot out --only 2pl
+    absent 'will abort' out/overview.svg
 }

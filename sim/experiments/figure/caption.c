@@ -54,6 +54,29 @@ void caption_add_missing_times(const struct figure *figure, const struct cells *
     }
 }
 
+void caption_add_broken_audits(const struct cells *data, struct text *caption) {
+    VECTOR(const char *) names = {0};
+    for (size_t row = 1; row < data->rows; row++) {
+        bool is_new = strcmp(cells_named(data, row, "audit"), "broken") == 0;
+        for (size_t i = 0; is_new && i < names.count; i++) {
+            is_new = strcmp(names.items[i], cells_at(data, row, 0)) != 0;
+        }
+        if (is_new) {
+            vector_push(&names, cells_at(data, row, 0));
+        }
+    }
+    if (names.count == 0) {
+        return;
+    }
+
+    text_add(caption, "The workload's invariant broke under ");
+    for (size_t i = 0; i < names.count; i++) {
+        text_add(caption, "%s%s", text_separator(i, names.count, " and "), names.items[i]);
+    }
+    text_add(caption, ".\n");
+    vector_free(&names);
+}
+
 /* ---- Judging the points ---- */
 
 struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,

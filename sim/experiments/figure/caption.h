@@ -14,6 +14,9 @@ void caption_add_change(const char *set, struct text *changes);
  * caption and prints a warning. */
 void caption_add_missing_times(const struct figure *figure, const struct cells *summary, struct text *caption);
 
+/* An algorithm can be fast because it allows wrong results. Adds a line with the algorithms whose audit is broken. */
+void caption_add_broken_audits(const struct cells *data, struct text *caption);
+
 /* Finds the point of each row of summary.csv, and checks it for starvation. Returns an array that is indexed by row; free
  * it with mem_free. `experiment` may be NULL. `runs` and `types` hold runs.csv and types.csv, and may be empty. */
 struct advice_point *caption_judge(const struct cells *summary, const struct cells *runs, const struct cells *types,

@@ -58,6 +58,8 @@ bool changes_set_figure_key(const struct changes *changes, const struct figure *
     return found;
 }
 
+bool changes_set_title(const struct changes *changes) { return is_set_from(changes, 0, "experiment.title"); }
+
 bool changes_set_algorithms(const struct changes *changes) {
     return is_set_from(changes, 0, "algorithm") || is_set_from(changes, 0, "experiment.algorithm");
 }

@@ -384,6 +384,8 @@ static void add_numbered_axis(struct chart *chart, double font, struct text *out
     add_axis(&chart->x, 'x', is_slanted ? "rotate by 45 right offset 0, 0" : level_tics(chart), font, out);
 }
 
+static const double VALUE_TIC_FONT = 0.83;
+
 /* Puts a tic at each value of x. Returns false, and adds none, if their labels would touch. */
 static bool value_tics(struct chart *chart, double font) {
     enum { VALUES_MAX = 8 };
@@ -397,7 +399,7 @@ static bool value_tics(struct chart *chart, double font) {
     const struct chart_tic *tics = chart->x.tics.items;
     for (size_t i = 1; i < chart->x.tics.count; i++) {
         double widths = canvas_text_width(tics[i - 1].label.bytes, font) + canvas_text_width(tics[i].label.bytes, font);
-        if (chart_x(chart, tics[i].value) - chart_x(chart, tics[i - 1].value) < widths / 2 + 0.3 * font) {
+        if (chart_x(chart, tics[i].value) - chart_x(chart, tics[i - 1].value) < widths / 2 + 0.4 * font) {
             tics_free(&chart->x);
             return false;
         }
@@ -425,8 +427,8 @@ void chart_add_x_axis(struct chart *chart, const char *label, struct text *out) 
     }
     if (chart->is_numbered) {
         add_numbered_axis(chart, TIC_FONT * font, out);
-    } else if (chart->is_in_row && value_tics(chart, TIC_FONT * font)) {
-        add_axis(&chart->x, 'x', level_tics(chart), TIC_FONT * font, out);
+    } else if (chart->is_in_row && value_tics(chart, VALUE_TIC_FONT * font)) {
+        add_axis(&chart->x, 'x', level_tics(chart), VALUE_TIC_FONT * font, out);
     } else {
         double size = fabs(chart->x.to),
                digits = size >= 1e6 ? 10 : fmax(3, ceil(fabs(log10(size)))) + (size >= 1e4) + chart->x.is_percent;

@@ -116,13 +116,13 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
     }
 }
 
-/* Adds the sentence about retries at the bottom of `room`, under the chart of the waits. */
-static void add_retries(const struct chart *chart, struct chart_box *room, struct text *out) {
+/* Adds the sentence about the time that the waits omit, at the bottom of `room`. */
+static void add_other_delay(const struct chart *chart, struct chart_box *room, struct text *out) {
     if (strcmp(chart->metrics.items[0], METRIC_WAIT_PER_COMMIT) != 0) {
         return;
     }
     struct text sentence = {0};
-    const struct chart_curve *curve = overview_add_retries(chart, &sentence);
+    const struct chart_curve *curve = overview_add_other_delay(chart, &sentence);
     if (curve == NULL) {
         return;
     }
@@ -178,7 +178,7 @@ void chart_add_row(struct chart *charts, size_t count, struct drawing_room heigh
     }
     room.top -= 0.7 * canvas->font;
     for (size_t i = 0; i < count; i++) {
-        add_retries(&charts[i], &room, &commands[i]);
+        add_other_delay(&charts[i], &room, &commands[i]);
     }
 
     add_columns(charts, count, room, commands);

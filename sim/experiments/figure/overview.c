@@ -69,9 +69,10 @@ bool overview_check_size(const struct figure *figure, const struct cells *data, 
     return false;
 }
 
-/* ---- Time that is lost to retries ---- */
+/* ---- Time that the waits omit ---- */
 
 static const double ABORT_RATE_MIN = 0.3;    /* below this rate, retries add less than half to the time of a commit */
+static const double QUEUE_SHARE_MIN = 0.3;   /* of the response time */
 static const double HIDDEN_SHARE_MIN = 0.15; /* of the y axis; less time would hardly change the picture */
 
 static double value_at(const struct cells *data, size_t row, const char *metric) {
@@ -95,14 +96,27 @@ static void add_time(double time_ms, struct text *out) {
     }
 }
 
-static void add_retry_sentence(const struct chart *waits, const struct chart_curve *curve, size_t row,
+/* Returns what delays the row's transactions although it is not blocking, or NULL. */
+static const char *other_delay(const struct cells *data, size_t row) {
+    bool retries = value_at(data, row, "abort_rate") >= ABORT_RATE_MIN;
+    bool queues = value_at(data, row, "admission_mean_ms") >= QUEUE_SHARE_MIN * value_at(data, row, "response_mean_ms");
+    if (retries && queues) {
+        return "retries and the queue for the pool";
+    }
+    if (queues) {
+        return "the queue for the pool";
+    }
+    return retries ? "retries" : NULL;
+}
+
+static void add_delay_sentence(const struct chart *waits, const struct chart_curve *curve, size_t row,
                                struct text *out) {
     double time_ms = time_per_commit_ms(waits->data, row);
-    text_add(out, "Waiting omits retries. With them, an average transaction ");
+    text_add(out, "Waiting omits %s. The whole time per commit ", other_delay(waits->data, row));
     if (time_ms > 1000 * value_at(waits->data, row, "sim_seconds")) {
-        text_add(out, "can take longer than the run");
+        text_add(out, "exceeds the run's length");
     } else {
-        text_add(out, "takes %s", chart_has_algorithm_bars(waits) ? "" : "up to ");
+        text_add(out, "%s ", chart_has_algorithm_bars(waits) ? "is" : "reaches");
         add_time(time_ms, out);
     }
 
@@ -116,7 +130,7 @@ static void add_retry_sentence(const struct chart *waits, const struct chart_cur
     text_add(out, ".");
 }
 
-const struct chart_curve *overview_add_retries(const struct chart *waits, struct text *out) {
+const struct chart_curve *overview_add_other_delay(const struct chart *waits, struct text *out) {
     const struct cells *data = waits->data;
     const struct chart_curve *worst_curve = NULL;
     size_t worst_row = 0;
@@ -126,8 +140,8 @@ const struct chart_curve *overview_add_retries(const struct chart *waits, struct
         for (size_t i = 0; i < curve->points.count; i++) {
             const struct chart_point *wait = &curve->points.items[i];
             double hidden_ms = time_per_commit_ms(data, wait->row) - wait->y;
-            bool mostly_retries = value_at(data, wait->row, "abort_rate") >= ABORT_RATE_MIN && hidden_ms > wait->y;
-            if (mostly_retries && hidden_ms > most_hidden_ms) {
+            bool looks_too_quick = other_delay(data, wait->row) != NULL && hidden_ms > wait->y;
+            if (looks_too_quick && hidden_ms > most_hidden_ms) {
                 worst_curve = curve;
                 worst_row = wait->row;
                 most_hidden_ms = hidden_ms;
@@ -138,6 +152,6 @@ const struct chart_curve *overview_add_retries(const struct chart *waits, struct
         return NULL;
     }
 
-    add_retry_sentence(waits, worst_curve, worst_row, out);
+    add_delay_sentence(waits, worst_curve, worst_row, out);
     return worst_curve;
 }

@@ -7,8 +7,8 @@
 /* Whether the curves fit on one slide. If not, prints one line with a command that selects fewer. */
 bool overview_check_size(const struct figure *figure, const struct cells *data, const char *folder);
 
-/* An algorithm that aborts instead of blocking looks quick in a chart of waits. If `waits` has such a curve, adds a
+/* Transactions that retry, or that queue for the pool, look quick in a chart of waits. If `waits` has such a curve, adds a
  * sentence about the curve's slowest point, and returns the curve. Otherwise returns NULL. */
-const struct chart_curve *overview_add_retries(const struct chart *waits, struct text *out);
+const struct chart_curve *overview_add_other_delay(const struct chart *waits, struct text *out);
 
 #endif

@@ -72,6 +72,10 @@ static struct figures figures_list(const struct plot *plot) {
     return figures;
 }
 
+static bool is_for_one_figure(const struct plot_request *request) {
+    return request->x != NULL || request->y != NULL || request->output != NULL;
+}
+
 /* Returns the figure to which --x, --y and -o refer. The overview keeps its three metrics, so --y passes over it. */
 static const struct figure *first_figure(const struct plot_request *request, const struct figures *figures) {
     if (figures->count == 0) {
@@ -89,7 +93,7 @@ static enum lab_exit figures_draw(struct plot *plot, const struct figures *figur
                 request->folder);
         return request->output != NULL ? LAB_USAGE : LAB_DONE;
     }
-    if (request->output != NULL) {
+    if (is_for_one_figure(request)) {
         return plot_draw_figure(plot, *first_figure(request, figures));
     }
 
@@ -199,10 +203,10 @@ static enum lab_exit folder_draw(const struct plot_request *request) {
     bool has_trace = request->with_trace && outfile_exists(request->folder, "trace.csv");
     if (!has_trace || outfile_exists(request->folder, "manifest.json")) {
         enum lab_exit end = experiment_draw(request);
-        if (!has_trace || end != LAB_DONE || request->output != NULL) {
+        if (!has_trace || end != LAB_DONE || is_for_one_figure(request)) {
             return end;
         }
-    } else if (request->x != NULL || request->y != NULL || request->output != NULL) {
+    } else if (is_for_one_figure(request)) {
         fprintf(stderr, "ccsim: --x, --y and -o are for the figures of `ccsim run`, but %s holds a trace.\n",
                 request->folder);
         return LAB_USAGE;

@@ -18,7 +18,7 @@ struct plot_request {
     /* The --only arguments (selection.h); on the axes that they name, they replace a figure's `only`. */
     const char *const *onlys;
     size_t only_count;
-    const char *x, *y;  /* new axes for the first figure; each may be NULL */
+    const char *x, *y;  /* if not NULL, only the first figure is drawn, with these axes */
     const char *output; /* if not NULL, only the first figure is drawn, into this file. `style` has its format */
     bool with_trace;
     FILE *list; /* receives the path of each picture; may be NULL */

@@ -82,17 +82,18 @@ static struct cells rows_selected(const struct plot *plot, const struct cells *a
 }
 
 /* Returns the sentence if it holds, else NULL. The config's sentences do not describe a figure whose axes --set has
- * replaced. Only a caption may speak of rows that are not drawn. */
+ * replaced. Only the caption of an own figure may speak of rows that are not drawn. */
 static char *sentence_fill(const struct plot *plot, const struct figure *figure, const char *key, const char *pattern) {
-    bool is_replaced = has_set(plot, figure, "x") || has_set(plot, figure, "y") || has_set(plot, figure, "value") ||
-                       (strcmp(key, "finding") == 0 && has_set(plot, figure, "title"));
+    bool has_new_axes = has_set(plot, figure, "x") || has_set(plot, figure, "y") || has_set(plot, figure, "value");
+    bool has_new_title = has_set(plot, figure, "title") || (figure->is_standard && changes_set_title(&plot->changes));
+    bool is_replaced = has_new_axes || (has_new_title && strcmp(key, "finding") == 0);
     if (pattern == NULL || (is_replaced && !has_set(plot, figure, key))) {
         return NULL;
     }
     struct cells drawn = rows_selected(plot, &plot->data[FIGURE_SUMMARY].cells);
     struct text reason = {0};
     char *sentence = drawn.rows > 0 ? finding_fill(pattern, &drawn, &reason) : NULL;
-    if (sentence == NULL && strcmp(key, "caption") == 0) {
+    if (sentence == NULL && strcmp(key, "caption") == 0 && !figure->is_standard) {
         text_clear(&reason);
         sentence = finding_fill(pattern, &plot->data[FIGURE_SUMMARY].cells, &reason);
     }
@@ -220,6 +221,9 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
     }
     if (plot->experiment != NULL && experiment_facts(plot->experiment)->fitted_to[0] != '\0') {
         text_add(&caption, "Costs fitted to %s.\n", experiment_facts(plot->experiment)->fitted_to);
+    }
+    if (figure->is_standard) {
+        caption_add_broken_audits(&data, &caption);
     }
     add_starved(plot, figure, &caption);
     struct figure filled = *figure;
