@@ -197,7 +197,7 @@ copy_sources() {
 @test "docs/tutorials/new-algorithm.md: all steps with a real build, and each failure as the page shows it" {
     [ -n "${CCSIM_LONG:-}" ] || skip "make check-long"
     copy_sources
-    cp "$root"/tests/cc/{locking/test_laws,test_wild,test_certified,test_crowd}.c tests/cc
+    cp "$root"/tests/cc/{locking/test_laws,test_wild,test_certified,test_crowd,test_liveness}.c tests/cc
     rm bin/make
     unset CCSIM_LONG MAKEFLAGS MAKELEVEL
     export OPT=-O0 WERROR=no
