@@ -13,6 +13,7 @@
 enum ownership_kind {
     OWNERSHIP_MANIFEST,
     OWNERSHIP_TABLE,
+    OWNERSHIP_PLAN_TABLE,
     OWNERSHIP_TRACE_TABLE,
     OWNERSHIP_TRACE_VIEW,
     OWNERSHIP_PICTURE, /* any picture of gnuplot or dot; picture_allows also asks for the seal */

@@ -14,10 +14,6 @@
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/stats/statistics.h"
-#include "sim/system/outfile.h"
-#include "sim/system/ownership.h"
-
-#define PAGE_NAME "plan.html"
 
 enum {
     TERMINALS_TO = 128,
@@ -115,7 +111,7 @@ void planner_set_rates(struct planner *planner, double current, double from, dou
 }
 
 static bool bounds_are_sound(const struct planner *planner) {
-    const char *key = planner->key;
+    const char *key = short_key_shown(planner->key);
     if (planner->least > planner->most) {
         fprintf(stderr, "ccsim: %s: the range from %g to %g is empty. Change --from or --to\n", key, planner->least,
                 planner->most);
@@ -227,11 +223,11 @@ static double current_value(const struct experiment *experiment, enum planner_va
     return current;
 }
 
-/* Adds the point's label, such as `2pl workload.hot_rows=4`. */
-static void add_place(const struct planner *planner, size_t point, struct text *out) {
+/* Sets the answer's place and label. */
+static void name_answer(const struct planner *planner, struct answer *answer) {
     static const char only[] = " --only ", algorithm[] = "algorithm=";
     struct text selection = {0};
-    planner_add_selection(planner, point, &selection);
+    planner_add_selection(planner, answer->point, &selection);
     const char *rest = text_string(&selection);
     while (*rest != '\0') {
         CHECK(strncmp(rest, only, sizeof only - 1) == 0);
@@ -239,7 +235,14 @@ static void add_place(const struct planner *planner, size_t point, struct text *
         rest += strncmp(rest, algorithm, sizeof algorithm - 1) == 0 ? sizeof algorithm - 1 : 0;
         const char *next = strstr(rest, only);
         size_t length = next != NULL ? (size_t)(next - rest) : strlen(rest);
-        text_add(out, "%s%.*s", out->length > 0 ? " " : "", (int)length, rest);
+        const char *blank = answer->place.length > 0 ? " " : "";
+        text_add(&answer->place, "%s%.*s", blank, (int)length, rest);
+
+        struct text key = {0};
+        text_add_bytes(&key, rest, strcspn(rest, "= "));
+        text_add(&answer->label, "%s%s%.*s", blank, short_key_shown(text_string(&key)), (int)(length - key.length),
+                 rest + key.length);
+        text_free(&key);
         rest += length;
     }
     text_free(&selection);
@@ -260,7 +263,7 @@ static bool open_answers(struct planner *planner) {
         bool varies = planner->request->vary == PLANNER_OTHER ||
                       is_printed_alike(planner_value_of(planner->request->vary, &point.spec), planner->start);
         struct answer answer = {.point = i, .algorithm = mem_string(point.algorithm), .current = planner->current};
-        add_place(planner, i, &answer.place);
+        name_answer(planner, &answer);
         point_free(&point);
         vector_push(&planner->answers, answer);
         if (!varies) {
@@ -298,12 +301,14 @@ static enum lab_exit settle_values(struct planner *planner) {
     return end;
 }
 
-/* Runs further rates for the figure. The search itself tries few rates that are far from the answer. */
-static enum lab_exit fill_curve(struct planner *planner, const struct answer *answer) {
-    static const double shares[] = {.2, .4, .6, .75, .9, 1.1, 1.2};
-    for (size_t i = 0; i < sizeof shares / sizeof *shares; i++) {
-        double value = statistics_round(shares[i] * answer->value, 4);
-        planner_ask_all(planner, answer->point, fmin(fmax(value, planner->least), planner->most));
+/* Runs further values for the figures. The search itself tries few rates that are far from the answer. */
+static enum lab_exit fill_curves(struct planner *planner) {
+    for (size_t i = 0; i < planner->answers.count; i++) {
+        const struct answer *answer = &planner->answers.items[i];
+        struct planner_curve curve = planner_curve_of(planner, answer);
+        for (size_t k = 0; k < curve.count; k++) {
+            planner_ask_all(planner, answer->point, curve.values[k]);
+        }
     }
     return planner_compute(planner);
 }
@@ -337,37 +342,17 @@ static enum lab_exit search(struct planner *planner) {
         planner_measure(planner, &planner->answers.items[i]);
     }
     const struct answer *best = end == LAB_DONE ? planner_best(planner) : NULL;
-    if (best != NULL) {
-        end = planner->request->server == NULL ? planner_weigh_costs(planner, best) : end;
-        end = end == LAB_DONE && planner->request->folder != NULL && !planner_is_whole(planner)
-                  ? fill_curve(planner, best)
-                  : end;
-        planner_find_failures(planner, &planner->answers.items[best->point]);
+    if (best != NULL && planner->request->server == NULL) {
+        end = planner_weigh_costs(planner, best);
+    }
+    if (end == LAB_DONE && planner->request->folder != NULL) {
+        end = fill_curves(planner);
+    }
+
+    for (size_t i = 0; i < planner->answers.count && end == LAB_DONE; i++) {
+        planner_find_failures(planner, &planner->answers.items[i]);
     }
     return end;
-}
-
-static enum lab_exit write_page(const struct planner *planner) {
-    struct text path = {0}, page = {0};
-    text_add(&path, "%s/" PAGE_NAME, planner->request->folder);
-    planner_add_page(planner, &page);
-    enum lab_exit end = ownership_save(path.bytes, OWNERSHIP_PAGE, &page);
-    if (end == LAB_DONE && !planner->request->quiet) {
-        fprintf(stderr, "ccsim: wrote %s\n", path.bytes);
-    }
-    text_free(&path);
-    text_free(&page);
-    return end;
-}
-
-/* Fails before the search if the page could not be written after it. */
-static bool open_folder(const char *folder) {
-    bool created;
-    if (folder != NULL && !outfile_make_folder(folder, &created)) {
-        fprintf(stderr, "ccsim: -o %s: %s\n", folder, strerror(errno));
-        return false;
-    }
-    return folder == NULL || ownership_check(folder, PAGE_NAME, OWNERSHIP_PAGE);
 }
 
 static enum lab_exit tell(const struct planner *planner) {
@@ -383,7 +368,7 @@ static enum lab_exit tell(const struct planner *planner) {
         fprintf(stderr, "ccsim: standard output: %s\n", strerror(errno));
         return LAB_INCOMPLETE;
     }
-    if ((planner->request->folder != NULL && write_page(planner) != LAB_DONE) || planner->lost) {
+    if ((planner->request->folder != NULL && !planner_write_folder(planner)) || planner->lost) {
         return LAB_INCOMPLETE;
     }
     bool is_unmet = planner->request->requires_met && planner_result(planner) == 0 && !planner->refused;
@@ -394,6 +379,7 @@ static void free_members(struct planner *planner) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         mem_free(planner->answers.items[i].algorithm);
         text_free(&planner->answers.items[i].place);
+        text_free(&planner->answers.items[i].label);
     }
     for (size_t i = 0; i < planner->lanes.count; i++) {
         vector_free(&planner->lanes.items[i].tried);
@@ -428,7 +414,7 @@ static enum lab_exit search_and_tell(struct planner *planner) {
     if (planner->facts->points > PLANNER_POINTS_MAX) {
         fprintf(stderr, "ccsim: the sweep has %zu points, and a plan can compare at most %d. Pick some with --only\n",
                 planner->facts->points, PLANNER_POINTS_MAX);
-    } else if (open_answers(planner) && open_folder(planner->request->folder)) {
+    } else if (open_answers(planner) && planner_open_folder(planner->request->folder)) {
         if (planner->varies_type &&
             strstr(text_string(&planner->answers.items[0].place), "system.terminals=") != NULL &&
             current_value(planner->experiment, PLANNER_TERMINALS) == 0) {
@@ -542,7 +528,7 @@ struct experiment *planner_preview(const struct planner_request *request) {
     struct planner planner = planner_of(request);
     struct experiment *first = sets_agree(&planner) ? prepare(&planner) : NULL, *last = NULL;
     planner.experiment = first;
-    if (first != NULL && planner_suits_server(&planner) && open_folder(request->folder)) {
+    if (first != NULL && planner_suits_server(&planner) && planner_open_folder(request->folder)) {
         struct text set = {0};
         text_add(&set, "%s=", planner.key);
         planner_add_setting(&planner, 0, planner.most, &set);

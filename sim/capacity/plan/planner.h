@@ -39,7 +39,8 @@ struct planner_objective {
     char *name;  /* the metric's name, after the transaction type if there is one: "order.response_p99_ms" */
     bool below, strict;
     double limit;
-    char *text; /* the objective as it is printed */
+    char *text;  /* the objective in JSON and in errors: "response_p99_ms < 100" */
+    char *label; /* the name in sentences and headings: "order.p99" */
 };
 /* `position` counts the objectives of a request from 0. Returns false with a message on failure. Free with planner_objective_free. */
 bool planner_objective_parse(const char *words, size_t position, struct planner_objective *objective,
@@ -56,7 +57,7 @@ struct planner_request {
     int workers;     /* 0: one per processor */
     bool quiet, json;
     const char *command; /* the start of a `ccsim run` command that replays a run, without --only */
-    const char *folder;  /* for plan.html; NULL: none */
+    const char *folder;  /* for the page, the CSV files and the slide; NULL: none */
     bool requires_met;   /* exit with 1 if no value meets the objectives */
 
     /* The real server that confirms the answer; NULL: only simulate, and ignore the fields below. */

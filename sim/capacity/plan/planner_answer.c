@@ -131,6 +131,7 @@ static bool has_failed(const struct probe *probe) {
 /* Records the point's crashed or stopped runs. The search treats such a run as missing the objectives, so its result
  * may only show where the failures begin. */
 void planner_find_failures(const struct planner *planner, struct answer *answer) {
+    answer->failed_runs = 0;
     for (size_t i = 0; i < planner->probes.count; i++) {
         const struct probe *probe = &planner->probes.items[i];
         if (probe->point == answer->point && has_failed(probe)) {
@@ -148,16 +149,18 @@ static double read_metric(const void *metrics, const char *name) {
     return metric_find(name) != NULL ? ((const double *)metrics)[metric_number(name)] : (double)NAN;
 }
 
-static void find_starvation(const struct planner *planner, struct answer *answer) {
+struct starvation planner_starvation(const struct planner *planner, size_t number, double value) {
+    struct starvation starvation = {.kind = STARVATION_NONE};
     struct point point;
-    planner_point(planner, answer->point, answer->value, &point);
-    for (size_t r = 1; r <= (size_t)planner->facts->replications && answer->starvation.kind == STARVATION_NONE; r++) {
-        const struct probe_outcome *outcome = &planner_find(planner, answer->point, r, answer->value)->outcome;
+    planner_point(planner, number, value, &point);
+    for (size_t r = 1; r <= (size_t)planner->facts->replications && starvation.kind == STARVATION_NONE; r++) {
+        const struct probe_outcome *outcome = &planner_find(planner, number, r, value)->outcome;
         if (outcome->end == PROBE_OK) {
-            answer->starvation = starvation_judge(read_metric, outcome->metrics, (double)point.spec.system.terminals);
+            starvation = starvation_judge(read_metric, outcome->metrics, (double)point.spec.system.terminals);
         }
     }
     point_free(&point);
+    return starvation;
 }
 
 /* Looks for delays that a percentile of all transactions hides: a slow but rare transaction type, or a growing queue
@@ -282,6 +285,6 @@ void planner_measure(struct planner *planner, struct answer *answer) {
     measure_rungs(planner, answer);
     find_limits(planner, answer);
     planner_find_failures(planner, answer);
-    find_starvation(planner, answer);
+    answer->starvation = planner_starvation(planner, answer->point, answer->value);
     find_hidden_delays(planner, answer);
 }

@@ -21,6 +21,30 @@ static bool parse_limit(const char *words, const char *unit, double *limit) {
            (strcmp(unit, "commits/s") == 0 && text_parse_rate(words, limit));
 }
 
+/* The label omits the unit, which stands behind the value. --slo accepts each label. */
+static char *label_of(const struct metric_name *name) {
+    static const char *const labels[][2] = {{"response_p50_ms", "p50"},
+                                            {"response_p95_ms", "p95"},
+                                            {"response_p99_ms", "p99"},
+                                            {"throughput_tps", "throughput"}};
+    const char *word = metric_at(name->metric)->name;
+    for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+        if (strcmp(word, labels[i][0]) == 0) {
+            word = labels[i][1];
+        }
+    }
+
+    const char *ending = strrchr(word, '_');
+    size_t length = strlen(word);
+    if (ending != NULL && strcmp(ending, "_ms") == 0) {
+        length -= strlen(ending);
+    }
+
+    struct text label = {0};
+    text_add(&label, "%s%s%.*s", name->type, name->type[0] != '\0' ? "." : "", (int)length, word);
+    return label.bytes;
+}
+
 static bool parse_terms(char *words, size_t position, struct planner_objective *objective, struct text *error) {
     char *sign = strpbrk(words, "<>");
     if (sign == NULL) {
@@ -60,6 +84,7 @@ static bool parse_terms(char *words, size_t position, struct planner_objective *
              text_number(number, objective->limit));
     objective->text = shown.bytes;
     objective->name = full.bytes;
+    objective->label = label_of(&objective->of);
     return true;
 }
 
@@ -80,6 +105,7 @@ bool planner_objective_parse(const char *words, size_t position, struct planner_
 void planner_objective_free(struct planner_objective *objective) {
     mem_free(objective->text);
     mem_free(objective->name);
+    mem_free(objective->label);
 }
 
 bool objective_needs_throughput(const struct planner_objective *objective) {

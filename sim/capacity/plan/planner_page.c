@@ -98,6 +98,9 @@ static void add_data(const struct planner *planner, const struct sketch *sketch,
                  run->is_check ? 7 : 4);
     }
     double value = planner_result(planner);
+    if (value > 0 && planner->request->server == NULL) {
+        value = planner_round(planner, planner_best(planner)).value;
+    }
     if (value > 0) {
         text_add(out, "<path class=\"mark\" d=\"M%.1f %dV%d\"/><text x=\"%.1f\" y=\"%d\">plan with %g</text>\n",
                  x_of(sketch, value), TOP - 6, BOTTOM, x_of(sketch, value), TOP - 12, value);
@@ -119,7 +122,7 @@ static void add_figure(const struct planner *planner, const struct planner_objec
     sketch.x_most *= 1.05;
     markup_add_html("<figure><svg viewBox=\"0 0 820 340\" role=\"img\" aria-label=\"", name, "\">\n", out);
     markup_add_html("<text transform=\"translate(14 160) rotate(-90)\">", name, "</text>\n", out);
-    markup_add_html("<text x=\"425\" y=\"332\">", planner->key, "</text>\n", out);
+    markup_add_html("<text x=\"425\" y=\"332\">", short_key_shown(planner->key), "</text>\n", out);
     add_axes(&sketch, out);
     if (objective != NULL) {
         text_add(out, "<path class=\"mark\" d=\"M%d %.1fH%d\"/><text class=\"start\" x=\"%d\" y=\"%.1f\">", LEFT,
@@ -129,7 +132,7 @@ static void add_figure(const struct planner *planner, const struct planner_objec
     add_data(planner, &sketch, slot, out);
     text_add(out, "</svg>\n<figcaption>");
     if (answer != NULL) {
-        markup_add_html("The blue line is the simulation of ", text_string(&answer->place), ". ", out);
+        markup_add_html("The blue line is the simulation of ", text_string(&answer->label), ". ", out);
     }
     text_add(out, "%s</figcaption></figure>\n",
              planner->readings.count > 0 ? "Each circle is a run on the server. Filled circles met the objectives, and "

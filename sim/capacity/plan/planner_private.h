@@ -8,6 +8,7 @@
 
 #include "sim/capacity/plan/confirm.h"
 #include "sim/capacity/plan/planner.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/stats/limit.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/usl.h"
@@ -15,6 +16,10 @@
 
 #define PLANNER_GIVE_UP_MAX  .01 /* the share of the transactions that may give up */
 #define PLANNER_SIMULATION_S 25  /* the time limit of the simulation, if a search on a real server follows */
+
+/* The names of the files, without their endings. */
+#define PLANNER_NAME  "plan"
+#define PLANNER_CURVE "plan_curve"
 
 enum { PLANNER_METRICS_MAX = 160, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
@@ -103,7 +108,8 @@ struct rung {
 struct answer {
     size_t point;
     char *algorithm;
-    struct text place;                   /* the point's label, such as `2pl workload.hot_rows=4` */
+    struct text place;                   /* the point in JSON: `2pl system.terminals=4` */
+    struct text label;                   /* the point in sentences and tables: `2pl clients=4` */
     bool found;                          /* some value meets the objectives in every replication */
     bool found_once;                     /* some value meets them in at least one replication */
     bool open_end;                       /* the search reached its bound without finding the edge */
@@ -314,11 +320,45 @@ double planner_mean(const struct planner *planner, size_t point, double value, s
 void planner_measure(struct planner *planner, struct answer *answer);
 struct rung planner_rung(const struct planner *planner, size_t point, double value);
 void planner_find_failures(const struct planner *planner, struct answer *answer);
+/* Returns the starvation of the first replication that has any. */
+struct starvation planner_starvation(const struct planner *planner, size_t number, double value);
 double answer_metric(const struct answer *answer, const char *name);
+
+/* --- planner_folder.c, planner_csv.c, planner_slide.c --- */
+
+/* Fails before the search if the page could not be written after it. `folder` may be NULL. */
+bool planner_open_folder(const char *folder);
+/* Needs the probes of each answer's curve. Returns false with a message. */
+bool planner_write_folder(const struct planner *planner);
+
+/* The values of the varied key on a curve, in rising order. All curves begin at the same value. */
+struct planner_curve {
+    double values[PLANNER_RUNGS_MAX + 2];
+    size_t count;
+};
+struct planner_curve planner_curve_of(const struct planner *planner, const struct answer *answer);
+void planner_add_answers_csv(const struct planner *planner, struct text *out);
+void planner_add_curve_csv(const struct planner *planner, struct text *out);
+void planner_add_slide(const struct planner *planner, const char *curve_csv, struct text *script);
+
+/* --- planner_number.c --- */
+
+void planner_add_number(double value, struct text *out);
+/* Adds a value of the metric with its unit: "89.49 ms", "5%", "400/s". */
+void planner_add_amount(size_t metric, double value, struct text *out);
+/* Adds "p99 < 100 ms". */
+void objective_add(const struct planner_objective *objective, struct text *out);
+/* The same fields of an answer, rounded to three digits towards the values that meet the objectives. */
+struct planner_rounded {
+    double value;
+    double other_end;
+};
+struct planner_rounded planner_round(const struct planner *planner, const struct answer *answer);
 
 /* --- planner_sentence.c, planner_verdict.c, planner_report.c, planner_page.c, planner_json.c --- */
 
-void planner_add_number(double value, struct text *out);
+/* Adds the main clause of the answer, without a full stop. */
+void planner_add_finding(const struct planner *planner, struct text *out);
 bool planner_repeats_metric(const struct planner *planner, size_t objective);
 const struct answer *
 planner_best(const struct planner *planner);             /* NULL: nothing meets the objectives, or a run failed */

@@ -61,20 +61,34 @@ static bool shows_other_end(const struct planner *planner) {
     return any;
 }
 
+static void add_metric_heading(const struct planner_objective *objective, struct grid_rows *table) {
+    struct text heading = {0};
+    bool is_time = strcmp(metric_at(objective->of.metric)->unit, "ms") == 0;
+    text_add(&heading, "%s%s", objective->label, is_time ? " ms" : "");
+    add_cell(table, &heading);
+    text_free(&heading);
+}
+
 static void add_heading(const struct planner *planner, struct grid_rows *table) {
-    static const char *const before[] = {"plan with", "edge", "95% interval", "headroom", "commits/s"};
     static const char *const behind[] = {"aborted", "CPU busy", "CPU useful", "limit"};
     grid_rows_add(table, "point");
     if (shows_other_end(planner)) {
         grid_rows_add(table, planner_wants_least(planner) ? "met up to" : "met from");
     }
-    for (size_t i = 0; i < sizeof before / sizeof before[0]; i++) {
-        bool whole = i == 2 && planner_is_whole(planner);
-        grid_rows_add(table, whole ? "replications" : before[i]);
+
+    bool varies_time = planner->unit == UNIT_MS;
+    const char *interval = varies_time ? "95% interval ms" : "95% interval";
+    grid_rows_add(table, varies_time ? "plan with ms" : "plan with");
+    grid_rows_add(table, varies_time ? "edge ms" : "edge");
+    grid_rows_add(table, planner_is_whole(planner) ? "replications" : interval);
+    if (planner->current > 0) {
+        grid_rows_add(table, "headroom");
     }
+
+    grid_rows_add(table, "commits/s");
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (has_column(planner, i)) {
-            grid_rows_add(table, planner->request->objectives[i].name);
+            add_metric_heading(&planner->request->objectives[i], table);
         }
     }
     for (size_t i = 0; i < sizeof behind / sizeof behind[0]; i++) {
@@ -86,10 +100,12 @@ static void add_heading(const struct planner *planner, struct grid_rows *table) 
 
 static void add_edge(const struct planner *planner, const struct answer *answer, struct grid_rows *table,
                      struct text *scratch) {
+    struct planner_rounded shown = planner_round(planner, answer);
     if (shows_other_end(planner)) {
-        add_figure(answer->other_end > 0 ? answer->other_end : (double)NAN, table);
+        add_figure(shown.other_end > 0 ? shown.other_end : (double)NAN, table);
     }
-    add_figure(answer->found ? answer->value : (double)NAN, table);
+    char number[32];
+    grid_rows_add(table, answer->found ? text_number(number, shown.value) : "-");
     cell(scratch);
     if (answer->found) {
         text_add(scratch, "%s", !answer->open_end ? "" : planner_wants_least(planner) ? "<= " : ">= ");
@@ -105,6 +121,10 @@ static void add_edge(const struct planner *planner, const struct answer *answer,
         text_add(scratch, "-");
     }
     add_cell(table, scratch);
+
+    if (planner->current <= 0) {
+        return;
+    }
     double headroom = planner_headroom(planner, answer);
     cell(scratch);
     if (!isnan(headroom)) {
@@ -127,7 +147,7 @@ static const char *limit_of(const struct answer *answer) {
 
 static void add_row(const struct planner *planner, const struct answer *answer, struct grid_rows *table) {
     struct text scratch = {0};
-    add_cell(table, &answer->place);
+    add_cell(table, &answer->label);
     add_edge(planner, answer, table, &scratch);
     add_figure(answer_metric(answer, "throughput_tps"), table);
     for (size_t i = 0; i < planner->request->objective_count; i++) {
@@ -151,15 +171,15 @@ static void add_warning(const struct planner *planner, struct text *out) {
         if (answer->found && !planner_is_whole(planner) && answer->high - answer->low > WIDE * answer->estimate) {
             text_add(out,
                      "\nThe interval of %s is wider than %.0f%%: more replications or longer runs narrow it, such as "
-                     "--set experiment.replications=%" PRId64 ".\n",
-                     text_string(&answer->place), 100 * WIDE, 2 * planner->facts->replications);
+                     "--replications %" PRId64 ".\n",
+                     text_string(&answer->label), 100 * WIDE, 2 * planner->facts->replications);
             return;
         }
     }
 }
 
 static void add_limits(const struct answer *answer, struct text *out) {
-    text_add(out, "  %s: ", text_string(&answer->place));
+    text_add(out, "  %s: ", text_string(&answer->label));
     if (answer->failed != NULL) {
         text_add(out, "%s\n", limit_of(answer));
         return;
@@ -182,23 +202,23 @@ static char sign_of(double value) { return tidy(value) < 0 ? '-' : '+'; }
 static void add_law(const struct planner *planner, const struct answer *answer, struct text *out) {
     const struct usl *usl = &answer->usl;
     if (answer->failed != NULL) {
-        text_add(out, "  %s: no law is fitted, because runs failed (?)\n", text_string(&answer->place));
+        text_add(out, "  %s: no law is fitted, because runs failed (?)\n", text_string(&answer->label));
         return;
     }
     if (isnan(answer->rungs[answer->peak].throughput)) {
-        text_add(out, "  %s: overloaded at every value that was tried\n", text_string(&answer->place));
+        text_add(out, "  %s: overloaded at every value that was tried\n", text_string(&answer->label));
         return;
     }
     if (answer->flat_to > 0) {
         enum planner_variable vary = planner->request->vary;
         text_add(out, "  %s: %g to %g %s give the same throughput, so the curve has no peak and no knee\n",
-                 text_string(&answer->place), answer->flat_from, answer->flat_to,
+                 text_string(&answer->label), answer->flat_from, answer->flat_to,
                  vary == PLANNER_MPL    ? "connections"
                  : vary == PLANNER_CPUS ? "CPUs"
                                         : "clients");
         return;
     }
-    text_add(out, "  %s: most throughput, ", text_string(&answer->place));
+    text_add(out, "  %s: most throughput, ", text_string(&answer->label));
     planner_add_number(answer->rungs[answer->peak].throughput, out);
     text_add(out, "/s, at %g; knee at %g; ", answer->rungs[answer->peak].value, answer->rungs[answer->knee].value);
     if (!answer->fitted) {
@@ -231,10 +251,11 @@ static void add_sweep(const struct planner *planner, size_t width, struct text *
     const struct planner_objective *first = planner->request->objectives;
     /* In an open system, all pools that keep up have the same throughput. */
     bool is_fixed = planner->request->vary == PLANNER_MPL && !planner->is_closed;
-    text_add(&prose, "\n%s over %s (* meets the objective):\n", is_fixed ? first->name : "Commits/s", planner->key);
+    text_add(&prose, "\n%s over %s (* meets the objective):\n", is_fixed ? first->name : "Commits/s",
+             short_key_shown(planner->key));
     grid_rows_add(&table, has_law ? "N" : planner->unit == UNIT_MS ? "ms" : "value");
     for (size_t i = 0; i < planner->answers.count; i++) {
-        add_cell(&table, &planner->answers.items[i].place);
+        add_cell(&table, &planner->answers.items[i].label);
     }
     for (size_t r = 0; r < planner->rung_count; r++) {
         text_add(cell(&scratch), "%g", planner->rungs[r]);
@@ -261,13 +282,20 @@ static void add_basis(const struct planner *planner, struct text *out) {
     if (best == NULL) {
         return;
     }
-    text_add(out, "Assumed: ");
+    text_add(out, "\nAssumed: ");
     planner_add_assumptions(planner, best, out);
     if (planner->effects.count > 0) {
         text_add(out, "\nSensitivity: ");
         planner_add_effects(planner, best, out);
     }
-    text_add(out, "\n\n");
+    text_add(out, "\n");
+}
+
+static const char *range_unit(const struct planner *planner) {
+    if (planner_is_rate(planner)) {
+        return "/s";
+    }
+    return planner->unit == UNIT_MS ? " ms" : "";
 }
 
 static void add_simulated(const struct planner *planner, size_t width, struct text *out) {
@@ -277,12 +305,10 @@ static void add_simulated(const struct planner *planner, size_t width, struct te
         snprintf(warmup, sizeof warmup, "%g s of warm-up", (double)facts->warmup_ns / 1e9);
     }
     struct text prose = {0};
-    add_basis(planner, &prose);
     text_add(&prose, "%s\nvaried: %s, %g to %g%s; %" PRId64 " replication%s of %g s after %s, seed %" PRIu64 "%s\n\n",
-             facts->title, planner->key, planner->least, planner->most, planner->unit == UNIT_MS ? " ms" : "",
+             facts->title, short_key_shown(planner->key), planner->least, planner->most, range_unit(planner),
              facts->replications, facts->replications == 1 ? "" : "s", (double)facts->duration_ns / 1e9, warmup,
-             facts->seed,
-             facts->replications == 1 ? "; no interval from one replication: --set experiment.replications=5" : "");
+             facts->seed, facts->replications == 1 ? "; no interval from one replication: --replications 5" : "");
     struct grid_rows table = {0};
     add_heading(planner, &table);
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -300,16 +326,19 @@ static void add_simulated(const struct planner *planner, size_t width, struct te
     if (planner->rung_count > 0) {
         add_sweep(planner, width, out);
     }
+
+    add_basis(planner, &prose);
+    flush_prose(&prose, 0, width, out);
 }
 
 static void add_measured(const struct planner *planner, size_t width, struct text *out) {
     const struct planner_request *request = planner->request;
     struct grid_rows table = {0};
-    grid_rows_add(&table, planner->key);
+    grid_rows_add(&table, short_key_shown(planner->key));
     grid_rows_add(&table, "seconds");
     grid_rows_add(&table, "commits/s");
     for (size_t k = 0; k < request->objective_count; k++) {
-        grid_rows_add(&table, request->objectives[k].name);
+        add_metric_heading(&request->objectives[k], &table);
     }
     grid_rows_add(&table, "objective");
     table.columns = table.cells.count;

@@ -9,14 +9,7 @@
 #include "sim/experiments/stats/symptom.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
-enum { SHOWN_DIGITS = 4 };
-
 /* --- words --- */
-
-void planner_add_number(double value, struct text *out) {
-    char number[32];
-    text_add(out, "%s", isnan(value) ? "-" : text_number(number, statistics_round(value, SHOWN_DIGITS)));
-}
 
 void planner_add_value(const struct planner *planner, double value, struct text *out) {
     static const char *const nouns[PLANNER_OTHER] = {"transactions a second", "clients", "connections", "CPUs"};
@@ -38,7 +31,8 @@ void planner_add_value(const struct planner *planner, double value, struct text 
 
 void planner_add_objectives(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
-        text_add(out, "%s%s", i > 0 ? " and " : "", planner->request->objectives[i].text);
+        text_add(out, "%s", i > 0 ? " and " : "");
+        objective_add(&planner->request->objectives[i], out);
     }
 }
 
@@ -102,23 +96,9 @@ double planner_headroom(const struct planner *planner, const struct answer *answ
     return (needed ? answer->current / answer->value : answer->value / answer->current) - 1;
 }
 
-static void add_interval(const struct planner *planner, const struct answer *answer, struct text *out) {
+static void add_open_end(const struct planner *planner, const struct answer *answer, struct text *out) {
     if (answer->open_end) {
         text_add(out, " (the search ended there: extend it with %s)", planner_wants_least(planner) ? "--from" : "--to");
-    } else if (!planner_is_whole(planner) && planner->facts->replications > 1) {
-        text_add(out, " (the objective is just met at ");
-        planner_add_number(answer->estimate, out);
-        text_add(out, ", 95%% interval ");
-        planner_add_number(answer->low, out);
-        text_add(out, " to ");
-        planner_add_number(answer->high, out);
-        text_add(out, ")");
-    } else if (answer->low != answer->high) {
-        text_add(out, " (");
-        planner_add_number(answer->low, out);
-        text_add(out, " to ");
-        planner_add_number(answer->high, out);
-        text_add(out, " in the individual replications)");
     }
 }
 
@@ -126,7 +106,8 @@ static void add_interval(const struct planner *planner, const struct answer *ans
  * range: "meets the objective with 60.1 to 98.2 transactions a second". */
 static void add_most(const struct planner *planner, const struct answer *answer, struct text *out) {
     enum planner_variable vary = planner->request->vary;
-    double other = answer->other_end > 0 ? answer->other_end : answer->value;
+    struct planner_rounded shown = planner_round(planner, answer);
+    double other = shown.other_end > 0 ? shown.other_end : shown.value;
     if (answer->other_end > 0) {
         text_add(out, "meets the objective with ");
     } else if (vary == PLANNER_OTHER && !planner->varies_type) {
@@ -134,12 +115,12 @@ static void add_most(const struct planner *planner, const struct answer *answer,
     } else {
         text_add(out, "%s %s", vary == PLANNER_TERMINALS ? "serves" : "carries", answer->open_end ? "at least " : "");
     }
-    if (other != answer->value) {
-        planner_add_number(fmin(other, answer->value), out);
+    if (other != shown.value) {
+        planner_add_number(fmin(other, shown.value), out);
         text_add(out, " to ");
     }
-    planner_add_value(planner, fmax(other, answer->value), out);
-    add_interval(planner, answer, out);
+    planner_add_value(planner, fmax(other, shown.value), out);
+    add_open_end(planner, answer, out);
 }
 
 static void add_least(const struct planner *planner, const struct answer *answer, struct text *out) {
@@ -147,10 +128,11 @@ static void add_least(const struct planner *planner, const struct answer *answer
              answer->open_end                        ? "no more than "
              : planner->request->vary == PLANNER_MPL ? "at least "
                                                      : "");
-    planner_add_value(planner, answer->value, out);
-    add_interval(planner, answer, out);
+    struct planner_rounded shown = planner_round(planner, answer);
+    planner_add_value(planner, shown.value, out);
+    add_open_end(planner, answer, out);
     if (answer->other_end > 0) {
-        text_add(out, " and allows at most %.9g", answer->other_end);
+        text_add(out, " and allows at most %.9g", shown.other_end);
     }
 }
 
@@ -166,17 +148,33 @@ static void add_best_pool(const struct planner *planner, const struct answer *an
     }
     text_add(out, ")");
     if (answer->open_end && answer->value > .98 * planner->most) {
-        add_interval(planner, answer, out);
+        add_open_end(planner, answer, out);
     }
 }
 
 static void add_carries(const struct planner *planner, const struct answer *answer, struct text *out) {
-    text_add(out, "%s ", text_string(&answer->place));
+    text_add(out, "%s ", text_string(&answer->label));
     switch (planner->goal) {
     case GOAL_MOST: add_most(planner, answer, out); break;
     case GOAL_LEAST: add_least(planner, answer, out); break;
     case GOAL_BEST: add_best_pool(planner, answer, out); break;
     }
+}
+
+void planner_add_finding(const struct planner *planner, struct text *out) {
+    if (!planner_is_complete(planner)) {
+        text_add(out, "No recommendation, because runs failed");
+        return;
+    }
+
+    const struct answer *best = planner_best(planner);
+    if (best != NULL) {
+        add_carries(planner, best, out);
+        text_add(out, " with ");
+    } else {
+        text_add(out, "Nothing that was tried meets ");
+    }
+    planner_add_objectives(planner, out);
 }
 
 static void add_choice(const char *key, const char *value, struct text *out) {
@@ -234,8 +232,9 @@ static void add_comparisons(const struct planner *planner, const struct answer *
 void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (!planner_repeats_metric(planner, i)) {
-            text_add(out, "%s%s = ", i > 0 ? ", " : " (", planner->request->objectives[i].name);
-            planner_add_number(metrics[planner->request->objectives[i].slot], out);
+            const struct planner_objective *objective = &planner->request->objectives[i];
+            text_add(out, "%s%s = ", i > 0 ? ", " : " (", objective->label);
+            planner_add_amount(objective->of.metric, metrics[objective->slot], out);
         }
     }
     double gave_up = metrics[metric_number("gave_up")];
@@ -247,9 +246,9 @@ void planner_add_metrics(const struct planner *planner, const double *metrics, s
     text_add(out, ")");
 }
 
-/* Adds the value that came closest: "2pl with 111 transactions a second (throughput_tps = 110.9)". */
+/* Adds the value that came closest: "2pl with 111 transactions a second (throughput = 110.9/s)". */
 static void add_closest(const struct planner *planner, const struct answer *answer, struct text *out) {
-    text_add(out, "%s with ", text_string(&answer->place));
+    text_add(out, "%s with ", text_string(&answer->label));
     planner_add_value(planner, answer->value, out);
     if (isnan(answer->metrics[planner->request->objectives[answer->binding].slot])) {
         text_add(out, " (which it cannot keep up with)");
@@ -263,8 +262,7 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         found_once = found_once || planner->answers.items[i].found_once;
     }
-    text_add(out, "Nothing that was tried meets ");
-    planner_add_objectives(planner, out);
+    planner_add_finding(planner, out);
     text_add(out, "%s", found_once ? " in every replication" : "");
     for (size_t i = 0; i < planner->answers.count; i++) {
         text_add(out, "%s", i > 0 ? ", " : "; closest: ");
@@ -274,18 +272,19 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
     planner_add_value(planner, planner->most, out);
     text_add(out, " (--from, --to).%s", found_once ? " The metrics are means of the replications." : "");
     if (planner_is_rate(planner) && !planner_asks_for_more(planner) && planner->request->from == 0) {
-        text_add(out, " A longer experiment.duration lets the search start at a lower rate.");
+        text_add(out, " A longer --duration lets the search start at a lower rate.");
     }
 }
 
 static void add_failures(const struct planner *planner, struct text *out) {
-    text_add(out, "No recommendation, because runs failed.");
+    planner_add_finding(planner, out);
+    text_add(out, ".");
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
         if (answer->failed != NULL) {
-            text_add(out, " %s has no answer: a run %s at %s=%.9g (%zu failed in all).", text_string(&answer->place),
-                     answer->failed->outcome.end == PROBE_LOST ? "crashed" : "was stopped", planner->key,
-                     answer->failed->value, answer->failed_runs);
+            text_add(out, " %s has no answer: a run %s at %s=%.9g (%zu failed in all).", text_string(&answer->label),
+                     answer->failed->outcome.end == PROBE_LOST ? "crashed" : "was stopped",
+                     short_key_shown(planner->key), answer->failed->value, answer->failed_runs);
         }
     }
     text_add(out, " Remove the cause that the error messages give, or avoid these runs with --from, --to or --only.");
@@ -296,8 +295,8 @@ static void add_starvation(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
         if (answer_starves(answer)) {
-            text_add(out, " Warning: under %s with ", text_string(&answer->place));
-            planner_add_value(planner, answer->value, out);
+            text_add(out, " Warning: under %s with ", text_string(&answer->label));
+            planner_add_value(planner, planner_round(planner, answer).value, out);
             text_add(out, ", ");
             starvation_add_sentence(&answer->starvation, out);
             text_add(out, ".");
@@ -312,8 +311,8 @@ static void add_starvation(const struct planner *planner, struct text *out) {
 void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out) {
     if (slow->name[0] != '\0') {
         text_add(out, " Warning: the objective covers all types together; for %s alone, %s reaches ", slow->name,
-                 planner->request->objectives[slow->objective].name);
-        planner_add_number(slow->value, out);
+                 planner->request->objectives[slow->objective].label);
+        planner_add_amount(planner->request->objectives[slow->objective].of.metric, slow->value, out);
         text_add(out, ".");
     }
 }
@@ -342,7 +341,7 @@ static void add_unmeasured(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         if (planner_is_unmeasured(planner, &planner->answers.items[i])) {
             text_add(out, "%s%s", count++ == 0 ? " Warning: the answer is untested for " : ", ",
-                     text_string(&planner->answers.items[i].place));
+                     text_string(&planner->answers.items[i].label));
         }
     }
     if (count > 0) {
@@ -367,9 +366,7 @@ void planner_add_limit(const struct answer *answer, struct text *out) {
 static void word_recommendation(const struct planner *planner, const struct answer *best, struct planner_words *words) {
     struct text *out = &words->number;
     add_comparisons(planner, best, out);
-    add_carries(planner, best, out);
-    text_add(out, " with ");
-    planner_add_objectives(planner, out);
+    planner_add_finding(planner, out);
     if (best->current > 0 && planner->goal == GOAL_MOST) {
         text_add(out, "; that is %.2f times the %g%s of the config", best->value / best->current, best->current,
                  planner->unit == UNIT_MS ? " ms" : "");

@@ -25,15 +25,15 @@ bool planner_suits_server(const struct planner *planner) {
     const struct experiment *sweep = planner->experiment;
     const struct planner_request *request = planner->request;
     if (request->vary == PLANNER_CPUS || (request->vary == PLANNER_OTHER && !planner->varies_type)) {
-        fprintf(stderr, "ccsim: --on cannot vary %s. Vary a rate, a number of clients or system.mpl\n", planner->key);
+        fprintf(stderr, "ccsim: --on cannot vary %s. Vary a rate, a number of clients or the pool\n", planner->key);
         return false;
     }
     for (size_t i = 0; i < sweep->dimensions.count; i++) {
         const struct dimension *dimension = &sweep->dimensions.items[i];
         if (dimension->kept.count > 1 && dimension->axes.items[0] != sweep->algorithm_axis) {
             const char *key = sweep->axes.items[dimension->axes.items[0]].key;
-            fprintf(stderr, "ccsim: --on confirms one point, but %s has several values. Add --set %s=VALUE\n", key,
-                    key);
+            fprintf(stderr, "ccsim: --on confirms one point, but %s has several values. Add --set %s=VALUE\n",
+                    short_key_shown(key), short_key_shown(key));
             return false;
         }
     }
@@ -119,8 +119,8 @@ static bool measure(void *context, struct confirm_run *run) {
         (struct planner_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
     progress_start(&planner->progress, 1, planner->request->quiet);
     if (planner->progress.on) {
-        fprintf(stderr, "ccsim: %s %s=%g for %.2g s\n", run->is_check ? "checking" : "trying", planner->key, run->value,
-                run->duration_s);
+        fprintf(stderr, "ccsim: %s %s=%g for %.2g s\n", run->is_check ? "checking" : "trying",
+                short_key_shown(planner->key), run->value, run->duration_s);
     }
     struct workers_order order = {
         .jobs = 1, .workers = 1, .context = visit, .run = run_on_server, .done = done, .lost = lost};
@@ -129,7 +129,7 @@ static bool measure(void *context, struct confirm_run *run) {
         visit->end = LAB_INTERRUPTED;
     } else if (outcome->end != PROBE_OK) {
         fprintf(stderr, "%s\nccsim: the plan has no answer, because the run with %s=%g failed\n",
-                visit->reading.message, planner->key, run->value);
+                visit->reading.message, short_key_shown(planner->key), run->value);
         visit->end = outcome->end == PROBE_LOST ? LAB_INCOMPLETE : LAB_USAGE;
     } else if (!planner_objectives_are_defined(planner, outcome, "on a server")) {
         visit->end = LAB_USAGE;

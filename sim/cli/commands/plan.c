@@ -54,7 +54,8 @@ static const struct argp_option options[] = {
     {"seed", CLI_SEED, "N", 0, "replace the experiment's seed", 0},
     {"only", CLI_ONLY, "KEY=VALUE", 0, "keep only the points that match: --only algorithm=2pl", 0},
     {.doc = "Output:"},
-    {"output", 'o', "DIR", 0, "write the report DIR/plan.html", 0},
+    {"output", 'o', "DIR", 0,
+     "write a report, CSV files and a slide to DIR (default with --workload: results/workload_NAME)", 0},
     {"require", KEY_REQUIRE, "met", 0, "exit with 1 if no value meets the objectives", 0},
     {"json", KEY_JSON, NULL, 0, "print the result as one JSON object", 0},
     {"quiet", 'q', NULL, 0, "do not show progress", 0},
@@ -305,6 +306,14 @@ static enum lab_exit plan_on(const struct planner_request *asked, const struct l
     return live_interrupted() ? LAB_INTERRUPTED : end;
 }
 
+/* Returns NULL if the plan writes no files. */
+static const char *folder_of(const struct cli_config *config) {
+    if (config->folder == NULL && config->stem != NULL) {
+        return cli_keep("results/%s", config->stem);
+    }
+    return config->folder;
+}
+
 static int plan(const struct plan_arguments *arguments) {
     struct experiment_request experiment = cli_request(&arguments->config);
     struct text command = {0};
@@ -321,7 +330,7 @@ static int plan(const struct plan_arguments *arguments) {
                                       .workers = (int)arguments->workers,
                                       .quiet = arguments->quiet,
                                       .json = arguments->json,
-                                      .folder = arguments->config.folder,
+                                      .folder = folder_of(&arguments->config),
                                       .requires_met = arguments->requires_met,
                                       .skips_simulation = arguments->skips_simulation,
                                       .budget_s = arguments->search_ns > 0 ? (double)arguments->search_ns / 1e9

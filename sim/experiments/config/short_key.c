@@ -46,6 +46,14 @@ const char *short_key_alias(const char *word) {
     return NULL;
 }
 
+const char *short_key_shown(const char *key) {
+    const char *usual = short_key_usual(key);
+    const char *meant = short_key_alias(usual);
+    bool has_alias = meant != NULL && strcmp(meant, key) == 0;
+    bool is_of_system = strncmp(key, "system.", strlen("system.")) == 0;
+    return has_alias && is_of_system ? usual : key;
+}
+
 const char *short_key_usual(const char *key) {
     for (size_t i = 0; i < short_key_alias_count; i++) {
         if (strcmp(short_key_aliases[i].key, key) == 0) {

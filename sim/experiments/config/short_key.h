@@ -19,6 +19,8 @@ extern const size_t short_key_alias_count;
 const char *short_key_alias(const char *word);
 /* Returns the key's first alias, or else the part behind its section. */
 const char *short_key_usual(const char *key);
+/* Returns clients, rate or pool for these three keys, and any other key unchanged. */
+const char *short_key_shown(const char *key);
 
 /* Adds the full key of a word that means the same in every experiment. Returns false for any other word. */
 bool short_key_fixed(const char *word, struct text *key);

@@ -15,6 +15,8 @@ struct cells {
     const char *changes, *caption; /* the text under the title and under the graph; NULL: none */
     const struct overlay *overlay; /* NULL unless the cells are measured (sim/experiments/figure/overlay.h) */
     struct canvas canvas;
+    const char *file; /* the CSV file's name without its ending; NULL: the figure's source */
+    double rule;      /* the height of a dotted line across the graph; 0: none */
 };
 
 static inline const char *cells_at(const struct cells *data, size_t row, size_t column) {

@@ -220,7 +220,11 @@ static double add_caption(const struct figure *figure, const struct cells *data,
 struct drawing_room drawing_head(const struct figure *figure, const struct cells *data, const char *explanation,
                                  struct text *out) {
     const struct canvas *canvas = &data->canvas;
-    picture_head(canvas, figure->name, figure_sources[figure->source], out);
+    picture_head(canvas, figure->name, data->file != NULL ? data->file : figure_sources[figure->source], out);
+    if (data->rule > 0) {
+        text_add(out, "set arrow from graph 0, first %g to graph 1, first %g nohead dashtype 3 linewidth 3\n",
+                 data->rule, data->rule);
+    }
     text_add(out, "set key autotitle columnheader\n"); /* gnuplot 5.2 has no `set datafile columnheaders` */
     double top =
         drawing_add_title(canvas, figure->finding != NULL ? figure->finding : figure->title, data->changes, out);

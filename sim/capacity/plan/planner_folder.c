@@ -1,0 +1,87 @@
+/* planner_folder.c - writes the files of a plan.
+ *
+ * The page holds the whole answer, so the command fails without it. If a user's file has the name of a CSV file or of the
+ * slide, or if gnuplot is missing, the command says so and still succeeds. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/capacity/plan/planner_private.h"
+#include "sim/system/outfile.h"
+#include "sim/system/ownership.h"
+#include "sim/system/picture/picture.h"
+
+bool planner_open_folder(const char *folder) {
+    if (folder == NULL) {
+        return true;
+    }
+
+    bool created;
+    if (!outfile_make_folder(folder, &created)) {
+        fprintf(stderr, "ccsim: -o %s: %s\n", folder, strerror(errno));
+        return false;
+    }
+    return ownership_check(folder, PLANNER_NAME ".html", OWNERSHIP_PAGE);
+}
+
+static void announce(const struct planner *planner, const char *name) {
+    if (!planner->request->quiet) {
+        fprintf(stderr, "ccsim: wrote %s/%s\n", planner->request->folder, name);
+    }
+}
+
+static enum lab_exit save(const struct planner *planner, const char *name, enum ownership_kind kind,
+                          const struct text *content) {
+    struct text path = {0};
+    text_add(&path, "%s/%s", planner->request->folder, name);
+    enum lab_exit end = ownership_save(path.bytes, kind, content);
+    if (end == LAB_DONE) {
+        announce(planner, name);
+    }
+    text_free(&path);
+    return end;
+}
+
+static void draw_slide(const struct planner *planner, const char *curve_csv) {
+    const char *folder = planner->request->folder;
+    if (!picture_may_draw(folder, PLANNER_NAME, 1U << PICTURE_SVG)) {
+        return;
+    }
+
+    struct text script = {0};
+    planner_add_slide(planner, curve_csv, &script);
+    if (picture_write_script(folder, PLANNER_NAME ".gp", &script) &&
+        picture_draw(PICTURE_GNUPLOT, folder, PLANNER_NAME, "svg", "repeat the command", NULL)) {
+        announce(planner, PLANNER_NAME ".svg");
+    }
+    text_free(&script);
+}
+
+static bool write_simulation(const struct planner *planner) {
+    struct text answers = {0};
+    planner_add_answers_csv(planner, &answers);
+    enum lab_exit answers_end = save(planner, PLANNER_NAME ".csv", OWNERSHIP_PLAN_TABLE, &answers);
+    text_free(&answers);
+
+    struct text curve = {0};
+    planner_add_curve_csv(planner, &curve);
+    enum lab_exit curve_end = save(planner, PLANNER_CURVE ".csv", OWNERSHIP_PLAN_TABLE, &curve);
+    if (curve_end == LAB_DONE) {
+        draw_slide(planner, curve.bytes);
+    }
+    text_free(&curve);
+    return answers_end != LAB_INCOMPLETE && curve_end != LAB_INCOMPLETE;
+}
+
+bool planner_write_folder(const struct planner *planner) {
+    struct text page = {0};
+    planner_add_page(planner, &page);
+    enum lab_exit end = save(planner, PLANNER_NAME ".html", OWNERSHIP_PAGE, &page);
+    text_free(&page);
+    if (end != LAB_DONE) {
+        return false;
+    }
+
+    /* A server's answer overrides the simulation, and only the page shows it. */
+    return planner->request->server != NULL || write_simulation(planner);
+}

@@ -1,0 +1,102 @@
+/* planner_slide.c - the gnuplot script of the plan's slide. The title is the answer, and the curves show the metric that
+ * decided it. */
+#include <math.h>
+
+#include "sim/capacity/plan/planner_private.h"
+#include "sim/core/base/assertion.h"
+#include "sim/experiments/config/label.h"
+#include "sim/experiments/csv/csv.h"
+#include "sim/experiments/figure/drawing.h"
+#include "sim/system/picture/picture.h"
+
+enum { LINEAR_RANGE = 5 }; /* values beyond this multiple of the objective's limit need a logarithmic axis */
+
+/* Returns NULL for the best pool, which the throughput decides. */
+static const struct planner_objective *deciding_objective(const struct planner *planner) {
+    const struct answer *best = planner_best(planner);
+    if (best == NULL) {
+        return &planner->request->objectives[planner->answers.items[0].binding];
+    }
+    if (planner->goal == GOAL_BEST) {
+        return NULL;
+    }
+    return &planner->request->objectives[best->binding];
+}
+
+/* Chooses the scale of the y axis, and draws the limit if it lies on that axis. */
+static void show_objective(const struct planner_objective *objective, struct figure *figure, struct cells *data,
+                           struct text *caption) {
+    double lowest = HUGE_VAL;
+    double highest = 0;
+    for (size_t row = 1; row < data->rows; row++) {
+        double value = cells_number(data, row, cells_column(data, objective->name));
+        lowest = fmin(lowest, value);
+        highest = fmax(highest, value);
+    }
+
+    figure->y = objective->name;
+    figure->log_y = lowest > 0 && lowest < objective->limit && highest > LINEAR_RANGE * objective->limit;
+    if (objective->limit > 0 && objective->limit <= highest) {
+        data->rule = objective->limit;
+        text_add(caption, " Dotted line: the objective.");
+    }
+}
+
+/* Returns a flag for each row. Free the array with mem_free. */
+static bool *mark_starved(const struct cells *data, const char *metric, struct text *caption) {
+    bool *marks = mem_new(data->rows, sizeof *marks);
+    bool has_mark = false;
+    for (size_t row = 1; row < data->rows && starvation_distorts(metric); row++) {
+        marks[row] = cells_named(data, row, "starvation")[0] != '\0' && cells_named(data, row, metric)[0] != '\0';
+        has_mark = has_mark || marks[row];
+    }
+
+    if (has_mark) {
+        text_add(caption, " Hollow points omit unfinished work.");
+    }
+    return marks;
+}
+
+void planner_add_slide(const struct planner *planner, const char *curve_csv, struct text *script) {
+    static char name[] = PLANNER_NAME;
+    static char throughput[] = "throughput_tps";
+    struct csv csv = {0};
+    CHECK(csv_parse(&csv, curve_csv, PLANNER_CURVE));
+    struct cells data = csv.cells;
+    data.file = PLANNER_CURVE;
+    data.canvas = picture_canvas(&(struct picture_style){.size = "slide"});
+    data.changes = planner->facts->title;
+
+    struct figure figure = {.name = name, .x = planner->key, .y = throughput, .log_x = planner_is_whole(planner)};
+    struct text caption = {0};
+    struct text y_label = {0};
+    const char *metric = throughput;
+    const struct planner_objective *objective = deciding_objective(planner);
+    text_add(&caption, "Simulated.");
+    if (objective != NULL) {
+        show_objective(objective, &figure, &data, &caption);
+        metric = metric_at(objective->of.metric)->name;
+        text_add(&y_label, "%s%s", objective->of.type, objective->of.type[0] != '\0' ? ": " : "");
+    }
+    bool *marks = mark_starved(&data, metric, &caption);
+    data.misleading = marks;
+
+    struct text title = {0};
+    struct text x_label = {0};
+    planner_add_finding(planner, &title);
+    label_add(planner->key, cells_named(&data, 1, "workload"), &x_label);
+    label_add(metric, NULL, &y_label);
+    figure.title = title.bytes;
+    figure.x_label = x_label.bytes;
+    figure.y_label = y_label.bytes;
+    figure.caption = caption.bytes;
+
+    struct text error = {0};
+    CHECK_MSG(drawing_script(&figure, &data, script, &error), "%s", error.bytes);
+    text_free(&title);
+    text_free(&x_label);
+    text_free(&y_label);
+    text_free(&caption);
+    mem_free(marks);
+    csv_free(&csv);
+}
