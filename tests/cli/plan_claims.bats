@@ -56,7 +56,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
     plan --vary system.mpl --set system.arrival_rate=200/s --to 32 --slo 'p99 < 200ms' >out
     grep 'needs at least 2 ' out
     grep 'the pool size is a guess' out
-    grep '^response_p99_ms over system.mpl' out
+    grep '^response_p99_ms over pool' out
     grep '2 to 32 connections give the same throughput' out
     plan --vary system.mpl --set system.terminals=16 --set weights.report=0 --set system.think_time=200ms --slo 'p99 < 1s' --json |
         jq -e '(.sentence | test("does well .* give the same throughput")) and (.answers[0] | .flat_to == 16 and .peak == null and .knee == null)'
@@ -92,7 +92,7 @@ at() { plan --vary rates.order --from "$1" --to "$1" --set rates.report=5000/s -
         [[ $output == *"$message"* ]] || { echo "$output" && false; }
     done <<'CASES'
 --on postgres --vary cost.log_force|cannot vary cost.log_force
---on postgres --vary system.mpl|Add --set system.terminals=VALUE
+--on postgres --vary system.mpl|Add --set clients=VALUE
 --on postgres --search-time 0|at least 1s
 --search-time 9s|need --on
 --require safe|the only choice

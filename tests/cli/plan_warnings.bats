@@ -37,7 +37,7 @@ INI
     stopped=(--to 4 --slo 'response_p95_ms < 100' --set si.cost.cpu_access=0 --set si.cost.log_force=0)
     plan "${stopped[@]}" --json | jq -e '.best == null and [.answers[].found] == [true, false]'
     plan "${stopped[@]}" >out || [ $? -eq 2 ]
-    grep '^No recommendation.* si has no answer: a run was stopped at system.terminals=1 ' out
+    grep '^No recommendation.* si has no answer: a run was stopped at clients=1 ' out
     grep '^si .* unknown: runs failed$' out
 }
 
@@ -83,7 +83,7 @@ shop() {
     shop '-- transaction buy, weight 1' 'UPDATE t SET n = n + 1 WHERE id = 1; -- cost: 100ms' \
         '-- transaction look, weight 49' 'SELECT n FROM t WHERE id = 1; -- cost: 1ms'
     sentence() { "$ccsim" plan shop.ini -q --json --from "$1" --to "$1" --slo "$2" | jq -r .sentence; }
-    sentence 1500 'response_p95_ms < 50' | grep 'for buy alone, response_p95_ms reaches .* the backlog grows by [12]'
+    sentence 1500 'response_p95_ms < 50' | grep 'for buy alone, p95 reaches .* the backlog grows by [12]'
     sentence 200 'response_p95_ms < 50' | grep 'for buy alone' | grep -v backlog
     sentence 200 'response_p95_ms < 900' | grep carries | grep -v Warning
 }

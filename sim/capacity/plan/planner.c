@@ -105,8 +105,12 @@ void planner_set_rates(struct planner *planner, double current, double from, dou
     bool is_auto = planner->facts->warmup_ns == OPTION_AUTO; /* assume a warm-up as long as the duration */
     double window_s = (double)planner->facts->duration_ns / 1e9,
            whole_s = window_s + (is_auto ? window_s : (double)planner->facts->warmup_ns / 1e9);
-    planner_set_range(planner, statistics_round(COMMITS_LEAST / window_s, 2),
-                      statistics_round(COMMITS_MOST / whole_s, 2), from, to);
+    double most = statistics_round(COMMITS_MOST / whole_s, 2);
+    if (planner->facts->plan_rate_max > 0) {
+        most = (double)planner->facts->plan_rate_max;
+    }
+
+    planner_set_range(planner, statistics_round(COMMITS_LEAST / window_s, 2), most, from, to);
     planner->start = fmin(fmax(current > 0 ? current : planner->least, planner->least), planner->most);
 }
 

@@ -48,10 +48,14 @@ static void draw_slide(const struct planner *planner, const char *curve_csv) {
         return;
     }
 
+    struct picture_job job = {.program = PICTURE_GNUPLOT,
+                              .folder = folder,
+                              .name = PLANNER_NAME,
+                              .format = "svg",
+                              .again = "repeat the command"};
     struct text script = {0};
     planner_add_slide(planner, curve_csv, &script);
-    if (picture_write_script(folder, PLANNER_NAME ".gp", &script) &&
-        picture_draw(PICTURE_GNUPLOT, folder, PLANNER_NAME, "svg", "repeat the command", NULL)) {
+    if (picture_write_script(folder, PLANNER_NAME ".gp", &script) && picture_draw(&job)) {
         announce(planner, PLANNER_NAME ".svg");
     }
     text_free(&script);

@@ -52,6 +52,7 @@ struct probe_outcome {
     struct hotspots hotspots;
     char hot_row[56]; /* SQL's name of the row with the most waiting time, or empty */
     double hot_row_ns;
+    char mix[160]; /* the shares of the types in the commits, such as "work 50%, post 50%"; empty for one type */
     struct slow_type slow_type;
     bool piles_up;         /* the backlog of an open system has clearly grown, even if `keeps_up` tolerates that */
     double fewest_commits; /* the fewest commits of a type that an objective names; without such a type, all commits */
@@ -359,6 +360,8 @@ struct planner_rounded planner_round(const struct planner *planner, const struct
 
 /* Adds the main clause of the answer, without a full stop. */
 void planner_add_finding(const struct planner *planner, struct text *out);
+/* If the answer is the rate of several transaction types together, adds a blank and a sentence on their shares. */
+void planner_add_mix(const struct planner *planner, struct text *out);
 bool planner_repeats_metric(const struct planner *planner, size_t objective);
 const struct answer *
 planner_best(const struct planner *planner);             /* NULL: nothing meets the objectives, or a run failed */

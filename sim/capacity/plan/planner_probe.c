@@ -249,6 +249,20 @@ static struct slow_type find_slow_type(const struct planner *planner, const stru
     return slow;
 }
 
+static void describe_mix(const struct run_spec *spec, const struct run_result *result, struct probe_outcome *outcome) {
+    struct text mix = {0};
+    for (size_t t = 0; t < result->type_count; t++) {
+        uint64_t commits = result->types[t].commits;
+        if (commits > 0 && commits < result->commits) {
+            text_add(&mix, "%s%s %.0f%%", mix.length > 0 ? ", " : "",
+                     spec->workload->types.name(spec->workload_options, t),
+                     100 * (double)commits / (double)result->commits);
+        }
+    }
+    planner_copy_name(outcome->mix, sizeof outcome->mix, text_string(&mix));
+    text_free(&mix);
+}
+
 void planner_summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
                        struct probe_outcome *outcome) {
     size_t count;
@@ -271,6 +285,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
     if (result->hotspots != NULL) {
         outcome->hotspots = *result->hotspots;
     }
+    describe_mix(spec, result, outcome);
     outcome->slow_type = find_slow_type(planner, spec, result);
     outcome->piles_up =
         demand_of(spec).is_open && result->live_change >= PILE_LEAST && result->live_change > result->live_before;

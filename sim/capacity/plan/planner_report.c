@@ -136,8 +136,11 @@ static void add_edge(const struct planner *planner, const struct answer *answer,
 }
 
 static const char *limit_of(const struct answer *answer) {
+    if (answer->failed != NULL) {
+        return "unknown: runs failed";
+    }
     if (!answer->found) {
-        return answer->failed != NULL ? "unknown: runs failed" : "objective not met";
+        return answer->found_once ? "objective not met in every replication" : "objective not met";
     }
     if (answer_starves(answer)) {
         return starvation_fact(answer->starvation.kind);

@@ -97,7 +97,8 @@ double planner_headroom(const struct planner *planner, const struct answer *answ
 }
 
 static void add_open_end(const struct planner *planner, const struct answer *answer, struct text *out) {
-    if (answer->open_end) {
+    bool peaks_inside = planner->goal == GOAL_BEST && answer->value <= .98 * planner->most;
+    if (answer->open_end && !peaks_inside) {
         text_add(out, " (the search ended there: extend it with %s)", planner_wants_least(planner) ? "--from" : "--to");
     }
 }
@@ -120,7 +121,6 @@ static void add_most(const struct planner *planner, const struct answer *answer,
         text_add(out, " to ");
     }
     planner_add_value(planner, fmax(other, shown.value), out);
-    add_open_end(planner, answer, out);
 }
 
 static void add_least(const struct planner *planner, const struct answer *answer, struct text *out) {
@@ -130,7 +130,6 @@ static void add_least(const struct planner *planner, const struct answer *answer
                                                      : "");
     struct planner_rounded shown = planner_round(planner, answer);
     planner_add_value(planner, shown.value, out);
-    add_open_end(planner, answer, out);
     if (answer->other_end > 0) {
         text_add(out, " and allows at most %.9g", shown.other_end);
     }
@@ -147,9 +146,6 @@ static void add_best_pool(const struct planner *planner, const struct answer *an
                  answer->flat_to);
     }
     text_add(out, ")");
-    if (answer->open_end && answer->value > .98 * planner->most) {
-        add_open_end(planner, answer, out);
-    }
 }
 
 static void add_carries(const struct planner *planner, const struct answer *answer, struct text *out) {
@@ -336,6 +332,24 @@ static void add_hidden_delays(const struct planner *planner, const struct answer
     }
 }
 
+/* Near such a rate, one burst of arrivals can start thrashing. A short run may just have had no such burst. */
+static void add_near_overload(const struct planner *planner, const struct answer *best, struct text *out) {
+    enum { NEAR_PERCENT = 5 };
+    for (size_t i = 0; i < planner->probes.count && planner_is_rate(planner); i++) {
+        const struct probe *probe = &planner->probes.items[i];
+        bool is_near = probe->point == best->point && probe->value <= best->value * (1 + NEAR_PERCENT / 100.0);
+        const struct probe_outcome *outcome = &probe->outcome;
+        bool is_overloaded = outcome->end == PROBE_SATURATED || (outcome->piles_up && !outcome->keeps_up);
+        if (is_near && probe->raised == 0 && is_overloaded) {
+            text_add(out,
+                     " Warning: a run within %d%% of this rate was overloaded, so a longer run may collapse. Keep a "
+                     "reserve, or use a smaller --pool.",
+                     NEAR_PERCENT);
+            return;
+        }
+    }
+}
+
 static void add_unmeasured(const struct planner *planner, struct text *out) {
     size_t count = 0;
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -363,10 +377,23 @@ void planner_add_limit(const struct answer *answer, struct text *out) {
     }
 }
 
+void planner_add_mix(const struct planner *planner, struct text *out) {
+    const struct answer *best = planner_best(planner);
+    if (best == NULL || planner->request->vary != PLANNER_ARRIVAL_RATE) {
+        return;
+    }
+
+    const char *mix = planner_find(planner, best->point, 1, best->value)->outcome.mix;
+    if (mix[0] != '\0') {
+        text_add(out, " The commits are a mix: %s.", mix);
+    }
+}
+
 static void word_recommendation(const struct planner *planner, const struct answer *best, struct planner_words *words) {
     struct text *out = &words->number;
     add_comparisons(planner, best, out);
     planner_add_finding(planner, out);
+    add_open_end(planner, best, out);
     if (best->current > 0 && planner->goal == GOAL_MOST) {
         text_add(out, "; that is %.2f times the %g%s of the config", best->value / best->current, best->current,
                  planner->unit == UNIT_MS ? " ms" : "");
@@ -380,6 +407,7 @@ static void word_recommendation(const struct planner *planner, const struct answ
     if (next != NULL) {
         text_add(&words->notes, " Next, ");
         add_carries(planner, next, &words->notes);
+        add_open_end(planner, next, &words->notes);
         text_add(&words->notes, ".");
     } else if (planner->answers.count > 1) {
         text_add(&words->notes, " No other point meets the objective.");
@@ -414,11 +442,13 @@ struct planner_words planner_words_new(const struct planner *planner) {
     if (best != NULL) {
         word_recommendation(planner, best, &words);
         add_hidden_delays(planner, best, &words.certainty);
+        add_near_overload(planner, best, &words.certainty);
     } else {
         (planner_is_complete(planner) ? add_nothing_found : add_failures)(planner, &words.number);
         text_add(&words.limit, "No limit can be named without a value that meets the objective.");
     }
     add_unmeasured(planner, &words.certainty);
+    planner_add_mix(planner, &words.notes);
     add_starvation(planner, &words.notes);
     return words;
 }

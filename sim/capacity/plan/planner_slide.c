@@ -9,7 +9,7 @@
 #include "sim/experiments/figure/drawing.h"
 #include "sim/system/picture/picture.h"
 
-enum { LINEAR_RANGE = 5 }; /* values beyond this multiple of the objective's limit need a logarithmic axis */
+enum { LINEAR_RANGE = 8 }; /* values that differ by a larger factor need a logarithmic axis */
 
 /* Returns NULL for the best pool, which the throughput decides. */
 static const struct planner_objective *deciding_objective(const struct planner *planner) {
@@ -21,6 +21,25 @@ static const struct planner_objective *deciding_objective(const struct planner *
         return NULL;
     }
     return &planner->request->objectives[best->binding];
+}
+
+static bool needs_log_x(const struct planner *planner) {
+    double lowest = HUGE_VAL;
+    double highest = 0;
+    for (size_t i = 0; i < planner->answers.count; i++) {
+        lowest = fmin(lowest, planner->answers.items[i].value);
+        highest = fmax(highest, planner->answers.items[i].value);
+    }
+    return planner_is_whole(planner) || highest > LINEAR_RANGE * lowest;
+}
+
+static bool has_overload(const struct cells *data) {
+    for (size_t row = 1; row < data->rows; row++) {
+        if (cells_named(data, row, "commits")[0] == '\0') {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Chooses the scale of the y axis, and draws the limit if it lies on that axis. */
@@ -67,7 +86,7 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
     data.canvas = picture_canvas(&(struct picture_style){.size = "slide"});
     data.changes = planner->facts->title;
 
-    struct figure figure = {.name = name, .x = planner->key, .y = throughput, .log_x = planner_is_whole(planner)};
+    struct figure figure = {.name = name, .x = planner->key, .y = throughput, .log_x = needs_log_x(planner)};
     struct text caption = {0};
     struct text y_label = {0};
     const char *metric = throughput;
@@ -78,8 +97,12 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
         metric = metric_at(objective->of.metric)->name;
         text_add(&y_label, "%s%s", objective->of.type, objective->of.type[0] != '\0' ? ": " : "");
     }
+    if (planner_is_rate(planner) && planner_is_complete(planner) && has_overload(&data)) {
+        text_add(&caption, " Overloaded runs have no point.");
+    }
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
+    planner_add_mix(planner, &caption);
 
     struct text title = {0};
     struct text x_label = {0};

@@ -55,6 +55,9 @@ static const struct option experiment_rows[] = {
     {"fitted_to", OPTION_TEXT, offsetof(struct experiment_settings, fitted_to), "8 clients", 0, 0, NULL,
      OPTION_ADDED | OPTION_OPTIONAL,
      "a few words that say to which measurements the costs were fitted. They appear in the captions of figures"},
+    {"plan_rate_max", OPTION_COUNT, offsetof(struct experiment_settings, plan_rate_max), "0", 0, 1e9, NULL,
+     OPTION_ADDED,
+     "the most arrivals per second that `ccsim plan` tries without --to. 0: the rate that gives 2 million transactions in a run"},
     {"price_error", OPTION_SHARE, offsetof(struct experiment_settings, price_error), "0%", 0, .9, NULL, OPTION_ADDED,
      "safety margin for errors in the costs. With 20%, `ccsim plan` assumes 20% less capacity, by making all costs "
      "25% higher. Other commands ignore it"},

@@ -33,6 +33,7 @@ struct experiment_settings {
     bool calibrate;
     char fitted_to[OPTION_TEXT_SIZE];
     double price_error;
+    int64_t plan_rate_max;                   /* 0: not stated */
     int64_t measured_clients, measured_cpus; /* 0: not stated */
 };
 

@@ -124,6 +124,7 @@ static const struct {
     {"experiment", "calibrate", "calibration before measuring"},
     {"experiment", "fitted_to", "origin of the costs"},
     {"experiment", "measured_clients", "clients measured"},
+    {"experiment", "plan_rate_max", "highest rate of a plan"},
     {"experiment", "measured_cpus", "CPUs measured"},
 
     {"system", "terminals", "clients"},

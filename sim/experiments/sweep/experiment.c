@@ -122,6 +122,7 @@ static void state_facts(struct experiment *sweep, bool is_live) {
         .duration_ns = sweep->own.duration_ns,
         .price_error = sweep->own.price_error,
         .measured_clients = sweep->own.measured_clients,
+        .plan_rate_max = sweep->own.plan_rate_max,
         .measured_cpus = sweep->own.measured_cpus,
         .is_live = is_live,
         .calibrates = sweep->own.calibrate,

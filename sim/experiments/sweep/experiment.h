@@ -30,8 +30,9 @@ struct experiment_facts {
     int64_t batches;           /* 0: none */
     int64_t warmup_ns;         /* or OPTION_AUTO: pilot runs find it (pilot.h) */
     int64_t duration_ns;
-    const char *compare; /* baseline algorithm of compare.csv; NULL if it is unset or does not run */
-    double price_error;  /* the planner lowers the capacity by this share */
+    const char *compare;   /* baseline algorithm of compare.csv; NULL if it is unset or does not run */
+    double price_error;    /* the planner lowers the capacity by this share */
+    int64_t plan_rate_max; /* the planner's default for --to; 0: not stated */
     int64_t measured_clients, measured_cpus; /* the range in which the costs were measured; 0: not stated */
     bool is_live;                            /* the runs are measured on a real server */
     bool calibrates;                         /* the config asks for a calibration before a measurement */
