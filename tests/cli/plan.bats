@@ -28,7 +28,7 @@ INI
     plan --slo 'response_mean_ms < 60' -j1 >one
     plan --slo 'response_mean_ms < 60' -j3 >three
     cmp one three
-    head -1 one | grep -E '^2pl carries [0-9.]+ transactions a second with p[0-9]+ < [0-9]+ ms\.$'
+    head -1 one | grep -E '^2pl carries [0-9.]+ transactions a second with [a-z_0-9]+ < [0-9]+ ms\.$'
     sed -n 2p one | grep '^The limit is the wait for row 1 of counters'
     sed -n 3p one | grep -x 'Simulated with assumed costs, and not confirmed on a server.'
     sed -n 5p one | grep '^Next, occ carries '

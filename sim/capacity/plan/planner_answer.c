@@ -34,11 +34,22 @@ static bool is_safer(const struct planner *planner, double first, double second)
     return planner_wants_least(planner) ? first > second : first < second;
 }
 
+static bool ends_in_overload(const struct planner *planner, const struct lane *lane) {
+    double missed = lane_edge(lane, true).outside;
+    if (!planner_is_rate(planner) || !lane->found || missed == 0) {
+        return false;
+    }
+
+    const struct probe_outcome *outcome = &planner_find(planner, lane->point, lane->replication, missed)->outcome;
+    return outcome->end == PROBE_SATURATED || (outcome->piles_up && !outcome->keeps_up);
+}
+
 /* Merges the result of one replication (lane) into the answer. Returns the limit that this replication found. */
 static double join(const struct planner *planner, const struct lane *lane, bool is_first, struct answer *answer) {
     bool least = planner_wants_least(planner);
     struct planner_edge edge = lane_edge(lane, !least), other = lane_edge(lane, least);
     answer->found = (is_first || answer->found) && lane->found;
+    answer->is_near_overload = answer->is_near_overload || ends_in_overload(planner, lane);
     answer->found_once = answer->found_once || lane->found;
     answer->open_end = answer->open_end || (lane->found && edge.outside == 0 && !planner->nothing_beyond);
     if (is_first || is_safer(planner, edge.inside, answer->value)) {

@@ -141,7 +141,7 @@ static void add_truth(bool holds, struct text *out) { rows_cell(out, holds ? "ye
 /* --- the files --- */
 
 void planner_add_answers_csv(const struct planner *planner, struct text *out) {
-    add_header(planner, "met,search_ended,edge,low,high", out);
+    add_header(planner, "met,search_ended,near_overload,edge,low,high", out);
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
         bool has_edge = answer->found && !answer->open_end;
@@ -150,6 +150,7 @@ void planner_add_answers_csv(const struct planner *planner, struct text *out) {
         begin_row(planner, answer->point, answer->value, out);
         add_truth(answer->found, out);
         add_truth(answer->open_end, out);
+        add_truth(answer->is_near_overload, out);
         rows_cell_number(out, has_edge ? answer->estimate : (double)NAN);
         rows_cell_number(out, has_interval ? answer->low : (double)NAN);
         rows_cell_number(out, has_interval ? answer->high : (double)NAN);

@@ -136,6 +136,9 @@ struct answer {
     /* The slow transaction type at its worst; empty unless every replication has a slow type. */
     struct slow_type slow_type;
     bool piles_up; /* the backlog has clearly grown in every replication */
+    /* A replication went from meeting the objectives straight into overload. Near such a rate, a burst of arrivals can
+     * start thrashing, and the other runs may just have had no such burst. */
+    bool is_near_overload;
 };
 
 /* The result at the recommended value when one cost is 10% higher. */

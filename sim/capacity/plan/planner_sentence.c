@@ -332,22 +332,22 @@ static void add_hidden_delays(const struct planner *planner, const struct answer
     }
 }
 
-/* Near such a rate, one burst of arrivals can start thrashing. A short run may just have had no such burst. */
-static void add_near_overload(const struct planner *planner, const struct answer *best, struct text *out) {
-    enum { NEAR_PERCENT = 5 };
-    for (size_t i = 0; i < planner->probes.count && planner_is_rate(planner); i++) {
-        const struct probe *probe = &planner->probes.items[i];
-        bool is_near = probe->point == best->point && probe->value <= best->value * (1 + NEAR_PERCENT / 100.0);
-        const struct probe_outcome *outcome = &probe->outcome;
-        bool is_overloaded = outcome->end == PROBE_SATURATED || (outcome->piles_up && !outcome->keeps_up);
-        if (is_near && probe->raised == 0 && is_overloaded) {
-            text_add(out,
-                     " Warning: a run within %d%% of this rate was overloaded, so a longer run may collapse. Keep a "
-                     "reserve, or use a smaller --pool.",
-                     NEAR_PERCENT);
-            return;
+static void add_near_overload(const struct planner *planner, struct text *out) {
+    struct text points = {0};
+    for (size_t i = 0; i < planner->answers.count; i++) {
+        const struct answer *answer = &planner->answers.items[i];
+        if (answer->found && answer->is_near_overload) {
+            text_add(&points, "%s%s", points.length > 0 ? ", " : "", text_string(&answer->label));
         }
     }
+
+    if (points.length > 0) {
+        text_add(out,
+                 " Warning: under %s, a slightly higher rate caused an overload, so a longer run may collapse at the "
+                 "planned rate too. Plan again with a small --pool or a longer -T.",
+                 points.bytes);
+    }
+    text_free(&points);
 }
 
 static void add_unmeasured(const struct planner *planner, struct text *out) {
@@ -395,7 +395,7 @@ static void word_recommendation(const struct planner *planner, const struct answ
     planner_add_finding(planner, out);
     add_open_end(planner, best, out);
     if (best->current > 0 && planner->goal == GOAL_MOST) {
-        text_add(out, "; that is %.2f times the %g%s of the config", best->value / best->current, best->current,
+        text_add(out, "; that is %.2f times the given %g%s", best->value / best->current, best->current,
                  planner->unit == UNIT_MS ? " ms" : "");
     }
     text_add(out, ".");
@@ -442,7 +442,7 @@ struct planner_words planner_words_new(const struct planner *planner) {
     if (best != NULL) {
         word_recommendation(planner, best, &words);
         add_hidden_delays(planner, best, &words.certainty);
-        add_near_overload(planner, best, &words.certainty);
+        add_near_overload(planner, &words.certainty);
     } else {
         (planner_is_complete(planner) ? add_nothing_found : add_failures)(planner, &words.number);
         text_add(&words.limit, "No limit can be named without a value that meets the objective.");

@@ -33,15 +33,6 @@ static bool needs_log_x(const struct planner *planner) {
     return planner_is_whole(planner) || highest > LINEAR_RANGE * lowest;
 }
 
-static bool has_overload(const struct cells *data) {
-    for (size_t row = 1; row < data->rows; row++) {
-        if (cells_named(data, row, "commits")[0] == '\0') {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Chooses the scale of the y axis, and draws the limit if it lies on that axis. */
 static void show_objective(const struct planner_objective *objective, struct figure *figure, struct cells *data,
                            struct text *caption) {
@@ -97,8 +88,9 @@ void planner_add_slide(const struct planner *planner, const char *curve_csv, str
         metric = metric_at(objective->of.metric)->name;
         text_add(&y_label, "%s%s", objective->of.type, objective->of.type[0] != '\0' ? ": " : "");
     }
-    if (planner_is_rate(planner) && planner_is_complete(planner) && has_overload(&data)) {
-        text_add(&caption, " Overloaded runs have no point.");
+    const struct answer *best = planner_best(planner);
+    if (best != NULL && best->is_near_overload) {
+        text_add(&caption, " This rate borders on overload, so a longer run may collapse.");
     }
     bool *marks = mark_starved(&data, metric, &caption);
     data.misleading = marks;
