@@ -164,7 +164,11 @@ void lock_overtaken(const struct txn *waiting, struct txn_list *out) {
 bool lock_is_waited_for(const struct txn *txn) {
     for (const struct lock *lock = txn->locks.held; lock != NULL; lock = lock->held_next) {
         const struct lock_queue *more = lock_more(lock->head);
-        if (more != NULL && (more->first != NULL || more->inserts_first != NULL)) {
+        if (more == NULL) {
+            continue;
+        }
+        const struct lock *waiter = lock->gap ? more->inserts_first : more->first;
+        if (waiter != NULL) {
             return true;
         }
     }
