@@ -193,8 +193,9 @@ static double add_caption(const struct figure *figure, const struct cells *data,
         text_add(&origin, "Measured on %s. %s", text_string(&data->overlay->measured->place), explanation);
         explanation = origin.bytes;
     }
-    if (canvas->is_slide && origin.length > 0 && warnings[0] != '\0') {
-        add_one_line(canvas, origin.bytes, &shown);
+    bool needs_own_line = origin.length > 0 || (figure_is_overview(figure) && own[0] != '\0');
+    if (canvas->is_slide && needs_own_line && warnings[0] != '\0') {
+        add_one_line(canvas, origin.length > 0 ? origin.bytes : own, &shown);
         add_one_line(canvas, warnings, &whole);
         text_add(&shown, "\n%s", text_string(&whole));
     } else if (canvas->is_slide) {
