@@ -308,7 +308,8 @@ static void the_certifier_catches_what_breaks_isolation(void **state) {
     plant("polaris", "validation is skipped", with_no_validation, CATCHES(CERTIFIER));
     plant("si-fcw", "validation is skipped", with_no_validation, CATCHES(CERTIFIER));
     plant("ssi", "the doomed commit", with_no_validation, CATCHES(CERTIFIER));
-    plant("bamboo", "a commit does not wait for earlier accesses", with_no_commit_waits, CATCHES(CERTIFIER));
+    plant("bamboo", "a commit does not wait for earlier accesses", with_no_commit_waits,
+          CATCHES(CERTIFIER) | CATCHES(CHECKED));
     plant("bamboo", "gaps are not locked", with_open_gaps, CATCHES(CERTIFIER));
     plant("plor", "a commit ignores the readers", with_no_commit_waits, CATCHES(CERTIFIER));
     plant("plor", "scans are not validated", with_no_validation, CATCHES(CERTIFIER));
