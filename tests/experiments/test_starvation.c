@@ -44,8 +44,9 @@ static void response_times_must_obey_littles_law(void **state) {
     assert_mark(TIMES "10,10,1000,70,,0,,0\n", "", SOME);       /* measured */
     assert_mark(TIMES "10,10,5,20000,20000,0,,0\n", "", SOME);  /* half of the clients got no answer */
     assert_mark(TIMES "10,10,1000,50,100,500,100,0\n", "", ""); /* rollbacks explain the rest */
-    assert_mark(TIMES "10,10,1000,50,100,0,,500\n", "", "");    /* the rest gave up */
-    assert_mark(TIMES "10,0.002,1,10,20,0,,0\n", "", "");       /* a light load */
+    assert_mark(TIMES "10,10,1000,50,100,0,,500\n", "", "many transactions gave up");
+    assert_mark(TIMES "10,10,1000,50,100,0,,20\n", "", ""); /* few gave up, and their time is unknown */
+    assert_mark(TIMES "10,0.002,1,10,20,0,,0\n", "", "");   /* a light load */
 }
 
 static void unequal_clients_starve_only_if_times_are_long(void **state) {

@@ -164,12 +164,13 @@ const char *advice_look(struct advice *advice, const struct experiment *experime
         note_mark(advice, point);
     }
 
-    /* Noise and drift at a marked point are effects of the mark's cause, which more replications do not remove. */
+    /* Noise and drift at most marked points are effects of the mark's cause, which more replications do not remove. */
+    bool can_be_steady = mark == STARVATION_NONE || mark == STARVATION_GAVE_UP;
     bool owes_precision = facts->precision > 0 && mark != STARVATION_OVERLOAD;
-    if (mark == STARVATION_NONE || owes_precision) {
+    if (can_be_steady || owes_precision) {
         look_at_width(advice, facts, point->number, row, replications);
     }
-    if (mark == STARVATION_NONE) {
+    if (can_be_steady) {
         look_at_drift(advice, point->number, row, replications);
     }
     if (point->batches != NULL && point->batches->lag1 > 2 / sqrt((double)point->batches->count)) {

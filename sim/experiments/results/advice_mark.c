@@ -79,6 +79,12 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
     case STARVATION_SOME:
         text_add(out, ". The metric in_system_ms includes them. A longer --duration may let them finish.");
         break;
+    case STARVATION_GAVE_UP:
+        text_add(
+            out,
+            ": the response times omit %.3g%% of the transactions. See restart.max_attempts and system.connection_timeout.",
+            100 * finding->worst);
+        break;
     case STARVATION_NONE:
     case STARVATION_KINDS: break;
     }

@@ -14,6 +14,7 @@
 #define EXPLAINED_MIN           0.75 /* the share of all time in the system that the response times must explain */
 #define LONG_SHARE              0.1  /* a time is long if it exceeds this share of the measured time */
 #define BACKLOG_SHARE           0.02 /* tolerated growth of the backlog, as a share of the arrivals */
+#define GAVE_UP_SHARE           0.05 /* tolerated share of the ended transactions that gave up */
 #define RISING_DRIFT            0.05 /* above this drift, the throughput is still rising */
 enum {
     COMMITS_MIN = 20,    /* with fewer commits, one client may make them all by chance */
@@ -201,6 +202,11 @@ static double test_long_tail(const struct starvation_row *row) {
 
 static double test_some(const struct starvation_row *row) { return fmax(test_few_terminals(row), test_long_tail(row)); }
 
+static double test_gave_up(const struct starvation_row *row) {
+    double share = value_of(row, "gave_up") / count_ended(row);
+    return share > GAVE_UP_SHARE ? share : 0;
+}
+
 static const struct {
     const char *fact;
     double (*test)(const struct starvation_row *row);
@@ -216,6 +222,7 @@ static const struct {
     [STARVATION_TYPE] = {"a transaction type starved", NULL, "the transactions of "},
     [STARVATION_STUCK] = {"transactions are stuck", test_stuck, NULL},
     [STARVATION_SOME] = {"some transactions starve or outlast the run", test_some, NULL},
+    [STARVATION_GAVE_UP] = {"many transactions gave up", test_gave_up, NULL},
 };
 
 /* ---- The judgement ---- */

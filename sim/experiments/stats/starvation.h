@@ -22,6 +22,7 @@ enum starvation_kind {
     STARVATION_TYPE,         /* the transactions of one type do not end */
     STARVATION_STUCK,        /* unfinished transactions are far older than any that ended */
     STARVATION_SOME,         /* many clients hardly commit, or the response times contradict Little's law */
+    STARVATION_GAVE_UP,      /* many transactions gave up */
     STARVATION_KINDS
 };
 
