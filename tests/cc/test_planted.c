@@ -309,7 +309,7 @@ static void the_certifier_catches_what_breaks_isolation(void **state) {
     plant("si-fcw", "validation is skipped", with_no_validation, CATCHES(CERTIFIER));
     plant("ssi", "the doomed commit", with_no_validation, CATCHES(CERTIFIER));
     plant("bamboo", "a commit does not wait for earlier accesses", with_no_commit_waits,
-          CATCHES(CERTIFIER) | CATCHES(CHECKED));
+          CATCHES(CERTIFIER) | CATCHES(ORACLE));
     plant("bamboo", "gaps are not locked", with_open_gaps, CATCHES(CERTIFIER));
     plant("plor", "a commit ignores the readers", with_no_commit_waits, CATCHES(CERTIFIER));
     plant("plor", "scans are not validated", with_no_validation, CATCHES(CERTIFIER));
