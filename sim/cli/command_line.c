@@ -5,12 +5,15 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cli/abbreviation.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/flags.h"
+#include "sim/cli/shipped.h"
 #include "sim/cli/unknown_flag.h"
 #include "sim/experiments/config/short_key.h"
+#include "sim/experiments/stats/metric_name.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/system/release.h"
 
@@ -58,6 +61,25 @@ const struct argp_option *cli_flag_of_key(const struct argp *argp, int key) {
     return own != NULL ? own : row_of_key(cli_common_options, key);
 }
 
+/* Other names of flags. They apply if the command has the flag on the right, and not the one on the left. */
+static const struct short_key_words flag_synonyms[] = {
+    {{"out", "outdir", "out-dir", "output-dir"}, "output"},
+    {{"metric", "metrics"}, "y"},
+    {{"abort-rate", "max-aborts"}, "max-abort-rate"},
+    {{"algorithm", "algorithms"}, "only"},
+    {{NULL}, NULL},
+};
+
+static const struct argp_option *flag_meant(const struct argp *argp, const char *command, const char *name) {
+    const struct argp_option *option = cli_flag_named(argp, abbreviation_expand(command, name));
+    const char *synonym = short_key_look_up(flag_synonyms, name);
+    bool is_alias = short_key_alias(name) != NULL && cli_flag_of_key(argp, CLI_KEY) != NULL;
+    if (option != NULL || synonym == NULL || is_alias) {
+        return option;
+    }
+    return cli_flag_named(argp, synonym);
+}
+
 /* Returns the NAME of --NAME or --NAME=VALUE. */
 static const char *name_of(const char *word) { return cli_keep("%.*s", (int)strcspn(word + 2, "="), word + 2); }
 
@@ -82,7 +104,7 @@ const struct argp_option *cli_flag_with_value(const struct argp *argp, const cha
         return strlen(letter) == 1 ? cli_flag_of_key(argp, *letter) : NULL; /* -j4 has its value already */
     }
 
-    const struct argp_option *option = cli_flag_named(argp, abbreviation_expand(command, name_of(word)));
+    const struct argp_option *option = flag_meant(argp, command, name_of(word));
     if (option == NULL) {
         return cli_flag_of_key(argp, CLI_KEY);
     }
@@ -115,14 +137,22 @@ static void take_value(struct command_line *line, struct cli_flag flag) {
     vector_push(&line->flags, flag);
 }
 
-static bool is_yes_or_no(const char *key) {
+static const struct option *option_meant(const char *key) {
     const struct option *option = unknown_flag_option(key);
+    if (option == NULL && short_key_synonym(key) != NULL) {
+        return unknown_flag_option(short_key_synonym(key));
+    }
+    return option;
+}
+
+static bool is_yes_or_no(const char *key) {
+    const struct option *option = option_meant(key);
     return option != NULL && option->type == OPTION_BOOL;
 }
 
 /* Handles --KEY without `=`. A yes/no key needs no value: --histograms means yes, and --no-certify means no. */
 static void imply_value(const struct command_line *line, struct cli_flag *flag) {
-    const struct option *option = unknown_flag_option(flag->name);
+    const struct option *option = option_meant(flag->name);
     bool is_negated = strncmp(flag->name, "no-", strlen("no-")) == 0 && strchr(flag->name, '.') == NULL;
     if (is_negated && is_yes_or_no(flag->name + strlen("no-"))) {
         flag->name += strlen("no-");
@@ -130,8 +160,8 @@ static void imply_value(const struct command_line *line, struct cli_flag *flag) 
     } else if (is_yes_or_no(flag->name)) {
         bool is_given = has_value(line) && sweep_list_fits(option, *line->next);
         flag->value = is_given ? NULL : "yes";
-    } else if (!has_value(line) && option != NULL) {
-        cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, flag->name);
+    } else if (!has_value(line) && option != NULL && unknown_flag_hint(line->argp, flag->typed) == NULL) {
+        cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, option->name);
     } else if (!has_value(line)) {
         unknown_flag_refuse(line->argp, line->command, flag->typed);
     }
@@ -154,10 +184,27 @@ static void take_as_key(const struct command_line *line, struct cli_flag *flag) 
     }
 }
 
+/* In ccsim run, --y abbreviates --yes. A metric behind it would be read as a config. */
+static void refuse_y_of_plot(const struct command_line *line, const char *word) {
+    if (line->argp != &cli_run_parser || strcmp(word, "--y") != 0 || !has_value(line)) {
+        return;
+    }
+
+    const char *next = *line->next;
+    struct metric_name metric;
+    struct text ignored = {0};
+    bool is_config = access(next, F_OK) == 0 || shipped_has_experiment(next);
+    if (!is_config && metric_name_parse(next, &metric, &ignored)) {
+        cli_bad_usage(line->command, "--y is a flag of ccsim plot. After the run, use: ccsim plot DIR --y %s", next);
+    }
+    text_free(&ignored);
+}
+
 static void read_long(struct command_line *line, const char *word) {
     const char *equals = strchr(word, '=');
     struct cli_flag flag = {.typed = word, .name = name_of(word), .value = equals != NULL ? equals + 1 : NULL};
-    flag.option = cli_flag_named(line->argp, abbreviation_expand(line->command, flag.name));
+    flag.option = flag_meant(line->argp, line->command, flag.name);
+    refuse_y_of_plot(line, word);
     if (flag.option == NULL) {
         take_as_key(line, &flag);
     }
@@ -173,6 +220,10 @@ static void read_long(struct command_line *line, const char *word) {
 }
 
 static void read_short(struct command_line *line, char *word) {
+    if (strcmp(word, "-w") == 0 && cli_flag_of_key(line->argp, CLI_KEY) != NULL) {
+        read_long(line, "--workload");
+        return;
+    }
     if (short_key_alias(word + 1) != NULL && cli_flag_of_key(line->argp, CLI_KEY) != NULL) {
         cli_bad_usage(line->command, "%s needs two dashes: -%s", word, word);
     }

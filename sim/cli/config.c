@@ -189,7 +189,9 @@ static _Noreturn void refuse_without_config(const struct cli_config *config) {
     /* An unknown flag may have taken the config as its value. */
     for (size_t i = 0; i < config->flags.count; i++) {
         const struct experiment_flag *flag = &config->flags.items[i];
-        if (flag->is_key && flag->meaning == NULL && unknown_flag_option(flag->name) == NULL) {
+        bool is_known =
+            flag->meaning != NULL || unknown_flag_option(flag->name) != NULL || short_key_synonym(flag->name) != NULL;
+        if (flag->is_key && !is_known) {
             cli_bad_usage(config->command, "there is no flag or key `%s'%s", flag->name,
                           flag->hint != NULL ? flag->hint : "");
         }
@@ -228,6 +230,12 @@ static void use_preset(struct cli_config *config, const char *workloads) {
     } else {
         preset = preset_simulated(config->command, workloads);
         config->workload = workloads;
+    }
+    if (strchr(workloads, ',') != NULL) {
+        fprintf(
+            stderr,
+            "ccsim: note: these workloads share the settings of %s. A workload that runs alone may have other settings\n",
+            preset.config);
     }
 
     const char *path = shipped_resolve(config->command, SHIPPED_EXPERIMENT, preset.config);

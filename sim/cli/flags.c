@@ -77,6 +77,11 @@ static const struct flag {
 };
 
 static void refuse_commas(const char *command, const char *flag, const char *text) {
+    bool is_seed_list = strcmp(flag, "seed") == 0 && (strchr(text, ',') != NULL || strstr(text, "..") != NULL);
+    if (is_seed_list && strcmp(command, "ccsim run") == 0) {
+        cli_bad_usage(command, "--seed takes one number. For five runs with different random numbers, write --runs 5");
+    }
+
     struct text error = {0};
     char *pointed = spelling_with_points(text);
     if (!spelling_has_digit_groups(text, &error) && pointed != NULL) {

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/cli/unknown_word.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/text.h"
@@ -44,10 +45,18 @@ static _Noreturn void unknown_command(const char *word) {
     }
     char suggestion[128];
     text_suggestion(suggestion, sizeof suggestion, word, names, cli_command_count);
-    if (suggestion[0] == '\0') {
-        cli_bad_usage("ccsim", "there is no command `%s'. These are typical commands:\n%s", word, CLI_EXAMPLES);
+
+    const char *hint = unknown_word_as_command(word);
+    if (hint == NULL && suggestion[0] != '\0') {
+        hint = suggestion;
     }
-    cli_bad_usage("ccsim", "there is no command `%s'%s", word, suggestion);
+    if (hint == NULL) {
+        hint = unknown_word_in_manual(word);
+    }
+    if (hint == NULL) {
+        hint = ". These are typical commands:\n" CLI_EXAMPLES;
+    }
+    cli_bad_usage("ccsim", "there is no command `%s'%s", word, hint);
 }
 
 /* Flushes standard output and returns the exit code: `end`, or LAB_INCOMPLETE if output was lost. A closed pipe is

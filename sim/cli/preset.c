@@ -5,6 +5,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/manual/manual.h"
 #include "sim/cli/shipped.h"
+#include "sim/cli/unknown_word.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 
 const char *preset_workload(const char *word) {
@@ -35,6 +36,11 @@ static _Noreturn void refuse_unknown(const char *command, const char *word) {
         cli_bad_usage(command, "--workload: `%s' is a file or an experiment. Use: %s %s", word, command, word);
     }
 
+    const char *hint = unknown_word_as_workload(word);
+    if (hint != NULL) {
+        cli_bad_usage(command, "there is no workload `%s'%s", word, hint);
+    }
+
     struct catalog_names names = {0};
     catalog_add_workloads(&names);
     const char *nearest = text_nearest(word, names.items, names.count);
@@ -43,7 +49,9 @@ static _Noreturn void refuse_unknown(const char *command, const char *word) {
     }
     struct text list = {0};
     add_names(&names, &list);
-    cli_bad_usage(command, "there is no workload `%s'. The workloads are %s", word, list.bytes);
+    hint = unknown_word_in_manual(word);
+    cli_bad_usage(command, "there is no workload `%s'. The workloads are %s%s", word, list.bytes,
+                  hint != NULL ? hint : "");
 }
 
 const char *preset_spell(const char *command, const char *list) {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cli/cli.h"
+#include "sim/experiments/config/short_key.h"
 
 static unsigned format_bit(const char *command, const char *name) {
     for (unsigned i = 0; i < PICTURE_FORMATS; i++) {
@@ -11,6 +12,19 @@ static unsigned format_bit(const char *command, const char *name) {
             return 1U << i;
         }
     }
+    static const struct short_key_words tables[] = {{{"csv"}, "--table csv"},
+                                                    {{"json"}, "--json"},
+                                                    {{"md", "markdown"}, "--table md"},
+                                                    {{"latex", "tex"}, "--table latex"},
+                                                    {{NULL}, NULL}};
+    const char *flag = short_key_look_up(tables, name);
+    if (flag != NULL) {
+        cli_bad_usage(
+            command,
+            "--format: `%s' is not one of svg, png, pdf. For the numbers, give %s to ccsim run or ccsim report", name,
+            flag);
+    }
+
     char suggestion[64];
     cli_bad_usage(command, "--format: `%s' is not one of svg, png, pdf%s", name,
                   text_suggestion(suggestion, sizeof suggestion, name, picture_formats, PICTURE_FORMATS));

@@ -65,9 +65,14 @@ void table_flags_take(const char *command, int key, char *text, struct export_re
     }
 }
 
-void table_flags_check(const char *command, const struct export_request *request) {
-    if (request->metric_count > 0 &&
-        (request->format == EXPORT_NONE || request->format == EXPORT_TEXT || request->format == EXPORT_JSON)) {
+void table_flags_check(const char *command, struct export_request *request) {
+    if (request->metric_count == 0) {
+        return;
+    }
+    if (request->format == EXPORT_NONE) {
+        request->format = EXPORT_MARKDOWN;
+    }
+    if (request->format == EXPORT_TEXT || request->format == EXPORT_JSON) {
         cli_bad_usage(command, "--metrics needs --table md, latex or csv");
     }
 }

@@ -12,13 +12,13 @@ enum { TABLE_KEY_FORMAT = 3072, TABLE_KEY_METRICS, TABLE_KEY_JSON };
     {"table", TABLE_KEY_FORMAT, "md|latex|csv|text", 0, \
      "print only the table: md, latex or csv for a paper, or text for the terminal", 0}, \
     {"metrics", TABLE_KEY_METRICS, "NAME,...", 0, \
-     "the metrics of --table (default: those of the figures, as many as fit)", 0}, \
+     "print a table of these metrics (default: those of the figures, as many as fit)", 0}, \
     {"json", TABLE_KEY_JSON, NULL, 0, "print only the results, with all metrics, as one JSON object", 0}
 /* clang-format on */
 
 /* Handles one of the three keys. An invalid value is a usage error. */
 void table_flags_take(const char *command, int key, char *text, struct export_request *request);
-/* Call after parsing. --metrics without a suitable --table is a usage error. */
-void table_flags_check(const char *command, const struct export_request *request);
+/* Call after parsing. --metrics alone chooses Markdown. With text or JSON, it is a usage error. */
+void table_flags_check(const char *command, struct export_request *request);
 
 #endif

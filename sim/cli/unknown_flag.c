@@ -3,45 +3,74 @@
 #include <string.h>
 
 #include "sim/cli/manual/manual.h"
+#include "sim/cli/unknown_word.h"
 #include "sim/experiments/config/short_key.h"
 
-enum { SPELLINGS_MOST = 8, PREFIX_LEAST = 3 };
+enum { PREFIX_LEAST = 3 };
 
 /* Flags of pgbench, sysbench, hyperfine and similar programs, for the commands that read configs. */
-static const struct {
-    const char *flags[SPELLINGS_MOST];
-    const char *advice;
-} foreign_flags[] = {
-    {{"-t", "-n", "--transactions", "--txns", "--events"},
+static const struct short_key_words foreign_flags[] = {
+    {{"-t", "-d", "-n", "--transactions", "--txns", "--events"},
      "A run lasts for a simulated time, such as -T 10 for ten seconds. -c 8 gives eight clients"},
-    {{"-d", "--seconds", "--max-time"}, "For a run of ten simulated seconds, write -T 10"},
-    {{"-s", "--scale", "--table-size", "--records"}, "Most workloads take their size from --rows N"},
-    {{"-w", "-W", "-b", "--builtin", "--benchmark", "--warmup-time"},
-     "--workload NAME chooses the workload, and --warmup TIME the warm-up"},
-    {{"-r", "--min-runs", "--max-runs", "--repeat", "--reps", "--iterations"},
+    {{"-s", "--scale", "--scale-factor", "--tables"},
+     "Most workloads take their size from --rows N, and tpcc from --warehouses N"},
+    {{"-w", "-W", "-b", "--builtin", "--benchmark"},
+     "--workload NAME chooses the workload. The nearest to pgbench's scripts is --workload bank"},
+    {{"-S", "--select-only", "--read-only", "--reads", "--writes", "--write-ratio", "--read-ratio", "--read-pct",
+      "--write-pct", "--mix"},
+     "For 90% reads, write --workload ycsb --read-fraction 90%"},
+    {{"--ops", "--txn-size", "--txn-length", "--ops-per-txn"},
+     "The size of a transaction is --accesses N in hot_row, and --requests N in ycsb"},
+    {{"-r", "--min-runs", "--max-runs", "--iterations"},
      "--runs N sets the number of replications, and -R N the arrivals per second"},
-    {{"--users", "--concurrency", "--num-threads", "--sessions"}, "For eight clients, write -c 8"},
-    {{"--tps", "--qps", "--load"}, "For 100 arrivals per second, write --rate 100"},
-    {{"--cores", "--processors"}, "For four simulated CPUs, write --cpus 4"},
-    {{"--pool-size", "--max-connections"}, "For a pool of eight connections, write --pool 8"},
-    {{"--skew", "--zipf", "--rand-type", "--contention"},
+    {{"--qps", "--load", "--open", "--open-loop"}, "For 100 arrivals per second, write --rate 100"},
+    {{"--spike", "--ramp", "--surge"}, "For a load that changes, write --rate '50/s 20s, 150/s 5s, 50/s' --series 1s"},
+    {{"--rand-type", "--contention", "--distribution", "--hotspot"},
      "Most workloads take their skew from --theta, such as --theta 0.8"},
-    {{"--cc", "--protocol", "--db", "--db-driver", "--database"},
-     "Choose algorithms or databases with -a 2pl,postgres"},
-    {{"--isolation-level"}, "For an isolation level, write -a postgres --level serializable"},
+    {{"--protocol", "--db", "--db-driver", "--database"}, "Choose algorithms or databases with -a 2pl,postgres"},
     {{"-D", "--define"}, "To set a variable of the SQL, write --NAME VALUE"},
-    {{"-P", "-L", "--parameter-scan", "--parameter-list", "--sweep", "--vary"},
-     "To vary a key, list its values: --cpus 1,2,4"},
-    {{"--progress", "--report-interval"}, "--series 1s writes the metrics of each second to series.csv"},
-    {{"--latency-limit", "--latency", "--percentile"},
-     "To find the load for a response time, use ccsim plan --p99 100ms"},
-    {{"--max-tries", "--retries"}, "To limit the attempts of a transaction, write --max-attempts N"},
+    {{"--parameter-scan", "--parameter-list", "--sweep", "--vary"}, "To vary a key, list its values: --cpus 1,2,4"},
+    {{"-P", "--progress", "--timeseries", "--time-series", "--timeline"},
+     "--series 1s writes the metrics of each second to series.csv"},
+    {{"-L", "--latency-limit", "--sla"}, "To find the load for a latency limit, use ccsim plan --p99 100ms"},
+    {{"--latency", "--network-latency", "--percentile", "--percentiles"},
+     "--round-trip 1ms sets the network time. ccsim run --metrics p50,p95,p99 prints response times"},
+    {{"--retries", "--max-retries", "--retry", "--no-retry"},
+     "--max-attempts counts the first attempt too. For 3 retries, write --max-attempts 4"},
+    {{"--ci", "--confidence"}, "Intervals have 95% confidence. --runs N or --precision 2% makes them narrower"},
+    {{"--timeout"}, "--lock-timeout 1s limits the wait for a lock, and -T 10 sets the length of the run"},
+    {{"-M", "-v", "--verbose"}, "Leave it out. --dry-run shows all settings"},
+    {{"--logx", "--logy", "--log-x", "--log-y", "--log-scale", "--xlabel", "--ylabel"},
+     "After the run, ccsim plot DIR --set figure.overview.log=xy changes a figure. See `ccsim help figure'"},
+    {{"--nodes", "--shards", "--partitions", "--regions", "--sites"}, "For three sites, write --sites.count 3"},
     {{"--export-csv", "--export-json", "--export-markdown", "--markdown"},
      "ccsim run has --csv FILE, --json and --table md"},
     {{"--plot", "--graph", "--png", "--svg", "--pdf"},
      "ccsim run draws its figures by default. -f png chooses the format"},
     {{"-U", "-p", "--host", "--port", "--user", "--url"}, "For a real server, write --on postgres or --on URL"},
-    {{"--config", "--experiment", "--sql", "--script"}, "Name a config or a file of SQL without a flag"},
+    {{"--config", "--experiment", "--sql", "--script"},
+     "Name a config or a file of SQL without a flag: ccsim run shop.sql. `ccsim copy sql_bank' gives an example"},
+    {{NULL}, NULL},
+};
+
+static const struct short_key_words plot_flags[] = {
+    {{"-a", "-c", "--clients"}, "To choose what is drawn, write --only 2pl,occ or --only clients=8"},
+    {{"--title"}, "Write --set figure.NAME.title=TEXT, where NAME is a figure such as overview"},
+    {{"--xlabel", "--ylabel", "--x-label", "--y-label"},
+     "Write --set figure.NAME.x_label=TEXT or y_label, where NAME is a figure such as overview"},
+    {{"--log", "--logx", "--logy", "--log-x", "--log-y", "--logscale", "--log-scale"},
+     "Write --set figure.NAME.log=x, y or xy, where NAME is a figure such as overview"},
+    {{"--png", "--pdf", "--svg"}, "Choose the format with -f png, -f pdf or -f svg"},
+    {{"--dark", "--theme", "--style", "--font-size", "--width", "--height", "--slides"},
+     "Figures have one style. --size chooses their size, and `ccsim help figure' lists their keys"},
+    {{"--workload"}, "Name the results without a flag: ccsim plot results/workload_bank"},
+    {{NULL}, NULL},
+};
+
+static const struct short_key_words plan_flags[] = {
+    {{"-f", "--csv", "--format", "--size", "--table", "--html", "--plot", "--png", "--pdf"},
+     "-o DIR writes plan.csv, plan.svg and plan.html, and --json prints the result"},
+    {{NULL}, NULL},
 };
 
 struct option_search {
@@ -67,15 +96,44 @@ const struct option *unknown_flag_option(const char *key) {
     return search.found;
 }
 
-static const char *foreign_advice(const char *flag) {
-    for (size_t i = 0; i < sizeof foreign_flags / sizeof foreign_flags[0]; i++) {
-        for (const char *const *spelling = foreign_flags[i].flags; *spelling != NULL; spelling++) {
-            if (strcmp(*spelling, flag) == 0) {
-                return foreign_flags[i].advice;
-            }
+static const char *foreign_advice(const struct argp *argp, const char *flag) {
+    if (argp == &cli_plot_parser) {
+        return short_key_look_up(plot_flags, flag);
+    }
+    if (argp == &cli_plan_parser && short_key_look_up(plan_flags, flag) != NULL) {
+        return short_key_look_up(plan_flags, flag);
+    }
+    if (cli_flag_of_key(argp, CLI_KEY) == NULL) {
+        return NULL;
+    }
+    return short_key_look_up(foreign_flags, flag);
+}
+
+struct choice_search {
+    const char *word;
+    const char *hint;
+};
+
+static void visit_choices(const struct manual_option *entry, void *user) {
+    struct choice_search *search = user;
+    for (const char *const *choice = entry->option->choices; choice != NULL && *choice != NULL; choice++) {
+        if (search->hint == NULL && manual_same_name(search->word, *choice)) {
+            search->hint = cli_keep("; did you mean --%s %s?", entry->option->name, *choice);
         }
     }
-    return NULL;
+}
+
+/* Returns a hint if the word is a value of a key, or has an entry in the manual. Otherwise returns NULL. */
+static const char *value_hint(const char *word) {
+    if (cc_find(word) != NULL) {
+        return cli_keep("; did you mean -a %s?", word);
+    }
+    struct choice_search search = {.word = word};
+    manual_each_option(visit_choices, &search);
+    if (search.hint != NULL) {
+        return search.hint;
+    }
+    return unknown_word_in_manual(word);
 }
 
 /* Returns a flag that begins with the name, or else the most similar flag, or NULL. */
@@ -111,8 +169,8 @@ static const char *owner_of(const char *name) {
 
 const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     bool takes_keys = cli_flag_of_key(argp, CLI_KEY) != NULL;
-    if (takes_keys && foreign_advice(flag) != NULL) {
-        return cli_keep(". %s", foreign_advice(flag));
+    if (foreign_advice(argp, flag) != NULL) {
+        return cli_keep(". %s", foreign_advice(argp, flag));
     }
     if (flag[1] != '-') {
         return NULL;
@@ -120,7 +178,10 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
 
     const char *name = flag + 2;
     bool is_key = strlen(name) > 1 && unknown_flag_option(name) != NULL; /* --x and --y are flags of plot */
-    if (takes_keys && is_key) {
+    if (is_key && argp == &cli_plot_parser) {
+        return cli_keep(". To draw some values of an axis, write --only %s=VALUE", name);
+    }
+    if (takes_keys && (is_key || short_key_synonym(name) != NULL)) {
         return NULL; /* the experiment says which workload or algorithm has the key */
     }
     const char *nearest = nearest_flag(argp, name);
@@ -130,6 +191,9 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
     if (owner_of(name) != NULL) {
         return cli_keep(". It is a flag of ccsim %s", owner_of(name));
     }
+    if (takes_keys) {
+        return value_hint(name);
+    }
     if (is_key && cli_flag_named(argp, "algorithm") != NULL) {
         return cli_keep(". For an option of an algorithm, write --set %s=VALUE", name);
     }
@@ -138,5 +202,8 @@ const char *unknown_flag_hint(const struct argp *argp, const char *flag) {
 
 _Noreturn void unknown_flag_refuse(const struct argp *argp, const char *command, const char *flag) {
     const char *hint = unknown_flag_hint(argp, flag);
+    if (hint == NULL && cli_flag_of_key(argp, CLI_KEY) != NULL) {
+        hint = ". `ccsim list options' shows the keys, which are flags too";
+    }
     cli_bad_usage(command, "there is no option `%s'%s", flag, hint != NULL ? hint : "");
 }

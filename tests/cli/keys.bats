@@ -94,6 +94,39 @@ write_sql() {
     refused 'did you mean system.terminals?' run bank more.ini
 }
 
+@test "a synonym works, but hides no key or variable" {
+    same bank '--cores 2 --seconds 3 --keys 50 --tps 5' system.cpus=2 experiment.duration=3s workload.rows=50 system.arrival_rate=5/s
+    same '-w bank' '--algo pg,wait_die --fsync off' algorithm=postgres,wait-die cost.log_force=0
+    same '--workload phantom' '--keys 7' workload.keys=7
+    write_sql
+    sed -i s/step/users/ add.sql
+    same add.sql '--users 5 -R 9' variables.users=5 system.arrival_rate=9/s
+    refused 'cost.round_trip or sites.round_trip' run placement --rtt 1ms
+    "$ccsim" run hot_row_minimal "${quick[@]}" --no-plot -c 2 --cores 1,2,4 --metrics p99 | grep '^|'
+    "$ccsim" plot hot_row_minimal --x cores --only cores=1,2 --metric p99
+}
+
+@test "short values work, or the message shows the full form" {
+    same bank '-c 4..32 --cpus 1,inf --pool 1-3' 'system.terminals=4..32*2' system.cpus=1,unlimited system.mpl=1..3+1
+    same bank '--theta 0:0.6:0.3' workload.theta=0..0.6+0.3
+    same bank '--theta 0:0.3:0.6' workload.theta=0..0.6+0.3
+    refused "'1..100*2'" run bank -c 1-100
+    refused 'write 5ms' run bank --think 5
+    refused "'0,backoff(1ms,2,1s)'" run bank --backoff none,exponential
+    refused '--runs 5' run bank --seed 1,2
+}
+
+@test "an unknown word leads to the key, workload or command" {
+    refused 'did you mean rows?' run bank --accounts 5
+    refused '--claim skip_locked' run job_queue --skip-locked
+    refused 'add -a 2pl' run --workload job_queue --claim for_update,skip_locked
+    refused 'ccsim list options' run bank --xyzzy 1
+    refused '--workload doctors' run --workload write-skew
+    refused 'ccsim help' explain occ
+    refused 'ccsim plot DIR --y p99' run bank --y p99
+    refused '--only' plot bank -c 8
+}
+
 @test "the value of an unknown flag is not printed" {
     for flag in --password=secret -psecret '--url secret'; do
         run -2 "$ccsim" run bank $flag
@@ -102,7 +135,7 @@ write_sql() {
 }
 
 @test "new flags match only in full, and a hidden key gets a note" {
-    refused 'did you mean --algorithm?' run bank --algo occ
+    refused 'did you mean --algorithm?' run bank --algor occ
     refused '--calibrate needs --on' run bank --c 8
     refused 'is not a value of the axis' plan bank --p99 1s --o algorithm=silo
     "$ccsim" run --workload job_queue --d --jobs 8 2>&1 | grep -e '--set workload.jobs=8'

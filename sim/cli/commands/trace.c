@@ -192,7 +192,7 @@ static int too_many(const struct experiment *experiment) {
 
 static bool is_chosen(const struct cli_config *config, const char *key) {
     for (size_t i = 0; i < config->onlys.count; i++) {
-        if (short_key_names(config->onlys.items[i], key)) {
+        if (short_key_describes(config->onlys.items[i], key)) {
             return true;
         }
     }

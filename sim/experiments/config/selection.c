@@ -28,7 +28,7 @@ static bool names_column(const struct cells *data, const char *key, const char *
             return short_key_is_name(key, name);
         }
     }
-    return short_key_names(key, name);
+    return short_key_describes(key, name);
 }
 
 /* Returns the number of axes that have the value. `key` restricts the search unless it is NULL. */

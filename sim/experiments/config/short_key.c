@@ -14,6 +14,10 @@ const struct short_key_alias short_key_aliases[] = {
     {"algorithm", "algorithm"},
     {"algorithms", "algorithm"},
     {"engine", "algorithm"},
+    {"algo", "algorithm"},
+    {"algos", "algorithm"},
+    {"cc", "algorithm"},
+    {"dbms", "algorithm"},
     {"duration", "experiment.duration"},
     {"time", "experiment.duration"},
     {"rate", "system.arrival_rate"},
@@ -23,9 +27,39 @@ const struct short_key_alias short_key_aliases[] = {
     {"runs", "experiment.replications"},
     {"level", "level"},
     {"isolation", "level"},
+    {"isolation_level", "level"},
     {"workload", "workload.name"},
+    {"workloads", "workload.name"},
 };
 const size_t short_key_alias_count = sizeof short_key_aliases / sizeof short_key_aliases[0];
+
+static const struct short_key_words synonyms[] = {
+    {{"users", "concurrency", "sessions", "num_threads", "num_clients", "vus"}, "clients"},
+    {{"cores", "cpu", "processors", "vcpus", "num_cpus", "num_cores"}, "cpus"},
+    {{"pool_size", "poolsize", "max_connections", "conns"}, "pool"},
+    {{"tps", "arrivals", "target_rate", "offered_load"}, "rate"},
+    {{"seconds", "secs", "max_time", "runtime", "run_time"}, "duration"},
+    {{"warm_up", "warmup_time"}, "warmup"},
+    {{"seeds", "reps", "repeat", "repeats", "repetitions", "trials"}, "replications"},
+    {{"random_seed", "rand_seed"}, "seed"},
+    {{"report_interval", "progress", "timeseries", "time_series"}, "series"},
+    {{"baseline"}, "compare"},
+    {{"think", "thinktime"}, "think_time"},
+    {{"rtt", "roundtrip", "network_rtt"}, "round_trip"},
+    {{"fsync", "fsync_time", "fsync_latency", "flush_time", "log_flush"}, "log_force"},
+    {{"group_commit"}, "log_group"},
+    {{"histogram"}, "histograms"},
+    {{"backoff", "retry_delay", "restart_delay", "retry_backoff"}, "delay"},
+    {{"max_tries", "attempts", "tries"}, "max_attempts"},
+    {{"skew", "zipf", "zipfian", "zipf_theta", "rand_zipfian_exp"}, "theta"},
+    {{"records", "recordcount", "table_size", "keys", "num_keys", "num_rows", "items", "db_size"}, "rows"},
+    {{"read_ratio", "read_share", "readproportion"}, "read_fraction"},
+    {{"write_ratio", "write_share"}, "write_fraction"},
+    {{"hot_keys"}, "hot_rows"},
+    {{"ops_per_txn"}, "requests"},
+    {{"job_time"}, "work_time"},
+    {{NULL}, NULL},
+};
 
 static int folded(char letter) { return letter == '-' ? '_' : tolower((unsigned char)letter); }
 
@@ -36,6 +70,20 @@ static bool is_same(const char *word, const char *name) {
     }
     return *word == '\0' && *name == '\0';
 }
+
+const char *short_key_look_up(const struct short_key_words *table, const char *word) {
+    bool is_letter = word[0] == '-' && strlen(word) == 2;
+    for (const struct short_key_words *row = table; row->text != NULL; row++) {
+        for (size_t i = 0; i < SHORT_KEY_WORDS_MOST && row->words[i] != NULL; i++) {
+            if (strcmp(word, row->words[i]) == 0 || (!is_letter && is_same(word, row->words[i]))) {
+                return row->text;
+            }
+        }
+    }
+    return NULL;
+}
+
+const char *short_key_synonym(const char *word) { return short_key_look_up(synonyms, word); }
 
 const char *short_key_alias(const char *word) {
     for (size_t i = 0; i < short_key_alias_count; i++) {
@@ -120,4 +168,12 @@ bool short_key_names(const char *argument, const char *key) {
     text_free(&fixed);
     mem_free(copy);
     return names;
+}
+
+bool short_key_describes(const char *argument, const char *key) {
+    char *word = mem_string(argument);
+    word[strcspn(word, "=")] = '\0';
+    const char *synonym = short_key_synonym(text_trim(word));
+    mem_free(word);
+    return short_key_names(argument, key) || (synonym != NULL && short_key_names(synonym, key));
 }

@@ -15,6 +15,19 @@ struct short_key_alias {
 extern const struct short_key_alias short_key_aliases[];
 extern const size_t short_key_alias_count;
 
+/* A row of a table that maps several words to one text. An empty row ends the table. */
+enum { SHORT_KEY_WORDS_MOST = 12 };
+struct short_key_words {
+    const char *words[SHORT_KEY_WORDS_MOST];
+    const char *text;
+};
+/* Returns the text of the first row that has the word, or NULL. Letter case matters only in a flag such as -T. */
+const char *short_key_look_up(const struct short_key_words *table, const char *word);
+
+/* Returns the short key for an everyday word, such as `cpus` for `cores`, or NULL. A synonym applies only if the
+ * experiment has no key or variable of that name. */
+const char *short_key_synonym(const char *word);
+
 /* Returns the key of an alias, or NULL. */
 const char *short_key_alias(const char *word);
 /* Returns the key's first alias, or else the part behind its section. */
@@ -32,5 +45,7 @@ bool short_key_is_name(const char *word, const char *key);
 
 /* Whether an argument, which is WORD or WORD=VALUE, can mean the full key. `key` may be NULL. */
 bool short_key_names(const char *argument, const char *key);
+/* Like short_key_names, but also accepts a synonym. */
+bool short_key_describes(const char *argument, const char *key);
 
 #endif

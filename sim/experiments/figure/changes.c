@@ -74,7 +74,8 @@ bool changes_affect_runs(const struct changes *changes) {
 }
 
 static bool is_plotted(const struct figure *figure, const char *set) {
-    return short_key_names(set, figure->group) || short_key_names(set, figure->x) || short_key_names(set, figure->y);
+    return short_key_describes(set, figure->group) || short_key_describes(set, figure->x) ||
+           short_key_describes(set, figure->y);
 }
 
 void changes_add_line(const struct changes *changes, const struct figure *figure, struct text *out) {

@@ -54,7 +54,7 @@ const struct axis *sweep_find_axis(const struct experiment *sweep, const char *k
     }
 
     /* `round_trip` means cost.round_trip. If that is no axis, it may still mean sites.round_trip. */
-    const struct axis *axis = only_axis(sweep, key, short_key_names);
+    const struct axis *axis = only_axis(sweep, key, short_key_describes);
     return axis != NULL ? axis : only_axis(sweep, key, short_key_is_name);
 }
 

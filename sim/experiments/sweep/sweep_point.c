@@ -87,10 +87,18 @@ bool sweep_varies(const struct experiment *sweep, const struct candidate *candid
 
 static void refuse_override(struct experiment *sweep, const struct axis *axis, const char *section) {
     const struct setting *setting = axis_setting(sweep, section, axis);
-    if (setting != NULL) {
-        mistakes_add(&sweep->mistakes, setting->place, "[%s] cannot set `%s`: it is an axis of the sweep", section,
-                     axis->key);
+    if (setting == NULL) {
+        return;
     }
+
+    const char *name;
+    struct text advice = {0};
+    if (catalog_area(section, &name) == AREA_VARIANT && sweep_algorithm(sweep, name) != NULL) {
+        text_add(&advice, ". Choose algorithms other than %s: add -a %s", name, sweep_algorithm(sweep, name)->name);
+    }
+    mistakes_add(&sweep->mistakes, setting->place, "[%s] cannot set `%s`: it is an axis of the sweep%s", section,
+                 axis->key, text_string(&advice));
+    text_free(&advice);
 }
 
 static bool is_first_of_section(const struct experiment *sweep, const struct candidate *candidate) {

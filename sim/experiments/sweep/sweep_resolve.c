@@ -1,15 +1,18 @@
 /* sweep_resolve.c - finds the full keys that a word without a section means in one experiment.
  *
  * The first of these that has the word decides: the fixed words of short_key.h, the workload with its sections and
- * variables, the chosen algorithms, and [sites]. An option of several algorithms means all of them. */
+ * variables, the chosen algorithms, [sites], and the synonyms. An option of several algorithms means all of them. */
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
 #include "sim/core/base/text/spelling.h"
+#include "sim/experiments/config/label.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
+
+enum { LABEL_PART_LEAST = 4 };
 
 static void add_once(struct catalog_names *names, const char *name) {
     for (size_t i = 0; i < names->count; i++) {
@@ -192,7 +195,8 @@ static void add_list(const struct catalog_names *names, const char *last, struct
 /* Adds the section that has the word, or else a similar word. */
 static void add_hint(const struct experiment *sweep, const char *word, struct text *out) {
     size_t length = out->length;
-    catalog_owner(word, out);
+    const char *synonym = short_key_synonym(word);
+    catalog_owner(synonym != NULL ? synonym : word, out);
     if (out->length > length) {
         return;
     }
@@ -202,8 +206,22 @@ static void add_hint(const struct experiment *sweep, const char *word, struct te
     const char *nearest = text_nearest(word, words.items, words.count);
     if (nearest != NULL) {
         text_add(out, "; did you mean %s?", nearest);
+    } else {
+        text_add(out, ". `ccsim list options` shows all keys");
     }
     catalog_names_free(&words);
+}
+
+/* Returns the workload's option that figures label with this word, such as `rows` for `accounts`, or NULL. */
+static const char *option_labelled(const struct workload_ops *workload, const char *word) {
+    const struct option_table *options = catalog_options(AREA_WORKLOAD, NULL, workload);
+    for (size_t i = 0; options != NULL && i < options->count; i++) {
+        const char *label = label_words(workload->name, options->options[i].name);
+        if (label != NULL && strlen(word) >= LABEL_PART_LEAST && strstr(label, word) != NULL) {
+            return options->options[i].name;
+        }
+    }
+    return NULL;
 }
 
 static void refuse_unknown(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
@@ -213,7 +231,10 @@ static void refuse_unknown(const struct experiment *sweep, const char *word, con
     } else {
         text_add(error, "unknown key `%s`", word);
     }
-    if (flag != NULL && flag->hint != NULL) {
+    const char *labelled = option_labelled(sweep->workload, word);
+    if (labelled != NULL) {
+        text_add(error, "; did you mean %s?", labelled);
+    } else if (flag != NULL && flag->hint != NULL) {
         text_add(error, "%s", flag->hint);
     } else {
         add_hint(sweep, word, error);
@@ -229,8 +250,9 @@ static void refuse_unknown(const struct experiment *sweep, const char *word, con
     catalog_names_free(&words);
 }
 
-bool sweep_resolve(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
-                   struct catalog_names *keys, struct text *error) {
+/* Adds the keys that have this name, if any. Returns false if the word is ambiguous. */
+static bool find_keys(const struct experiment *sweep, const char *word, struct catalog_names *keys,
+                      struct text *error) {
     struct text fixed = {0};
     if (strchr(word, '.') != NULL) {
         add_once(keys, word);
@@ -254,6 +276,35 @@ bool sweep_resolve(const struct experiment *sweep, const char *word, const struc
     }
     if (keys->count == 0) {
         add_matches(sweep, add_site_keys, word, keys);
+    }
+    return true;
+}
+
+/* With several sites, these synonyms have two meanings. */
+static const struct short_key_words site_meanings[] = {
+    {{"rtt", "roundtrip", "network_rtt"}, "cost.round_trip or sites.round_trip"},
+    {{"skew"}, "workload.theta or sites.clock_offset"},
+    {{NULL}, NULL},
+};
+
+static bool find_synonym(const struct experiment *sweep, const char *word, struct catalog_names *keys,
+                         struct text *error) {
+    const char *meanings = short_key_look_up(site_meanings, word);
+    if (meanings != NULL && has_sites(sweep)) {
+        text_add(error, "with sites, `%s` is ambiguous. Write %s", word, meanings);
+        return false;
+    }
+    const char *synonym = short_key_synonym(word);
+    return synonym == NULL || find_keys(sweep, synonym, keys, error);
+}
+
+bool sweep_resolve(const struct experiment *sweep, const char *word, const struct experiment_flag *flag,
+                   struct catalog_names *keys, struct text *error) {
+    if (!find_keys(sweep, word, keys, error)) {
+        return false;
+    }
+    if (keys->count == 0 && !find_synonym(sweep, word, keys, error)) {
+        return false;
     }
     if (keys->count == 0) {
         refuse_unknown(sweep, word, flag, error);

@@ -8,6 +8,7 @@
 #include "sim/core/base/text/spelling.h"
 #include "sim/core/exec/spec/spec.h"
 #include "sim/experiments/config/short_key.h"
+#include "sim/experiments/config/short_value.h"
 #include "sim/experiments/sweep/sweep.h"
 
 /* Splits a full key into the section and the key that a config file would use. The results are not copies. They stay
@@ -108,6 +109,28 @@ static void set_keys(struct experiment *sweep, const struct catalog_names *keys,
     text_free(&zip);
 }
 
+/* Like set_keys, for a value that may have a short form. */
+static void set_short_value(struct experiment *sweep, const struct catalog_names *keys, const char *value,
+                            struct place place) {
+    struct target target;
+    struct text ignored = {0};
+    bool is_known = sweep_key(sweep, keys->items[0], &target, &ignored);
+    text_free(&ignored);
+
+    struct text message = {0};
+    char *expanded = short_value_expand(keys->items[0], is_known ? target.option : NULL, value, &message);
+    if (expanded == NULL) {
+        mistakes_add(&sweep->mistakes, place, "%s", message.bytes);
+    } else {
+        set_keys(sweep, keys, expanded, place);
+        if (message.length > 0) {
+            mistakes_add(&sweep->notes, place, "note: %s", message.bytes);
+        }
+    }
+    mem_free(expanded);
+    text_free(&message);
+}
+
 static bool has_levels(const struct cc_ops *ops, const char *levels, struct text *error) {
     char *copy = mem_string(levels);
     bool has_all = true;
@@ -184,6 +207,30 @@ static void set_all_algorithms(struct experiment *sweep, struct place place) {
     text_free(&left_out);
 }
 
+static const struct short_key_words algorithm_spellings[] = {
+    {{"wait_die", "waitdie"}, "wait-die"}, {{"wound_wait", "woundwait"}, "wound-wait"},
+    {{"no_wait", "nowait"}, "no-wait"},    {{"s2pl", "ss2pl", "strict_2pl", "locking"}, "2pl"},
+    {{"snapshot_isolation"}, "si"},        {{NULL}, NULL},
+};
+
+/* Sets the algorithms. An unknown name may be another spelling, such as `postgresql` or `wait_die`. */
+static void set_algorithms(struct experiment *sweep, const char *list, struct place place) {
+    char *copy = mem_string(list);
+    struct text names = {0};
+    for (char *rest = copy; rest != NULL;) {
+        const char *name = strsep(&rest, ",");
+        if (sweep_algorithm(sweep, name) == NULL) {
+            const char *spelled = short_key_look_up(algorithm_spellings, name);
+            name = spelled != NULL ? spelled : product_alias(name);
+        }
+        text_add(&names, "%s%s", name, rest != NULL ? "," : "");
+    }
+
+    set_key(sweep, "algorithm", text_string(&names), place);
+    text_free(&names);
+    mem_free(copy);
+}
+
 /* Rejects a --set value that a config file could not hold: one with a control character or the start of a comment. */
 static bool set_is_sound(const char *value, struct text *error) {
     bool is_quoted = spelling_quoted_length(value) == strlen(value);
@@ -231,8 +278,10 @@ static void take_set(struct experiment *sweep, const char *word, const char *val
         set_level(sweep, value, place);
     } else if (names_algorithm(word) && strcmp(value, "all") == 0 && sweep_variant(sweep, value) == NULL) {
         set_all_algorithms(sweep, place);
+    } else if (names_algorithm(word)) {
+        set_algorithms(sweep, value, place);
     } else {
-        set_keys(sweep, &keys, value, place);
+        set_short_value(sweep, &keys, value, place);
     }
     catalog_names_free(&keys);
     text_free(&error);

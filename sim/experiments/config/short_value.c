@@ -1,0 +1,207 @@
+#include "sim/experiments/config/short_value.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "sim/core/base/memory.h"
+#include "sim/core/base/text/spelling.h"
+#include "sim/experiments/config/axis.h"
+#include "sim/experiments/config/short_key.h"
+
+enum { RANGE_PARTS = 3, SINGLE_STEPS_MOST = 10 };
+
+/* --- units --- */
+
+/* Adds the values of a list or a range, each with the unit. Returns false unless all are bare numbers. */
+static bool add_with_unit(const char *list, const char *unit, struct text *out) {
+    struct axis_values values = {0};
+    struct text ignored = {0};
+    char *standard = spelling_standard(list);
+    bool is_bare = !spelling_has_digit_groups(standard, &ignored) && axis_parse(standard, &values, &ignored) &&
+                   values.count == values.total;
+    for (size_t i = 0; is_bare && i < values.count; i++) {
+        double number;
+        is_bare = text_parse_number(values.items[i], &number);
+        text_add(out, "%s%s%s", i > 0 ? "," : "", values.items[i], unit);
+    }
+
+    mem_free(standard);
+    text_free(&ignored);
+    axis_free(&values);
+    return is_bare;
+}
+
+char *short_value_with_unit(const char *key, const char *value) {
+    bool is_time = strcasecmp(key, "experiment.duration") == 0 || strcasecmp(key, "experiment.warmup") == 0 ||
+                   strcasecmp(key, "experiment.series") == 0;
+    bool is_rate = strcasecmp(key, "system.arrival_rate") == 0 || strncasecmp(key, "rates.", strlen("rates.")) == 0;
+    bool may_have_decimal_comma = is_time && strchr(value, ',') != NULL; /* these times take no list */
+    if ((!is_time && !is_rate) || may_have_decimal_comma || strcmp(value, "0") == 0) {
+        return mem_string(value);
+    }
+
+    struct text with_unit = {0};
+    if (add_with_unit(value, is_time ? "s" : "/s", &with_unit)) {
+        return with_unit.bytes;
+    }
+    text_free(&with_unit);
+    return mem_string(value);
+}
+
+/* --- ranges --- */
+
+/* Reads bare numbers that are separated by `..`, `-` or `:`. Returns their count, or 0 for any other text. */
+static size_t read_range(const char *value, double numbers[RANGE_PARTS]) {
+    char *copy = mem_string(value);
+    char *dots = strstr(copy, "..");
+    if (dots != NULL && dots[2] != '.') {
+        dots[0] = ' ';
+        dots[1] = ':';
+    }
+
+    size_t count = 0;
+    for (char *rest = copy; rest != NULL; count++) {
+        if (count == RANGE_PARTS || !text_parse_number(text_trim(strsep(&rest, ":-")), &numbers[count])) {
+            count = 0;
+            break;
+        }
+    }
+    mem_free(copy);
+    return count;
+}
+
+static bool is_reached_by_doubling(double from, double to) {
+    while (from > 0 && from < to) {
+        from *= 2;
+    }
+    return from == to;
+}
+
+/* Adds the range with a step. Returns false if that step is only an example. */
+static bool add_range(const struct option *option, const double *numbers, size_t count, struct text *out) {
+    double from = numbers[0];
+    double to = numbers[1];
+    if (count == RANGE_PARTS) {
+        /* Python writes FROM:TO:STEP, and MATLAB writes FROM:STEP:TO. The step is the smaller number. */
+        double step = numbers[2];
+        if (step > to) {
+            step = numbers[1];
+            to = numbers[2];
+        }
+        text_add(out, "%.15g..%.15g+%.15g", from, to, step);
+        return true;
+    }
+
+    bool is_count = option->type == OPTION_COUNT;
+    text_add(out, "%.15g..%.15g", from, to);
+    if (is_count && to - from <= SINGLE_STEPS_MOST) {
+        text_add(out, "+1");
+        return true;
+    }
+    if (is_count && from > 0) {
+        text_add(out, "*2");
+        return is_reached_by_doubling(from, to);
+    }
+    text_add(out, "+%g", (to - from) / 4);
+    return false;
+}
+
+static bool takes_bare_numbers(const struct option *option) {
+    return option->type == OPTION_COUNT || option->type == OPTION_NUMBER || option->type == OPTION_SHARE ||
+           option->type == OPTION_PROFILE;
+}
+
+/* --- words --- */
+
+static const struct short_key_words limit_words[] = {{{"inf", "infinite", "infinity"}, "unlimited"}, {{NULL}, NULL}};
+static const struct short_key_words delay_words[] = {{{"none", "off", "immediate"}, "0"}, {{NULL}, NULL}};
+
+/* These words name a policy, but not its times. */
+static const struct short_key_words delay_examples[] = {
+    {{"none", "off", "immediate"}, "0"},
+    {{"exponential", "exp", "backoff", "jitter", "on"}, "backoff(1ms,2,1s)"},
+    {{"fixed", "constant"}, "10ms"},
+    {{"random", "uniform"}, "uniform(0ms,20ms)"},
+    {{NULL}, NULL},
+};
+
+/* Adds the list, and replaces the words that the table has. */
+static void add_replaced(const struct short_key_words *table, const char *list, struct text *out) {
+    char *copy = mem_string(list);
+    for (char *rest = copy; rest != NULL;) {
+        const char *word = strsep(&rest, ",");
+        const char *meant = short_key_look_up(table, word);
+        text_add(out, "%s%s", meant != NULL ? meant : word, rest != NULL ? "," : "");
+    }
+    mem_free(copy);
+}
+
+static bool add_delays(const char *list, struct text *out, struct text *message) {
+    struct text example = {0};
+    add_replaced(delay_words, list, out);
+    add_replaced(delay_examples, list, &example);
+    bool is_clear = strcmp(text_string(out), text_string(&example)) == 0;
+    if (!is_clear) {
+        text_add(message, "a policy needs its times. Write, for example, --delay '%s' (ccsim help delay)",
+                 example.bytes);
+    }
+    text_free(&example);
+    return is_clear;
+}
+
+/* --- the whole value --- */
+
+static bool lacks_time_unit(const char *value, struct text *message) {
+    struct text example = {0};
+    bool lacks = strpbrk(value, "123456789") != NULL && add_with_unit(value, "ms", &example);
+    if (lacks) {
+        text_add(message, "`%s` has no unit (ns, us, ms, s, min, h). For milliseconds, write %s", value, example.bytes);
+    }
+    text_free(&example);
+    return lacks;
+}
+
+static bool add_expanded(const char *key, const struct option *option, const char *value, struct text *out,
+                         struct text *message) {
+    double numbers[RANGE_PARTS];
+    size_t count = read_range(value, numbers);
+    if (count > 1 && takes_bare_numbers(option)) {
+        bool is_clear = add_range(option, numbers, count, out);
+        text_add(message, "%s '%s'", is_clear ? "this is read as" : "the range needs a step. Write, for example,",
+                 out->bytes);
+        return is_clear;
+    }
+
+    bool is_delay = strcmp(key, "restart.delay") == 0;
+    bool is_time = is_delay || option->type == OPTION_DURATION || option->type == OPTION_DISTRIBUTION;
+    bool takes_list = strncmp(key, "experiment.", strlen("experiment.")) != 0;
+    if (is_time && takes_list && lacks_time_unit(value, message)) {
+        return false;
+    }
+    if (is_delay) {
+        return add_delays(value, out, message);
+    }
+
+    if ((option->flags & OPTION_MAY_BE_UNLIMITED) != 0) {
+        add_replaced(limit_words, value, out);
+    } else if (option->type == OPTION_DISTRIBUTION) {
+        add_replaced(delay_words, value, out);
+    } else {
+        text_add(out, "%s", value);
+    }
+    return true;
+}
+
+char *short_value_expand(const char *key, const struct option *option, const char *value, struct text *message) {
+    if (option == NULL) {
+        return mem_string(value);
+    }
+
+    struct text expanded = {0};
+    char *result = NULL;
+    if (add_expanded(key, option, value, &expanded, message)) {
+        result = short_value_with_unit(key, text_string(&expanded));
+    }
+    text_free(&expanded);
+    return result;
+}
