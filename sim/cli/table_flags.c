@@ -40,7 +40,10 @@ static const char *metric_named(const char *command, const char *name) {
     const char *nearest = text_nearest(name, names, count);
     mem_free(names);
     if (nearest == NULL) {
-        cli_bad_usage(command, "--metrics: there is no metric `%s'. See `ccsim list metrics'", name);
+        cli_bad_usage(
+            command,
+            "--metrics: there is no metric `%s'. Common ones are throughput, abort_rate, wait, p50 and p99. See `ccsim list metrics'",
+            name);
     }
     cli_bad_usage(command, "--metrics: there is no metric `%s'; did you mean %s?", name, nearest);
 }

@@ -101,6 +101,9 @@ write_sql() {
     write_sql
     sed -i s/step/users/ add.sql
     same add.sql '--users 5 -R 9' variables.users=5 system.arrival_rate=9/s
+    "$ccsim" trace -w bank --no-plot --users 3 --seconds 0.05 -o synonyms
+    "$ccsim" trace -w bank --no-plot -c 3 -T 0.05 -o keys
+    cmp synonyms/trace.csv keys/trace.csv
     refused 'cost.round_trip or sites.round_trip' run placement --rtt 1ms
     "$ccsim" run hot_row_minimal "${quick[@]}" --no-plot -c 2 --cores 1,2,4 --metrics p99 | grep '^|'
     "$ccsim" plot hot_row_minimal --x cores --only cores=1,2 --metric p99

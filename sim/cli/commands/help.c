@@ -12,6 +12,7 @@
 #include "sim/cli/shipped.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/run/lab.h"
 #include "sim/system/jsonout.h"
 
@@ -175,6 +176,9 @@ static int print_entry(const char *word, bool as_json) {
         manual_glossary(&entry);
     }
     bool found = entry.length > 0 || help_entry_add(word, &entry);
+    if (!found && short_key_synonym(word) != NULL) {
+        found = help_entry_add(short_key_synonym(word), &entry);
+    }
     if (!found) {
         text_add(&entry, "`%s' has no entry of its own. These entries mention it (ccsim help NAME):\n", word);
         found = manual_search(word, &entry);

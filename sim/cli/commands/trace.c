@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/cli/cli.h"
+#include "sim/cli/setting.h"
 #include "sim/cli/style_flags.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option_value.h"
@@ -190,13 +191,23 @@ static int too_many(const struct experiment *experiment) {
     return LAB_USAGE;
 }
 
+/* Returns the last KEY=VALUE that names the key or one of its synonyms, or NULL. */
+static const char *last_setting(const struct cli_config *config, const char *key) {
+    for (size_t i = config->sets.count; i-- > 0;) {
+        if (short_key_describes(config->sets.items[i], key)) {
+            return config->sets.items[i];
+        }
+    }
+    return NULL;
+}
+
 static bool is_chosen(const struct cli_config *config, const char *key) {
     for (size_t i = 0; i < config->onlys.count; i++) {
         if (short_key_describes(config->onlys.items[i], key)) {
             return true;
         }
     }
-    return cli_setting(config, key) != NULL;
+    return last_setting(config, key) != NULL;
 }
 
 /* Whether a flag chooses the number of clients or an arrival rate. */
@@ -233,12 +244,12 @@ static void choose_default_point(struct cli_config *config) {
 /* A trace measures nothing, so -T and --duration give its length. */
 static int64_t default_length_ns(const struct trace_arguments *arguments) {
     struct experiment_request request = cli_request(&arguments->config);
-    const char *setting = cli_setting(&arguments->config, "experiment.duration");
+    const char *setting = last_setting(&arguments->config, "experiment.duration");
     const struct experiment_flag *flag = setting != NULL ? experiment_flag_of(&request, setting) : NULL;
     if (flag == NULL || !flag->is_key) {
         return LENGTH_NS;
     }
-    return duration(arguments, flag->typed, strchr(setting, '=') + 1);
+    return duration(arguments, flag->typed, setting_value("experiment.duration", flag->value));
 }
 
 int cli_trace(int argc, char **argv) {

@@ -131,7 +131,8 @@ static void add_replaced(const struct short_key_words *table, const char *list, 
     for (char *rest = copy; rest != NULL;) {
         const char *word = strsep(&rest, ",");
         const char *meant = short_key_look_up(table, word);
-        text_add(out, "%s%s", meant != NULL ? meant : word, rest != NULL ? "," : "");
+        text_add(out, "%s", meant != NULL ? meant : word);
+        text_add(out, "%s", rest != NULL ? "," : "");
     }
     mem_free(copy);
 }
