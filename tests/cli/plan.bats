@@ -66,7 +66,7 @@ INI
 
 @test "the config's own value gives the headroom" {
     plan --slo 'response_mean_ms < 60' --only algorithm=2pl --set system.arrival_rate=40/s >out
-    head -1 out | grep -E 'that is [12]\.[0-9]+ times the 40 of the config'
+    head -1 out | grep -E 'that is [12]\.[0-9]+ times the given 40'
     grep -E '^2pl .* \+[0-9]+% ' out
 }
 

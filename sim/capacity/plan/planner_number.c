@@ -37,7 +37,8 @@ void planner_add_amount(size_t metric, double value, struct text *out) {
 }
 
 void objective_add(const struct planner_objective *objective, struct text *out) {
-    text_add(out, "%s %c%s ", objective->label, objective->below ? '<' : '>', objective->strict ? "" : "=");
+    char sign = objective->below ? '<' : '>';
+    text_add(out, "%s %c%s ", objective->label, sign, objective->strict ? "" : "=");
     add_with_unit(objective->of.metric, objective->limit, out);
 }
 

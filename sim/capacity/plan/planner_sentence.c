@@ -442,7 +442,7 @@ struct planner_words planner_words_new(const struct planner *planner) {
     if (best != NULL) {
         word_recommendation(planner, best, &words);
         add_hidden_delays(planner, best, &words.certainty);
-        add_near_overload(planner, &words.certainty);
+        add_near_overload(planner, best->is_near_overload ? &words.certainty : &words.notes);
     } else {
         (planner_is_complete(planner) ? add_nothing_found : add_failures)(planner, &words.number);
         text_add(&words.limit, "No limit can be named without a value that meets the objective.");

@@ -81,8 +81,9 @@ static void add_key_usage(const char *word, struct text *out) {
     const char *name = is_fixed ? short_key_usual(key.bytes) : workload_key(word);
     bool is_flag = cli_flag_named(&cli_run_parser, abbreviation_expand("ccsim run", name)) != NULL;
     bool is_hidden = is_flag && short_key_alias(name) == NULL;
+    const char *prefix = is_hidden ? "--set " : "--";
     begin_entry(out);
-    text_add(out, "In run, plan and trace, %s%s=VALUE sets %s.\n", is_hidden ? "--set " : "--", name,
+    text_add(out, "In run, plan and trace, %s%s=VALUE sets %s.\n", prefix, name,
              is_fixed ? key.bytes : "the workload's key");
     text_free(&key);
 }
