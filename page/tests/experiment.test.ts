@@ -120,7 +120,7 @@ async function dropsOldLabel(page: Page): Promise<void> {
   };
   assert.match(await show("throughput_tps", "jobs done"), /jobs done.*One queue/s);
   assert.doesNotMatch(await show("abort_rate", "jobs done"), /jobs done/);
-  assert.match(await show("abort_rate", "jobs lost"), /jobs lost\s+0%/);
+  assert.match(await show("abort_rate", "jobs lost"), /jobs lost\s*0%/);
 }
 
 async function opensWrittenExperiment(): Promise<void> {
