@@ -201,6 +201,7 @@ struct source_types {
 struct source_facts {
     const char *text;
     bool has_costs, has_sleeps; /* the text gives some statement a cost of its own; some statement sleeps */
+    bool changes_keys;          /* a transaction may add or remove a row or an index entry */
 };
 
 /* Receives the line of a statement that has run in a trial, but never found a row. */

@@ -219,6 +219,24 @@ CASES
     grep -q early_savepoint=1 out/.runs.part
 }
 
+@test "only runs of SQL that can remove a key get the revision for deleted rows" {
+    while IFS='|' read -r revised algorithm index statement; do
+        printf '%s\n' "CREATE TABLE c (id int PRIMARY KEY, n int, v int); $index" 'INSERT INTO c VALUES (1, 0, 0);' \
+            '-- transaction one' "$statement;" >app.sql
+        rm -rf out
+        run_sql app.sql --set algorithm="$algorithm" --set system.terminals=1 --set experiment.duration=20ms
+        [ "$(grep -c deleted_rows=1 out/.runs.part)" -eq "$revised" ] || { echo "$algorithm: $statement" && false; }
+    done <<'CASES'
+0|2pl|CREATE INDEX i ON c (v);|UPDATE c SET n = n + 1 WHERE id = 1
+1|2pl|CREATE INDEX i ON c (n);|UPDATE c SET n = n + 1 WHERE id = 1
+1|2pl|CREATE INDEX i ON c (v) WHERE n = 0;|UPDATE c SET n = n + 1 WHERE id = 1
+1|2pl||UPDATE c SET id = id + 1
+1|2pl||INSERT INTO c SELECT max(id) + 1, 0, 0 FROM c
+1|sqlserver||DELETE FROM c
+0|postgres||DELETE FROM c
+CASES
+}
+
 @test "only runs of SQL whose meaning was corrected get its revision" {
     while IFS='|' read -r revised algorithm column statement; do
         printf '%s\n' "CREATE TABLE c (id int PRIMARY KEY, n int NOT NULL, v $column);" 'INSERT INTO c VALUES (1, 0, NULL);' \

@@ -5,6 +5,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/store/level.h"
 #include "workloads/sql/sql_cost.h"
+#include "workloads/sql/sql_fixed_keys.h"
 
 static void describe(struct sql_outline *outline, const struct sql_script *script, const struct sql_givens *variables) {
     CHECK(script->sessions.count > 0 && script->sessions.count <= SQL_SESSIONS_MAX);
@@ -19,6 +20,7 @@ static void describe(struct sql_outline *outline, const struct sql_script *scrip
     for (size_t i = 0; i < script->setup.count; i++) {
         outline->set_up_has_level |= script->setup.items[i]->traits.level != LEVEL_OWN;
     }
+    outline->changes_keys = !sql_fixed_keys_hold(script);
     outline->set_up_names = mem_new(variables->count, sizeof *outline->set_up_names);
     for (size_t i = 0; i < variables->count; i++) {
         outline->set_up_names[i] =

@@ -188,7 +188,7 @@ static bool may_lock_deleted_rows(const struct run_spec *spec) {
     }
     const char *name = spec->workload->name;
     bool mix_deletes = strcmp(name, "mix") == 0 && mix_deletes_or_has_subquery(spec->workload_options);
-    return mix_deletes || may_find_no_row(spec) || scans_inserts(spec) || strcmp(name, "sql") == 0;
+    return mix_deletes || may_find_no_row(spec) || scans_inserts(spec) || sweep_sql_facts(spec).changes_keys;
 }
 
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
