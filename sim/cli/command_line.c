@@ -150,6 +150,12 @@ static bool is_yes_or_no(const char *key) {
     return option != NULL && option->type == OPTION_BOOL;
 }
 
+/* Whether the word is an amount such as 3x, and not the name of a config. */
+static bool is_amount(const char *word) {
+    bool is_file = access(word, F_OK) == 0 || access(cli_keep("%s.ini", word), F_OK) == 0;
+    return isdigit((unsigned char)word[0]) && !is_file && !shipped_has_experiment(word);
+}
+
 /* Handles --KEY without `=`. A yes/no key needs no value: --histograms means yes, and --no-certify means no. */
 static void imply_value(const struct command_line *line, struct cli_flag *flag) {
     const struct option *option = option_meant(flag->name);
@@ -159,6 +165,10 @@ static void imply_value(const struct command_line *line, struct cli_flag *flag) 
         flag->value = "no";
     } else if (is_yes_or_no(flag->name)) {
         bool is_given = has_value(line) && sweep_list_fits(option, *line->next);
+        if (!is_given && has_value(line) && is_amount(*line->next)) {
+            cli_bad_usage(line->command, "%s %s: the key takes yes or no. `ccsim help %s' explains it", flag->typed,
+                          *line->next, option->name);
+        }
         flag->value = is_given ? NULL : "yes";
     } else if (!has_value(line) && option != NULL && unknown_flag_hint(line->argp, flag->typed) == NULL) {
         cli_bad_usage(line->command, "%s needs a value. `ccsim help %s' explains the key", flag->typed, option->name);

@@ -41,7 +41,7 @@ static const struct short_key_words foreign_flags[] = {
     {{"--timeout"}, "--lock-timeout 1s limits the wait for a lock, and -T 10 sets the length of the run"},
     {{"-M", "-v", "--verbose"}, "Leave it out. --dry-run shows all settings"},
     {{"--logx", "--logy", "--log-x", "--log-y", "--log-scale", "--xlabel", "--ylabel"},
-     "After the run, ccsim plot DIR --set figure.overview.log=xy changes a figure. See `ccsim help figure'"},
+     "After the run, ccsim plot DIR --log xy changes a figure. See `ccsim help figure'"},
     {{"--nodes", "--shards", "--partitions", "--regions", "--sites"}, "For three sites, write --sites.count 3"},
     {{"--export-csv", "--export-json", "--export-markdown", "--markdown"},
      "ccsim run has --csv FILE, --json and --table md"},
@@ -55,11 +55,13 @@ static const struct short_key_words foreign_flags[] = {
 
 static const struct short_key_words plot_flags[] = {
     {{"-a", "-c", "--clients"}, "To choose what is drawn, write --only 2pl,occ or --only clients=8"},
-    {{"--title"}, "Write --set figure.NAME.title=TEXT, where NAME is a figure such as overview"},
+    {{"--bar", "--bars"}, "Write --kind bars"},
+    {{"--heatmap", "--map"}, "Write --kind map --x KEY --y KEY"},
+    {{"--z", "--value"},
+     "For the metric of a map, write --set figure.NAME.value=METRIC, where NAME is a figure such as throughput"},
     {{"--xlabel", "--ylabel", "--x-label", "--y-label"},
      "Write --set figure.NAME.x_label=TEXT or y_label, where NAME is a figure such as overview"},
-    {{"--log", "--logx", "--logy", "--log-x", "--log-y", "--logscale", "--log-scale"},
-     "Write --set figure.NAME.log=x, y or xy, where NAME is a figure such as overview"},
+    {{"--logscale", "--log-scale"}, "Write --log x, --log y or --log xy"},
     {{"--png", "--pdf", "--svg"}, "Choose the format with -f png, -f pdf or -f svg"},
     {{"--dark", "--theme", "--style", "--font-size", "--width", "--height", "--slides"},
      "Figures have one style. --size chooses their size, and `ccsim help figure' lists their keys"},
@@ -68,6 +70,8 @@ static const struct short_key_words plot_flags[] = {
 };
 
 static const struct short_key_words plan_flags[] = {
+    {{"--max-errors", "--max-error-rate", "--error-rate"}, "To limit the aborts, write --max-abort-rate 1%"},
+    {{"--headroom", "--margin"}, "To plan with 30% less capacity, write --price-error 30%"},
     {{"-f", "--csv", "--format", "--size", "--table", "--html", "--plot", "--png", "--pdf"},
      "-o DIR writes plan.csv, plan.svg and plan.html, and --json prints the result"},
     {{NULL}, NULL},

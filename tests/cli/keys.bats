@@ -212,3 +212,11 @@ write_sql() {
     "$ccsim" help --complete 'ccsim plan bank --vary po' | grep '^pool'
     "$ccsim" help --complete 'ccsim run hot_row_minimal --only clients=6' | grep '^clients=64'
 }
+
+@test "guessed flags and values get advice" {
+    refused 'takes yes or no' run --workload bank --burst 3x
+    refused '--kind map' plot bank --heatmap
+    refused '--max-abort-rate' plan --workload bank --p99 1s --max-errors 1%
+    refused '--price-error' plan --workload bank --p99 1s --headroom 30%
+    "$ccsim" trace --workload bank -a 2pl -c 2 --no-plot -o timeline.png 2>&1 | grep 'names a folder'
+}

@@ -162,3 +162,9 @@ INI
     [ "$status" -eq 2 ]
     [[ "$output" == *"limits: needs kind = curves"* ]]
 }
+
+@test "a collapse names its cause" {
+    "$ccsim" run --workload hot_row -a occ --rate 120 -T 10 --runs 1 --no-plot | grep 'occ: wasted work. Aborts end'
+    run "$ccsim" plan --workload bank -a postgres --p99 100ms --cpus 4,8
+    [[ $output == *"overload with deadlocks"*"Assumed for postgres"*"Sensitivity"*" p99 "* ]]
+}

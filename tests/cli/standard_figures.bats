@@ -202,3 +202,15 @@ x_of() {
     "$ccsim" plot out --only 2pl
     absent 'will abort' out/overview.svg
 }
+
+@test "flags of plot set the title, the scales and the kind, and mistakes get advice" {
+    "$ccsim" run bank.ini -q -o out --no-plot --rows 10,100 --series 50ms
+    "$ccsim" plot out --y throughput --title 'Locks, or none' --logx --logy
+    grep -q 'Locks, or none' out/throughput.svg
+    [ "$(grep -cE '^set logscale [xy]' out/throughput.gp)" -eq 2 ]
+    "$ccsim" plot out --kind map --x clients --y rows
+    "$ccsim" plot out --y aborts 2>&1 | grep 'count.*abort_rate'
+    "$ccsim" plot out --y nonsense 2>&1 | grep 'ccsim list metrics'
+    "$ccsim" plot out --x time 2>&1 | grep source=series
+    "$ccsim" plot out --y throughput --x time_s --set figure.throughput.source=series
+}

@@ -10,6 +10,8 @@
 
 #define RETREAT .01 /* the first step back from a value that fails the final check. Each further step doubles */
 
+#define LIMIT_FROM .05 /* a loss can be the limit if it takes this share of the mean response time */
+
 /* Estimates the highest rate as the mean of the limits that the replications (lanes) found, with a t interval. A
  * lane that reached the upper bound of the search contributes that bound. */
 static void estimate_rate(const double *edges, size_t count, struct answer *answer) {
@@ -44,12 +46,23 @@ static bool ends_in_overload(const struct planner *planner, const struct lane *l
     return outcome->end == PROBE_SATURATED || (outcome->piles_up && !outcome->keeps_up);
 }
 
+static bool ends_in_deadlocks(const struct planner *planner, const struct lane *lane) {
+    if (!ends_in_overload(planner, lane)) {
+        return false;
+    }
+
+    double missed = lane_edge(lane, true).outside;
+    const double *metrics = planner_find(planner, lane->point, lane->replication, missed)->outcome.metrics;
+    return metrics[metric_number("deadlocks")] > 0; /* the run is stopped early, so it counts only the first few */
+}
+
 /* Merges the result of one replication (lane) into the answer. Returns the limit that this replication found. */
 static double join(const struct planner *planner, const struct lane *lane, bool is_first, struct answer *answer) {
     bool least = planner_wants_least(planner);
     struct planner_edge edge = lane_edge(lane, !least), other = lane_edge(lane, least);
     answer->found = (is_first || answer->found) && lane->found;
     answer->is_near_overload = answer->is_near_overload || ends_in_overload(planner, lane);
+    answer->overload_has_deadlocks = answer->overload_has_deadlocks || ends_in_deadlocks(planner, lane);
     answer->found_once = answer->found_once || lane->found;
     answer->open_end = answer->open_end || (lane->found && edge.outside == 0 && !planner->nothing_beyond);
     if (is_first || is_safer(planner, edge.inside, answer->value)) {
@@ -286,6 +299,19 @@ static void find_limits(const struct planner *planner, struct answer *answer) {
     if (planner->request->vary == PLANNER_MPL) {
         put_admission_last(&answer->limits);
     }
+}
+
+const struct limit *answer_limit(const struct answer *answer) {
+    const struct limit *first = &answer->limits.items[0];
+    if (answer->limits.count == 0 || first->ms < LIMIT_FROM * answer_metric(answer, "response_mean_ms")) {
+        return NULL;
+    }
+    return first;
+}
+
+bool answer_ends_in_deadlocks(const struct answer *answer) {
+    const struct limit *limit = answer_limit(answer);
+    return answer->overload_has_deadlocks && limit != NULL && limit->kind == LIMIT_ROWS;
 }
 
 void planner_measure(struct planner *planner, struct answer *answer) {

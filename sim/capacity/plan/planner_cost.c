@@ -264,7 +264,7 @@ void planner_add_assumptions(const struct planner *planner, const struct answer 
 }
 
 /* A large change can vary so much that it fails the t test, while a tiny change passes. It must not look harmless. */
-static void add_noisy_effect(const struct planner *planner, double base, struct text *out) {
+static void add_noisy_effect(const struct planner *planner, size_t metric, double base, struct text *out) {
     const struct effect *largest = planner->effects.items;
     for (size_t i = 1; i < planner->effects.count; i++) {
         const struct effect *effect = &planner->effects.items[i];
@@ -272,11 +272,15 @@ static void add_noisy_effect(const struct planner *planner, double base, struct 
     }
     if (largest->is_noise) {
         text_add(out, ". But the noise may hide a larger effect of %s, whose runs averaged ", largest->name);
-        planner_add_number(largest->value, out);
+        planner_add_amount(metric, largest->value, out);
     }
 }
 
 void planner_add_effects(const struct planner *planner, const struct answer *answer, struct text *out) {
+    const struct planner_objective *binding = &planner->request->objectives[answer->binding];
+    const char *label = planner->goal == GOAL_BEST ? "throughput" : binding->label;
+    size_t metric = planner->goal == GOAL_BEST ? planner->effect_metric : binding->of.metric;
+
     size_t shown = 0;
     text_add(out, "raising one cost by %.0f%% ", 100 * (RAISE - 1));
     for (size_t i = 0; i < planner->effects.count; i++) {
@@ -285,23 +289,22 @@ void planner_add_effects(const struct planner *planner, const struct answer *ans
             continue;
         }
         if (shown++ == 0) {
-            text_add(out, "takes %s from ", planner->effect_name);
-            planner_add_number(answer->metrics[planner->effect_metric], out);
+            text_add(out, "takes %s from ", label);
+            planner_add_amount(metric, answer->metrics[planner->effect_metric], out);
         }
         text_add(out, "%s to ", shown > 1 ? "," : "");
         if (isnan(effect->value)) {
             text_add(out, "overload");
         } else {
-            planner_add_number(effect->value, out);
+            planner_add_amount(metric, effect->value, out);
         }
         text_add(out, " (%s%s)", effect->name, effect->met ? "" : ": a replication misses the objective");
     }
     if (shown == 0) {
-        text_add(out, "changes %s by no more than the noise. More replications would show smaller changes",
-                 planner->effect_name);
+        text_add(out, "changes %s by no more than the noise. More replications would show smaller changes", label);
     } else if (shown < planner->effects.count) {
         text_add(out, ". The other costs change it by no more than the noise");
-        add_noisy_effect(planner, answer->metrics[planner->effect_metric], out);
+        add_noisy_effect(planner, metric, answer->metrics[planner->effect_metric], out);
     }
     text_add(out, ".%s",
              planner->facts->replications == 1 ? " One replication cannot tell these changes from noise." : "");

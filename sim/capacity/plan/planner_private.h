@@ -139,6 +139,7 @@ struct answer {
     /* A replication went from meeting the objectives straight into overload. Near such a rate, a burst of arrivals can
      * start thrashing, and the other runs may just have had no such burst. */
     bool is_near_overload;
+    bool overload_has_deadlocks; /* such an overloaded run had a deadlock */
 };
 
 /* The result at the recommended value when one cost is 10% higher. */
@@ -326,6 +327,10 @@ struct rung planner_rung(const struct planner *planner, size_t point, double val
 void planner_find_failures(const struct planner *planner, struct answer *answer);
 /* Returns the starvation of the first replication that has any. */
 struct starvation planner_starvation(const struct planner *planner, size_t number, double value);
+/* Returns the first of `limits`, or NULL if it is too small a part of the response time to be called the limit. */
+const struct limit *answer_limit(const struct answer *answer);
+/* Whether the waits for rows are the limit, and turn into an overload with deadlocks at a slightly higher rate. */
+bool answer_ends_in_deadlocks(const struct answer *answer);
 double answer_metric(const struct answer *answer, const char *name);
 
 /* --- planner_folder.c, planner_csv.c, planner_slide.c --- */

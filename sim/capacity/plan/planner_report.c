@@ -145,7 +145,11 @@ static const char *limit_of(const struct answer *answer) {
     if (answer_starves(answer)) {
         return starvation_fact(answer->starvation.kind);
     }
-    return answer->limits.count > 0 ? answer->limits.items[0].name : "none";
+    if (answer_ends_in_deadlocks(answer)) {
+        return "overload with deadlocks";
+    }
+    const struct limit *limit = answer_limit(answer);
+    return limit != NULL ? limit->name : "none";
 }
 
 static void add_row(const struct planner *planner, const struct answer *answer, struct grid_rows *table) {
@@ -285,7 +289,11 @@ static void add_basis(const struct planner *planner, struct text *out) {
     if (best == NULL) {
         return;
     }
-    text_add(out, "\nAssumed: ");
+    text_add(out, "\nAssumed");
+    if (planner->answers.count > 1) {
+        text_add(out, " for %s", text_string(&best->label));
+    }
+    text_add(out, ": ");
     planner_add_assumptions(planner, best, out);
     if (planner->effects.count > 0) {
         text_add(out, "\nSensitivity: ");

@@ -366,10 +366,12 @@ static void add_unmeasured(const struct planner *planner, struct text *out) {
 }
 
 void planner_add_limit(const struct answer *answer, struct text *out) {
-    if (answer->limits.count == 0) {
+    if (answer_ends_in_deadlocks(answer)) {
+        text_add(out, "the limit is an overload with deadlocks, at a slightly higher rate");
+    } else if (answer->limits.count == 0) {
         text_add(out, "nothing queues or waits there");
-    } else if (answer->limits.items[0].ms < .01 * answer_metric(answer, "response_mean_ms")) {
-        text_add(out, "hardly anything queues or waits there");
+    } else if (answer_limit(answer) == NULL) {
+        text_add(out, "no single queue or wait takes much of the response time there");
     } else {
         text_add(out, "the limit is the %s, ", answer->limits.items[0].name);
         planner_add_number(answer->limits.items[0].ms, out);

@@ -12,12 +12,17 @@
 #include "sim/experiments/results/measured.h"
 #include "sim/system/jsonout.h"
 
-enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y };
+enum { KEY_JSON = 256, KEY_ONLY, KEY_X, KEY_Y, KEY_TITLE, KEY_LOG, KEY_LOG_X, KEY_LOG_Y, KEY_KIND };
 
 static const struct argp_option options[] = {
     {.doc = "What to draw:", .group = 1},
     {"x", KEY_X, "KEY", 0, "put this setting or metric on the first figure's x axis: --x clients", 0},
     {"y", KEY_Y, "METRIC", 0, "put this metric on the first figure's y axis: --y p99", 0},
+    {"title", KEY_TITLE, "TEXT", 0, "set the first figure's title", 0},
+    {"kind", KEY_KIND, "KIND", 0, "draw the first figure as curves, map, bars, stacked or shares", 0},
+    {"log", KEY_LOG, "AXES", 0, "set the first figure's logarithmic axes: x, y, xy or none", 0},
+    {"logx", KEY_LOG_X, NULL, 0, "the same as --log x", 0},
+    {"logy", KEY_LOG_Y, NULL, 0, "the same as --log y. With --logx, the same as --log xy", 0},
     {"set", CLI_SET, "figure.NAME.KEY=VALUE", 0, "replace a key of a figure: --set figure.throughput.log=xy", 0},
     {"only", KEY_ONLY, "[KEY=]VALUE,...", 0, "draw only these values of an axis: --only 2pl,occ", 0},
     {.doc = "Output:", .group = 2},
@@ -29,7 +34,8 @@ static const struct argp_option options[] = {
 struct plot_arguments {
     struct picture_style style;
     const char *folder, *command;
-    const char *x, *y, *output;
+    const char *output;
+    VECTOR(struct plot_key) keys;
     VECTOR(const char *) sets, onlys;
     bool json;
 };
@@ -44,14 +50,51 @@ static void take_set(struct plot_arguments *arguments, const char *text) {
     vector_push(&arguments->sets, text);
 }
 
+/* Returns the key with this name. A new key has an empty value. */
+static struct plot_key *key_named(struct plot_arguments *arguments, const char *name) {
+    for (size_t i = 0; i < arguments->keys.count; i++) {
+        if (strcmp(arguments->keys.items[i].name, name) == 0) {
+            return &arguments->keys.items[i];
+        }
+    }
+    vector_push(&arguments->keys, ((struct plot_key){.name = name, .value = ""}));
+    return &arguments->keys.items[arguments->keys.count - 1];
+}
+
+static void take_log_axis(struct plot_arguments *arguments, const char *axis, const char *other) {
+    struct plot_key *key = key_named(arguments, "log");
+    bool has_other = strstr(key->value, other) != NULL;
+    key->value = has_other ? "xy" : axis;
+}
+
+static void note_counts(const char *metrics) {
+    char *rest = cli_keep("%s", metrics);
+    while (rest != NULL) {
+        const char *word = strsep(&rest, ", ");
+        if (strcmp(word, "aborts") == 0) {
+            fputs("ccsim: note: `aborts' is a count. For the share of the attempts, use --y abort_rate\n", stderr);
+        } else if (strcmp(word, "waits") == 0) {
+            fputs("ccsim: note: `waits' is a count. For the time per commit, use --y wait\n", stderr);
+        }
+    }
+}
+
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct plot_arguments *arguments = state->input;
     if (style_flags_take(&arguments->style, arguments->command, key, text)) {
         return 0;
     }
     switch (key) {
-    case KEY_X: arguments->x = text; break;
-    case KEY_Y: arguments->y = text; break;
+    case KEY_X: key_named(arguments, "x")->value = text; break;
+    case KEY_Y:
+        key_named(arguments, "y")->value = text;
+        note_counts(text);
+        break;
+    case KEY_TITLE: key_named(arguments, "title")->value = text; break;
+    case KEY_KIND: key_named(arguments, "kind")->value = text; break;
+    case KEY_LOG: key_named(arguments, "log")->value = text; break;
+    case KEY_LOG_X: take_log_axis(arguments, "x", "y"); break;
+    case KEY_LOG_Y: take_log_axis(arguments, "y", "x"); break;
     case 'o': arguments->output = text; break;
     case KEY_JSON: arguments->json = true; break;
     case KEY_ONLY: vector_push(&arguments->onlys, text); break;
@@ -122,8 +165,8 @@ int cli_plot(int argc, char **argv) {
     for (size_t i = first; end == LAB_DONE && i < folders.count; i++) {
         end = plot_draw(&(struct plot_request){.folder = folders.items[i],
                                                .style = arguments.style,
-                                               .x = arguments.x,
-                                               .y = arguments.y,
+                                               .keys = arguments.keys.items,
+                                               .key_count = arguments.keys.count,
                                                .output = arguments.output,
                                                .with_trace = true,
                                                .sets = arguments.sets.items,
@@ -133,6 +176,7 @@ int cli_plot(int argc, char **argv) {
                                                .list = files.stream});
     }
     jsonout_files_close(&files);
+    vector_free(&arguments.keys);
     vector_free(&arguments.sets);
     vector_free(&arguments.onlys);
     for (size_t i = 0; end == LAB_DONE && i < folders.count; i++) {

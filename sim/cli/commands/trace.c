@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "sim/cli/cli.h"
 #include "sim/cli/setting.h"
@@ -252,12 +253,23 @@ static int64_t default_length_ns(const struct trace_arguments *arguments) {
     return duration(arguments, flag->typed, setting_value("experiment.duration", flag->value));
 }
 
+static void note_folder(const char *folder) {
+    const char *dot = folder != NULL ? strrchr(folder, '.') : NULL;
+    for (unsigned i = 0; dot != NULL && i < PICTURE_FORMATS; i++) {
+        if (strcasecmp(dot + 1, picture_formats[i]) == 0) {
+            fprintf(stderr, "ccsim: note: -o %s names a folder. For pictures of that format in it, use --format %s\n",
+                    folder, picture_formats[i]);
+        }
+    }
+}
+
 int cli_trace(int argc, char **argv) {
     struct trace_arguments arguments = {
         .config.command = argv[0], .command = argv[0], .from_ns = -1, .for_ns = -1, .at_ns = -1};
     struct text errors = {0}, again = {0};
     cli_parse(&cli_trace_parser, argc, argv, &arguments);
     cli_find_configs(&arguments.config, false);
+    note_folder(arguments.config.folder);
     if (arguments.for_ns < 0) {
         arguments.for_ns = default_length_ns(&arguments);
     }

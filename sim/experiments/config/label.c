@@ -42,12 +42,6 @@ const char *label_short(const char *column) {
     return dot != NULL ? dot + 1 : column;
 }
 
-const char *label_key(const char *column) {
-    const char *word = short_key_usual(column);
-    bool is_load = strncmp(column, "system.", strlen("system.")) == 0 && strcmp(word, label_short(column)) != 0;
-    return is_load ? word : column;
-}
-
 const char *label_after_axis(const char *column, const char *words) {
     size_t length = strcspn(words, " =");
     const char *name = memchr(words, '.', length) != NULL ? column : label_short(column);
@@ -63,14 +57,14 @@ static bool is_own_load(const char *column) {
 }
 
 const char *label_distinct(const char *column, char *const *header, size_t count) {
-    if (label_key(column) != column) {
-        return label_key(column);
+    if (short_key_shown(column) != column) {
+        return short_key_shown(column);
     }
 
     size_t alike = 0;
     for (size_t i = 0; i < count; i++) {
         bool has_same_name = strcmp(label_short(header[i]), label_short(column)) == 0 ||
-                             strcmp(label_key(header[i]), label_short(column)) == 0;
+                             strcmp(short_key_shown(header[i]), label_short(column)) == 0;
         if (strchr(header[i], '.') != NULL && has_same_name) {
             alike++;
         }

@@ -26,11 +26,9 @@ const char *label_heading(const char *column);
 
 /* Returns the key without its section: `system.cpus` becomes `cpus`. */
 const char *label_short(const char *column);
-/* Returns `clients`, `rate` or `pool` for these three keys of [system], and otherwise `column`. */
-const char *label_key(const char *column);
 /* Returns the VALUE if `words` is AXIS=VALUE with the column's whole or short name. Otherwise returns `words`. */
 const char *label_after_axis(const char *column, const char *words);
-/* The short name of label_key, or the whole name if another key in the header has the same short name. */
+/* The short name of short_key_shown, or the whole name if another key in the header has the same short name. */
 const char *label_distinct(const char *column, char *const *header, size_t count);
 
 /* Adds a number for a reader: 0.5, 6000, 20,000 or 20 million. */

@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/point_index.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/results/mark.h"
@@ -20,7 +21,7 @@ void caption_add_setting(const char *set, struct text *out) {
     size_t length = strcspn(set, "=");
     struct text key = {0};
     text_add(&key, "%.*s", (int)length, set);
-    text_add(out, "%s%s", label_key(text_string(&key)), set + length);
+    text_add(out, "%s%s", short_key_shown(text_string(&key)), set + length);
     text_free(&key);
 }
 

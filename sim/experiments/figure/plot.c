@@ -73,15 +73,24 @@ static struct figures figures_list(const struct plot *plot) {
 }
 
 static bool is_for_one_figure(const struct plot_request *request) {
-    return request->x != NULL || request->y != NULL || request->output != NULL;
+    return request->key_count > 0 || request->output != NULL;
 }
 
-/* Returns the figure to which --x, --y and -o refer. The overview keeps its three metrics, so --y passes over it. */
+static bool changes_y(const struct plot_request *request) {
+    for (size_t i = 0; i < request->key_count; i++) {
+        if (strcmp(request->keys[i].name, "y") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the figure to which the keys and -o refer. The overview keeps its three metrics, so --y passes over it. */
 static const struct figure *first_figure(const struct plot_request *request, const struct figures *figures) {
     if (figures->count == 0) {
         return NULL;
     }
-    bool skips_overview = request->y != NULL && figures->count > 1 && figure_is_overview(&figures->items[0]);
+    bool skips_overview = changes_y(request) && figures->count > 1 && figure_is_overview(&figures->items[0]);
     return skips_overview ? &figures->items[1] : &figures->items[0];
 }
 
@@ -131,15 +140,16 @@ static bool config_load(struct plot *plot, struct text *errors) {
     return plot->experiment != NULL || request.set_count == 0;
 }
 
-static void set_axis(struct plot *plot, const struct figure *figure, const char *axis, const char *value) {
-    if (figure != NULL && value != NULL) {
+static void set_keys(struct plot *plot, const struct figure *figure) {
+    for (size_t i = 0; figure != NULL && i < plot->request->key_count; i++) {
+        const struct plot_key *key = &plot->request->keys[i];
         struct text set = {0};
-        text_add(&set, "figure.%s.%s=%s", figure->name, axis, value);
+        text_add(&set, "figure.%s.%s=%s", figure->name, key->name, key->value);
         vector_push(&plot->changes.sets, set.bytes);
     }
 }
 
-/* Loads the config with the request's changes. --x and --y need a second load, because the first one finds their figure. */
+/* Loads the config with the request's changes. Its keys need a second load, because the first one finds their figure. */
 static bool config_change(struct plot *plot, struct text *errors) {
     const struct plot_request *request = plot->request;
     changes_read(&plot->changes, plot->manifest.command);
@@ -155,13 +165,12 @@ static bool config_change(struct plot *plot, struct text *errors) {
     if (!config_load(plot, errors)) {
         return false;
     }
-    if (request->x == NULL && request->y == NULL) {
+    if (request->key_count == 0) {
         return true;
     }
 
     struct figures figures = figures_list(plot);
-    set_axis(plot, first_figure(request, &figures), "x", request->x);
-    set_axis(plot, first_figure(request, &figures), "y", request->y);
+    set_keys(plot, first_figure(request, &figures));
     vector_free(&figures);
     return config_load(plot, errors);
 }
@@ -207,8 +216,10 @@ static enum lab_exit folder_draw(const struct plot_request *request) {
             return end;
         }
     } else if (is_for_one_figure(request)) {
-        fprintf(stderr, "ccsim: --x, --y and -o are for the figures of `ccsim run`, but %s holds a trace.\n",
-                request->folder);
+        fprintf(
+            stderr,
+            "ccsim: --x, --y, --title, --log, --kind and -o are for the figures of `ccsim run`, but %s holds a trace.\n",
+            request->folder);
         return LAB_USAGE;
     } else if (request->only_count > 0) {
         fprintf(stderr, "ccsim: --only %s: a trace has no curves to select.\n", request->onlys[0]);

@@ -10,6 +10,12 @@
 #include "sim/system/picture/picture.h"
 #include "sim/system/release.h"
 
+/* A key of a [figure] section that is also a flag of `ccsim plot`. */
+struct plot_key {
+    const char *name;
+    const char *value;
+};
+
 struct plot_request {
     const char *folder;
     struct picture_style style;
@@ -18,7 +24,8 @@ struct plot_request {
     /* The --only arguments (selection.h); on the axes that they name, they replace a figure's `only`. */
     const char *const *onlys;
     size_t only_count;
-    const char *x, *y;  /* if not NULL, only the first figure is drawn, with these axes */
+    const struct plot_key *keys; /* if there are any, only the first figure is drawn, with these keys */
+    size_t key_count;
     const char *output; /* if not NULL, only the first figure is drawn, into this file. `style` has its format */
     bool with_trace;
     FILE *list; /* receives the path of each picture; may be NULL */

@@ -145,8 +145,10 @@ void plot_add_command(const struct plot_request *request, struct text *out) {
     for (size_t i = 0; i < request->only_count; i++) {
         add_flag("--only", request->onlys[i], out);
     }
-    add_flag("--x", request->x, out);
-    add_flag("--y", request->y, out);
+    for (size_t i = 0; i < request->key_count; i++) {
+        text_add(out, " --%s ", request->keys[i].name);
+        text_add_shell_word(out, request->keys[i].value);
+    }
     add_flag("-o", request->output, out);
 }
 

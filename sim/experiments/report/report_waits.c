@@ -6,6 +6,7 @@
 #include "sim/core/base/text/encoding.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/results/ceiling.h"
@@ -76,8 +77,8 @@ static void add_ms(double ms, struct text *out) { text_add(out, ms >= 10 ? "%.0f
 static void add_heading(const struct cells *summary, size_t point, struct text *out) {
     text_add(out, "%s loses the most time", cells_at(summary, point, 0));
     for (size_t column = CELLS_FIRST_AXIS; column < cells_keys(summary); column++) {
-        text_add(out, "%s %s=%s", column == CELLS_FIRST_AXIS ? " at" : "", label_key(cells_at(summary, 0, column)),
-                 cells_at(summary, point, column));
+        text_add(out, "%s %s=%s", column == CELLS_FIRST_AXIS ? " at" : "",
+                 short_key_shown(cells_at(summary, 0, column)), cells_at(summary, point, column));
     }
     if (isinf(lost_ms(summary, point))) {
         text_add(out, ": nothing commits.");

@@ -331,16 +331,26 @@ static void add_heading(const struct ceilings *ceilings, size_t row, struct text
     text_add(out, ":\n");
 }
 
+static bool has_clear_cause(const struct ceilings *ceilings) {
+    for (size_t i = 0; i < ceilings->curves.count; i++) {
+        if (ceilings->curves.items[i].verdict.cause != CAUSE_UNCLEAR) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void ceilings_add(const struct ceilings *ceilings, struct text *out) {
+    if (!has_clear_cause(ceilings)) {
+        return;
+    }
+
+    add_heading(ceilings, ceilings->curves.items[0].row, out);
     bool *named = mem_new(ceilings->curves.count, sizeof *named);
-    for (size_t i = 0, lines = 0; i < ceilings->curves.count; i++) {
-        if (named[i] || ceilings->curves.items[i].verdict.cause == CAUSE_UNCLEAR) {
-            continue;
+    for (size_t i = 0; i < ceilings->curves.count; i++) {
+        if (!named[i]) {
+            add_line(ceilings, i, named, out);
         }
-        if (lines++ == 0) {
-            add_heading(ceilings, ceilings->curves.items[i].row, out);
-        }
-        add_line(ceilings, i, named, out);
     }
     mem_free(named);
 }

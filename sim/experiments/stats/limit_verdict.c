@@ -25,11 +25,11 @@
 #define HOT_FROM       .1  /* a row is hot if it causes this share of the waits for rows */
 #define FLAT_BELOW     .25 /* a curve is flat if limit_evidence.growth is below this value */
 #define BACKLOG_BELOW  .01 /* the share of the arrivals that may remain unserved */
-enum { COMMITS_MIN = 20 };
+enum { COMMITS_MIN = 20, COLLAPSE_ABORTS_MIN = 100 * COMMITS_MIN };
 
 #define OF_THE_TIME " of the time"
 const struct limit_words limit_words[LIMIT_CAUSES] = {
-    [CAUSE_UNCLEAR] = {"unclear", "no single cause", "", NULL},
+    [CAUSE_UNCLEAR] = {"unclear", "no clear cause", "", NULL},
     [CAUSE_CLIENTS] = {"none", "nothing", "More clients would commit more", NULL},
     [CAUSE_ARRIVALS] = {"none", "nothing", "The system keeps up with the arrivals", NULL},
     [CAUSE_POOL] = {"pool", "the pool", "Transactions queue for a connection ", OF_THE_TIME},
@@ -41,6 +41,7 @@ const struct limit_words limit_words[LIMIT_CAUSES] = {
     [CAUSE_VALIDATION] = {"validation", "validation", "It takes ", OF_THE_TIME},
     [CAUSE_WASTED_TIME] = {"wasted_work", "wasted work", "Aborted attempts and restart delays take ", OF_THE_TIME},
     [CAUSE_WASTED_CPU] = {"wasted_work", "wasted work", "Aborted attempts take ", " of the CPU time"},
+    [CAUSE_COLLAPSE] = {"wasted_work", "wasted work", "Aborts end ", " of the attempts"},
     [CAUSE_CPUS_AND_WASTE] = {"wasted_work", "the CPUs and wasted work", "Aborted attempts take ", " of the CPU time"},
     [CAUSE_ONE_WRITER] = {"waits", "the lock on the database", "Refused attempts and their delays take ", OF_THE_TIME},
     [CAUSE_SERIAL_LOG] = {"log", "the log", "One transaction commits for each log flush, and the log is ", " busy"},
@@ -206,6 +207,10 @@ static bool judge_early(const struct limit_evidence *evidence, const struct run_
                         struct limit_verdict *verdict) {
     double commits = limit_metric(evidence, "commits"), tps = limit_metric(evidence, "throughput_tps");
     *verdict = verdict_of(CAUSE_UNCLEAR, 0);
+    if (commits < COMMITS_MIN && limit_metric(evidence, "aborts") >= COLLAPSE_ABORTS_MIN) {
+        *verdict = verdict_of(CAUSE_COLLAPSE, limit_metric(evidence, "abort_rate"));
+        return true;
+    }
     /* The means of a run with several arrival rates describe none of its phases. */
     if (commits < COMMITS_MIN || limit_metric(evidence, "in_system_ms") <= 0 || spec->system.arrival_rate.count > 1 ||
         symptom_stuck(evidence->read, evidence->row, spec).in_pool) {

@@ -86,6 +86,18 @@ static const char *full_name(const struct experiment *sweep, const struct column
     return name;
 }
 
+/* Returns the end of the message on an unknown column. `suggestion` names a similar column, or is empty. */
+static const char *column_advice(const struct column_kind *kind, const char *name, const char *suggestion) {
+    bool is_time = strcmp(name, "time") == 0 || strcmp(name, "time_s") == 0;
+    if (is_time && kind == &abscissae[FIGURE_SUMMARY]) {
+        return ". To draw over time, run with --series 1s. Then plot with --x time_s --set figure.NAME.source=series";
+    }
+    if (suggestion[0] == '\0' && kind->metrics && !kind->axes) {
+        return ". Common metrics are throughput, abort_rate, wait, p50 and p99. `ccsim list metrics` shows all";
+    }
+    return suggestion;
+}
+
 static void refuse_column(struct experiment *sweep, const struct setting *setting, const char *key, const char *name,
                           const struct column_kind *kind) {
     struct catalog_names names = {0};
@@ -96,7 +108,8 @@ static void refuse_column(struct experiment *sweep, const struct setting *settin
         meant = strcmp(label_heading(names.items[i]), name) == 0 ? names.items[i] : meant;
     }
     text_suggestion(suggestion, sizeof suggestion, meant, names.items, names.count);
-    mistakes_add(&sweep->mistakes, setting->place, "%s: `%s` is %s%s", key, name, kind->what, suggestion);
+    mistakes_add(&sweep->mistakes, setting->place, "%s: `%s` is %s%s", key, name, kind->what,
+                 column_advice(kind, name, suggestion));
     catalog_names_free(&names);
 }
 
@@ -425,7 +438,7 @@ struct figure *sweep_make_figure(struct experiment *sweep, const struct sweep_se
     bool has_default_axes = section->is_standard_figure && !is_map;
     check_given(sweep, section, "x", !has_default_axes && settings->source == FIGURE_SUMMARY);
     check_given(sweep, section, "y", !has_default_axes && settings->source != FIGURE_HISTOGRAMS);
-    check_given(sweep, section, "group", is_map);
+    check_given(sweep, section, "group", is_map && !section->is_standard_figure);
     check_given(sweep, section, "note_at", settings->note[0] != '\0' && !is_map);
     check_column(sweep, section->header, "x", is_curves ? &abscissae[settings->source] : &an_axis);
     if (is_map) {

@@ -8,6 +8,7 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/experiments/config/label.h"
+#include "sim/experiments/config/short_key.h"
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/experiments/sweep/sweep_sql.h"
@@ -355,7 +356,7 @@ static void add_point(const struct experiment *experiment, size_t number, bool a
     sweep_positions(experiment, number, positions);
     for (size_t i = 0; i < experiment->axes.count; i++) {
         const struct axis *axis = &experiment->axes.items[i];
-        add_argument(before, as_flags ? axis->key : label_key(axis->key), axis->values.items[positions[i]], out);
+        add_argument(before, as_flags ? axis->key : short_key_shown(axis->key), axis->values.items[positions[i]], out);
     }
     mem_free(positions);
 }

@@ -118,7 +118,7 @@ static void complete_keys(const struct experiment *sweep, const struct standard_
     if (settings->source == FIGURE_SUMMARY) {
         complete_x(sweep, standard->header, settings);
     }
-    if (sweep_describe_x(sweep, "algorithm").values > 1) {
+    if (sweep_describe_x(sweep, "algorithm").values > 1 || settings->kind == FIGURE_MAP) {
         sweep_figure_default(settings->group, "algorithm");
     }
     for (size_t i = 0; i < sweep->figures.count; i++) {
