@@ -8,7 +8,6 @@
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/option/option_value.h"
-#include "sim/experiments/config/short_key.h"
 
 /* ---- Drawing ---- */
 
@@ -209,10 +208,7 @@ void storm_option_tell(const struct option_table *table, const void *values, con
         tell_value(option, (const char *)usual + option->offset, &was);
         tell_value(option, (const char *)values + option->offset, &is);
         if (strcmp(text_string(&was), text_string(&is)) != 0) {
-            struct text key = {0};
-            text_add(&key, "%s.%s", prefix, option->name);
-            text_add(out, " %s=%s", short_key_shown(key.bytes), text_string(&is));
-            text_free(&key);
+            text_add(out, " %s.%s=%s", prefix, option->name, text_string(&is));
         }
     }
     text_free(&was);

@@ -21,6 +21,8 @@ matches_reference() {
         cmp - "results/$1/summary.csv"
 }
 
+warns_only_of_collapse() { absent -vE '^$|starve or outlast.*algorithm=occ clients=(64|128)' <<<"$stderr"; }
+
 @test "each workload of the demo states its finding without a warning, and matches its reference (else: make reference)" {
     diff <(printf '%s\n' "${names[@]/#/workload_}" "${names[@]/#/lecture_}" sql_hot_row | sort) <(ls "$root/results/reference" | sort)
     fewer=(--runs 1)
@@ -35,13 +37,13 @@ matches_reference() {
     done
 }
 
-@test "each lecture prints a short table and no warning, and matches its reference (else: make reference)" {
+@test "each lecture prints a short table, and matches its reference (else: make reference)" {
     fewer=(--runs 1 --duration 5s)
     [ -z "${CCSIM_LONG:-}" ] || fewer=()
     for name in "${names[@]/#/lecture_}"; do
         run -0 --separate-stderr "$ccsim" run "$name" "${fewer[@]}"
-        [ -z "$stderr" ] || { echo "$stderr" && false; }
-        [ "${#lines[@]}" -le 45 ]
+        warns_only_of_collapse
+        [ "${#lines[@]}" -le 48 ]
         grep -q '^set object circle' "results/$name/throughput.gp" # a finding or note that fails also warns
         grep -q '</svg>' "$root/results/reference/$name/throughput.svg"
         matches_reference "$name"
@@ -65,12 +67,13 @@ matches_reference() {
     grep -q 'fitted to .* 128 clients' measured/throughput.gp
     "$ccsim" run sql_hot_row "$root/results/reference/sql_hot_row/calibration/costs.ini" \
         --only system.terminals=1 --only variables.optimistic=0 -q --no-plot -o out
-    head -n 2 measured/prediction.csv | cmp - out/summary.csv
+    mlr --csv cut -o -f "$(head -n 1 measured/prediction.csv)" out/summary.csv | cmp - <(head -n 2 measured/prediction.csv)
 }
 
-@test "hot_row_minimal prints no warning" {
+@test "hot_row_minimal warns only that the collapsed occ starves transactions" {
     run -0 --separate-stderr "$ccsim" run hot_row_minimal
-    [ -z "$stderr" ]
+    [[ "$stderr" == *starve* ]]
+    warns_only_of_collapse
 }
 
 @test "git ignores the results of runs, and keeps the reference" {

@@ -134,10 +134,10 @@ refuses() {
 
 @test "plot and report find the results by name, unless a folder has that name" {
     "$ccsim" run hot_row_minimal "${short[@]}" --no-plot
-    [ "$("$ccsim" plot hot_row_minimal)" = results/hot_row_minimal/throughput.svg ]
+    [ "$("$ccsim" plot hot_row_minimal | sed -n 1p)" = results/hot_row_minimal/throughput.svg ]
     [ "$("$ccsim" report hot_row_minimal --json | jq -r .folder)" = results/hot_row_minimal ]
     cp -r results/hot_row_minimal .
-    [ "$("$ccsim" plot hot_row_minimal)" = hot_row_minimal/throughput.svg ]
+    [ "$("$ccsim" plot hot_row_minimal | sed -n 1p)" = hot_row_minimal/throughput.svg ]
 }
 
 @test "the advised line for ~/.profile works in a POSIX shell" {

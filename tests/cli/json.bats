@@ -66,7 +66,7 @@ answers() { ccsim "${@:2}" --json >answer && has_shape "$1"; }
 @test "plot, trace and copy name their files" {
     ccsim run "${small[@]}" -q --no-plot -o out
     answers 'plot, trace, copy' plot out
-    jq -e '.files == ["out/throughput.svg"]' answer
+    jq -e '.files == ["out/throughput.svg", "out/overview.svg"]' answer
     answers 'plot, trace, copy' trace "${small[@]}" --only algorithm=2pl -o out --format svg
     jq -e '.files == ["out/trace.csv", "out/timeline.svg", "out/waits.svg"]' answer
     answers 'plot, trace, copy' copy hot_row

@@ -27,7 +27,7 @@ INI
 types() { "$ccsim" run types.ini --quiet -o out "$@"; }
 
 @test "a row for each type of each run that has several" {
-    types
+    types --no-plot
     [ "$(mlr --icsv --onidx --ofs ' ' filter '${replication} == 1' then cut -o -f algorithm,workload.audit_fraction,type out/types.csv)" = \
         $'2pl 0.2 transfer\n2pl 0.2 audit\nsi 0.2 transfer\nsi 0.2 audit' ]
     [ "$(jq -r '.files | sort | join(" ")' out/manifest.json)" = "manifest.json runs.csv summary.csv types.csv" ]
@@ -61,7 +61,7 @@ types() { "$ccsim" run types.ini --quiet -o out "$@"; }
     types
     [ -s out/types.csv ]
     types --set workload.audit_fraction=0
-    [ "$(ls out)" = $'manifest.json\nruns.csv\nsummary.csv' ]
+    [ "$(echo out/*.csv)" = 'out/runs.csv out/summary.csv' ]
 }
 
 @test "the bytes do not depend on the number of workers" {

@@ -238,8 +238,10 @@ static void other_workloads_have_no_such_sections(void **state) {
     static const char *const sets[] = {"workload.name=bank"};
     struct text reported = {0};
     read_trial("rows = 10\n", sets, 1, &reported);
-    assert_string_equal(text_string(&reported),
-                        "7: [table account] is a section of the workload mix, and this is bank\n");
+    assert_string_equal(
+        text_string(&reported),
+        "7: [table account] is a section of the workload mix, and this is bank\n"
+        "--set workload.name=bank: the config has keys of another workload. Use --workload bank without a config\n");
     text_free(&reported);
 }
 

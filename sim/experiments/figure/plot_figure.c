@@ -261,7 +261,7 @@ static bool script_make(const struct plot *plot, const struct figure *figure, st
 static enum lab_exit points_judge(struct plot *plot, const struct reload_source *from) {
     enum lab_exit end = reload_optional(&plot->runs, from, "runs");
     struct csv types = {0};
-    if (end == LAB_DONE) {
+    if (end == LAB_DONE && plot->manifest.has_types) {
         end = reload_optional(&types, from, "types");
     }
     if (end == LAB_DONE) {

@@ -115,7 +115,9 @@ enum lab_exit report_folder_open(struct report_folder *folder, const char *path)
     end = end == LAB_DONE ? reload_optional(&runs, &source, "runs") : end;
     end = end == LAB_DONE ? reload_optional(&folder->compare, &source, "compare") : end;
     end = end == LAB_DONE ? reload_optional(&folder->waits, &source, "waits") : end;
-    end = end == LAB_DONE ? reload_optional(&folder->types, &source, "types") : end;
+    if (end == LAB_DONE && folder->manifest.has_types) {
+        end = reload_optional(&folder->types, &source, "types");
+    }
     if (end == LAB_DONE && manifest_is_measured(&folder->manifest)) {
         end = reload_optional(&folder->prediction, &source, "prediction");
     }

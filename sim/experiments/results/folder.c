@@ -50,17 +50,9 @@ static void clear_file(struct folder *folder, const char *file, enum action acti
     }
 }
 
-static bool is_listed(const json_t *manifest, const char *file) {
-    const json_t *files = json_object_get(manifest, "files");
-    for (size_t i = 0; i < json_array_size(files); i++) {
-        if (strcmp(string_of(json_array_get(files, i)), file) == 0) {
-            return true;
-        }
-    }
-    return false;
+static bool will_be_written(const struct folder *folder, const char *file) {
+    return manifest_lists(folder->next, file);
 }
-
-static bool will_be_written(const struct folder *folder, const char *file) { return is_listed(folder->next, file); }
 
 static bool has_ending(const char *file, const char *ending) {
     const char *dot = strrchr(file, '.');
@@ -106,7 +98,7 @@ static bool may_write(struct folder *folder, const char *file) {
         return true;
     }
     if (has_ending(file, ".csv")) {
-        return is_listed(folder->previous, file) || ownership_allows(path, OWNERSHIP_TABLE, folder->error);
+        return manifest_lists(folder->previous, file) || ownership_allows(path, OWNERSHIP_TABLE, folder->error);
     }
     if (has_ending(file, ".json")) {
         return ownership_allows(path, OWNERSHIP_MANIFEST, folder->error);
@@ -142,7 +134,7 @@ bool folder_needs(const char *name, const char *manifest, const char *path) {
         wanted.bytes[--wanted.length] = '\0';
         const char *file = wanted.bytes + place.length;
         json_t *next = json_loads(manifest, 0, NULL);
-        needed = is_listed(next, file) || strcmp(file, "set-aside") == 0 || strcmp(file, "interrupted") == 0 ||
+        needed = manifest_lists(next, file) || strcmp(file, "set-aside") == 0 || strcmp(file, "interrupted") == 0 ||
                  (strchr(file, '/') == NULL && (has_ending(file, ".part") || strstr(file, ".ccsim.csv") != NULL));
         json_decref(next);
     }
@@ -155,7 +147,7 @@ bool folder_needs(const char *name, const char *manifest, const char *path) {
 static bool is_unedited(struct folder *folder, const char *file) {
     const json_t *digest = json_object_get(json_object_get(folder->previous, "digests"), file);
     const char *path = path_of(folder, file);
-    return is_listed(folder->previous, file) && ownership_holds(path, OWNERSHIP_TABLE) &&
+    return manifest_lists(folder->previous, file) && ownership_holds(path, OWNERSHIP_TABLE) &&
            (digest == NULL || strtoull(string_of(digest), NULL, 16) == outfile_digest(path));
 }
 

@@ -269,6 +269,17 @@ static bool folder_has(const char *folder, const char *key, json_type type) {
     return has;
 }
 
+bool manifest_lists(const json_t *manifest, const char *file) {
+    const json_t *files = json_object_get(manifest, "files");
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        const char *listed = json_string_value(json_array_get(files, i));
+        if (listed != NULL && strcmp(listed, file) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool manifest_folder_is_complete(const char *folder) { return folder_has(folder, "complete", JSON_TRUE); }
 bool manifest_folder_is_measured(const char *folder) { return folder_has(folder, "measured", JSON_OBJECT); }
 
@@ -374,6 +385,7 @@ bool manifest_read_figures(const char *folder, struct manifest_figures *out, str
             vector_push(&out->axes, column);
         }
     }
+    out->has_types = manifest_lists(root, "types.csv");
     out->config = words_of(root, "config");
     out->sql_digest = words_of(root, "sql_digest");
     out->title = words_of(root, "title");

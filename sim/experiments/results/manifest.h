@@ -45,6 +45,9 @@ struct manifest {
 
 void manifest_add(const struct manifest *manifest, struct text *out);
 
+/* Whether the file belongs to the results of a parsed manifest, which may be NULL. */
+bool manifest_lists(const json_t *manifest, const char *file);
+
 /* Returns true if the folder has a manifest in which every run is either finished or refused. */
 bool manifest_folder_is_complete(const char *folder);
 
@@ -61,6 +64,7 @@ struct manifest_figures {
     VECTOR(char *) axes;
     char *description, *version, *source; /* NULL if missing; `source` is the SHA-256 of the program's source */
     char *sql_digest;                     /* a digest of the SQL files that ran; NULL if missing */
+    bool has_types;                       /* the run wrote types.csv. Otherwise a file of that name is the user's */
     struct measured measured;
 };
 
