@@ -168,3 +168,9 @@ INI
     run "$ccsim" plan --workload bank -a postgres --p99 100ms --cpus 4,8
     [[ $output == *"overload with deadlocks"*"Assumed for postgres"*"Sensitivity"*" p99 "* ]]
 }
+
+@test "a long queue for the pool does not hide the conflicts that cause it" {
+    "$ccsim" run --workload hot_row -a 2pl,occ -c 512 --pool 2 -T 20 --runs 1 --no-plot >text
+    grep '2pl: the hot row' text
+    grep 'occ: conflicts' text
+}

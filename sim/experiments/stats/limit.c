@@ -13,7 +13,7 @@
 #include "sim/experiments/stats/metrics.h"
 
 #define NAMED_FROM .2  /* name a row if it causes at least this share of the waits for rows */
-#define SHOWN_FROM .01 /* omit bottlenecks below this share of the mean response time */
+#define SHOWN_FROM .01 /* omit bottlenecks below this share of the time in which a transaction has a connection */
 
 double limit_metric(const struct limit_evidence *evidence, const char *name) {
     double value = evidence->read(evidence->row, name);
@@ -37,7 +37,9 @@ bool limit_log_is_serial(const struct limit_evidence *evidence) {
 /* Returns NULL if the loss is too small to be shown. */
 static struct limit *add_limit(const struct limit_evidence *evidence, struct limits *limits, enum limit_kind kind,
                                double ms, const char *name) {
-    if (!(ms >= fmax(SHOWN_FROM * limit_metric(evidence, "response_mean_ms"), 1e-3))) {
+    /* A long queue for the pool would dwarf the loss that causes it. */
+    double admitted_ms = limit_metric(evidence, "response_mean_ms") - limit_metric(evidence, "admission_mean_ms");
+    if (!(ms >= fmax(SHOWN_FROM * admitted_ms, 1e-3))) {
         return NULL;
     }
     CHECK(limits->count < LIMITS_MAX);
