@@ -67,6 +67,8 @@ static const struct short_key_words flag_synonyms[] = {
     {{"metric", "metrics"}, "y"},
     {{"abort-rate", "max-aborts"}, "max-abort-rate"},
     {{"algorithm", "algorithms"}, "only"},
+    {{"log-x"}, "logx"},
+    {{"log-y"}, "logy"},
     {{NULL}, NULL},
 };
 

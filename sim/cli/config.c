@@ -258,10 +258,11 @@ void cli_find_configs(struct cli_config *config, bool is_live) {
     }
 
     const struct experiment_flag *workload = flag_of(config, "workload.name");
-    if (workload == NULL) {
+    if (workload != NULL) {
+        use_preset(config, preset_spell(config->command, workload->value));
+    } else {
         refuse_without_config(config);
     }
-    use_preset(config, preset_spell(config->command, workload->value));
 }
 
 /* --- the experiment --- */

@@ -92,3 +92,8 @@ shop() {
     "$ccsim" plan hot.ini --vary system.clients --slo 'commits > 1' 2>&1 | grep 'did you mean system.terminals'
     plan --slo 'slowness < 50ms' 2>&1 | grep 'such as response_p95_ms'
 }
+
+@test "a plan names its limit on transactions that give up" {
+    "$ccsim" plan --workload hot_row -a occ --p99 500ms --max-attempts 3 --runs 2 --to 40 -q >text
+    tr '\n' ' ' <text | grep 'more than 1% of them would count as an overload'
+}

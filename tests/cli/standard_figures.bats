@@ -166,6 +166,8 @@ x_of() {
     cmp slide.svg out/overview.svg
     "$ccsim" plot out --y p99 -o slide.svg
     grep -q 99th slide.svg
+    "$ccsim" plot out -o slides/first.svg
+    cmp slides/first.svg out/overview.svg
     [ "$(cat out/*.svg | cksum)" = "$before" ]
     echo mine >mine.png
     run -2 "$ccsim" plot out -o mine.png

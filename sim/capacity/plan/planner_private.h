@@ -268,6 +268,8 @@ void planner_add_effects(const struct planner *planner, const struct answer *ans
 
 /* --- planner_probe.c --- */
 
+/* Whether an objective sets its own limit on gave_up. */
+bool planner_allows_giving_up(const struct planner *planner);
 /* Sets one of planner_keys. */
 void planner_put(enum planner_variable vary, double value, struct run_spec *spec);
 /* Returns the value of the varied key in `spec`, or 0 if it is unset or a profile of rates. */

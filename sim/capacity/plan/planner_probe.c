@@ -126,8 +126,7 @@ static uint64_t live_max(const struct planner *planner, const struct run_spec *s
     return (uint64_t)fmin(200 + (double)demand_of(spec).clients + rate * patience_ms / 1e3, 1e6);
 }
 
-/* Returns true if an objective sets its own limit on gave_up. */
-static bool allows_giving_up(const struct planner *planner) {
+bool planner_allows_giving_up(const struct planner *planner) {
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         if (strcmp(metric_at(planner->request->objectives[i].of.metric)->name, "gave_up") == 0) {
             return true;
@@ -141,7 +140,7 @@ static double ended_of(const struct run_result *result) {
 }
 
 static bool gives_up(const struct planner *planner, const struct run_result *result) {
-    return (double)result->gave_up > PLANNER_GIVE_UP_MAX * ended_of(result) && !allows_giving_up(planner);
+    return (double)result->gave_up > PLANNER_GIVE_UP_MAX * ended_of(result) && !planner_allows_giving_up(planner);
 }
 
 /* Checks the implicit objectives. At most 1% of the transactions may give up, unless an objective names gave_up. The

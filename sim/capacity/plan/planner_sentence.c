@@ -268,7 +268,9 @@ static void add_nothing_found(const struct planner *planner, struct text *out) {
     planner_add_value(planner, planner->most, out);
     text_add(out, " (--from, --to).%s", found_once ? " The metrics are means of the replications." : "");
     if (planner_is_rate(planner) && !planner_asks_for_more(planner) && planner->request->from == 0) {
-        text_add(out, " A longer --duration lets the search start at a lower rate.");
+        text_add(
+            out,
+            " A longer --duration lets the search start at a lower rate. That helps only if transactions queue or wait.");
     }
 }
 
@@ -379,6 +381,14 @@ void planner_add_limit(const struct answer *answer, struct text *out) {
     }
 }
 
+/* The user did not state this objective, but it may be the one that sets the answer. */
+static void add_give_up_limit(const struct planner *planner, const struct answer *answer, struct text *out) {
+    if (answer->metrics[metric_number("gave_up")] > 0 && !planner_allows_giving_up(planner)) {
+        text_add(out, " Some transactions give up, and more than %g%% of them would count as an overload.",
+                 100 * PLANNER_GIVE_UP_MAX);
+    }
+}
+
 void planner_add_mix(const struct planner *planner, struct text *out) {
     const struct answer *best = planner_best(planner);
     if (best == NULL || planner->request->vary != PLANNER_ARRIVAL_RATE) {
@@ -444,6 +454,7 @@ struct planner_words planner_words_new(const struct planner *planner) {
     if (best != NULL) {
         word_recommendation(planner, best, &words);
         add_hidden_delays(planner, best, &words.certainty);
+        add_give_up_limit(planner, best, &words.notes);
         add_near_overload(planner, best->is_near_overload ? &words.certainty : &words.notes);
     } else {
         (planner_is_complete(planner) ? add_nothing_found : add_failures)(planner, &words.number);

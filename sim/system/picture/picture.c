@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -407,6 +408,13 @@ static bool move_to(struct outfile *file, const char *output) {
         return false;
     }
     outfile_close(file);
+
+    /* If the folder cannot be made, opening the file reports that. */
+    char *folder = mem_string(output);
+    bool is_new;
+    outfile_make_folder(dirname(folder), &is_new);
+    mem_free(folder);
+
     bool good =
         outfile_open_path(file, output) && outfile_write(file, content.bytes, content.length) && outfile_finish(file);
     text_free(&content);
