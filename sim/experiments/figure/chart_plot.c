@@ -236,7 +236,7 @@ static void add_crosses(const struct chart *chart, const struct chart_curve *cur
     if (rows.length > 0) {
         add_using(chart, curve, "data", text_string(&rows), out);
         text_add(out, " with points pointtype 2 pointsize %g linewidth 1.5 linecolor rgb '#000000' notitle",
-                 chart->is_in_row ? 0.95 : 1.2);
+                 chart->is_in_row ? 1.4 : 1.2);
     }
     text_free(&rows);
 }

@@ -108,7 +108,7 @@ static void add_bar_values(const struct chart *chart, struct text *out) {
 
         double y = chart_y(chart, bar->y + bar->above) + 0.85 * size;
         if (drawing_misleads(chart->data, bar->row)) {
-            y += 0.4 * font; /* above the cross */
+            y += 0.6 * font; /* above the cross */
         }
         chart_add_label(chart, words.bytes, chart_x(chart, bar->x), y, size, out);
         text_add(out, " center textcolor rgb '" DRAWING_INK "'\n");
