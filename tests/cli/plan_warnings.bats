@@ -97,3 +97,7 @@ shop() {
     "$ccsim" plan --workload hot_row -a occ --p99 500ms --max-attempts 3 --runs 2 --to 40 -q >text
     tr '\n' ' ' <text | grep 'more than 1% of them would count as an overload'
 }
+
+@test "a plan does not blame a pool whose connections wait for rows" {
+    "$ccsim" plan --workload hot_row -a 2pl --p99 500ms --pool 4 --runs 2 -T 10 -q | grep 'The limit is the wait for row'
+}

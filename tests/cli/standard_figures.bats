@@ -173,6 +173,8 @@ x_of() {
     run -2 "$ccsim" plot out -o mine.png
     [ "$(cat mine.png)" = mine ]
     run -2 "$ccsim" plot out -o slide.jpg
+    run -2 "$ccsim" plot out --log -o slide.png
+    [[ "$output" == *'--log x'* ]]
 }
 
 @test "each name of a curve follows a symbol that no other curve has" {

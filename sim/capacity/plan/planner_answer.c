@@ -296,7 +296,11 @@ static void find_limits(const struct planner *planner, struct answer *answer) {
         evidence.sql_row_share = sql_row_ns / (limit_rows_ns(&hotspots) + (double)hotspots.elsewhere_ns);
         answer->limits = limit_rank(&evidence);
     }
-    if (planner->request->vary == PLANNER_MPL) {
+
+    /* If conflicts keep the connections busy, the queue for the pool is only their effect. */
+    double admitted_ms = answer_metric(answer, "in_system_ms") - answer_metric(answer, "time_admission_ms");
+    double conflicts_ms = answer_metric(answer, "time_lock_wait_ms") + answer_metric(answer, "time_aborted_ms");
+    if (planner->request->vary == PLANNER_MPL || conflicts_ms > admitted_ms / 2) {
         put_admission_last(&answer->limits);
     }
 }

@@ -412,6 +412,8 @@ enum lab_exit planner_compute(struct planner *planner) {
         fprintf(stderr, "ccsim: cannot start a worker process: %s\n", strerror(failure));
         return LAB_INCOMPLETE;
     }
-    fprintf(stderr, "ccsim: interrupted before the search had an answer\n");
+    fprintf(
+        stderr,
+        "ccsim: interrupted before the search had an answer. A lower --to or a shorter --duration makes it faster\n");
     return LAB_INTERRUPTED;
 }

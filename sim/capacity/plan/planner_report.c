@@ -328,7 +328,7 @@ static void add_simulated(const struct planner *planner, size_t width, struct te
     flush_prose(&prose, 0, width, out);
     grid_rows_end(&table, width, out);
     add_warning(planner, &prose);
-    text_add(&prose, "\nTime lost per commit at the planned value, largest first (the parts overlap):\n");
+    text_add(&prose, "\nTime lost per commit at the planned value, the main cause first (the parts overlap):\n");
     flush_prose(&prose, 0, width, out);
     for (size_t i = 0; i < planner->answers.count; i++) {
         add_limits(&planner->answers.items[i], &prose);

@@ -92,7 +92,12 @@ static error_t parse(int key, char *text, struct argp_state *state) {
         break;
     case KEY_TITLE: key_named(arguments, "title")->value = text; break;
     case KEY_KIND: key_named(arguments, "kind")->value = text; break;
-    case KEY_LOG: key_named(arguments, "log")->value = text; break;
+    case KEY_LOG:
+        if (text[0] == '-') {
+            cli_bad_usage(arguments->command, "--log needs its axes: --log x, --log y or --log xy");
+        }
+        key_named(arguments, "log")->value = text;
+        break;
     case KEY_LOG_X: take_log_axis(arguments, "x", "y"); break;
     case KEY_LOG_Y: take_log_axis(arguments, "y", "x"); break;
     case 'o': arguments->output = text; break;
