@@ -32,7 +32,7 @@ INI
 @test "each workload has its points, and they are those it has alone" {
     "$ccsim" run several.ini -o out >table
     grep -q '^hot_row, bank, 2 replications' table
-    grep -q '^algorithm  workload  clients ' table
+    grep -qE '^algorithm +workload +clients ' table
     [ "$(cut -d, -f2,4 out/runs.csv | tail -n +2 | uniq | xargs)" = "hot_row,1 bank,1 hot_row,2 bank,2" ]
     for name in bank hot_row; do
         "$ccsim" run several.ini --no-plot -q -o alone --fresh --set workload.name=$name
