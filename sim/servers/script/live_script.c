@@ -8,6 +8,7 @@
 #include "sim/servers/script/live_fence.h"
 #include "sim/servers/script/live_options.h"
 #include "sim/servers/target/live_scratch.h"
+#include "sim/servers/target/live_statistics.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/session/sql_stage.h"
 
@@ -141,7 +142,7 @@ static void prepare_audit(struct live_script *live) {
         return;
     }
     if (!live->skips_statistics && !live->target->order.existing_tables &&
-        !live_scratch_analyze(live->target, live->link)) {
+        !live_statistics_update(live->target, live->link)) {
         live_script_take_error(live, live->link, (struct sql_place){0});
     }
     greet(live, live->link);

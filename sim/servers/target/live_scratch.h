@@ -13,8 +13,6 @@
 bool live_scratch_create(struct live_target *target);
 /* Ends all clients, and empties the scratch. Existing tables stay as they are. */
 bool live_scratch_reset(const struct live_target *target, struct text *error);
-/* Updates the planner's statistics of all tables. */
-bool live_scratch_analyze(const struct live_target *target, struct live_link *link);
 /* Ends all clients, and drops the scratch. It works after an interruption too. */
 void live_scratch_drop(const struct live_target *target);
 
