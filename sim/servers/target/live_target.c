@@ -9,75 +9,11 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "sim/servers/driver/live_url.h"
+#include "sim/servers/target/live_order.h"
 #include "sim/servers/target/live_scratch.h"
 #include "sim/sql/host/sql_host.h"
 
 enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
-
-/* ---- The order ---- */
-
-static bool starts(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
-
-static bool is_url(const char *word) {
-    return starts(word + strspn(word, "abcdefghijklmnopqrstuvwxyz0123456789+"), "://");
-}
-
-static const struct live_driver *driver_of(const char *word) {
-    static const struct {
-        const char *name;
-        const struct live_driver *driver;
-    } names[] = {{"postgres", &live_postgres},
-                 {"postgresql", &live_postgres},
-                 {"mysql", &live_mysql},
-                 {"mariadb", &live_mariadb},
-                 {"sqlite", &live_sqlite}};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        const char *rest = starts(word, names[i].name) ? word + strlen(names[i].name) : "?";
-        if (*rest == '\0' || (starts(rest, "://") && names[i].driver != &live_sqlite)) {
-            return names[i].driver;
-        }
-    }
-    return NULL;
-}
-
-bool live_is_target(const char *word) { return is_url(word) || starts(word, "env:") || driver_of(word) != NULL; }
-
-static const char *resolved(const char *word) { return starts(word, "env:") ? getenv(word + 4) : word; }
-
-enum sql_dialect live_order_dialect(const struct live_order *order) {
-    return driver_of(resolved(order->word))->dialect;
-}
-
-static bool names_database(const char *text) {
-    struct live_url url = live_url_split(text);
-    bool found = url.database != NULL || (url.query != NULL && strstr(url.query, "dbname=") != NULL);
-    mem_free(url.bytes);
-    return found;
-}
-
-bool live_order_check(const struct live_order *order, struct text *error) {
-    const char *word = resolved(order->word);
-    size_t length = error->length;
-    if (live_url_has_password(order->word)) {
-        text_add(error, "other users can see a password on the command line. Put it into ~/.pgpass or ~/.my.cnf, or "
-                        "put the URL into a variable and write --on env:NAME");
-    } else if (word == NULL) {
-        text_add(error, "the variable %s is not set", order->word + 4);
-    } else if (driver_of(word) == NULL && starts(word, "sqlite")) {
-        text_add(error,
-                 "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
-    } else if (driver_of(word) == NULL) {
-        text_add(error, "this is no target. Write " LIVE_TARGETS);
-    } else if (live_url_is_ambiguous(word)) {
-        text_add(error, "the URL is ambiguous. In a name or a password, write @ as %%40, / as %%2F and ? as %%3F");
-    } else if (order->existing_tables && !names_database(word)) {
-        text_add(error, "--existing-tables needs a URL that names a database");
-    } else if (order->existing_tables && !order->yes && !isatty(STDIN_FILENO)) {
-        text_add(error, "with --existing-tables, the changes to your tables stay. Without a terminal, add --yes");
-    }
-    return error->length == length;
-}
 
 /* ---- Connections ---- */
 
@@ -196,7 +132,7 @@ static bool identify(struct live_target *target, struct text *error) {
     }
     text_add(&target->version, "%s", live_cell(&link->answer, 1, 0));
     if (sql_is_innodb(driver->dialect)) {
-        link->driver = target->driver = starts(target->version.bytes, "MariaDB") ? &live_mariadb : &live_mysql;
+        link->driver = target->driver = strstr(target->version.bytes, "MariaDB") != NULL ? &live_mariadb : &live_mysql;
     }
     if (target->server.process != 0 && target->driver != driver) {
         text_add(error, "the installed server is %s. Write --on %s", target->version.bytes, live_algorithm(target));
@@ -234,10 +170,9 @@ static bool confirm(struct live_target *target, struct text *error) {
 }
 
 /* Sets the URL. For a temporary target, it first creates what the URL names. */
-static bool locate(struct live_target *target, const char *word, struct text *error) {
-    if (is_url(word)) {
-        text_add(&target->url, "%s", word);
-        target->is_bad_usage = !target->driver->check_url(word, error);
+static bool locate(struct live_target *target, struct text *error) {
+    if (live_order_url(&target->order, &target->url)) {
+        target->is_bad_usage = !target->driver->check_url(target->url.bytes, error);
         return !target->is_bad_usage;
     }
     if (!live_folder_create(&target->folder, target->driver != &live_sqlite, error)) {
@@ -274,9 +209,8 @@ bool live_open(struct live_target *target, const struct live_order *order, struc
     snprintf(target->scratch, sizeof target->scratch, "ccsim_scratch_%016" PRIx64, bits);
     allow_many_files();
     live_folder_sweep(live_server_stop_orphan);
-    const char *word = resolved(order->word);
-    target->driver = driver_of(word);
-    if (!live_library_load(target->driver->library, error) || !locate(target, word, error) ||
+    target->driver = live_order_driver(order);
+    if (!live_library_load(target->driver->library, error) || !locate(target, error) ||
         (target->control = live_connect_aside(target, false, error)) == NULL || !identify(target, error) ||
         (order->existing_tables && !confirm(target, error))) {
         return false;
