@@ -16,6 +16,7 @@ bool on_flags_take(struct live_order *order, int key, const char *text) {
     switch (key) {
     case ON_TARGET: order->word = text; return true;
     case ON_EXISTING_TABLES: order->existing_tables = true; return true;
+    case ON_ALLOW_DROP: order->allows_drop = true; return true;
     case ON_YES: order->yes = true; return true;
     default: return false;
     }
@@ -25,6 +26,9 @@ void on_flags_check(const struct live_order *order, const char *command) {
     struct text error = {0};
     if (order->word != NULL && !live_order_check(order, &error)) {
         cli_bad_usage(command, "--on: %s", text_string(&error));
+    }
+    if (order->allows_drop && !order->existing_tables) {
+        cli_bad_usage(command, "--allow-drop needs --existing-tables");
     }
     if (order->word == NULL && (order->existing_tables || order->yes)) {
         cli_bad_usage(command, "%s needs --on", order->existing_tables ? "--existing-tables" : "--yes");

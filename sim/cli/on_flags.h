@@ -1,18 +1,21 @@
-/* on_flags.h - the flags of the commands that use a real server: --on, --existing-tables, --yes. */
+/* on_flags.h - the flags of the commands that use a real server: --on, --existing-tables, --allow-drop, --yes. */
 #ifndef CCSIM_CLI_ON_FLAGS_H
 #define CCSIM_CLI_ON_FLAGS_H
 
 #include "sim/servers/target/live_target.h"
 
-enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES };
+enum { ON_TARGET = 2304, ON_EXISTING_TABLES, ON_YES, ON_ALLOW_DROP };
 
 /* Entries for a command's table of options. `purpose` says what --on does in this command. */
 /* clang-format off */
+#define ON_YES_FLAG {"yes", ON_YES, NULL, 0, "with --on URL: do not ask before SQL that may change your own data", 0}
 #define ON_FLAGS(purpose)                                                                                     \
     {"on", ON_TARGET, "TARGET", 0, purpose ": " LIVE_TARGETS, 0},                                             \
     {"existing-tables", ON_EXISTING_TABLES, NULL, 0,                                                          \
      "with --on URL: skip the set-up, and use the tables of the URL's database. The changes stay", 0},        \
-    {"yes", ON_YES, NULL, 0, "with --existing-tables: do not ask for confirmation", 0}
+    {"allow-drop", ON_ALLOW_DROP, NULL, 0,                                                                    \
+     "with --existing-tables: let the SQL drop and truncate your objects", 0},                                \
+    ON_YES_FLAG
 /* clang-format on */
 
 /* Whether this value of --on is meant for --only, which --on abbreviates in a command that has both. */

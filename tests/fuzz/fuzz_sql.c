@@ -6,8 +6,11 @@
 
 #include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
+#include "sim/servers/guard/live_change.h"
+#include "sim/servers/guard/live_doubt.h"
+#include "sim/servers/guard/live_dump.h"
+#include "sim/servers/guard/live_fence.h"
 #include "sim/servers/script/live_client.h"
-#include "sim/servers/script/live_fence.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/show/sql_show.h"
 
@@ -105,6 +108,23 @@ static void check_splices(struct sql_script *script, const struct sql_statements
     }
 }
 
+static void guard(const struct live_target *target, struct sql_script *script, struct sql_mistake *mistake) {
+    live_dump_adapt(target, script, mistake);
+    live_fence_check(target, script, mistake);
+
+    struct live_catalog catalog = {.has_neighbours = target->is_schema};
+    struct sql_statements sent = live_fence_sent(target, script);
+    for (size_t i = 0; i < sent.count; i++) {
+        const struct sql_statement *statement = sent.items[i];
+        struct live_words words =
+            live_words_split(&script->arena, statement->text, statement->place, script->values.dialect);
+        live_doubt_find(target, &catalog, &words);
+        live_change_follow_renames(&catalog, &words);
+        live_change_of(&catalog, &words);
+    }
+    live_catalog_free(&catalog);
+}
+
 static void read_verbatim(const char *bytes, size_t size, const struct live_driver *driver) {
     const struct sql_pgbench pgbench = {has_line, defines};
     struct sql_script script;
@@ -115,7 +135,7 @@ static void read_verbatim(const char *bytes, size_t size, const struct live_driv
         struct live_target target = {.driver = driver, .is_schema = size % 3 == 0};
         char other[] = "public";
         vector_push(&target.others, other);
-        live_fence_check(&target, &script, &mistake);
+        guard(&target, &script, &mistake);
         vector_free(&target.others);
     }
     CHECK(!mistake.found || (mistake.message.length > 0 && mistake.place.line <= size + 1));

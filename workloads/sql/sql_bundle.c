@@ -95,7 +95,10 @@ bool sql_bundle_add(struct workload_source *source, const char *word, struct tex
     bool good = read_bytes(text_string(&path), &bytes, error);
     sql_plain_add(text_string(&bytes), bytes.length, &plain);
     const char *text = text_string(&plain), *weight = word + path.length;
-    bool is_script = bundle->files.count > 0 && !marks_types(text);
+
+    /* A server may have the tables already. There, a weight turns the first file into a script too. */
+    bool may_be_script = bundle->files.count > 0 || (source->is_verbatim && weight[0] != '\0');
+    bool is_script = may_be_script && !marks_types(text);
     if (good && weight[0] != '\0' && !is_script) {
         text_add(error, "%s: only a pgbench script behind the schema takes a weight", word);
         good = false;

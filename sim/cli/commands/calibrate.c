@@ -43,6 +43,7 @@ static const struct argp_option options[] = {
     {"on", ON_TARGET, "TARGET", 0,
      "measure on a real database: postgres, mysql or mariadb for a temporary server, postgresql://..., mysql://... or env:NAME",
      0},
+    ON_YES_FLAG,
     {"seconds", KEY_SECONDS, "N", 0,
      "the length of a pgbench run with one client (default: 30); the other runs scale with it. With --on: the time for all runs (default: 90)",
      0},
@@ -171,6 +172,10 @@ static bool is_secret(const char *word) {
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct calibrate_arguments *arguments = state->input;
     const char *command = arguments->command;
+    if (key == ON_YES) {
+        arguments->order.yes = true;
+        return 0;
+    }
     if (text == NULL) {
         arguments->json |= key == KEY_JSON;
         return key == KEY_JSON ? 0 : ARGP_ERR_UNKNOWN;

@@ -6,6 +6,7 @@
 #include "sim/capacity/calibrate_on/live_calibration.h"
 #include "sim/cli/on_flags.h"
 #include "sim/experiments/sweep/sweep_sql.h"
+#include "sim/servers/measure/live_experiment.h"
 #include "sim/system/outfile.h"
 
 static const char *level_name(int level) { return level == LEVEL_RC ? "rc" : level == LEVEL_RR ? "rr" : "ser"; }
@@ -83,6 +84,10 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct live_order or
         lab_folder(experiment, &(struct lab_request){.selection = ""}, &folder);
         order.connections = LIVE_CALIBRATION_CLIENTS_LEAST;
         end = (enum lab_exit)on_flags_open(&target, &order);
+        if (end == LAB_DONE) {
+            end = live_experiment_admit(experiment, &target);
+        }
+
         struct live_calibration_order wanted = {
             .target = &target, .experiment = request, .folder = folder.bytes, .seconds = seconds, .fresh = true};
         end = end == LAB_DONE ? live_calibrate(&wanted, &result) : end;

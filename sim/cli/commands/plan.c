@@ -295,6 +295,9 @@ static enum lab_exit plan_on(const struct planner_request *asked, const struct l
         struct live_target target;
         order.connections = adapts ? 1 : connections;
         end = (enum lab_exit)on_flags_open(&target, &order);
+        if (end == LAB_DONE) {
+            end = live_experiment_admit(preview, &target);
+        }
         if (end == LAB_DONE && adapts && target.room > 0 && (size_t)target.room < connections) {
             request.to = (double)target.room;
             fprintf(stderr, "ccsim: the server accepts only %g clients, so the search ends there\n", request.to);

@@ -150,6 +150,22 @@ static void play_all(struct explore_server *server, struct live_explorer *explor
     }
 }
 
+static int admit(const struct explore_arguments *arguments, const struct explore_input *input,
+                 struct live_target *target) {
+    struct live_script live = {.target = target};
+    struct live_file file = {.path = play_request_source(&arguments->play)};
+    (void)sql_script_read_verbatim(&live.script, input->bytes, input->length, target->driver->dialect, NULL,
+                                   &live.mistake);
+
+    int status = LAB_DONE;
+    if (!live_script_admit(&live, target, &file, 1)) {
+        report(arguments, &live.mistake);
+        status = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
+    }
+    live_script_free(&live);
+    return status;
+}
+
 int explore_server_run(struct explore_server *server, const struct explore_arguments *arguments,
                        struct explore_result *result, struct explore_cures *cures) {
     struct explore_subject *subject = result->subject;
@@ -163,7 +179,11 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     struct live_explorer explorer = {
         .target = &target, .progress = &progress, .limit_ns = (int64_t)(MIN(arguments->limit_seconds, 1e9) * 1e9)};
     progress_start(&progress, 0, arguments->quiet);
+
     int status = on_flags_open(&target, &arguments->play.on);
+    if (status == LAB_DONE) {
+        status = admit(arguments, &result->input, &target);
+    }
     if (status == LAB_DONE) {
         text_add(&server->version, "%s", text_string(&target.version));
         play_all(server, &explorer, result, cures);

@@ -124,7 +124,7 @@ static void predict(const struct play_request *request, const struct play_input 
     text_free(&refusal.message);
 }
 
-static int play_file(struct play_request *request, const struct play_input *input, const struct live_target *target,
+static int play_file(struct play_request *request, const struct play_input *input, struct live_target *target,
                      const struct cc_ops *algorithm) {
     void *options = play_request_options(request, algorithm);
     /* With statistics, PostgreSQL scans every small table. Without them, it plans as for a larger one, as the model
@@ -134,8 +134,11 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     struct sql_remarks remarks = {.note = "ccsim does not know the rows of existing tables"};
     int status = LAB_INTERRUPTED;
     play_sessions_print_title(request);
-    if (read_script(&live, input, product_dialect(algorithm, options)) && live_script_check(&live) &&
-        live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm)) {
+
+    struct live_file file = {.path = input->source};
+    bool is_admitted =
+        read_script(&live, input, product_dialect(algorithm, options)) && live_script_admit(&live, target, &file, 1);
+    if (is_admitted && live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm)) {
         if (!request->on.existing_tables) {
             remarks.note = NULL;
             predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &live, &play,

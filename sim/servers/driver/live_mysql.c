@@ -108,7 +108,6 @@ static void open_link(struct live_link *link, const struct live_address *address
         my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
         link->descriptor = my.mysql_get_socket(link->handle);
         snprintf(link->id, sizeof link->id, "%lu", my.mysql_thread_id(link->handle));
-        live_run(link, "SET NAMES utf8mb4, autocommit = 1");
     }
 }
 

@@ -121,24 +121,33 @@ static void note_simulated_axes(struct live_experiment *live, const struct exper
 
 /* ---- The two experiments ---- */
 
-/* Every run checks its script too. This check spares the user the simulation, and prints the fence's note once. */
-static bool passes_fence(const struct live_experiment *live, const struct experiment *experiment) {
+enum lab_exit live_experiment_admit(const struct experiment *experiment, struct live_target *target) {
     struct point point;
     experiment_point(experiment, 0, &point);
     const struct sql_load_options *options = point.workload_options;
-    struct live_script script = {.target = live->target};
-    sql_bundle_read(options->bundle, live->target->driver->dialect, &options->variables, &script.script,
-                    &script.mistake);
-    bool good = live_script_check(&script);
-    if (!good) {
+    const struct sql_bundle *bundle = options->bundle;
+    struct live_script live = {.target = target};
+    sql_bundle_read(bundle, target->driver->dialect, &options->variables, &live.script, &live.mistake);
+
+    struct live_file *files = mem_new(bundle->files.count, sizeof *files);
+    for (size_t i = 0; i < bundle->files.count; i++) {
+        const struct sql_bundle_file *file = &bundle->files.items[i];
+        files[i] = (struct live_file){file->path, file->lines_before, file->lines_above};
+    }
+
+    enum lab_exit end = LAB_DONE;
+    if (!live_script_admit(&live, target, files, bundle->files.count)) {
         struct text message = {0};
-        sql_bundle_tell(options->bundle, &script.mistake, &message);
+        sql_bundle_tell(bundle, &live.mistake, &message);
         fprintf(stderr, "%s\n", text_string(&message));
         text_free(&message);
+        end = live.is_lost ? LAB_INCOMPLETE : LAB_USAGE;
     }
-    live_script_free(&script);
+
+    mem_free(files);
+    live_script_free(&live);
     point_free(&point);
-    return good;
+    return end;
 }
 
 /* Simulates the experiment, and stores its summary or the reason why there is none. Returns the exit code. */
@@ -203,7 +212,7 @@ static enum lab_exit run_both(struct live_experiment *live) {
     struct experiment *experiment = experiment_load(&live->request, &errors);
     enum lab_exit end = LAB_USAGE;
     fputs(text_string(&errors), stderr);
-    if (experiment != NULL && passes_fence(live, experiment)) {
+    if (experiment != NULL) {
         note_simulated_axes(live, experiment);
         text_add(&live->no_prediction, "%s", live->asked->skips_simulation ? "--skip-simulation was given" : "");
         bool is_interrupted = !live->asked->skips_simulation && predict(live) == LAB_INTERRUPTED;

@@ -14,6 +14,8 @@ struct live_request {
 
 /* Returns the most connections that a run needs, or 0 after a message about what a server cannot measure. */
 size_t live_experiment_connections(const struct experiment *experiment);
+/* Checks the experiment's SQL, and asks the user if necessary. Returns LAB_DONE, or the exit code after a message. */
+enum lab_exit live_experiment_admit(const struct experiment *experiment, struct live_target *target);
 /* `experiment` was loaded from request->experiment with `is_live`. Returns the exit code, after any message. */
 enum lab_exit live_experiment_run(const struct experiment *experiment, const struct live_request *request);
 

@@ -3,9 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/core/base/assertion.h"
 #include "sim/core/cc/cc.h"
 #include "sim/core/store/key_order.h"
-#include "sim/servers/script/live_fence.h"
+#include "sim/servers/guard/live_dump.h"
+#include "sim/servers/guard/live_fence.h"
 #include "sim/servers/script/live_options.h"
 #include "sim/servers/target/live_scratch.h"
 #include "sim/servers/target/live_statistics.h"
@@ -19,6 +21,12 @@ void live_script_take_error(struct live_script *live, const struct live_link *li
         sql_refuse(&live->mistake, place, "%s: %s %s",
                    link->answer.is_lost ? "the connection is lost" : "the server says", code,
                    text_string(&link->answer.message));
+
+        bool misses_type_or_function = strcmp(code, "42704") == 0 || strcmp(code, "42883") == 0;
+        if (misses_type_or_function && live->target->is_schema) {
+            text_add(&live->mistake.message, ". A scratch schema does not see the extensions of its database. To use "
+                                             "one of them, get the right CREATEDB");
+        }
     }
 }
 
@@ -151,16 +159,18 @@ static void prepare_audit(struct live_script *live) {
     }
 }
 
-bool live_script_check(struct live_script *live) {
-    static bool has_noted;
-    size_t skipped = live_fence_check(live->target, &live->script, &live->mistake);
-    if (skipped > 0 && !has_noted && !live->mistake.found) {
-        has_noted = true;
-        fprintf(stderr,
-                "ccsim: skipped %zu statement%s of the set-up about rights and owners (GRANT, REVOKE, "
-                "ALTER DEFAULT PRIVILEGES, OWNER TO)\n",
-                skipped, skipped == 1 ? "" : "s");
-    }
+bool live_script_admit(struct live_script *live, struct live_target *target, const struct live_file *files,
+                       size_t file_count) {
+    struct live_consent consent = {target, &live->script, files, file_count, &live->mistake, false};
+    bool is_admitted = !live->mistake.found && live_consent_obtain(&consent);
+    live->is_lost = consent.is_lost;
+    return is_admitted;
+}
+
+static bool passes_fence(struct live_script *live) {
+    CHECK(live->target->is_admitted);
+    live_dump_adapt(live->target, &live->script, &live->mistake);
+    live_fence_check(live->target, &live->script, &live->mistake);
     return !live->mistake.found;
 }
 
@@ -201,7 +211,7 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
         sql_refuse(&live->mistake, (struct sql_place){0}, "%s is no model of %s. Choose the algorithm %s",
                    algorithm->name, text_string(&live->target->version), live_algorithm(live->target));
     }
-    if (live_script_check(live) && !live_scratch_reset(live->target, &live->mistake.message)) {
+    if (passes_fence(live) && !live_scratch_reset(live->target, &live->mistake.message)) {
         live->mistake.found = live->is_lost = true;
     }
     if ((live->link = connect_bare(live)) == NULL) {

@@ -2,6 +2,7 @@
 #ifndef CCSIM_SERVERS_SCRIPT_LIVE_SCRIPT_H
 #define CCSIM_SERVERS_SCRIPT_LIVE_SCRIPT_H
 
+#include "sim/servers/guard/live_consent.h"
 #include "sim/servers/script/live_client.h"
 #include "sim/servers/target/live_target.h"
 
@@ -23,10 +24,10 @@ struct live_script {
     bool begins_immediate;
 };
 
-/* Checks that the SQL stays in the scratch, and sends nothing. The first call that finds skipped statements prints a
- * note. Returns false after a mistake. */
-bool live_script_check(struct live_script *live);
-/* Calls live_script_check, empties the scratch, and runs the set-up. It may be called again. */
+/* Calls live_consent_obtain. A command must admit the user's script before it loads that script or a variant of it. */
+bool live_script_admit(struct live_script *live, struct live_target *target, const struct live_file *files,
+                       size_t file_count);
+/* Empties the scratch, and runs the set-up. It may be called again. */
 bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, const void *options);
 /* False after a mistake, an interruption or `until_ns`. */
 bool live_script_goes_on(const struct live_script *live);

@@ -1,8 +1,4 @@
-/* live_scratch.h - creates, empties and drops the scratch database, and ends its connections.
- *
- * A scratch has a random name of a fixed form. It is in use while the owner's control connection exists, or while one
- * of its clients is idle. A busy client proves nothing: a server notices that a client was killed only after the
- * statement. Any other scratch of the same database user is a leftover. */
+/* live_scratch.h - creates, empties and drops the scratch database, and ends its connections. */
 #ifndef CCSIM_SERVERS_TARGET_LIVE_SCRATCH_H
 #define CCSIM_SERVERS_TARGET_LIVE_SCRATCH_H
 

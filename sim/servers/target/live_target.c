@@ -1,14 +1,12 @@
 #include "sim/servers/target/live_target.h"
 
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
+#include "sim/servers/target/live_claim.h"
 #include "sim/servers/target/live_order.h"
 #include "sim/servers/target/live_scratch.h"
 #include "sim/sql/host/sql_host.h"
@@ -36,25 +34,44 @@ static struct live_link *prepared(const struct live_target *target, struct live_
     return link;
 }
 
+/* An option file may have chosen another character set, and the server may start without autocommit. */
+static const char mysql_basics[] = "SET NAMES utf8mb4, autocommit = 1";
+
 struct live_link *live_connect(const struct live_target *target, bool in_scratch, struct text *error) {
-    in_scratch &= !target->order.existing_tables;
+    in_scratch = in_scratch && !target->order.existing_tables;
     const char *database = in_scratch && !target->is_schema ? target->scratch : NULL;
     struct live_link *link = open_link(target, database, " client", (struct live_patience){0}, error);
-    /* In MySQL, a connection outside the scratch database takes a named lock, by which ccsim can recognise it later.
-     * The lock has a side effect: MySQL then reports some deadlocks of table locks, which it otherwise resolves by a
-     * retry. */
-    return sql_is_innodb(target->driver->dialect) && !in_scratch
-               ? prepared(target, link, "DO get_lock(concat('@_', connection_id()), 0)", error)
-           : in_scratch && target->is_schema ? prepared(target, link, "SET search_path = @", error)
-                                             : link;
+    if (in_scratch && target->is_schema) {
+        return prepared(target, link, "SET search_path = @", error);
+    }
+    if (!sql_is_innodb(target->driver->dialect)) {
+        return link;
+    }
+
+    link = prepared(target, link, mysql_basics, error);
+    if (in_scratch) {
+        return link;
+    }
+
+    /* A connection outside the scratch database takes a named lock, by which ccsim can recognise it later. The lock has
+     * a side effect: MySQL then reports some deadlocks of table locks, which it otherwise resolves by a retry. */
+    return prepared(target, link, "DO get_lock(concat('@_', connection_id()), 0)", error);
+}
+
+static struct live_link *prepared_aside(const struct live_target *target, struct live_link *link, struct text *error) {
+    if (target->driver == &live_postgres) {
+        return prepared(target, link, "SET statement_timeout = 0; SET lock_timeout = 0", error);
+    }
+    if (sql_is_innodb(target->driver->dialect)) {
+        return prepared(target, link, mysql_basics, error);
+    }
+    return link;
 }
 
 struct live_link *live_connect_aside(const struct live_target *target, bool cleans_up, struct text *error) {
     struct live_patience patience = {cleans_up ? live_now_ns() + CLEANUP_SECONDS * LIVE_SECOND_NS : 0, cleans_up};
     struct live_link *link = open_link(target, NULL, "", patience, error);
-    return target->driver == &live_postgres
-               ? prepared(target, link, "SET statement_timeout = 0; SET lock_timeout = 0", error)
-               : link;
+    return prepared_aside(target, link, error);
 }
 
 /* ---- Opening and closing ---- */
@@ -147,28 +164,6 @@ static bool identify(struct live_target *target, struct text *error) {
     return true;
 }
 
-static bool confirm(struct live_target *target, struct text *error) {
-    if (!live_run(target->control,
-                  target->driver == &live_postgres ? "SELECT current_database()" : "SELECT database()")) {
-        return fail(target, "read the name of the database", error);
-    }
-    fprintf(stderr,
-            "ccsim: the SQL runs on the existing tables of the database %s, without its set-up. The changes stay.\n",
-            live_cell(&target->control->answer, 1, 0));
-    if (target->order.yes) {
-        return true;
-    }
-    char reply[64] = "";
-    fprintf(stderr, "Continue? [y/N] ");
-    if (live_wait(STDIN_FILENO, POLLIN, (struct live_patience){0}) && read(STDIN_FILENO, reply, sizeof reply - 1) > 0 &&
-        (strcasecmp(reply, "y\n") == 0 || strcasecmp(reply, "yes\n") == 0)) {
-        return true;
-    }
-    text_add(error, "nothing was run");
-    target->is_bad_usage = true;
-    return false;
-}
-
 /* Sets the URL. For a temporary target, it first creates what the URL names. */
 static bool locate(struct live_target *target, struct text *error) {
     if (live_order_url(&target->order, &target->url)) {
@@ -195,31 +190,52 @@ static void allow_many_files(void) {
     }
 }
 
+/* A pooler would hand a connection with changed settings to the application. So the server is identified first. */
+static bool open_control(struct live_target *target, struct text *error) {
+    target->control = open_link(target, NULL, "", (struct live_patience){0}, error);
+    if (target->control == NULL || !identify(target, error)) {
+        return false;
+    }
+
+    target->control = prepared_aside(target, target->control, error);
+    return target->control != NULL;
+}
+
+static bool create_scratch(struct live_target *target, struct text *error) {
+    if (live_scratch_create(target)) {
+        return true;
+    }
+
+    fail(target, target->is_schema ? "create a scratch database or a scratch schema" : "create a scratch database",
+         error);
+    const char *code = target->control->answer.code;
+    if (strcmp(code, "42501") == 0) {
+        text_add(error, ". Your user needs the right CREATEDB");
+    } else if (strcmp(code, "1044") == 0) {
+        text_add(error, ". Your user needs this right: GRANT ALL ON `ccsim\\_scratch\\_%%`.* TO USER");
+    }
+    return false;
+}
+
 bool live_open(struct live_target *target, const struct live_order *order, struct text *error) {
-    *target = (struct live_target){.order = *order};
+    *target = (struct live_target){.order = *order, .claim = -1};
     live_hold_signals();
     if (!live_order_check(order, error)) {
         target->is_bad_usage = true;
         return false;
     }
-    uint64_t bits = 0;
-    if (getrandom(&bits, sizeof bits, 0) < 0) {
-        bits = (uint64_t)live_now_ns();
-    }
-    snprintf(target->scratch, sizeof target->scratch, "ccsim_scratch_%016" PRIx64, bits);
+
+    live_claim_take(target);
     allow_many_files();
     live_folder_sweep(live_server_stop_orphan);
     target->driver = live_order_driver(order);
-    if (!live_library_load(target->driver->library, error) || !locate(target, error) ||
-        (target->control = live_connect_aside(target, false, error)) == NULL || !identify(target, error) ||
-        (order->existing_tables && !confirm(target, error))) {
+    if (!live_library_load(target->driver->library, error) || !locate(target, error)) {
         return false;
     }
-    if (!live_scratch_create(target)) {
-        return fail(target,
-                    target->is_schema ? "create a scratch database or a scratch schema" : "create a scratch database",
-                    error);
+    if (!open_control(target, error) || !create_scratch(target, error)) {
+        return false;
     }
+
     if (target->driver == &live_sqlite) { /* a forked worker must not inherit the state of an open file */
         live_disconnect(target->control);
         target->control = NULL;
@@ -229,17 +245,15 @@ bool live_open(struct live_target *target, const struct live_order *order, struc
 }
 
 void live_close(struct live_target *target) {
-    if (target->control != NULL && target->folder.path.length == 0 &&
-        (target->is_created || target->order.existing_tables)) {
+    bool has_used_server = target->is_created || target->is_admitted;
+    if (has_used_server && target->folder.path.length == 0) {
         live_scratch_drop(target);
     }
     live_disconnect(target->control);
     live_server_stop(&target->server);
     live_folder_remove(&target->folder);
-    for (size_t i = 0; i < target->others.count; i++) {
-        mem_free(target->others.items[i]);
-    }
-    vector_free(&target->others);
+    live_claim_release(target);
+    live_names_free(&target->others);
     text_free(&target->url);
     text_free(&target->version);
     text_free(&target->settings);

@@ -5,7 +5,7 @@
 #ifndef CCSIM_SERVERS_TARGET_LIVE_TARGET_H
 #define CCSIM_SERVERS_TARGET_LIVE_TARGET_H
 
-#include "sim/servers/driver/live_link.h"
+#include "sim/servers/driver/live_names.h"
 #include "sim/servers/target/live_server.h"
 
 #define LIVE_TARGETS \
@@ -15,7 +15,8 @@
 struct live_order {
     const char *word;     /* the value of --on */
     bool existing_tables; /* work in the database of the URL, without a set-up */
-    bool yes;             /* do not ask for confirmation before existing tables are changed */
+    bool yes;             /* the user agrees to each question of live_consent.h */
+    bool allows_drop;     /* the SQL may drop and truncate existing objects */
     bool skips_sync;      /* nothing is timed, so a temporary database need not wait for the disk */
     size_t connections;   /* the most connections that the caller's clients need at one time */
 };
@@ -35,8 +36,10 @@ struct live_target {
     char scratch[48];
     bool is_schema; /* the scratch is only a schema, because the user may not create a database */
     bool is_created;
+    bool is_admitted;          /* live_consent_obtain has accepted the user's SQL */
+    int claim;                 /* the socket of live_claim.h, or -1 */
     int64_t room;              /* the most clients that the limits on connections admit; 0 for SQLite */
-    VECTOR(char *) others;     /* the names of schemas or databases that the SQL must not reach */
+    struct live_names others;  /* the names of schemas or databases that the SQL must not reach */
     struct live_link *control; /* the owning process's connection, which marks the scratch as in use; NULL for SQLite */
     struct live_folder folder; /* the folder of SQLite's file or of a temporary server */
     struct live_server server;

@@ -1,0 +1,209 @@
+#include "sim/servers/guard/live_change.h"
+
+#include <strings.h>
+#include <sys/param.h>
+
+/* ---- Names ---- */
+
+/* Returns the position of the last word of a name such as public.item. */
+static size_t skip_qualifiers(const struct live_words *words, size_t at) {
+    while (LIVE_HAS(words, at + 1, ".")) {
+        at += 2;
+    }
+    return at;
+}
+
+/* A name with a variable in it, as in part:n, may be that of any object. */
+static bool may_exist(const struct live_catalog *catalog, const struct live_words *words, size_t at) {
+    bool is_plain = live_words_is_name(words, at) && !LIVE_HAS(words, at + 1, ":");
+    return !is_plain || live_names_has(&catalog->objects, live_words_text(words, at));
+}
+
+static bool lists_existing(const struct live_catalog *catalog, const struct live_words *words, size_t at) {
+    do {
+        size_t name = skip_qualifiers(words, LIVE_SKIP(words, at, "table", "only", "concurrently", "if exists"));
+        if (may_exist(catalog, words, name)) {
+            return true;
+        }
+        at = LIVE_FIND(words, name, ",") + 1;
+    } while (at < words->count);
+    return false;
+}
+
+/* For ALTER: the position of the object's name. */
+static size_t altered_name(const struct live_words *words) {
+    return skip_qualifiers(words, LIVE_SKIP(words, live_words_object_kind(words) + 1, "if exists", "only"));
+}
+
+/* Returns the catalog's name of a column, an index or a constraint of the altered table. The caller frees it. */
+static char *member_name(const struct live_words *words, size_t at) {
+    struct text name = {0};
+    text_add(&name, "%s.%s", live_words_text(words, altered_name(words)), live_words_text(words, at));
+    return name.bytes;
+}
+
+static void follow_rename(struct live_catalog *catalog, const struct live_words *words) {
+    for (size_t at = LIVE_FIND(words, 0, "rename"); at < words->count; at++) {
+        if (LIVE_HAS(words, at, "rename", "to", "as")) {
+            size_t name = skip_qualifiers(words, at + 1);
+            vector_push(&catalog->objects, mem_string(live_words_text(words, name)));
+            vector_push(&catalog->objects, member_name(words, name));
+        }
+    }
+}
+
+void live_change_follow_renames(struct live_catalog *catalog, const struct live_words *statement) {
+    struct live_parts parts = live_parts_of(statement);
+    for (size_t i = 0; i < parts.count; i++) {
+        if (LIVE_HAS(&parts.items[i].words, 0, "alter", "rename")) {
+            follow_rename(catalog, &parts.items[i].words);
+        }
+    }
+}
+
+/* ---- DROP and TRUNCATE ---- */
+
+/* `at` is the position behind DROP or TRUNCATE in an ALTER of an existing object. */
+static bool action_drops(const struct live_catalog *catalog, const struct live_words *words, size_t at) {
+    size_t table = altered_name(words);
+    bool is_table = LIVE_HAS(words, live_words_object_kind(words), "table") && !LIVE_HAS(words, table + 1, ":");
+    if (!is_table || LIVE_HAS(words, at, "partition", "primary key", "system versioning")) {
+        return true;
+    }
+
+    at = LIVE_SKIP(words, at, "column", "constraint", "check", "foreign key");
+    if (sql_is_innodb(words->dialect)) {
+        at = LIVE_SKIP(words, at, "index", "key");
+    }
+    char *name = member_name(words, LIVE_SKIP(words, at, "if exists"));
+    bool exists = live_names_has(&catalog->objects, name);
+    mem_free(name);
+    return exists;
+}
+
+static bool alter_drops(const struct live_catalog *catalog, const struct live_part *part) {
+    const struct live_words *words = &part->words;
+    if (!part->is_template && !may_exist(catalog, words, altered_name(words))) {
+        return false;
+    }
+
+    for (size_t at = 2; at < words->count; at++) {
+        bool removes_property = LIVE_HAS(words, at + 1, "default", "not null", "expression");
+        if (!LIVE_HAS(words, at, "drop", "truncate") || removes_property) {
+            continue;
+        }
+        if (part->is_template || action_drops(catalog, words, at + 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool drops(const struct live_catalog *catalog, const struct live_part *part) {
+    const struct live_words *words = &part->words;
+    if (LIVE_HAS(words, 0, "alter")) {
+        return alter_drops(catalog, part);
+    }
+    if (LIVE_HAS(words, 0, "create or replace table", "create or replace sequence")) { /* MariaDB drops the old one */
+        return part->is_template || may_exist(catalog, words, skip_qualifiers(words, 4));
+    }
+    if (LIVE_HAS(words, 0, "truncate")) {
+        return part->is_template || lists_existing(catalog, words, 1);
+    }
+    if (!LIVE_HAS(words, 0, "drop") || LIVE_HAS(words, 1, "temporary", "prepare")) {
+        return false;
+    }
+
+    size_t kind = live_words_object_kind(words);
+    bool is_catalogued = LIVE_HAS(words, kind, "table", "tables", "view", "index", "sequence", "function", "procedure",
+                                  "type", "domain", "trigger", "schema");
+    return part->is_template || !is_catalogued || lists_existing(catalog, words, kind + 1);
+}
+
+/* ---- Writes ---- */
+
+static bool writes(const struct live_part *part) {
+    /* clang-format off */
+    static const char *const reading_statements[] = {
+        "select", "with", "values", "table", "(", "explain", "show", "describe", "begin", "start transaction", "commit",
+        "end", "rollback", "abort", "savepoint", "release", "set", "reset", "lock", "unlock", "prepare", "deallocate",
+        "fetch", "close", "listen", NULL};
+    /* clang-format on */
+    const struct live_words *words = &part->words;
+    if (part->kind == LIVE_PART_STATEMENT && live_words_match(words, 0, reading_statements) == 0) {
+        return true;
+    }
+
+    for (size_t at = 1; at < words->count; at++) {
+        bool updates = LIVE_HAS(words, at, "update") && !LIVE_HAS(words, at - 1, "for", "key", "share");
+        bool fills_table = LIVE_HAS(words, at, "into") && live_words_is_name(words, at + 1);
+        if (updates || fills_table || LIVE_HAS(words, at, "delete", "nextval (", "setval (", "next value")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- Stored routines ---- */
+
+static bool calls(const struct live_words *words, const char *routine) {
+    for (size_t at = 0; at < words->count; at++) {
+        bool is_called = live_words_is_call(words, at) || (LIVE_HAS(words, 0, "call") && at + 1 == words->count);
+        if (is_called && strcasecmp(live_words_text(words, at), routine) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum live_change change_of_code(const struct live_catalog *catalog, const struct live_words *code,
+                                       bool *is_visited);
+
+/* Any stored routine may write. Its dynamic SQL is the application's own, so only a visible DROP counts. */
+static enum live_change change_of_calls(const struct live_catalog *catalog, const struct live_words *words,
+                                        bool *is_visited) {
+    enum live_change change = LIVE_READS;
+    for (size_t i = 0; i < catalog->routines.count; i++) {
+        if (is_visited[i] || !calls(words, catalog->routines.items[i])) {
+            continue;
+        }
+        is_visited[i] = true;
+
+        struct live_words body =
+            live_words_split(words->arena, catalog->bodies.items[i], words->items[0].place, words->dialect);
+        if (change_of_code(catalog, &body, is_visited) == LIVE_DROPS) {
+            return LIVE_DROPS;
+        }
+        change = LIVE_WRITES;
+    }
+    return change;
+}
+
+static enum live_change own_change(const struct live_catalog *catalog, const struct live_part *part) {
+    if (part->kind == LIVE_PART_UNREADABLE) {
+        return LIVE_MAY_DROP;
+    }
+    if (drops(catalog, part)) {
+        return LIVE_DROPS;
+    }
+    return writes(part) ? LIVE_WRITES : LIVE_READS;
+}
+
+static enum live_change change_of_code(const struct live_catalog *catalog, const struct live_words *code,
+                                       bool *is_visited) {
+    struct live_parts parts = live_parts_of(code);
+    enum live_change worst = LIVE_READS;
+    for (size_t i = 0; i < parts.count; i++) {
+        enum live_change own = own_change(catalog, &parts.items[i]);
+        enum live_change called = change_of_calls(catalog, &parts.items[i].words, is_visited);
+        worst = MAX(worst, MAX(own, called));
+    }
+    return worst;
+}
+
+enum live_change live_change_of(const struct live_catalog *catalog, const struct live_words *statement) {
+    bool *is_visited = mem_new(catalog->routines.count + 1, sizeof *is_visited);
+    enum live_change change = change_of_code(catalog, statement, is_visited);
+    mem_free(is_visited);
+    return change;
+}

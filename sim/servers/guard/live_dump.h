@@ -1,0 +1,15 @@
+/* live_dump.h - removes from a set-up what a dump says about the server that it came from. */
+#ifndef CCSIM_SERVERS_GUARD_LIVE_DUMP_H
+#define CCSIM_SERVERS_GUARD_LIVE_DUMP_H
+
+#include "sim/servers/target/live_target.h"
+#include "sim/sql/read/sql_script.h"
+
+/* Overwrites with blanks: rights, owners, definers, the name of the dumped database, internal tables and a few
+ * settings. Returns the number of statements that have lost rights or owners.
+ *
+ * A script with SET ROLE depends on its rights. They stay in a scratch database of PostgreSQL, which contains them.
+ * Elsewhere such a script is a mistake. */
+size_t live_dump_adapt(const struct live_target *target, struct sql_script *script, struct sql_mistake *mistake);
+
+#endif

@@ -1,0 +1,203 @@
+#include "sim/servers/guard/live_words.h"
+
+#include <string.h>
+#include <strings.h>
+#include <sys/param.h>
+
+/* ---- Splitting ---- */
+
+static struct sql_token next_token(struct sql_lexer *lexer) {
+    struct sql_lexer before = *lexer;
+    struct sql_token token = sql_token_next(lexer);
+
+    /* The lexer also accepts the comments and names of other products, which would hide words from the guard. */
+    bool is_operator = token.length > 0 && (token.start[0] == '#' || token.start[0] == '[');
+    if (is_operator && lexer->dialect == SQL_POSTGRES) {
+        token.kind = SQL_TOKEN_SYMBOL;
+        token.length = 1;
+        *lexer = before;
+        sql_lexer_skip(lexer, token.start + 1);
+    }
+    return token;
+}
+
+static void add_tokens(struct live_words *words, struct sql_lexer lexer) {
+    for (struct sql_token token = next_token(&lexer); token.kind != SQL_TOKEN_END; token = next_token(&lexer)) {
+        if (token.kind != SQL_TOKEN_COMMENT) {
+            sql_push(words->arena, words, token);
+            continue;
+        }
+
+        bool is_executable = strncmp(token.start, "/*!", 3) == 0 || strncmp(token.start, "/*M!", 4) == 0;
+        if (is_executable && sql_is_innodb(lexer.dialect)) {
+            const char *version = strchr(token.start, '!') + 1;
+            const char *text = version + strspn(version, "0123456789");
+            add_tokens(words, (struct sql_lexer){text, token.start + token.length - 2, token.place, lexer.dialect});
+        }
+    }
+}
+
+struct live_words live_words_split(struct sql_arena *arena, const char *text, struct sql_place place,
+                                   enum sql_dialect dialect) {
+    struct live_words words = {.dialect = dialect, .arena = arena};
+    add_tokens(&words, (struct sql_lexer){text, text + strlen(text), place, dialect});
+    return words;
+}
+
+struct live_words live_words_in_string(const struct live_words *words, size_t at) {
+    return live_words_split(words->arena, live_words_text(words, at), words->items[at].place, words->dialect);
+}
+
+struct live_words live_words_slice(const struct live_words *words, size_t start, size_t end) {
+    struct live_words slice = {.dialect = words->dialect, .arena = words->arena};
+    end = MIN(end, words->count);
+    if (start < end) {
+        slice.items = words->items + start;
+        slice.count = end - start;
+    }
+    return slice;
+}
+
+/* ---- Phrases ---- */
+
+static size_t match_phrase(const struct live_words *words, size_t at, const char *phrase) {
+    for (size_t i = at; i < words->count; i++) {
+        const struct sql_token *token = &words->items[i];
+        if (strncasecmp(phrase, token->start, token->length) != 0) {
+            return 0;
+        }
+
+        phrase += token->length;
+        if (*phrase == '\0') {
+            return i + 1 - at;
+        }
+        if (*phrase != ' ') {
+            return 0;
+        }
+        phrase++;
+    }
+    return 0;
+}
+
+size_t live_words_match(const struct live_words *words, size_t at, const char *const *phrases) {
+    for (; *phrases != NULL; phrases++) {
+        size_t length = match_phrase(words, at, *phrases);
+        if (length > 0) {
+            return length;
+        }
+    }
+    return 0;
+}
+
+size_t live_words_skip(const struct live_words *words, size_t at, const char *const *phrases) {
+    while (live_words_match(words, at, phrases) > 0) {
+        at += live_words_match(words, at, phrases);
+    }
+    return at;
+}
+
+size_t live_words_find(const struct live_words *words, size_t at, const char *const *phrases) {
+    size_t depth = 0;
+    for (; at < words->count; at++) {
+        if (depth == 0 && live_words_match(words, at, phrases) > 0) {
+            return at;
+        }
+
+        if (LIVE_HAS(words, at, "(", "case")) {
+            depth++;
+        } else if (depth > 0 && LIVE_HAS(words, at, ")", "end")) {
+            depth--;
+        }
+    }
+    return words->count;
+}
+
+/* ---- Single words ---- */
+
+static bool has_kind(const struct live_words *words, size_t at, enum sql_token_kind kind) {
+    return at < words->count && words->items[at].kind == kind;
+}
+
+bool live_words_is_name(const struct live_words *words, size_t at) {
+    return has_kind(words, at, SQL_TOKEN_WORD) || has_kind(words, at, SQL_TOKEN_NAME);
+}
+
+bool live_words_is_string(const struct live_words *words, size_t at) { return has_kind(words, at, SQL_TOKEN_STRING); }
+
+bool live_words_is_call(const struct live_words *words, size_t at) {
+    return live_words_is_name(words, at) && LIVE_HAS(words, at + 1, "(");
+}
+
+const char *live_words_text(const struct live_words *words, size_t at) {
+    if (at >= words->count) {
+        return "";
+    }
+    return sql_token_text(words->arena, &words->items[at], words->dialect);
+}
+
+bool live_words_is_among(const struct live_words *words, size_t at, const char *const *names) {
+    const char *text = live_words_text(words, at);
+    for (; *names != NULL; names++) {
+        if (strcasecmp(text, *names) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *live_words_opening(const struct live_words *words, size_t at) {
+    struct text text = {0};
+    text_add_bytes(&text, words->items[at].start, words->items[at].length);
+    if (has_kind(words, at + 1, SQL_TOKEN_WORD)) {
+        text_add(&text, " %s", live_words_text(words, at + 1));
+    }
+
+    const char *opening = sql_arena_string(words->arena, text.bytes, text.length);
+    text_free(&text);
+    return opening;
+}
+
+/* ---- Forms of statements ---- */
+
+static bool touches_previous(const struct live_words *words, size_t at) {
+    return at < words->count && words->items[at].start == words->items[at - 1].start + words->items[at - 1].length;
+}
+
+size_t live_words_skip_definer(const struct live_words *words, size_t at) {
+    size_t end = at + 3;
+    while (touches_previous(words, end)) {
+        end++;
+    }
+    return MIN(end, words->count);
+}
+
+size_t live_words_object_kind(const struct live_words *words) {
+    /* clang-format off */
+    static const char *const modifiers[] = {
+        "or replace", "global", "local", "temporary", "temp", "unlogged", "unique", "fulltext", "spatial", "vector",
+        "materialized", "recursive", "constraint", "online", "ignore", "algorithm = undefined", "algorithm = merge",
+        "algorithm = temptable", "sql security definer", "sql security invoker", NULL};
+    /* clang-format on */
+
+    size_t at = live_words_skip(words, 1, modifiers);
+    if (LIVE_HAS(words, at, "definer =")) {
+        at = live_words_skip(words, live_words_skip_definer(words, at), modifiers);
+    }
+    return at;
+}
+
+bool live_words_sets_global(const struct live_words *words, size_t at) {
+    bool begins_assignment = at == 1 || LIVE_HAS(words, at - 1, ",");
+    return begins_assignment &&
+           LIVE_HAS(words, at, "global", "persist", "persist_only", "@@global", "@@persist", "@@persist_only");
+}
+
+bool live_words_is_local_right(const struct live_words *words) {
+    if (words->dialect != SQL_POSTGRES || !LIVE_HAS(words, 0, "grant", "revoke", "alter default privileges")) {
+        return false;
+    }
+
+    /* Without ON, the statement is about the members of a role. */
+    size_t on = LIVE_FIND(words, 1, "on");
+    return on < words->count && !LIVE_HAS(words, on + 1, "database", "tablespace", "parameter");
+}

@@ -1,0 +1,57 @@
+/* live_words.h - the tokens of a statement that goes to a server, and phrases to compare them with.
+ *
+ * The guard reads SQL that ccsim's parser may not know, so it works on tokens. A position outside the words matches
+ * nothing. So a caller may look at `at - 1` or `at + 2` without a check. */
+#ifndef CCSIM_SERVERS_GUARD_LIVE_WORDS_H
+#define CCSIM_SERVERS_GUARD_LIVE_WORDS_H
+
+#include "sim/sql/data/sql_statement.h"
+#include "sim/sql/read/sql_token.h"
+
+struct live_words {
+    struct sql_token *items;
+    size_t count, capacity;
+    enum sql_dialect dialect;
+    struct sql_arena *arena; /* holds the tokens, and all texts that the functions below return */
+};
+
+/* Leaves out the comments, except those whose text MySQL executes. */
+struct live_words live_words_split(struct sql_arena *arena, const char *text, struct sql_place place,
+                                   enum sql_dialect dialect);
+/* Splits the content of the string at this position. */
+struct live_words live_words_in_string(const struct live_words *words, size_t at);
+struct live_words live_words_slice(const struct live_words *words, size_t start, size_t end);
+
+/* Returns the number of words in the first phrase that begins at this position, or 0. A phrase is in lower case, with
+ * a blank between two tokens. The list ends with NULL. */
+size_t live_words_match(const struct live_words *words, size_t at, const char *const *phrases);
+/* Returns the position behind all consecutive phrases of the list. */
+size_t live_words_skip(const struct live_words *words, size_t at, const char *const *phrases);
+/* Returns the position of the first phrase outside brackets and CASE expressions, or the number of words. */
+size_t live_words_find(const struct live_words *words, size_t at, const char *const *phrases);
+
+#define LIVE_PHRASES(...)         ((const char *const[]){__VA_ARGS__, NULL})
+#define LIVE_HAS(words, at, ...)  (live_words_match(words, at, LIVE_PHRASES(__VA_ARGS__)) > 0)
+#define LIVE_SKIP(words, at, ...) live_words_skip(words, at, LIVE_PHRASES(__VA_ARGS__))
+#define LIVE_FIND(words, at, ...) live_words_find(words, at, LIVE_PHRASES(__VA_ARGS__))
+
+bool live_words_is_name(const struct live_words *words, size_t at); /* with or without quotes */
+bool live_words_is_string(const struct live_words *words, size_t at);
+bool live_words_is_call(const struct live_words *words, size_t at); /* a name before an opening bracket */
+/* The token without its quotes, or "" outside the words. */
+const char *live_words_text(const struct live_words *words, size_t at);
+/* Whether the token without its quotes is in the list, in any letter case. */
+bool live_words_is_among(const struct live_words *words, size_t at, const char *const *names);
+/* The first one or two words of the command at this position, for a message. */
+const char *live_words_opening(const struct live_words *words, size_t at);
+
+/* In CREATE, ALTER or DROP, returns the position of the kind of object, such as TABLE. */
+size_t live_words_object_kind(const struct live_words *words);
+/* Returns the position behind MySQL's `DEFINER = user@host`, which begins at this position. */
+size_t live_words_skip_definer(const struct live_words *words, size_t at);
+/* Whether an assignment to a variable of the whole server begins at this position of MySQL's SET. */
+bool live_words_sets_global(const struct live_words *words, size_t at);
+/* Whether this is a statement of PostgreSQL about rights that only the current database stores. */
+bool live_words_is_local_right(const struct live_words *words);
+
+#endif
