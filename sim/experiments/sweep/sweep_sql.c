@@ -111,8 +111,11 @@ void sweep_sql_echo(const struct experiment *sweep, struct text *out) {
 static void add_file(struct experiment *sweep, const char *word, struct place place, struct text *value) {
     struct text error = {0};
     if (is_embedded(sweep)) {
+        bool is_verbatim = sweep->sql->is_verbatim;
         clear_source(sweep);
+        sweep->sql->is_verbatim = is_verbatim;
     }
+
     if (!files()->add(sweep->sql, word, &error)) {
         mistakes_add(&sweep->mistakes, place, "%s", text_string(&error));
     }
@@ -145,6 +148,8 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     if (sweep->sql == NULL) {
         clear_source(sweep);
     }
+    sweep->sql->is_verbatim = request->is_live;
+
     for (size_t i = 0; i < request->file_count && request->text == NULL; i++) {
         if (sweep_sql_is_file(request->files[i])) {
             add_file(sweep, request->files[i], (struct place){.source = i}, &value);
@@ -167,7 +172,6 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     for (size_t i = 0; i < request->file_count; i++) {
         text_add(&sweep->sql->arguments, i > 0 ? " %s" : "%s", request->files[i]);
     }
-    sweep->sql->is_verbatim = request->is_live;
     sweep->assumes_costs = sweep_sql_is_alone(request);
     text_free(&value);
 }
