@@ -25,6 +25,10 @@ teardown_file() { stop_server; }
 has_product() { [ "$1" != mysql ] || [ -n "${CCSIM_MYSQL_PREFIX-}" ]; }
 need() { has_product "$1" || skip "MySQL is not installed; run scripts/setup.sh servers"; }
 
+# either POSTGRES MYSQL: prints the text for this product.
+either() { if [ "$product" = postgres ]; then echo "$1"; else echo "$2"; fi; }
+only() { [[ " $* " == *" $product "* ]] || skip "only for $*"; }
+
 # Replaces the shell. Servers refuse to run as root.
 become_plain_user() {
     [ "$(id -u)" -ne 0 ] || exec setpriv --reuid=65534 --regid=65534 --clear-groups "$@"

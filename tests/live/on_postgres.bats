@@ -6,9 +6,6 @@ load common
 
 name=$(basename "$BATS_TEST_FILENAME" .bats)
 product=${name#on_}
-# either POSTGRES MYSQL: prints the text for this product.
-either() { if [ "$product" = postgres ]; then echo "$1"; else echo "$2"; fi; }
-only() { [[ " $* " == *" $product "* ]] || skip "only for $*"; }
 nap=$(either 'SELECT pg_sleep(600)' 'SELECT sleep(600)')
 password='s3cr@t/:?%x' encoded='s3cr%40t%2F%3A%3F%25x'
 
@@ -361,13 +358,14 @@ T1: SELECT concat_ws('/', @a, @@div_precision_increment, @@innodb_lock_wait_time
     [[ $output == *"'$(either 200001 1)/3000000'"* && $output != *NOTICE* ]]
 }
 
-@test "PgBouncer is refused" {
+@test "PgBouncer is refused before any setting is changed" {
     only postgres
     echo '"postgres" ""' >"$server_folder/users"
     printf '%s\n' '[databases]' "shop = host=$server_folder port=$port" '[pgbouncer]' "unix_socket_dir = $server_folder" \
-        'listen_port = 1' 'auth_type = trust' "auth_file = $server_folder/users" >"$server_folder/pool.ini"
+        'listen_port = 1' 'pool_mode = transaction' 'auth_type = trust' "auth_file = $server_folder/users" >"$server_folder/pool.ini"
     in_background become_plain_user "$(PATH=$PATH:/usr/sbin command -v pgbouncer)" "$server_folder/pool.ini"
     eventually test -S "$server_folder/.s.PGSQL.1"
     run -2 "$ccsim" play one.sql --on "${url/port=$port/port=1}"
     [[ $output == *"connection pooler"* ]]
+    [ "$(port=1 sql "SELECT source FROM pg_settings WHERE name = 'statement_timeout'")" = default ]
 }

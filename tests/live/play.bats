@@ -197,3 +197,9 @@ SQL
     "$ccsim" play app.sql --on mariadb
     ! has_product mysql || "$ccsim" play app.sql --on mysql
 }
+
+@test "SQLite's internal table in the output of .schema is skipped" {
+    printf '%s\n' 'CREATE TABLE item (id integer PRIMARY KEY AUTOINCREMENT);' 'CREATE TABLE sqlite_sequence(name,seq);' \
+        'T1: SELECT 1;' >app.sql
+    "$ccsim" play app.sql --on sqlite
+}

@@ -117,6 +117,11 @@ static bool is_only_for_dump(const struct live_words *words, const char *databas
                                    LIVE_PHRASES("sqlite_sequence", "sqlite_stat1", "sqlite_stat3", "sqlite_stat4"));
     }
 
+    /* MariaDB cannot insert into a locked table whose default takes a sequence. A set-up runs alone anyway. */
+    if (database != NULL && LIVE_HAS(words, 0, "lock tables")) {
+        return true;
+    }
+
     /* Around a routine, mysqldump switches to the collation that the database had when the routine was created. */
     if (database != NULL && LIVE_HAS(words, 0, "alter database") && LIVE_HAS(words, 3, "character set")) {
         return strcmp(live_words_text(words, 2), database) == 0;

@@ -205,10 +205,12 @@ static bool leaves_scratch(const struct live_target *target, const struct live_w
 
 static void refuse_command(const struct live_target *target, const struct live_words *words, size_t at,
                            struct sql_mistake *mistake) {
-    bool is_from_dump = LIVE_HAS(words, at, "use", "create database", "drop database");
-    sql_refuse(mistake, words->items[at].place, "`%s' reaches beyond the %s. Remove it%s",
-               live_words_opening(words, at), target->order.existing_tables ? "database" : "scratch database",
-               is_from_dump ? ", or make the dump without --create and --databases" : "");
+    const char *advice = "Remove it";
+    if (LIVE_HAS(words, at, "use", "create database", "drop database")) {
+        advice = "Remove it, or make the dump without --create and --databases";
+    }
+    sql_refuse(mistake, words->items[at].place, "`%s' reaches beyond the %s. %s", live_words_opening(words, at),
+               target->order.existing_tables ? "database" : "scratch database", advice);
 }
 
 static void check_words(const struct live_target *target, const struct live_words *words, struct sql_mistake *mistake) {
