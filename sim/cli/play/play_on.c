@@ -139,6 +139,7 @@ static int play_file(struct play_request *request, const struct play_input *inpu
     bool is_admitted =
         read_script(&live, input, product_dialect(algorithm, options)) && live_script_admit(&live, target, &file, 1);
     if (is_admitted && live_script_load(&live, algorithm, options) && live_play_run(&play, &live, algorithm)) {
+        live_script_print_notes(&live);
         if (!request->on.existing_tables) {
             remarks.note = NULL;
             predict(request, input, (struct sql_play_request){.algorithm = algorithm, .options = options}, &live, &play,

@@ -165,23 +165,36 @@ static json_t *origin_facts(void) {
 
 static json_t *rounded(double value) { return json_real((double)(int64_t)(value * 1000) / 1000); }
 
-static json_t *measured_facts(const struct manifest_measured *measured) {
-    json_t *facts = json_object(), *settings = json_object();
-    char *setting_lines = mem_string(measured->settings);
-    for (char *rest = setting_lines; rest != NULL && *rest != '\0';) {
+/* A setting that differs between the runs has several lines. It gets a list of their values. */
+static json_t *measured_settings(const char *lines) {
+    json_t *settings = json_object();
+    char *copy = mem_string(lines);
+    for (char *rest = copy; rest != NULL && *rest != '\0';) {
         char *value = strsep(&rest, "\n");
         const char *name = strsep(&value, "=");
-        json_object_set_new(settings, name, jsonout_string(value != NULL ? value : ""));
+        const char *earlier = json_string_value(json_object_get(settings, name));
+        struct text values = {0};
+        if (earlier != NULL) {
+            text_add(&values, "%s, ", earlier);
+        }
+        text_add(&values, "%s", value != NULL ? value : "");
+        json_object_set_new(settings, name, jsonout_string(text_string(&values)));
+        text_free(&values);
     }
+    mem_free(copy);
+    return settings;
+}
+
+static json_t *measured_facts(const struct manifest_measured *measured) {
+    json_t *facts = json_object();
     put_words(facts, "server", measured->server);
     put(facts, "temporary", json_boolean(measured->is_temporary));
     put(facts, "existing_tables", json_boolean(measured->has_existing_tables));
-    put(facts, "settings", settings);
+    put(facts, "settings", measured_settings(measured->settings));
     put_words(facts, "no_prediction", measured->no_prediction);
     put(facts, "load_before", rounded(measured->load_before));
     put(facts, "driver_cpu_share", rounded(measured->driver_cpu_share));
     put(facts, "notes", jsonout_lines(measured->notes));
-    mem_free(setting_lines);
     return facts;
 }
 

@@ -130,6 +130,7 @@ static bool commit(struct lab *lab) {
     text_add(&notes, "%s", measured.notes);
     lab_add_warnings(lab, "", &notes);
     measured.notes = text_string(&notes);
+    measured.settings = text_string(&lab->measured.settings);
     measured.driver_cpu_share = lab->measured.driver_cpu_share;
     lab_add_command(lab, (struct shard){0}, &command);
     struct manifest manifest = {.measured = server != NULL ? &measured : NULL,
@@ -500,7 +501,7 @@ void lab_begin(struct lab *lab, const struct experiment *experiment, const struc
 
 void lab_end(struct lab *lab) {
     lab_close_journals(lab);
-    lab_free_warnings(lab);
+    lab_free_remarks(lab);
     vector_free(&lab->todo);
     results_close(&lab->results);
     text_free(&lab->error);

@@ -13,11 +13,14 @@
 #include "sim/system/picture/picture.h"
 #include "sim/system/release.h"
 
+enum { LAB_SETTINGS_SIZE = 1024 };
+
 /* What a measured run reports beside its result. */
 struct lab_remarks {
     bool is_lost; /* the server or a connection failed, and the SQL is not to blame */
     double driver_cpu_share;
-    struct text warnings; /* lines. Equal lines of several runs are printed once */
+    char settings[LAB_SETTINGS_SIZE]; /* a line NAME=VALUE for each recorded setting of the clients */
+    struct text warnings;             /* lines. Equal lines of several runs are printed once */
 };
 
 /* A real server that takes the simulator's place. */

@@ -12,13 +12,15 @@ struct lab_answer_head {
     bool is_lost;
     double driver_cpu_share;
     size_t warnings_length;
+    char settings[LAB_SETTINGS_SIZE];
 };
 
 void lab_measure(const struct lab *lab, const struct run_spec *spec, struct run_result *result, struct text *answer) {
     const struct lab_server *server = lab->request->server;
     struct lab_remarks remarks = {0};
     server->measure(server->context, spec, result, &remarks);
-    struct lab_answer_head head = {remarks.is_lost, remarks.driver_cpu_share, remarks.warnings.length};
+    struct lab_answer_head head = {remarks.is_lost, remarks.driver_cpu_share, remarks.warnings.length, ""};
+    memcpy(head.settings, remarks.settings, sizeof head.settings);
     text_add_bytes(answer, (const char *)&head, sizeof head);
     text_add_bytes(answer, text_string(&remarks.warnings), remarks.warnings.length);
     text_free(&remarks.warnings);
@@ -37,6 +39,21 @@ static void count_warning(struct lab *lab, size_t point, const char *sentence, s
     vector_push(&lab->measured.warnings, warning);
 }
 
+/* Keeps each different line once. */
+static void collect_settings(struct text *known, const char *lines) {
+    while (*lines != '\0') {
+        size_t length = strcspn(lines, "\n");
+        const char *same = text_string(known);
+        while (*same != '\0' && strncmp(same, lines, length + 1) != 0) {
+            same = strchr(same, '\n') + 1;
+        }
+        if (*same == '\0') {
+            text_add(known, "%.*s\n", (int)length, lines);
+        }
+        lines += length + strspn(lines + length, "\n");
+    }
+}
+
 size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *is_lost) {
     struct lab_answer_head head;
     memcpy(&head, answer, sizeof head);
@@ -44,6 +61,8 @@ size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *i
     if (head.driver_cpu_share > lab->measured.driver_cpu_share) {
         lab->measured.driver_cpu_share = head.driver_cpu_share;
     }
+    collect_settings(&lab->measured.settings, head.settings);
+
     const char *end = answer + sizeof head + head.warnings_length;
     for (const char *line = answer + sizeof head, *next; line < end; line = next + 1) {
         next = memchr(line, '\n', (size_t)(end - line));
@@ -72,9 +91,10 @@ void lab_print_warnings(const struct lab *lab) {
     text_free(&lines);
 }
 
-void lab_free_warnings(struct lab *lab) {
+void lab_free_remarks(struct lab *lab) {
     for (size_t i = 0; i < lab->measured.warnings.count; i++) {
         text_free(&lab->measured.warnings.items[i].sentence);
     }
     vector_free(&lab->measured.warnings);
+    text_free(&lab->measured.settings);
 }

@@ -64,6 +64,7 @@ struct lab {
     struct {
         VECTOR(struct lab_warning) warnings;
         double driver_cpu_share; /* the highest value that a run has reported */
+        struct text settings;    /* the different lines of all runs */
     } measured;
     struct progress progress;
     size_t jobs, known, computed; /* numbers of jobs: possible, found in a journal, run by this process */
@@ -118,7 +119,7 @@ size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *i
 /* Adds a line for each warning, which begins with `label`. */
 void lab_add_warnings(const struct lab *lab, const char *label, struct text *out);
 void lab_print_warnings(const struct lab *lab);
-void lab_free_warnings(struct lab *lab);
+void lab_free_remarks(struct lab *lab);
 
 /* --- lab_journals.c --- */
 

@@ -93,7 +93,7 @@ static bool restore(const struct live_backup *backup, size_t object) {
 
 void live_backup_take(struct live_backup *backup, struct live_script *live) {
     const struct live_target *target = live->target;
-    if (target->driver == &live_sqlite || target->is_schema || (backup->link = live_script_connect(live)) == NULL) {
+    if (target->driver == &live_sqlite || target->is_schema || (backup->link = live_script_connect_own(live)) == NULL) {
         return;
     }
     bool is_postgres = target->driver == &live_postgres;

@@ -186,6 +186,10 @@ void live_explore_orders(struct live_explorer *explorer, const struct explore_in
     search.values.count = input->values > 0 ? input->values : EXPLORE_VALUES_DEFAULT;
     *survey = (struct live_survey){.is_stopped = true};
     if (open_script(explorer, input, input->bytes, input->length, &search.live)) {
+        if (explorer->level == NULL) {
+            explorer->level = level_sql_names[search.live.level];
+            live_script_print_notes(&search.live);
+        }
         live_orders_init(&search.orders, &search.live.script, most);
         live_values_read_keys(&search.values, &search.live);
         play_orders(&search, most, explorer->progress);

@@ -15,6 +15,7 @@ struct live_explorer {
     int64_t limit_ns;           /* the time limit of each call */
     struct sql_mistake mistake; /* the first mistake. After it, further calls play nothing */
     bool is_lost;               /* the server or a connection has failed */
+    const char *level;          /* the level of the clients in the first search of orders, or NULL before it */
 };
 
 struct live_survey {

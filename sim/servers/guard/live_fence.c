@@ -24,6 +24,12 @@ static const char *const before_object[] = {
 
 /* ---- The statements that are sent ---- */
 
+/* Whether the statement is one call of set_config with plain values. */
+static bool only_calls_set_config(const struct live_words *words) {
+    size_t at = live_words_match(words, 0, LIVE_PHRASES("select set_config (", "select pg_catalog . set_config ("));
+    return at > 0 && LIVE_HAS(words, at + 1, ",") && LIVE_HAS(words, at + 3, ", false )") && words->count == at + 6;
+}
+
 enum live_kind live_fence_kind(const struct sql_statement *statement, enum sql_dialect dialect) {
     struct sql_arena arena = {0};
     struct live_words words = live_words_split(&arena, statement->text, statement->place, dialect);
@@ -33,7 +39,7 @@ enum live_kind live_fence_kind(const struct sql_statement *statement, enum sql_d
     bool is_brief = LIVE_HAS(&words, 0, "set transaction", "set constraints", "set statement", "pragma user_version",
                              "pragma application_id", "pragma wal_checkpoint", "pragma optimize");
     if (dialect == SQL_POSTGRES) {
-        is_setting = is_setting || LIVE_HAS(&words, 0, "reset");
+        is_setting = is_setting || LIVE_HAS(&words, 0, "reset", "discard") || only_calls_set_config(&words);
         is_brief = is_brief || LIVE_HAS(&words, 0, "set local");
     }
     sql_arena_free(&arena);

@@ -186,7 +186,7 @@ static enum lab_exit measure(struct live_experiment *live, const struct experime
         .facts = {.server = text_string(&live->target->version),
                   .is_temporary = strchr(order->word, ':') == NULL,
                   .has_existing_tables = order->existing_tables,
-                  .settings = text_string(&live->target->settings),
+                  .settings = "", /* the runs report them */
                   .no_prediction = live->prediction.length > 0 ? NULL : text_string(&live->no_prediction),
                   .load_before = load,
                   .notes = text_string(&live->notes)},

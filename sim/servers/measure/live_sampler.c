@@ -12,7 +12,7 @@ void live_sampler_open(struct live_bench *bench) {
     *sampler = (struct live_sampler){.works = true};
     stream_open(&sampler->stream, &(struct stream_key){.seed = bench->spec->seed, .purpose = STREAM_SERVICE});
     if (bench->live.target->driver->is_waiting == NULL) {
-        sampler->link = live_script_connect(&bench->live);
+        sampler->link = live_script_connect_own(&bench->live);
     }
 }
 

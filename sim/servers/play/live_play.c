@@ -85,6 +85,30 @@ static void note_timeouts(const struct live_player *player, const char *text, un
     }
 }
 
+/* Returns the timeouts that the set-up has given to each session. */
+static unsigned inherited_timeouts(const struct live_player *player) {
+    const struct live_script *live = player->live;
+    unsigned timeouts = 0;
+
+    /* Only PostgreSQL tells that a timeout was set to the value that it already had. */
+    if (live->target->driver != &live_postgres) {
+        for (size_t i = 0; i < live->script.setup.count; i++) {
+            note_timeouts(player, live->script.setup.items[i]->text, &timeouts);
+        }
+    }
+
+    for (size_t i = 0; i < sizeof timeout_names / sizeof timeout_names[0]; i++) {
+        const char *value = live_state_value(&live->inherited, timeout_names[i]);
+        if (value != NULL) {
+            struct text sql = {0};
+            text_add(&sql, "SET %s = %s", timeout_names[i], value);
+            note_timeouts(player, sql.bytes, &timeouts);
+            text_free(&sql);
+        }
+    }
+    return timeouts;
+}
+
 static bool may_time_out(const struct live_participant *client) {
     return client->current != SQL_PLAY_NONE && client->timeouts != 0;
 }
@@ -309,13 +333,13 @@ static void begin_record(struct live_play *play, struct live_script *live, const
                                 .algorithm = algorithm,
                                 .product = product_name(algorithm, NULL),
                                 .server = text_string(&live->target->version),
-                                .level = (int)live->server.level};
+                                .level = (int)live->level};
+
     bool sets_level = false;
-    for (size_t i = 0; i < live->script.setup.count + live->script.steps.count; i++) {
-        size_t setup = live->script.setup.count;
-        const struct sql_statement *statement =
-            i < setup ? live->script.setup.items[i] : live->script.steps.items[i - setup];
-        sets_level |= statement->text != NULL && strcasestr(statement->text, "isolation") != NULL;
+    for (size_t i = 0; i < live->script.steps.count && !sets_level; i++) {
+        const char *text = live->script.steps.items[i]->text;
+        sets_level = strcasestr(text, "isolation") != NULL || strcasestr(text, "reset all") != NULL ||
+                     strcasestr(text, "discard all") != NULL;
     }
     text_add(&record->heading, "measured on %s at %s%s", record->server, level_sql_names[record->level],
              sets_level ? " by default" : "");
@@ -329,10 +353,7 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
     struct live_player player = {.live = live, .play = &play->record, .sent = play->sent, .committer = SQL_PLAY_NONE};
     player.is_explored = play->is_explored;
     player.is_broken = sql_arena_new(&play->record.arena, script->invariants.count + 1, sizeof *player.is_broken);
-    unsigned timeouts = 0;
-    for (size_t i = 0; i < script->setup.count; i++) {
-        note_timeouts(&player, script->setup.items[i]->text, &timeouts);
-    }
+    unsigned timeouts = inherited_timeouts(&player);
     for (size_t i = 0; i < script->sessions.count; i++) {
         player.clients[i] = (struct live_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
         sql_session_init(&player.clients[i].session, &live->server, (int)i);

@@ -53,7 +53,7 @@ void live_seats_open(struct live_seats *seats, struct live_script *live) {
     if (goes_on(seats) && live->link->driver->blockers != NULL) { /* a missing privilege shows before the first step */
         (void)list_blockers(live, live->link);
     }
-    if (sql_is_innodb(dialect) && !live->script.purges && (seats->keeper = live_script_connect(live)) != NULL &&
+    if (sql_is_innodb(dialect) && !live->script.purges && (seats->keeper = live_script_connect_own(live)) != NULL &&
         !(live_run(seats->keeper, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ") &&
           live_run(seats->keeper, "START TRANSACTION WITH CONSISTENT SNAPSHOT"))) {
         live_script_take_error(live, seats->keeper, (struct sql_place){0});

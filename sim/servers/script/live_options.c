@@ -26,10 +26,10 @@ static const struct live_option {
     {&live_sqlite, "busy_timeout", "PRAGMA busy_timeout = ", MS},
 };
 
-static bool greet(struct live_script *live, const char *sql) {
+static bool try_option(struct live_script *live, const char *sql) {
     bool good = live_run(live->link, sql);
     if (good) {
-        vector_push(&live->greeting, mem_string(sql));
+        vector_push(&live->options, mem_string(sql));
     }
     return good;
 }
@@ -66,7 +66,7 @@ static void apply(struct live_script *live, const struct live_option *setting, c
                                          : "the server takes whole seconds, and MySQL at least 1";
     } else {
         text_add(&sql, "%s%" PRId64, setting->sql, value_of(setting, option, options));
-        problem = greet(live, sql.bytes) ? NULL : text_string(&live->link->answer.message);
+        problem = try_option(live, sql.bytes) ? NULL : text_string(&live->link->answer.message);
     }
     if (problem != NULL && !option_is(algorithm->options, options, option->name, option->fallback)) {
         sql_refuse(&live->mistake, (struct sql_place){0}, "cannot set %s.%s on %s: %s", algorithm->name, option->name,
@@ -75,16 +75,16 @@ static void apply(struct live_script *live, const struct live_option *setting, c
     text_free(&sql);
 }
 
+/* The set-up's connection gets the level too, so that it shows if the set-up returns to the server's default. */
 static void apply_level(struct live_script *live) {
-    enum level level = live->server.level;
+    enum level level = live->server.level == LEVEL_SI ? LEVEL_RR : live->server.level;
+    const char *words = live->target->driver == &live_postgres ? "CHARACTERISTICS AS " : "";
     struct text sql = {0};
-    text_add(&sql, "SET SESSION %sTRANSACTION ISOLATION LEVEL %s",
-             live->target->driver == &live_postgres ? "CHARACTERISTICS AS " : "",
-             level == LEVEL_RU    ? "READ UNCOMMITTED"
-             : level == LEVEL_RC  ? "READ COMMITTED"
-             : level == LEVEL_SER ? "SERIALIZABLE"
-                                  : "REPEATABLE READ");
-    vector_push(&live->greeting, sql.bytes);
+    text_add(&sql, "SET SESSION %sTRANSACTION ISOLATION LEVEL %s", words, level_sql_names[level]);
+    if (!try_option(live, sql.bytes)) {
+        live_script_take_error(live, live->link, (struct sql_place){0});
+    }
+    text_free(&sql);
 }
 
 void live_options_apply(struct live_script *live, const struct cc_ops *algorithm, const void *options) {
@@ -97,13 +97,12 @@ void live_options_apply(struct live_script *live, const struct cc_ops *algorithm
         }
     }
     if (driver == &live_sqlite && live->target->order.skips_sync) {
-        (void)greet(live, "PRAGMA synchronous = off");
+        (void)try_option(live, "PRAGMA synchronous = off");
     }
     if (driver != &live_sqlite) {
         apply_level(live);
     } else if (strcmp(algorithm->name, "sqlite-wal") == 0 || product_mode(algorithm, values) != NULL) {
         live_run(live->link, "PRAGMA journal_mode = wal"); /* the database file keeps this mode for all connections */
     }
-    live->begins_immediate = driver == &live_sqlite && option_is(algorithm->options, values, "begin", "immediate");
     mem_free(values);
 }

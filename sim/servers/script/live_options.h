@@ -4,7 +4,7 @@
 
 #include "sim/servers/script/live_script.h"
 
-/* Tries each setting on live->link, and adds it to live->greeting. An option that the server cannot take is a mistake,
+/* Tries each setting on live->link, and adds it to live->options. An option that the server cannot take is a mistake,
  * unless it has its default: then the server's own setting stays. */
 void live_options_apply(struct live_script *live, const struct cc_ops *algorithm, const void *options);
 

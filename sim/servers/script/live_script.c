@@ -8,10 +8,11 @@
 #include "sim/core/store/key_order.h"
 #include "sim/servers/guard/live_dump.h"
 #include "sim/servers/guard/live_fence.h"
+#include "sim/servers/script/live_inherit.h"
 #include "sim/servers/script/live_options.h"
 #include "sim/servers/target/live_scratch.h"
+#include "sim/servers/target/live_settings.h"
 #include "sim/servers/target/live_statistics.h"
-#include "sim/sql/read/sql_token.h"
 #include "sim/sql/session/sql_stage.h"
 
 void live_script_take_error(struct live_script *live, const struct live_link *link, struct sql_place place) {
@@ -36,16 +37,30 @@ static void run_own(struct live_script *live, struct live_link *link, const char
     }
 }
 
+/* A client may think or rest in the pool for longer than the server's idle timeout, and ccsim does not reconnect. */
 static struct live_link *connect_bare(struct live_script *live) {
-    struct live_link *link = live->mistake.found ? NULL : live_connect(live->target, true, &live->mistake.message);
-    live->is_lost |= link == NULL && !live->mistake.found;
-    live->mistake.found |= link == NULL;
+    if (live->mistake.found) {
+        return NULL;
+    }
+
+    struct live_link *link = live_connect(live->target, true, &live->mistake.message);
+    if (link == NULL) {
+        live->mistake.found = true;
+        live->is_lost = true;
+        return NULL;
+    }
+    live_settings_allow_idling(link);
     return link;
 }
 
-static void greet(struct live_script *live, struct live_link *link) {
-    for (size_t i = 0; i < live->greeting.count; i++) {
-        run_own(live, link, live->greeting.items[i]);
+/* The set-up's settings override the options, as in the model. */
+static void make_client(struct live_script *live, struct live_link *link) {
+    link->begins_immediate = live->server.begins_immediate;
+    for (size_t i = 0; i < live->options.count; i++) {
+        run_own(live, link, live->options.items[i]);
+    }
+    for (size_t i = 0; i < live->inherited.count; i++) {
+        run_own(live, link, live->inherited.items[i].sql);
     }
 }
 
@@ -62,62 +77,28 @@ static void send_alone(struct live_script *live, struct sql_session *session, co
 
 /* With existing tables, only the settings run, and the queries that set variables. */
 static void set_up(struct live_script *live, struct sql_session *session, const struct sql_statement *statement) {
-    struct text sql = {0};
     enum live_kind kind = live_fence_kind(statement, live->script.values.dialect);
-    if ((kind == LIVE_BLANK && !sql_command_is_client(statement->command)) ||
-        live_client_start(session, statement, live->link, &sql) != LIVE_SENDS) {
+    bool is_blank = kind == LIVE_BLANK && !sql_command_is_client(statement->command);
+    if (is_blank || live_fence_skips(live->target, statement)) {
+        return;
+    }
+
+    struct text sql = {0};
+    if (live_client_start(session, statement, live->link, &sql) != LIVE_SENDS) {
         text_free(&sql);
         return;
     }
+
     if (kind == LIVE_SETTING || !live->target->order.existing_tables) {
         send_alone(live, session, statement, text_string(&sql));
-    } else if (statement->gset != NULL) {
+    } else {
         run_own(live, live->link, "START TRANSACTION READ ONLY");
         if (!live->mistake.found) {
             send_alone(live, session, statement, text_string(&sql));
         }
         run_own(live, live->link, "ROLLBACK");
     }
-    if (kind == LIVE_SETTING) {
-        vector_push(&live->greeting, mem_string(text_string(&sql)));
-    }
     text_free(&sql);
-}
-
-/* The name of a MySQL variable may consist of several tokens, as in @`a b` and @a.b. */
-static size_t variable_length(const struct sql_token *first, struct sql_lexer behind) {
-    const char *end = first->start + first->length;
-    for (struct sql_token next; (next = sql_token_next(&behind)).start == end; end += next.length) {
-        if (end == first->start + 1 && (next.kind == SQL_TOKEN_NAME || next.kind == SQL_TOKEN_STRING)) {
-            return 1 + next.length;
-        }
-        if (next.kind != SQL_TOKEN_WORD && next.kind != SQL_TOKEN_NUMBER && !sql_token_is(&next, ".")) {
-            break;
-        }
-    }
-    return (size_t)(end - first->start);
-}
-
-/* Lets the clients inherit the values of MySQL's variables in this statement. Repeating the set-up's SET would not
- * do: it may call LAST_INSERT_ID, and SELECT INTO sets variables too. */
-static void inherit_variables(struct live_script *live, const struct sql_statement *statement) {
-    struct sql_lexer lexer = {statement->text, strchr(statement->text, '\0'), statement->place, SQL_MYSQL};
-    const struct live_answer *answer = &live->link->answer;
-    for (struct sql_token token; (token = sql_token_next(&lexer)).kind != SQL_TOKEN_END;) {
-        if (token.start[0] != '@' || token.start[1] == '@') {
-            continue;
-        }
-        const char *name = sql_arena_string(&live->script.arena, token.start, variable_length(&token, lexer));
-        if (live_ask(live->link, "SELECT @, hex(@), charset(@)", name) && live_cell(answer, 1, 0) != NULL) {
-            struct text sql = {0};
-            if (answer->cells.items[answer->columns].is_number) {
-                text_add(&sql, "SET %s = %s", name, live_cell(answer, 1, 0));
-            } else {
-                text_add(&sql, "SET %s = _%s X'%s'", name, live_cell(answer, 1, 2), live_cell(answer, 1, 1));
-            }
-            vector_push(&live->greeting, sql.bytes);
-        }
-    }
 }
 
 static void run_setup(struct live_script *live) {
@@ -132,31 +113,47 @@ static void run_setup(struct live_script *live) {
     if (live->link->answer.in_block) {
         run_own(live, live->link, "COMMIT");
     }
-    if (sql_is_innodb(script->values.dialect) && !live->mistake.found) {
-        for (size_t i = 0; i < script->steps.count; i++) {
-            inherit_variables(live, script->steps.items[i]);
-        }
-        for (size_t i = 0; i < script->invariants.count; i++) {
-            inherit_variables(live, script->invariants.items[i].statement);
-        }
-        vector_push(&live->greeting, mem_string("SET autocommit = 1, foreign_key_checks = 1"));
-    }
 }
 
-/* The set-up may leave locks and settings in its connection, so the audit gets a new one. */
-static void prepare_audit(struct live_script *live) {
-    live_disconnect(live->link);
-    if ((live->link = connect_bare(live)) == NULL) {
-        return;
-    }
-    if (!live->skips_statistics && !live->target->order.existing_tables &&
-        !live_statistics_update(live->target, live->link)) {
+static void run_setup_and_inherit(struct live_script *live) {
+    const struct live_state_reader *reader = live_state_reader_of(live->link);
+    struct live_state start = {0};
+    struct live_state changes = {0};
+    if (!reader->read_start(live->link, &start)) {
         live_script_take_error(live, live->link, (struct sql_place){0});
     }
-    greet(live, live->link);
-    if (live->target->driver == &live_postgres) {
-        run_own(live, live->link, "SET statement_timeout = 0; SET lock_timeout = 0");
+
+    run_setup(live);
+
+    if (!live->mistake.found && !reader->read_changes(live->link, &live->script, &start, &changes)) {
+        live_script_take_error(live, live->link, (struct sql_place){0});
     }
+    live_inherit_choose(live, &changes);
+    live_state_free(&start);
+    live_state_free(&changes);
+}
+
+/* The set-up may leave locks and settings in its connection, so the invariants get a new one. It is a client's
+ * connection without the timeouts. */
+static void prepare_audit(struct live_script *live) {
+    live_disconnect(live->link);
+    live->link = connect_bare(live);
+    if (live->link == NULL) {
+        return;
+    }
+
+    struct text defaults = {0};
+    bool needs_statistics = !live->skips_statistics && !live->target->order.existing_tables;
+    live_settings_lift_timeouts(live->link);
+    if (!live_settings_read(live->link, &defaults) ||
+        (needs_statistics && !live_statistics_update(live->target, live->link))) {
+        live_script_take_error(live, live->link, (struct sql_place){0});
+    }
+
+    make_client(live, live->link);
+    live_settings_lift_timeouts(live->link);
+    live_inherit_read_back(live, live->link, &defaults);
+    text_free(&defaults);
 }
 
 bool live_script_admit(struct live_script *live, struct live_target *target, const struct live_file *files,
@@ -189,10 +186,13 @@ static void create_model(struct live_script *live) {
 }
 
 static void unload(struct live_script *live) {
-    for (size_t i = 0; i < live->greeting.count; i++) {
-        mem_free(live->greeting.items[i]);
+    for (size_t i = 0; i < live->options.count; i++) {
+        mem_free(live->options.items[i]);
     }
-    vector_free(&live->greeting);
+    vector_free(&live->options);
+    live_state_free(&live->inherited);
+    text_free(&live->settings);
+    text_free(&live->notes);
     live_disconnect(live->link);
     if (live->server.script != NULL) {
         sql_server_free(&live->server);
@@ -219,7 +219,7 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
     }
     live_options_apply(live, algorithm, options);
     live->is_lost = live->link->answer.is_lost;
-    run_setup(live);
+    run_setup_and_inherit(live);
     prepare_audit(live);
     return !live->mistake.found;
 }
@@ -233,14 +233,27 @@ bool live_script_goes_on(const struct live_script *live) {
 struct live_link *live_script_connect(struct live_script *live) {
     struct live_link *link = connect_bare(live);
     if (link != NULL) {
-        link->begins_immediate = live->begins_immediate;
-        greet(live, link);
+        make_client(live, link);
     }
     if (live->mistake.found) {
         live_disconnect(link);
         return NULL;
     }
     return link;
+}
+
+struct live_link *live_script_connect_own(struct live_script *live) {
+    struct live_link *link = live_script_connect(live);
+    if (link != NULL) {
+        live_settings_lift_timeouts(link);
+    }
+    return link;
+}
+
+void live_script_print_notes(const struct live_script *live) {
+    for (const char *line = text_string(&live->notes); *line != '\0'; line = strchr(line, '\n') + 1) {
+        fprintf(stderr, "ccsim: note: %.*s\n", (int)strcspn(line, "\n"), line);
+    }
 }
 
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant) {

@@ -4,6 +4,7 @@
 
 #include "sim/servers/guard/live_consent.h"
 #include "sim/servers/script/live_client.h"
+#include "sim/servers/script/live_state.h"
 #include "sim/servers/target/live_target.h"
 
 struct cc_ops;
@@ -19,9 +20,14 @@ struct live_script {
     bool is_lost; /* the mistake is a failure of the server or the connection (exit code 3), not of the SQL (2) */
     struct sql_schema schema;
     struct sql_server server;
-    struct live_link *link;  /* the connection that runs the set-up and the invariants */
-    VECTOR(char *) greeting; /* the settings of each new connection */
-    bool begins_immediate;
+    struct live_link *link;      /* the connection that runs the set-up and the invariants */
+    VECTOR(char *) options;      /* the statements that give a connection the model's options */
+    struct live_state inherited; /* the settings that a client takes over from the set-up */
+
+    /* These are read back from a client's connection. */
+    enum level level;
+    struct text settings; /* a line NAME=VALUE for each recorded setting */
+    struct text notes;    /* a line for each setting that may not be what the user expects */
 };
 
 /* Calls live_consent_obtain. A command must admit the user's script before it loads that script or a variant of it. */
@@ -33,6 +39,9 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
 bool live_script_goes_on(const struct live_script *live);
 void live_script_free(struct live_script *live);
 struct live_link *live_script_connect(struct live_script *live); /* connects a client; NULL after a mistake */
+/* Connects like a client, but without timeouts. For ccsim's own work. */
+struct live_link *live_script_connect_own(struct live_script *live);
+void live_script_print_notes(const struct live_script *live);
 bool live_script_holds(struct live_script *live, const struct sql_invariant *invariant);
 /* If the link's latest answer is an error, records it in live->mistake. */
 void live_script_take_error(struct live_script *live, const struct live_link *link, struct sql_place place);

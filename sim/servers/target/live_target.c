@@ -9,6 +9,7 @@
 #include "sim/servers/target/live_claim.h"
 #include "sim/servers/target/live_order.h"
 #include "sim/servers/target/live_scratch.h"
+#include "sim/servers/target/live_settings.h"
 #include "sim/sql/host/sql_host.h"
 
 enum { CLEANUP_SECONDS = 30, RESERVED_CONNECTIONS = 8 };
@@ -91,17 +92,6 @@ static const char mysql_limits[] =
     "(SELECT count(*) FROM information_schema.processlist WHERE user = substring_index(user(), char(64), 1)) "
     "FROM DUAL WHERE @@max_user_connections > 0";
 
-static const char postgres_settings[] =
-    "SELECT name, current_setting(name) FROM pg_settings WHERE name IN ('autovacuum', 'deadlock_timeout', 'fsync', "
-    "'full_page_writes', 'max_connections', 'shared_buffers', 'synchronous_commit', 'wal_level', 'wal_sync_method') "
-    "ORDER BY name";
-static const char mysql_settings[] =
-    "SHOW VARIABLES WHERE variable_name IN ('innodb_buffer_pool_size', 'innodb_deadlock_detect', 'innodb_doublewrite', "
-    "'innodb_flush_log_at_trx_commit', 'innodb_flush_method', 'log_bin', 'max_connections', 'sync_binlog', "
-    "'thread_handling')";
-static const char sqlite_settings[] = "SELECT 'synchronous', * FROM pragma_synchronous UNION ALL "
-                                      "SELECT 'cache_size', * FROM pragma_cache_size";
-
 static bool fail(const struct live_target *target, const char *what, struct text *error) {
     const struct live_answer *answer = &target->control->answer;
     text_add(error, "cannot %s: %s %s", what, answer->code, text_string(&answer->message));
@@ -155,12 +145,10 @@ static bool identify(struct live_target *target, struct text *error) {
         text_add(error, "the installed server is %s. Write --on %s", target->version.bytes, live_algorithm(target));
         return false;
     }
-    live_run(link, driver == &live_postgres ? postgres_settings
-                   : driver == &live_sqlite ? sqlite_settings
-                                            : mysql_settings);
-    for (size_t row = 1; row <= live_rows(&link->answer); row++) {
-        text_add(&target->settings, "%s=%s\n", live_cell(&link->answer, row, 0), live_cell(&link->answer, row, 1));
+    if (!live_settings_read(link, &target->settings)) {
+        return fail(target, "read the server's settings", error);
     }
+    live_settings_lift_timeouts(link);
     return true;
 }
 

@@ -73,6 +73,8 @@ void sql_host_adapt(struct sql_server *server, const struct cc_ops *algorithm, c
     timeout = timeout != NULL ? timeout : find_option(algorithm, "busy_timeout");
     CHECK(timeout == NULL || timeout->type == OPTION_DURATION);
     server->lock_timeout_ns = timeout != NULL ? *(const int64_t *)((const char *)options + timeout->offset) : -1;
+    server->begins_immediate = dialect == SQL_SQLITE && find_option(algorithm, "begin") != NULL &&
+                               option_is(algorithm->options, options, "begin", "immediate");
     server->level = product_default_level(ops, options);
     server->levels = cc_levels(ops, options);
     server->refuses_levels = ops->product != NULL && dialect != SQL_SQLITE;

@@ -49,6 +49,7 @@ struct sql_server {
     bool refuses_levels;
     uint8_t asked[LEVEL_COUNT]; /* for each level that SQL can name: the level to request of the algorithm */
     int64_t lock_timeout_ns;    /* the algorithm's option, or -1 if it has none */
+    bool begins_immediate;      /* SQLite's option: a plain BEGIN takes the write lock */
     bool is_timed;              /* the store serves only one run, so keys may be dense and values may be collected */
     /* sql_server_load and sql_server_check set these. */
     struct store *store;

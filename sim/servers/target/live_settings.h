@@ -1,0 +1,17 @@
+/* live_settings.h - reads the settings that ccsim records with a measurement, and switches a server's timeouts off. */
+#ifndef CCSIM_SERVERS_TARGET_LIVE_SETTINGS_H
+#define CCSIM_SERVERS_TARGET_LIVE_SETTINGS_H
+
+#include "sim/servers/driver/live_link.h"
+
+/* The name under which the isolation level is recorded. SQLite has no such setting. */
+#define LIVE_LEVEL_SETTING "transaction_isolation"
+
+/* Adds a line NAME=VALUE for each recorded setting of this connection. Returns false if the query fails. */
+bool live_settings_read(struct live_link *link, struct text *lines);
+/* Keeps the server from closing the connection while it is idle outside a transaction. */
+void live_settings_allow_idling(struct live_link *link);
+/* For ccsim's own connections: also removes the time limits of statements and transactions. */
+void live_settings_lift_timeouts(struct live_link *link);
+
+#endif
