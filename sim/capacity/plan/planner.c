@@ -14,6 +14,7 @@
 #include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/config/short_key.h"
 #include "sim/experiments/stats/statistics.h"
+#include "sim/sql/data/sql_failure.h"
 
 enum {
     TERMINALS_TO = 128,
@@ -479,8 +480,8 @@ static struct experiment *load_for_model(struct planner *planner, const char *se
     planner->is_live = false;
     struct experiment *experiment = load(planner, set, &errors);
     if (experiment == NULL) {
-        text_add(&planner->no_prediction, "the model refuses the SQL (%.*s)", (int)strcspn(text_string(&errors), "\n"),
-                 text_string(&errors));
+        text_add(&planner->no_prediction, "the model refuses the SQL (%.*s)",
+                 sql_mistake_reason_length(text_string(&errors)), text_string(&errors));
     }
     text_free(&errors);
     return experiment;

@@ -158,8 +158,13 @@ void sweep_sql_read(struct experiment *sweep, const struct experiment_request *r
     if (files()->path(sweep->sql, 0) != NULL && !sweep_sql_is_used(sweep)) {
         mistakes_add(&sweep->mistakes, place, "SQL needs the workload sql, but another workload is named");
     } else if (sweep_sql_is_used(sweep)) {
+        bool is_set_by_flag = named != NULL && named->place.source >= request->file_count;
         if (value.length == 0 && named != NULL) {
             add_named(sweep, request, named, &value);
+        } else if (is_set_by_flag && strcmp(named->value, text_string(&value)) != 0) {
+            mistakes_add(&sweep->mistakes, place,
+                         "workload.file conflicts with the argument %s. Name the SQL in only one way",
+                         text_string(&value));
         }
         if (swept != NULL) {
             mistakes_add(&sweep->mistakes, swept->place, "workload.file cannot be swept. Run each file on its own");

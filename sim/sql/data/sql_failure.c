@@ -20,6 +20,8 @@ void sql_refuse(struct sql_mistake *mistake, struct sql_place place, const char 
     text_add(&mistake->message, "%s", message);
 }
 
+static const char offer[] = ". A real server can run it";
+
 void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files,
                            struct text *out) {
     static const char *const things[] = {"statement uses", "function",  "procedur", "trigger",  "rules",
@@ -27,8 +29,17 @@ void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *comman
     const char *message = text_string(&mistake->message);
     for (size_t i = 0; mistake->server != NULL && i < sizeof things / sizeof *things; i++) {
         if (strstr(message, things[i]) != NULL && strstr(message, "not model") != NULL) {
-            text_add(out, ". A real server can run it: ccsim %s %s --on %s", command, files, mistake->server);
+            text_add(out, "%s: ccsim %s %s --on %s", offer, command, files, mistake->server);
             return;
         }
     }
+}
+
+int sql_mistake_reason_length(const char *lines) {
+    size_t length = strcspn(lines, "\n");
+    const char *found = strstr(lines, offer);
+    if (found != NULL && found < lines + length) {
+        return (int)(found - lines);
+    }
+    return (int)length;
 }

@@ -29,6 +29,8 @@ void sql_refuse(struct sql_mistake *mistake, struct sql_place place, const char 
 
 /* If the mistake names a thing beyond the border of the model, adds the command that runs it on a real server. */
 void sql_mistake_add_offer(const struct sql_mistake *mistake, const char *command, const char *files, struct text *out);
+/* The length of the first line without that offer, for a command that already uses a server. */
+int sql_mistake_reason_length(const char *lines);
 
 enum sql_failure_kind {
     SQL_NO_FAILURE,
