@@ -72,7 +72,9 @@ enum declaration {
     DECLARES_SNAPSHOT = 8,
     /* These two bits override cost.begin_trip. */
     DECLARES_BEGIN_TRIP = 16,
-    DECLARES_NO_BEGIN_TRIP = 32
+    DECLARES_NO_BEGIN_TRIP = 32,
+    /* This bit overrides SQLite's option `begin`: the transaction takes the write lock at its first write. */
+    DECLARES_DEFERRED = 64
 };
 
 /* Overrides the config's [restart] settings for one transaction type. */

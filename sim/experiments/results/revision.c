@@ -191,6 +191,10 @@ static bool may_lock_deleted_rows(const struct run_spec *spec) {
     return mix_deletes || may_find_no_row(spec) || scans_inserts(spec) || sweep_sql_facts(spec).changes_keys;
 }
 
+static bool begins_sql_immediately(const struct run_spec *spec) {
+    return strcmp(spec->workload->name, "sql") == 0 && algorithm_has(spec, "begin", "immediate");
+}
+
 /* Each correction names the runs that it can change. Its comment gives the rule that a stored run without it may break. */
 static const struct correction corrections[] = {
     /* A scan that marks the table also conflicts with earlier writes outside its range. */
@@ -251,6 +255,8 @@ static const struct correction corrections[] = {
     {"innodb_unseen_entries", 1, uses_index_of_innodb},
     /* A scan passes over a deleted row, even if the row has gap locks or the scan has waited for it. */
     {"deleted_rows", 1, may_lock_deleted_rows},
+    /* SQLite's option `begin` applies at a plain BEGIN of SQL, and to no other transaction. */
+    {"sql_begin", 1, begins_sql_immediately},
     {0},
 };
 

@@ -57,8 +57,8 @@ static inline bool sql_command_is_on_tables(enum sql_command command) {
 struct sql_traits {
     int level; /* enum level by the product's name for it (SNAPSHOT is LEVEL_SI), or LEVEL_OWN */
     bool read_only, read_write, deferrable;
-    bool snapshot;             /* WITH CONSISTENT SNAPSHOT */
-    bool immediate, exclusive; /* SQLite */
+    bool snapshot;                       /* WITH CONSISTENT SNAPSHOT */
+    bool deferred, immediate, exclusive; /* SQLite */
 };
 
 struct sql_table_lock {

@@ -62,7 +62,7 @@ static void read_begin(struct sql_parser *parser) {
     sql_forbid(parser, "concurrent", "BEGIN CONCURRENT");
     traits->immediate = sql_accept(parser, "immediate");
     traits->exclusive = !traits->immediate && sql_accept(parser, "exclusive");
-    sql_accept(parser, "deferred");
+    traits->deferred = sql_accept(parser, "deferred");
     if (sql_accept(parser, "transaction|tran") && sees_last_name(parser)) {
         const char *name = sql_read_name(parser);
         sql_push(parser->arena, &parser->file->transactions, name);
@@ -128,8 +128,7 @@ static bool is_idle(const char *name, const char *setting) {
                           "collation_connection|sql_notes|sql_log_bin|gtid_purged|nocount|ansi_nulls|ansi_padding|"
                           "quoted_identifier|serveroutput|sql_mode|sql_auto_is_null|wait_timeout|"
                           "innodb_strict_mode|identity_insert|cte_max_recursion_depth|max_recursive_iterations") ||
-           (strcmp(setting, "0") == 0 &&
-            is_among(name, "statement_timeout|idle_in_transaction_session_timeout|transaction_timeout"));
+           (strcmp(setting, "0") == 0 && is_among(name, "idle_in_transaction_session_timeout|transaction_timeout"));
 }
 
 /* Turns a setting of the isolation level or of READ ONLY into traits. */

@@ -51,8 +51,11 @@ void sql_session_free(struct sql_session *session) {
 /* ---- From stage to stage ---- */
 
 static enum declaration declaration_of(struct sql_traits traits) {
-    int said =
-        (traits.immediate || traits.exclusive ? DECLARES_IMMEDIATE : 0) | (traits.snapshot ? DECLARES_SNAPSHOT : 0);
+    bool locks_at_once = traits.immediate || traits.exclusive;
+    int said = locks_at_once ? DECLARES_IMMEDIATE : DECLARES_DEFERRED;
+    if (traits.snapshot) {
+        said |= DECLARES_SNAPSHOT;
+    }
     if (traits.read_only) {
         said |= traits.deferrable ? DECLARES_DEFERRABLE : DECLARES_READ_ONLY;
     }

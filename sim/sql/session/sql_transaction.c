@@ -303,6 +303,16 @@ static enum sql_yield exclude_readers(struct sql_session *session) {
     return sql_lock_database(session, (struct part){.excludes = true}, enter_block);
 }
 
+/* Returns what the current BEGIN asks for. SQLite's option `begin` applies if the statement names no kind. */
+static struct sql_traits traits_of_begin(const struct sql_session *session) {
+    struct sql_traits said = session->statement->traits;
+    bool is_plain = session->statement->command == SQL_BEGIN && !said.deferred && !said.exclusive && !said.read_only;
+    if (is_plain && session->server->begins_immediate) {
+        said.immediate = true;
+    }
+    return said;
+}
+
 /* Opens a transaction block. The engine's transaction usually begins only with the first step. Under a textbook
  * algorithm it begins at once, because the algorithm may take its timestamp or its snapshot then. */
 static enum sql_yield open_block(struct sql_session *session) {
@@ -310,7 +320,7 @@ static enum sql_yield open_block(struct sql_session *session) {
     enum sql_dialect dialect = sql_dialect_of(session);
     session->stays_read_only = false;
     sql_transaction_enter(session);
-    merge(session, traits, session->statement->traits);
+    merge(session, traits, traits_of_begin(session));
     session->result.level = (enum level)traits->level;
     if (dialect == SQL_SQLITE && (traits->immediate || traits->exclusive)) {
         return sql_begin(session, traits->exclusive ? exclude_readers : enter_block);
@@ -340,7 +350,7 @@ static enum sql_yield begin_block(struct sql_session *session) {
         return open_block(session);
     }
     if (dialect == SQL_SQLITE) { /* SQLite takes the lock before it notices the open transaction */
-        struct sql_traits said = session->statement->traits;
+        struct sql_traits said = traits_of_begin(session);
         return said.immediate || said.exclusive
                    ? sql_lock_database(session, (struct part){.excludes = said.exclusive}, fail_nested)
                    : fail_nested(session);

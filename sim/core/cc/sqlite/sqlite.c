@@ -178,7 +178,8 @@ static void count_request(struct txn *txn) {
 
 static enum cc_status sqlite_begin(struct cc *cc, struct txn *txn) {
     const struct sqlite_options *chosen = cc->options;
-    if (!txn->declared.immediate && (chosen->begin == BEGIN_DEFERRED || txn->declared.read_only)) {
+    bool may_defer = chosen->begin == BEGIN_DEFERRED || txn->declared.read_only || txn->declared.deferred;
+    if (may_defer && !txn->declared.immediate) {
         return CC_OK;
     }
     count_request(txn);

@@ -113,6 +113,7 @@ struct txn_declared {
     bool deferrable; /* the transaction can wait for a safe snapshot (ssi) */
     bool immediate;  /* BEGIN IMMEDIATE (SQLite) */
     bool snapshot;   /* START TRANSACTION WITH CONSISTENT SNAPSHOT (InnoDB) */
+    bool deferred;   /* BEGIN DEFERRED, or a statement without BEGIN (SQLite) */
 };
 
 /* The current statement. Exec sets this before it calls cc_ops.statement. */
