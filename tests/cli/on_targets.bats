@@ -70,8 +70,65 @@ setup() {
     run -0 "$ccsim" play show.sql --on sqlite -a sqlite-wal --set busy_timeout=1234ms
     [[ $output == *wal*1234*77* ]]
     printf '%s\n' 'T1: BEGIN;' 'T2: BEGIN;' | cat table.sql - >begin.sql
-    run "$ccsim" play begin.sql --on sqlite --set begin=immediate
-    [[ $output == *"T2  BEGIN "*"ERROR SQLITE_BUSY"* && -z $(ls -A "$TMPDIR") ]]
+    printf '%s\n' 'T3: SELECT * FROM other;' 'T3: BEGIN DEFERRED;' 'T3: SELECT * FROM other;' >>begin.sql
+    sed -i '1i CREATE TABLE other (id int PRIMARY KEY);' begin.sql
+    run -0 "$ccsim" play begin.sql --on sqlite --set begin=immediate
+    [[ $output == *"T2  BEGIN "*"ERROR SQLITE_BUSY"*" 0 differences"* && -z $(ls -A "$TMPDIR") ]]
+}
+
+@test "SQLite's clients get the pragmas that took effect, except those for the load" {
+    cat >app.sql <<'SQL'
+PRAGMA ignore_check_constraints = ON; PRAGMA case_sensitive_like = ON; PRAGMA locking_mode = EXCLUSIVE;
+CREATE TABLE item (n int CHECK (n > 0));
+BEGIN; PRAGMA foreign_keys = ON; COMMIT;
+T1: SELECT 'a' LIKE 'A' AS alike, * FROM pragma_foreign_keys;
+T2: INSERT INTO item VALUES (0);
+SQL
+    run -0 "$ccsim" play app.sql --on sqlite
+    [[ $output == *"alike = 0, foreign_keys = 0"*SQLITE_CONSTRAINT_CHECK* ]]
+}
+
+# out_of_stock LINE...: a file whose invariant is false after the set-up.
+out_of_stock() {
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY, n int);' 'INSERT INTO item VALUES (1, 0);' \
+        '-- invariant in stock: SELECT n > 0 FROM item' "$@" >app.sql
+}
+
+@test "the model and the server blame the set-up for an invariant that is false from the start" {
+    out_of_stock 'T1: SELECT n FROM item;' 'T2: SELECT n FROM item;'
+    run -0 "$ccsim" play app.sql --on sqlite
+    [[ $output == *'"in stock" is broken from the start'*' 0 differences'* && $output != *'the commit of'* ]]
+    run "$ccsim" explore app.sql --on sqlite
+    [[ $output == *'on the server, the invariant "in stock" is already false'*'Not safe'* ]]
+
+    out_of_stock 'T1: SELECT n FROM item;' 'T1: UPDATE item SET n = 1;'
+    run -0 "$ccsim" play app.sql --on sqlite
+    [[ $output == *'holds at the end, but is false after the set-up'*' 0 differences'* ]]
+
+    out_of_stock '-- transaction look' 'SELECT n FROM item;'
+    local short=(--no-plot -c 1 --set experiment.warmup=0 --set experiment.duration=20ms --set experiment.replications=1)
+    run -0 "$ccsim" run app.sql "${short[@]}"
+    [[ $output == *'is already false after the set-up'* ]]
+    run -0 "$ccsim" run app.sql "${short[@]}" --on sqlite --skip-simulation
+    [[ $output == *'It was false'* ]]
+}
+
+@test "an invariant may fail with an error before the first commit" {
+    printf '%s\n' 'CREATE TABLE item (id int PRIMARY KEY, n int);' 'INSERT INTO item VALUES (1, 0);' \
+        '-- invariant whole: SELECT 1 / n = 1 FROM item' 'T1: UPDATE item SET n = 1;' >app.sql
+    run -0 "$ccsim" play app.sql -a postgres
+    [[ $output == *'"whole" holds'$'\n'* ]]
+}
+
+@test "run refuses two names for its SQL, and does not advise --on if it was given" {
+    printf '%s\n' 'CREATE TABLE item (id integer PRIMARY KEY AUTOINCREMENT);' '-- transaction look' "SELECT * FROM json_each('[]');" >a.sql
+    run -2 "$ccsim" run a.sql --set workload.file=b.sql
+    [[ $output == *'workload.file conflicts with the argument a.sql'* ]]
+    run -2 "$ccsim" run a.sql
+    [[ $output == *'A real server'* ]]
+    run -0 "$ccsim" run a.sql --on sqlite --no-plot -c 1 --set experiment.warmup=0 --set experiment.duration=20ms \
+        --set experiment.replications=1
+    [[ $output == *'no prediction: a.sql:3'* && $output != *--on* ]]
 }
 
 @test "SQLite's statements cannot name another file" {

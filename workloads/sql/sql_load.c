@@ -230,6 +230,7 @@ struct sql_load {
     bool keeps_locks;   /* a type takes a session-level lock */
     uint64_t step_work; /* what one step adds to run_result.program_work */
     uint8_t *finds;     /* an enum sql_find for each line if options->miss is set, or else NULL */
+    bool *starts_false; /* in a trial, for each invariant; or else NULL */
     struct sql_terminals terminals;
     struct sql_collection collector;
 };
@@ -323,6 +324,13 @@ static void take_variables(struct sql_load *load) {
     }
 }
 
+static void find_false_invariants(struct sql_load *load) {
+    load->starts_false = mem_new(load->script.invariants.count + 1, sizeof *load->starts_false);
+    for (size_t i = 0; i < load->script.invariants.count && !load->mistake.found; i++) {
+        load->starts_false[i] = sql_server_starts_false(&load->server, &load->script.invariants.items[i]);
+    }
+}
+
 /* Simulating a step costs about as much as an event. It costs more if the step is a scan, or if the tables and indexes
  * outgrow the processor's caches. */
 enum { SCAN_WORK = 2, UNCACHED_WORK = 4, CACHED_ROWS_MAX = 200000 };
@@ -357,6 +365,9 @@ static void open_load(void *state, const void *options, struct store *store, str
         check_timeouts(load, &load->script.setup);
         check_timeouts(load, &load->script.steps);
     }
+    if (load->options->is_trial) {
+        find_false_invariants(load);
+    }
 }
 
 static void unload(void *state) {
@@ -372,6 +383,7 @@ static void unload(void *state) {
         }
     }
     mem_free(load->finds);
+    mem_free(load->starts_false);
     vector_free(&load->blame.row);
     sql_server_free(&load->server);
     sql_define_free(&load->schema);
@@ -459,7 +471,8 @@ static void next(void *state, const void *arguments, void *registers, const stru
 }
 
 /* Checks the indexes, and then the user's invariants. A broken invariant is never blamed on the algorithm, because
- * the SQL itself may break it at any isolation level. */
+ * the SQL itself may break it at any isolation level. A trial reports only the invariants that were false from the
+ * start, and still are. */
 static void audit(const void *state, const struct store *store, struct workload_audit *result) {
     (void)store;
     struct sql_load *load = load_of(state);
@@ -473,8 +486,12 @@ static void audit(const void *state, const struct store *store, struct workload_
     result->level = LEVEL_COUNT;
     for (size_t i = 0; i < load->script.invariants.count && !load->mistake.found; i++) {
         const struct sql_invariant *invariant = &load->script.invariants.items[i];
-        if (!sql_server_holds(&load->server, invariant)) {
-            text_add(&result->message, "%sthe invariant `%s` does not hold", result->message.length > 0 ? "; " : "",
+        const char *separator = result->message.length > 0 ? "; " : "";
+        bool holds = sql_server_holds(&load->server, invariant);
+        if (!holds && !load->options->is_trial) {
+            text_add(&result->message, "%sthe invariant `%s` does not hold", separator, invariant->name);
+        } else if (!holds && load->starts_false[i]) {
+            text_add(&result->message, "%sthe invariant `%s` is already false after the set-up", separator,
                      invariant->name);
         }
         result->verdict = result->message.length > 0 ? AUDIT_BROKEN : AUDIT_OK;

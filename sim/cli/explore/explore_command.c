@@ -308,7 +308,7 @@ static void print_text(struct explore_command *command, const struct explore_res
 
 static void print_answer(struct explore_command *command, const struct explore_result *focus, const char *saved) {
     if (command->server.gives_answer) {
-        raise_status(command, explore_server_print_answer(&command->server, &command->arguments, focus));
+        raise_status(command, explore_server_print_answer(&command->server, &command->arguments));
     } else {
         print_text(command, focus);
         explore_server_print_tests(&command->server, command->arguments.quiet);

@@ -187,6 +187,7 @@ int explore_server_run(struct explore_server *server, const struct explore_argum
     if (status == LAB_DONE) {
         text_add(&server->version, "%s", text_string(&target.version));
         play_all(server, &explorer, result, cures);
+        server->level = explorer.level;
     }
     live_close(&target);
     if (explorer.mistake.found) {

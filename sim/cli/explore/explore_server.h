@@ -29,6 +29,7 @@ struct explore_sample {
 struct explore_server {
     struct text version; /* empty: no server was used */
     struct text refusal; /* why the model refuses the file, or empty */
+    const char *level;   /* the level of the server's clients, or NULL if none has connected */
     bool gives_answer;   /* the server's answer has replaced the model's. It is also the first sample */
     VECTOR(struct explore_replay) replays;
     VECTOR(struct explore_sample) samples;
@@ -47,8 +48,7 @@ void explore_server_free(struct explore_server *server);
 
 struct explore_sample explore_server_describe(const struct live_survey *survey, const char *cure);
 /* Prints the whole answer, if the server gives it. Returns an exit code. */
-int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
-                                const struct explore_result *result);
+int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments);
 /* Prints what the server says about the model's answer. */
 void explore_server_print_tests(const struct explore_server *server, bool quiet);
 /* Completes the object of explore_show_json. */

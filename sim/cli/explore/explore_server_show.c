@@ -78,10 +78,9 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
     }
 }
 
-int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments,
-                                const struct explore_result *result) {
+int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments) {
     const struct explore_sample *sample = &server->samples.items[0];
-    const char *level = explore_show_level(&result->input);
+    const char *level = server->level;
     struct text line = {0};
     text_add(&line, "%s on %s%s%s: %s.",
              sample->is_unsafe    ? "Not safe"
@@ -171,6 +170,9 @@ void explore_server_add_json(const struct explore_server *server, json_t *object
                                         (json_int_t)sample->orders, "differences", (json_int_t)sample->differences));
     }
     json_object_set_new(object, "server", string_or_null(&server->version));
+    if (server->level != NULL) {
+        json_object_set_new(object, "level", json_string(server->level));
+    }
     json_object_set_new(object, "answered_by", json_string(server->gives_answer ? "server" : "model"));
     json_object_set_new(object, "refusal", string_or_null(&server->refusal));
     json_object_set_new(object, "played", played);

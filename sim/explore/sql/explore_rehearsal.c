@@ -94,6 +94,15 @@ static void note_missing_commit(const struct sql_play *play, struct text *out) {
     }
 }
 
+static void note_false_invariants(const struct sql_play *play, struct text *out) {
+    for (size_t i = 0; i < play->script->invariants.count; i++) {
+        if (play->truths[i].starts_false) {
+            text_add(out, "%sthe invariant \"%s\" is already false after the set-up", out->length > 0 ? "; " : "",
+                     play->script->invariants.items[i].name);
+        }
+    }
+}
+
 void explore_rehearse(struct explore_participants *participants, const struct sql_play_request *request,
                       struct explore_subject *subject, struct sql_mistake *mistake) {
     struct explore_rehearsal rehearsal = {.participants = participants, .request = *request, .mistake = mistake};
@@ -109,6 +118,7 @@ void explore_rehearse(struct explore_participants *participants, const struct sq
         play.is_rehearsal = true;
         sql_notes_add_unmeasured(&play, &subject->note);
         note_missing_commit(&play, &subject->note);
+        note_false_invariants(&play, &subject->note);
         sql_notes_add_omission(&play, &subject->omission);
     }
     sql_play_free(&play);

@@ -180,6 +180,16 @@ static void play_orders(struct live_search *search, size_t most, struct progress
     live_backup_free(&backup);
 }
 
+static void print_notes(const struct live_script *live) {
+    live_script_print_notes(live);
+    for (size_t i = 0; i < live->script.invariants.count; i++) {
+        if (live->starts_false[i]) {
+            fprintf(stderr, "ccsim: note: on the server, the invariant \"%s\" is already false after the set-up.\n",
+                    live->script.invariants.items[i].name);
+        }
+    }
+}
+
 void live_explore_orders(struct live_explorer *explorer, const struct explore_input *input, size_t most, bool compares,
                          struct live_survey *survey) {
     struct live_search search = {.input = input, .compares = compares, .survey = survey};
@@ -188,7 +198,7 @@ void live_explore_orders(struct live_explorer *explorer, const struct explore_in
     if (open_script(explorer, input, input->bytes, input->length, &search.live)) {
         if (explorer->level == NULL) {
             explorer->level = level_sql_names[search.live.level];
-            live_script_print_notes(&search.live);
+            print_notes(&search.live);
         }
         live_orders_init(&search.orders, &search.live.script, most);
         live_values_read_keys(&search.values, &search.live);

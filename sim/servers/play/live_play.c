@@ -10,6 +10,7 @@
 #include "sim/servers/play/live_plan.h"
 #include "sim/servers/play/live_record.h"
 #include "sim/servers/play/live_seats.h"
+#include "sim/sql/play/sql_truth.h"
 #include "sim/sql/read/sql_token.h"
 #include "sim/sql/session/sql_stage.h"
 
@@ -34,7 +35,6 @@ struct live_player {
     bool is_explored;
     struct live_seats seats;
     struct live_participant clients[SQL_SESSIONS_MAX];
-    bool *is_broken;    /* for each invariant: whether it was found broken */
     uint32_t now;       /* the latest step issued */
     uint32_t committer; /* the latest step that may have committed, or SQL_PLAY_NONE */
 };
@@ -136,16 +136,15 @@ static void test_invariants(struct live_player *player, bool is_last) {
     struct live_script *live = player->live;
     for (uint32_t i = 0; i < live->script.invariants.count && goes_on(player); i++) {
         prepare_test(live, is_last);
-        bool is_broken = !live_script_holds(live, &live->script.invariants.items[i]);
+        bool holds = live_script_holds(live, &live->script.invariants.items[i]);
         if (live->mistake.found && !is_last && !live->is_lost) {
             live->mistake.found = false;
             text_clear(&live->mistake.message);
             continue;
         }
-        if (is_broken && !player->is_broken[i] && player->committer != SQL_PLAY_NONE) {
+        if (sql_truth_record(player->play, i, holds) && player->committer != SQL_PLAY_NONE) {
             note(player, SQL_PLAY_BROKEN, player->committer)->first = i;
         }
-        player->is_broken[i] = is_broken;
     }
 }
 
@@ -352,7 +351,7 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
     begin_record(play, live, algorithm);
     struct live_player player = {.live = live, .play = &play->record, .sent = play->sent, .committer = SQL_PLAY_NONE};
     player.is_explored = play->is_explored;
-    player.is_broken = sql_arena_new(&play->record.arena, script->invariants.count + 1, sizeof *player.is_broken);
+    sql_truth_begin(&play->record, live->starts_false);
     unsigned timeouts = inherited_timeouts(&player);
     for (size_t i = 0; i < script->sessions.count; i++) {
         player.clients[i] = (struct live_participant){.current = SQL_PLAY_NONE, .timeouts = timeouts};
@@ -372,6 +371,7 @@ bool live_play_run(struct live_play *play, struct live_script *live, const struc
         sql_session_free(&player.clients[i].session);
     }
     test_invariants(&player, true);
+    sql_truth_end(&play->record);
     if (goes_on(&player) && !play->skips_tables && !live->target->order.existing_tables) {
         live_record_tables(&play->record, live);
     }

@@ -171,6 +171,21 @@ static bool passes_fence(struct live_script *live) {
     return !live->mistake.found;
 }
 
+/* A query that fails is no mistake yet, because it may need a table or a row that a session creates. */
+static void find_false_invariants(struct live_script *live) {
+    struct sql_script *script = &live->script;
+    live->starts_false = sql_arena_new(&script->arena, script->invariants.count + 1, sizeof *live->starts_false);
+    for (size_t i = 0; i < script->invariants.count && !live->mistake.found; i++) {
+        bool holds = live_script_holds(live, &script->invariants.items[i]);
+        if (!live->mistake.found) {
+            live->starts_false[i] = !holds;
+        } else if (!live->is_lost) {
+            live->mistake.found = false;
+            text_clear(&live->mistake.message);
+        }
+    }
+}
+
 static void create_model(struct live_script *live) {
     struct sql_script *script = &live->script;
     live->schema = (struct sql_schema){.values = &script->values};
@@ -221,6 +236,7 @@ bool live_script_load(struct live_script *live, const struct cc_ops *algorithm, 
     live->is_lost = live->link->answer.is_lost;
     run_setup_and_inherit(live);
     prepare_audit(live);
+    find_false_invariants(live);
     return !live->mistake.found;
 }
 

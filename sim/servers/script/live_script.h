@@ -23,6 +23,7 @@ struct live_script {
     struct live_link *link;      /* the connection that runs the set-up and the invariants */
     VECTOR(char *) options;      /* the statements that give a connection the model's options */
     struct live_state inherited; /* the settings that a client takes over from the set-up */
+    bool *starts_false;          /* for each invariant: whether it is false right after the set-up */
 
     /* These are read back from a client's connection. */
     enum level level;

@@ -18,6 +18,7 @@ void sql_fixture_free(struct sql_fixture *fixture) {
         text_free(&fixture->mistake.message);
         spec_close(&fixture->spec);
         text_free(&fixture->heading);
+        mem_free(fixture->starts_false);
         text_free(&fixture->image);
         vector_free(&fixture->differences);
         mem_free(fixture->findings);
@@ -52,6 +53,13 @@ void sql_fixture_load(struct sql_fixture *fixture, struct sql_server *server, st
     sql_server_load(server, store);
     sql_server_check(server);
     pass_on(server->mistake, &fixture->mistake);
+
+    const struct sql_script *script = fixture->script;
+    fixture->starts_false = mem_new(script->invariants.count + 1, sizeof *fixture->starts_false);
+    for (size_t i = 0; i < script->invariants.count && !server->mistake->found; i++) {
+        fixture->starts_false[i] = sql_server_starts_false(server, &script->invariants.items[i]);
+    }
+
     fixture->loaded = *server;
     fixture->loaded.metadata = (struct sql_metadata){0};
     sql_rewind_keep(&fixture->schema, &fixture->image);

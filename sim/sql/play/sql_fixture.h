@@ -25,6 +25,7 @@ struct sql_fixture {
     struct sql_schema schema;
     struct text image;        /* a copy of the schema's state after the set-up */
     struct sql_server loaded; /* the server as the set-up left it */
+    bool *starts_false;       /* for each invariant */
     struct sql_undo undo;
     struct sql_differences differences; /* scratch space for sql_undo_compare */
     struct sql_finding *findings;       /* a cache, indexed by digest. A new result replaces the one in its slot */

@@ -7,6 +7,7 @@
 #include "sim/core/exec/walker/walker.h"
 #include "sim/sql/play/sql_fixture.h"
 #include "sim/sql/play/sql_player.h"
+#include "sim/sql/play/sql_truth.h"
 
 struct sql_play_event *sql_player_note(struct sql_player *player, enum sql_play_event_kind kind, int session,
                                        uint32_t statement) {
@@ -29,11 +30,10 @@ static void test_invariants(struct sql_player *player, const struct sql_client *
     }
     player->tested_stamp = player->driver.world.store.stamp;
     for (uint32_t i = 0; i < script->invariants.count; i++) {
-        bool is_broken = !sql_fixture_holds(player->play->fixture, &player->server, i);
-        if (is_broken && !player->is_broken[i]) {
+        bool holds = sql_fixture_holds(player->play->fixture, &player->server, i);
+        if (sql_truth_record(player->play, i, holds)) {
             sql_player_note(player, SQL_PLAY_BROKEN, client->session.number, client->latest)->first = i;
         }
-        player->is_broken[i] = is_broken;
     }
 }
 
@@ -331,6 +331,7 @@ void sql_player_end(struct sql_player *player, bool concludes) {
     if (concludes && !player->mistake->found) {
         driver_check_wakes(&player->driver, true);
         sql_player_finish_paces(player);
+        sql_truth_end(player->play);
     }
     for (size_t i = 0; i < player->play->statements.count; i++) {
         struct sql_play_statement *record = &player->play->statements.items[i];

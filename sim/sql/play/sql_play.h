@@ -174,7 +174,7 @@ enum sql_play_event_kind {
     SQL_PLAY_DEADLOCK,  /* `count` waits from waits[first] on. Each waits for the next. `session` closed the cycle */
     SQL_PLAY_TIMER,     /* time passed, and a timer ended a wait */
     SQL_PLAY_KILLED,    /* the algorithm aborted an idle session's transaction. Its next statement gets the error */
-    SQL_PLAY_BROKEN,    /* script->invariants[first] became false with the commit of `statement` */
+    SQL_PLAY_BROKEN,    /* script->invariants[first] became false with the commit of `statement`, or was never true */
     SQL_PLAY_PAUSES     /* waits[first] has its next access and no blockers. SQL_PLAY_RESUMED or a wait follows later */
 };
 
@@ -196,6 +196,13 @@ struct sql_play_table {
     struct sql_play_rows rows;
     bool is_cut; /* the table is large and the play is brief, so `rows` has only the rows that differ from the set-up */
     uint64_t digest; /* with `is_cut`: a digest of all differences, including the deleted rows */
+};
+
+/* What a play knows about an invariant. */
+struct sql_play_truth {
+    bool starts_false; /* it is false right after the set-up */
+    bool was_never_true;
+    bool is_false; /* at its latest test */
 };
 
 struct sql_play {
@@ -233,6 +240,7 @@ struct sql_play {
     } locks;
     struct sql_paces paces; /* in a paced play: the pauses and resumptions that a file needs to repeat this play */
     struct sql_play_moment *moments; /* for each step; NULL without `records_locks` */
+    struct sql_play_truth *truths;   /* for each invariant */
     bool *is_open;                   /* for each session: whether its transaction is still open at the end */
     struct {
         SQL_LIST(struct sql_play_table);

@@ -101,7 +101,6 @@ struct sql_player {
     struct sql_paces written;   /* the pauses and resumptions that the file prescribes */
     struct sql_client *pausing; /* the client that has just paused. NULL once another client has moved */
     uint64_t moves;             /* counts how often a client has run */
-    bool *is_broken;            /* for each invariant */
     uint64_t tested_stamp;      /* the commit after which the invariants were tested last */
     struct txn keeper;          /* a dummy transaction, whose snapshot keeps InnoDB from purging deleted rows */
 };

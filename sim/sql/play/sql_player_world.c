@@ -7,6 +7,7 @@
 #include "sim/sql/host/sql_host.h"
 #include "sim/sql/play/sql_fixture.h"
 #include "sim/sql/play/sql_player.h"
+#include "sim/sql/play/sql_truth.h"
 
 /* ---- The workload ---- */
 
@@ -165,7 +166,7 @@ void sql_player_open(struct sql_player *player) {
         snapshot_open(&world->cc, &player->keeper);
     }
     player->tested_stamp = world->store.stamp;
-    player->is_broken = mem_new(play->script->invariants.count + 1, sizeof *player->is_broken);
+    sql_truth_begin(play, play->fixture->starts_false);
     open_clients(player);
 }
 
@@ -177,5 +178,4 @@ void sql_player_close(struct sql_player *player) {
     driver_close(&player->driver);
     sql_metadata_free(&player->server.metadata);
     mem_free(player->clients);
-    mem_free(player->is_broken);
 }

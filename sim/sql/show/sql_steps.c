@@ -412,10 +412,7 @@ void sql_show_end(const struct sql_show_view *view, struct text *out) {
         }
     }
     for (size_t i = 0; i < play->script->invariants.count; i++) {
-        uint32_t breaker = sql_words_breaker(play, i);
-        text_add(&words, "\"%s\" %s", play->script->invariants.items[i].name,
-                 breaker != SQL_PLAY_NONE ? "is broken" : "holds");
-        sql_words_add_step(breaker != SQL_PLAY_NONE ? play->events.items[breaker].statement : SQL_PLAY_NONE, &words);
+        sql_words_add_invariant(play, i, &words);
         add_fact(view, "invariant:", &words, out);
     }
     if (view->remarks != NULL) {

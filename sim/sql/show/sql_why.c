@@ -517,9 +517,14 @@ void sql_why_add_event(const struct sql_play *play, const struct sql_play_event 
         text_add(out, "%s pauses before it ", name);
         add_next_step(play, &play->waits.items[event->first], out);
         break;
-    case SQL_PLAY_BROKEN:
-        text_add(out, "the commit of %s breaks the invariant \"%s\"", name,
-                 play->script->invariants.items[event->first].name);
+    case SQL_PLAY_BROKEN: {
+        const char *invariant = play->script->invariants.items[event->first].name;
+        if (play->truths[event->first].was_never_true) {
+            text_add(out, "the set-up breaks the invariant \"%s\", and no commit has made it true", invariant);
+        } else {
+            text_add(out, "the commit of %s breaks the invariant \"%s\"", name, invariant);
+        }
         break;
+    }
     }
 }

@@ -170,6 +170,21 @@ uint32_t sql_words_breaker(const struct sql_play *play, size_t invariant) {
     return SQL_PLAY_NONE;
 }
 
+void sql_words_add_invariant(const struct sql_play *play, size_t invariant, struct text *out) {
+    uint32_t breaker = sql_words_breaker(play, invariant);
+    text_add(out, "\"%s\" ", play->script->invariants.items[invariant].name);
+    if (play->truths[invariant].was_never_true) {
+        text_add(out, "is broken from the start, by the set-up");
+    } else if (breaker != SQL_PLAY_NONE) {
+        text_add(out, "is broken");
+        sql_words_add_step(play->events.items[breaker].statement, out);
+    } else if (play->truths[invariant].starts_false) {
+        text_add(out, "holds at the end, but is false after the set-up");
+    } else {
+        text_add(out, "holds");
+    }
+}
+
 uint32_t sql_words_before(const struct sql_play *play, uint32_t number) {
     int session = sql_words_statement(play, number)->statement->session;
     while (number-- > 0) {

@@ -40,6 +40,8 @@ void sql_words_add_result(const struct sql_play_statement *statement, struct tex
 void sql_words_add_verdict(const struct sql_play *play, struct text *out);
 /* The first event that breaks the invariant, or SQL_PLAY_NONE. */
 uint32_t sql_words_breaker(const struct sql_play *play, size_t invariant);
+/* Adds the name of the invariant, and whether it holds. */
+void sql_words_add_invariant(const struct sql_play *play, size_t invariant, struct text *out);
 
 /* ---- sql_why.c: waits and failures ---- */
 

@@ -1,0 +1,57 @@
+#!/usr/bin/env bats
+# The settings of clients on MariaDB and MySQL. The name of the file chooses the product.
+load common
+
+name=$(basename "$BATS_TEST_FILENAME" .bats)
+product=${name#settings_}
+
+setup() {
+    need "$product"
+    cd "$BATS_TEST_TMPDIR" || return 1
+    export HOME=$BATS_TEST_TMPDIR
+}
+
+setup_file() {
+    has_product "$product" || return 0
+    start_server "$product"
+    sql "SET GLOBAL TRANSACTION ISOLATION LEVEL READ COMMITTED; SET GLOBAL wait_timeout = 99;
+         CREATE ROLE clerk; GRANT clerk TO root@localhost"
+}
+
+@test "user variables keep their values, types and collations, and no query runs again" {
+    cat >app.sql <<'SQL'
+SET NAMES utf8mb4 COLLATE utf8mb4_unicode_ci;
+CREATE TABLE item (id int PRIMARY KEY); INSERT INTO item VALUES (1);
+SET @first = (SELECT id FROM item), @who = 'ann', @third = 1e0, @positive = CAST(1 AS UNSIGNED), @hidden = 7;
+INSERT INTO item VALUES (2);
+CREATE PROCEDURE reveal() SELECT @hidden AS hidden;
+T1: SELECT concat_ws('/', @first, collation(@who), collation('a'), @third / 3) AS got;
+T1: SELECT @positive - 2;
+T1: CALL reveal();
+SQL
+    run -0 "$ccsim" play app.sql --on "$url" --yes
+    [[ $output == *"1/utf8mb4_unicode_ci/utf8mb4_unicode_ci/0.3333333333333333'"*1690*'hidden = 7'* ]]
+}
+
+@test "clients get a deliberate sql_mode, clock and role, but not the settings of a dump" {
+    cat >app.sql <<'SQL'
+SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO', unique_checks = 0, timestamp = 1000;
+SET ROLE clerk;
+CREATE TABLE item (id int PRIMARY KEY);
+T1: SELECT concat_ws('/', @@sql_mode LIKE '%STRICT%', @@unique_checks + 0, unix_timestamp(), current_role()) AS got;
+SQL
+    run -0 "$ccsim" play app.sql --on "$url" --yes
+    [[ $output == *1/1/1000/*clerk* ]]
+    sed -i 's/NO_AUTO_VALUE_ON_ZERO//' app.sql
+    run -0 "$ccsim" play app.sql --on "$url" --yes
+    [[ $output == *0/1/1000/*clerk* ]]
+}
+
+@test "ccsim names the server's level if it differs, and a client has a running clock and no idle timeout" {
+    printf '%s\n' 'T1: SET @before = now(6);' "T1: SELECT concat_ws('/', now(6) > @before, @@wait_timeout) AS got;" >app.sql
+    run -0 "$ccsim" play app.sql --on "$url"
+    [[ $output == *'is READ COMMITTED, but the clients run at REPEATABLE READ'*1/2000000* ]]
+    sed -i '1i SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED;' app.sql
+    run -0 "$ccsim" play app.sql --on "$url"
+    [[ $output == *'measured on '*' at READ COMMITTED'* ]]
+}

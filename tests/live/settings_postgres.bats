@@ -1,0 +1,90 @@
+#!/usr/bin/env bats
+# The settings of clients on PostgreSQL, and what the output says about them.
+load common
+
+setup_file() {
+    start_server postgres
+    sql "CREATE ROLE clerk; CREATE ROLE member LOGIN CREATEDB IN ROLE postgres;
+         CREATE ROLE limited LOGIN SUPERUSER; ALTER ROLE limited SET statement_timeout = '77s';
+         CREATE ROLE hasty LOGIN SUPERUSER; ALTER ROLE hasty SET idle_session_timeout = '1500ms';
+         CREATE DATABASE tuned; ALTER DATABASE tuned SET synchronous_commit = local;
+         ALTER DATABASE tuned SET default_transaction_isolation = serializable"
+}
+
+# shows NAME...: a step that selects these settings, with a slash between them.
+shows() { echo "T1: SELECT concat_ws('/'$(printf ", current_setting('%s')" "$@")) AS got;"; }
+
+@test "clients get the final values, whichever statement has set them" {
+    cat >app.sql <<'SQL'
+SET jit_above_cost = 5; DISCARD ALL;
+SELECT set_config('app.tenant', 'a\b"ü', false);
+DO $$ BEGIN SET work_mem = '7MB'; END $$;
+BEGIN; SET work_mem = '9MB'; ROLLBACK;
+SET search_path = "a b", public; SET temp_file_limit = '5GB'; SET statement_timeout = '88s';
+SET ROLE clerk;
+SQL
+    shows jit_above_cost app.tenant work_mem search_path temp_file_limit statement_timeout role transaction_isolation >>app.sql
+    run -0 "$ccsim" play app.sql --on "$url" --level serializable
+    [[ $output == *'100000/a\b"ü/7MB/"a b", public/5GB/88s/clerk/serializable'* && $output != *note:* ]]
+}
+
+@test "a setting that only the set-up's role may make reaches the clients" {
+    { echo "SET ROLE postgres; SET temp_file_limit = '5GB';" && shows temp_file_limit; } >app.sql
+    run -0 "$ccsim" play app.sql --on "${url/postgres@/member@}"
+    [[ $output == *5GB* ]]
+}
+
+@test "the settings of a load reach the clients only from the end of the set-up" {
+    local settings='SET statement_timeout = 0; SET lock_timeout = 0; SET session_replication_role = replica;'
+    local load="CREATE TABLE t (id int); SELECT set_config('app.tenant', '7', false);"
+    shows statement_timeout lock_timeout session_replication_role app.tenant >step.sql
+    echo "$settings $load" | cat - step.sql >app.sql
+    run -0 "$ccsim" play app.sql --on "${url/postgres@/limited@}" --set lock_timeout=3s --existing-tables --yes
+    [[ $output == *'replica applies only to the set-up'*77s/3s/origin/7* ]]
+    echo "$load $settings" | cat - step.sql >app.sql
+    run -0 "$ccsim" play app.sql --on "${url/postgres@/limited@}" --set lock_timeout=3s
+    [[ $output == *0/3s/replica/7* ]]
+}
+
+@test "the model and the server agree on timeouts that the set-up switches off" {
+    cat >app.sql <<'SQL'
+SET lock_timeout = 0; SET statement_timeout = '800ms'; SET statement_timeout = 0;
+CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1);
+T1: BEGIN; DELETE FROM t WHERE id = 1;
+T2: DELETE FROM t WHERE id = 1;
+T1: SELECT pg_sleep(1.5);
+SQL
+    run -0 "$ccsim" play app.sql --on "$url" --set lock_timeout=1s
+    [[ $output == *55P03*' 0 differences'* ]]
+}
+
+@test "play and explore name the level that the set-up has given to the clients" {
+    printf '%s\n' "DO \$\$ BEGIN SET default_transaction_isolation = 'repeatable read'; END \$\$;" 'T1: SELECT txid_current();' \
+        'T2: SELECT pg_postmaster_start_time();' >app.sql
+    for command in play explore; do
+        run -0 "$ccsim" "$command" app.sql --on "$url" --level serializable
+        [[ $output == *'and not at SERIALIZABLE'*'on PostgreSQL '*' at REPEATABLE READ'* ]]
+    done
+}
+
+@test "ccsim says which settings of the URL's database the clients lack" {
+    shows synchronous_commit >app.sql
+    run -0 "$ccsim" play app.sql --on "${url/shop/tuned}"
+    [[ $output == *'is SERIALIZABLE, but the clients run at READ COMMITTED'*'has synchronous_commit = local'* ]]
+    run -0 "$ccsim" play app.sql --on "${url/shop/tuned}" --level serializable --existing-tables --yes
+    [[ $output != *note:* ]]
+}
+
+@test "the manifest has the settings of the clients in all runs" {
+    counter app.sql
+    sed -i '1i SET synchronous_commit = off;' app.sql
+    run -0 "$ccsim" run app.sql --on "$url" -o r "${briefly[@]}" --skip-simulation --set 'algorithm=postgres-rc postgres-ser'
+    grep '"synchronous_commit": "off"' r/measured/manifest.json
+    grep '"transaction_isolation": "read committed, serializable"' r/measured/manifest.json
+}
+
+@test "an idle timeout closes neither a client nor the connection for the invariants" {
+    counter app.sql $'\\sleep 1700 ms\n-- invariant counts: SELECT n > 0 FROM counter'
+    run -0 "$ccsim" run app.sql --on "${url/postgres@/hasty@}" -o r "${briefly[@]}" --skip-simulation --set experiment.duration=2s
+    [[ $output != *lost* && $output != *'does not hold'* ]]
+}
