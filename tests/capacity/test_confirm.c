@@ -8,9 +8,9 @@ enum { BUDGET_S = 140, SEEDS = 200 };
 
 struct mock {
     enum planner_goal goal;
-    double edge, noise, stalls, setup_s; /* `stalls` is the share of the short runs that miss at any load */
-    double long_edge;                    /* the edge in a check, if it differs */
-    double peak;                         /* the best pool; 0: all from 4 on are equal */
+    double edge, noise, stalls; /* `stalls` is the share of the short runs that miss at any load */
+    double long_edge;           /* the edge in a check, if it differs */
+    double peak;                /* the best pool; 0: all from 4 on are equal */
     uint64_t state;
     int stalled_checks; /* the first checks miss at any load */
     int runs_left;      /* until the connection is lost; 0: never */
@@ -30,12 +30,12 @@ static bool serve(void *context, struct confirm_run *run) {
     double speed = 1 + mock->noise * (2 * uniform(mock) - 1);
     double edge = speed * (run->is_check && mock->long_edge > 0 ? mock->long_edge : mock->edge);
     double load = mock->goal == GOAL_LEAST ? edge / run->value : run->value / edge;
-    run->met = load <= 1 && (run->is_check ? mock->stalled_checks-- <= 0 : uniform(mock) >= mock->stalls);
-    run->is_beyond = !run->met;
-    run->backlog_per_second = fmax(0, run->value - edge);
+    bool is_met = load <= 1 && (run->is_check ? mock->stalled_checks-- <= 0 : uniform(mock) >= mock->stalls);
+    run->is_beyond = !is_met;
+    run->verdict = is_met ? CONFIRM_MET : CONFIRM_MISSED;
+    run->served_share = mock->goal == GOAL_MOST ? fmin(1, 1 / load) : 1;
     run->keeps_up = load < 1.15;
-    run->throughput = speed * throughput(mock, run->value);
-    run->took_s = mock->setup_s + run->warmup_s + run->duration_s;
+    run->throughput = 1000 * speed * throughput(mock, run->value);
     return --mock->runs_left != 0;
 }
 
@@ -55,8 +55,8 @@ static struct confirm search(struct mock mock, double predicted) {
     assert_true(found.spent_s <= BUDGET_S + 1e-6);
     for (size_t i = 0; i < found.runs.count && found.value > 0; i++) {
         const struct confirm_run *run = &found.runs.items[i];
-        assert_true(i != found.check || (run->is_check && run->met && run->value == found.value));
-        assert_true(is_whole || !run->is_check || run->met || run->value > found.value || run->value == found.repeated);
+        assert_true(i != found.check || (run->is_check && run->verdict == CONFIRM_MET && run->value == found.value));
+        assert_true(is_whole || !run->is_check || !run->is_beyond || run->value > found.value);
     }
     vector_free(&found.runs);
     found.context = NULL;
@@ -69,7 +69,7 @@ static void the_rate_holds_and_a_third_more_does_not(void **state) {
     for (size_t i = 0; i < sizeof predictions / sizeof *predictions; i++) {
         int good = 0;
         for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-            struct mock mock = {.edge = 1000, .noise = .08, .stalls = .05, .setup_s = .4, .state = seed};
+            struct mock mock = {.edge = 1000, .noise = .08, .stalls = .05, .state = seed};
             double value = search(mock, predictions[i]).value;
             good += value < 960 && 1.3 * value > 1040;
         }
@@ -79,17 +79,17 @@ static void the_rate_holds_and_a_third_more_does_not(void **state) {
 
 static void a_check_overrules_the_short_runs(void **state) {
     (void)state;
-    assert_in_range(search((struct mock){.edge = 1000, .long_edge = 700}, 1000).value, 540, 700);
+    assert_in_range(search((struct mock){.edge = 1000, .long_edge = 700}, 1000).value, 500, 700);
     assert_in_range(search((struct mock){.edge = 1000, .long_edge = 250}, 1000).value, 193, 250);
     assert_in_range(search((struct mock){.edge = 1000, .long_edge = 1250}, 1000).value, 962, 1250);
 }
 
-static void one_stall_does_not_lower_the_answer_but_two_do(void **state) {
+static void a_value_that_failed_a_check_is_never_confirmed(void **state) {
     (void)state;
     double calm = search((struct mock){.edge = 1000}, 1000).value;
     struct confirm once = search((struct mock){.edge = 1000, .stalled_checks = 1}, 1000);
-    assert_true(once.value == calm && once.repeated == calm);
-    assert_in_range(search((struct mock){.edge = 1000, .stalled_checks = 2}, 1000).value, 1, calm / 1.1);
+    assert_true(once.missed == calm && once.is_erratic);
+    assert_in_range(once.value, calm / 1.2, calm / 1.1);
 }
 
 static void the_search_ends_at_bounds_failures_and_its_time(void **state) {
@@ -98,8 +98,8 @@ static void the_search_ends_at_bounds_failures_and_its_time(void **state) {
     assert_true(open.value == 1e5 && open.missed == 0);
     assert_true(search((struct mock){.edge = .1}, 100).value == 0);
     assert_true(search((struct mock){.edge = 1000, .runs_left = 3}, 100).has_failed);
-    struct confirm slow = search((struct mock){.edge = 1000, .setup_s = 45}, 100);
-    assert_true(slow.is_late && slow.value > 0 && slow.missed == 0);
+    struct confirm stalled = search((struct mock){.edge = 1000, .stalled_checks = 9}, 100);
+    assert_true(stalled.is_late && stalled.value == 0);
 }
 
 static void the_fewest_workers_have_a_reserve(void **state) {
@@ -125,7 +125,7 @@ static void the_pool_is_near_the_best_and_meets_the_objective(void **state) {
 
 TEST_GROUP(confirm, cmocka_unit_test(the_rate_holds_and_a_third_more_does_not),
            cmocka_unit_test(a_check_overrules_the_short_runs),
-           cmocka_unit_test(one_stall_does_not_lower_the_answer_but_two_do),
+           cmocka_unit_test(a_value_that_failed_a_check_is_never_confirmed),
            cmocka_unit_test(the_search_ends_at_bounds_failures_and_its_time),
            cmocka_unit_test(the_fewest_workers_have_a_reserve),
            cmocka_unit_test(the_pool_is_near_the_best_and_meets_the_objective))

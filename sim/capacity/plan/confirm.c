@@ -6,12 +6,13 @@
 #include "sim/experiments/stats/statistics.h"
 
 /* Durations, as shares of the time for the whole search. */
-#define WARMUP    .005
-#define POOL_RUN  .015
-#define SHORT_RUN .025
-#define CHECK_MIN .05
-#define CHECK_RUN .18
-#define SCOUTING  .55 /* after this share of the time, the short runs stop if they have found a value to check */
+#define WARMUP     .005
+#define WARMUP_MAX .05
+#define POOL_RUN   .015
+#define SHORT_RUN  .025
+#define CHECK_MIN  .05
+#define CHECK_RUN  .18
+#define SCOUTING   .45 /* after this share of the time, the short runs stop if they have found a value to check */
 /* After this share of the time, the comparison of pool sizes stops. It needs only one check afterwards. */
 #define COMPARING .75
 
@@ -21,41 +22,124 @@
 #define NEIGHBOUR 1.25 /* this multiple of the answer's load is expected to miss the objectives */
 #define STEP_MAX  4
 
+/* After short runs with n commits, the reserve rises to RESERVE_BASE + RESERVE_ERRORS / sqrt(n). */
+#define RESERVE_BASE   1.1
+#define RESERVE_ERRORS 2.5
+#define RESERVE_MAX    1.35
+
+#define SPARE      1.15 /* a run is this much longer than the estimate of the time that it needs */
+#define GROWTH_MAX 10   /* a check says little about runs that are more than this many times as long */
+
 #define CONTENDER .75 /* a pool with this share of the best throughput stays for the next round */
 #define NOISY     .1  /* noise above this share of the best throughput makes the comparison unreliable */
 #define EQUAL     .97
 
 enum { ROUNDS = 5, SIZES_MAX = 32, FIRST_RATE = 200, FIRST_COUNT = 8, ENOUGH_ARRIVALS = 400 };
 
+/* ---- Runs and their lengths ---- */
+
+/* Commits reach their full rate only after one response time. The fastest run shows that time without its queues. */
+static double warmup_s(const struct confirm *search) {
+    double response_s = (double)NAN;
+    for (size_t i = 0; i < search->runs.count; i++) {
+        response_s = fmin(response_s, search->runs.items[i].response_s);
+    }
+    return fmin(fmax(response_s, WARMUP * search->budget_s), WARMUP_MAX * search->budget_s);
+}
+
+static double left_s(const struct confirm *search) { return search->budget_s - search->spent_s - warmup_s(search); }
+
+static bool goes_on(const struct confirm *search) { return !search->is_late && !search->has_failed; }
+
+static bool has_spent(const struct confirm *search, double share) { return search->spent_s > share * search->budget_s; }
+
 /* Measures one value on the server, for at most the time that is left. Returns NULL if the search must end. The
  * result is valid until the next call. */
-static const struct confirm_run *measure(struct confirm *search, double value, double share) {
-    double budget_s = search->budget_s, left_s = budget_s * (1 - WARMUP) - search->spent_s - search->setup_s;
-    struct confirm_run run = {.value = value,
-                              .warmup_s = WARMUP * budget_s,
-                              .duration_s = fmin(share * budget_s, left_s),
-                              .is_check = share >= CHECK_MIN};
-    if (!search->is_whole) { /* run long enough: a few arrivals build no queue, even in an overload */
-        run.duration_s = fmax(run.duration_s, fmin(ENOUGH_ARRIVALS / value, CHECK_MIN * budget_s));
-    }
-    search->is_late = left_s < CHECK_MIN * budget_s;
-    if (search->is_late || search->has_failed) {
+static const struct confirm_run *measure(struct confirm *search, struct confirm_run run) {
+    search->is_late = left_s(search) < CHECK_MIN * search->budget_s;
+    if (!goes_on(search)) {
         return NULL;
     }
+
+    run.warmup_s = warmup_s(search);
+    run.duration_s = fmin(run.duration_s, left_s(search));
+    run.judged_s = run.duration_s;
+    run.longest_s = run.duration_s;
+    if (run.is_check && search->runs.count > 0) {
+        const struct confirm_run *latest = &search->runs.items[search->runs.count - 1];
+        run.continues = latest->is_check && latest->value == run.value;
+        if (run.continues) {
+            run.judged_s += latest->judged_s;
+            run.longest_s = fmax(run.longest_s, latest->longest_s);
+        }
+    }
+
     if (!search->measure(search->context, &run)) {
         search->has_failed = true;
         return NULL;
     }
-    search->spent_s += run.took_s;
-    search->setup_s = fmax(0, run.took_s - run.warmup_s - run.duration_s);
+    search->spent_s += run.warmup_s + run.duration_s;
     vector_push(&search->runs, run);
     return &search->runs.items[search->runs.count - 1];
 }
 
-static bool goes_on(const struct confirm *search) { return !search->is_late && !search->has_failed; }
+/* A few arrivals build no queue, even in an overload. So a low rate or a long think time lengthens the run. */
+static const struct confirm_run *measure_briefly(struct confirm *search, double value, double share) {
+    double wanted_s = search->cycles_s;
+    if (!search->is_whole) {
+        wanted_s = fmax(wanted_s, ENOUGH_ARRIVALS / value);
+    }
+    double duration_s = fmax(share * search->budget_s, fmin(wanted_s, CHECK_MIN * search->budget_s));
+    return measure(search, (struct confirm_run){.value = value, .duration_s = duration_s});
+}
 
-static bool has_spent(const struct confirm *search, double share) {
-    return search->spent_s + 2 * search->setup_s > share * search->budget_s;
+static const struct confirm_run *nearest_run(const struct confirm *search, double value) {
+    const struct confirm_run *nearest = &search->runs.items[0];
+    for (size_t i = 1; i < search->runs.count; i++) {
+        if (fabs(search->runs.items[i].value - value) <= fabs(nearest->value - value)) {
+            nearest = &search->runs.items[i];
+        }
+    }
+    return nearest;
+}
+
+/* Estimates the shortest check that can confirm the value. */
+static double shortest_check_s(const struct confirm *search, double value) {
+    const struct confirm_run *nearest = nearest_run(search, value);
+    return fmax(search->cycles_s, nearest->least_s * fmax(1, nearest->value / value));
+}
+
+static const struct confirm_run *measure_check(struct confirm *search, double value, double duration_s) {
+    return measure(search, (struct confirm_run){.value = value, .duration_s = duration_s, .is_check = true});
+}
+
+/* An undecided check goes on if the time that is left should decide it, or if no other check fits into that time. */
+static bool should_continue(const struct confirm *search, const struct confirm_run *run) {
+    if (run->verdict != CONFIRM_UNDECIDED) {
+        return false;
+    }
+
+    double shortest_s = shortest_check_s(search, run->value);
+    bool is_last_chance =
+        search->value == 0 && fmax(CHECK_RUN * search->budget_s, RESERVE * shortest_s) > left_s(search);
+    bool can_get_enough = shortest_s <= run->judged_s + left_s(search);
+    return run->more_s <= left_s(search) || (is_last_chance && can_get_enough);
+}
+
+/* Checks a value for at least this share of the budget, and goes on while the time that is left can decide. */
+static const struct confirm_run *check(struct confirm *search, double value, double share) {
+    double duration_s = share * search->budget_s;
+    double shortest_s = shortest_check_s(search, value);
+    if (shortest_s <= left_s(search)) {
+        duration_s = fmax(duration_s, SPARE * shortest_s);
+    }
+
+    const struct confirm_run *run = measure_check(search, value, duration_s);
+    while (run != NULL && should_continue(search, run)) {
+        double more_s = SPARE * run->more_s;
+        run = measure_check(search, value, fmax(more_s, CHECK_MIN * search->budget_s));
+    }
+    return run;
 }
 
 static double allowed(const struct confirm *search, double value) {
@@ -81,39 +165,108 @@ static bool is_harder(const struct confirm *search, double value, double than) {
     return search->goal == GOAL_LEAST ? value < than : value > than;
 }
 
-/* Whether the value overloads the server. One stall of the machine can spoil the percentile of a short run, so such
- * a miss counts only if it occurs in two runs of three. */
-static bool is_beyond(struct confirm *search, double value) {
-    for (int i = 0;; i++) {
-        const struct confirm_run *run = measure(search, value, SHORT_RUN);
-        if (run == NULL) {
+/* One stall of the machine can spoil the percentile of a short run, so such a miss counts only if it occurs in two runs
+ * of three. A lengthened run takes too much of the budget to be repeated. */
+static bool overloads_server(struct confirm *search, double value) {
+    const struct confirm_run *run = measure_briefly(search, value, SHORT_RUN);
+    if (run != NULL && run->is_cold && warmup_s(search) > run->warmup_s) {
+        run = measure_briefly(search, value, SHORT_RUN);
+    }
+    if (run == NULL) {
+        return true;
+    }
+
+    bool may_repeat = run->duration_s < CHECK_MIN * search->budget_s && !has_spent(search, SCOUTING);
+    if (!run->is_beyond || !run->keeps_up || !may_repeat) {
+        return run->is_beyond;
+    }
+
+    for (int i = 0; i < 2; i++) {
+        run = measure_briefly(search, value, SHORT_RUN);
+        if (run == NULL || run->is_beyond) {
             return true;
         }
-        if (i == 2 || !run->keeps_up || run->is_beyond == (i == 1) || has_spent(search, SCOUTING)) {
-            return run->is_beyond;
-        }
     }
+    return false;
 }
 
-/* Searches with short runs, and returns the value for a long check, or 0. Sets *inside to the hardest value (the
- * most load, or the fewest resources) that did not overload the server, or to 0. */
-static double scout(struct confirm *search, double value, double factor, double *inside) {
-    double outside = 0;
-    while (goes_on(search) && value != *inside && value != outside && !(*inside > 0 && has_spent(search, SCOUTING))) {
-        *(is_beyond(search, value) ? &outside : inside) = value;
-        if (*inside == 0 || outside == 0) {
-            value = step(search, value, outside == 0 ? factor : 1 / factor);
-            factor = fmin(factor * factor, STEP_MAX);
-        } else if (fmax(*inside / outside, outside / *inside) > NARROW) {
-            value = allowed(search, sqrt(*inside * outside));
+/* Returns the factor by which the load must at least fall after this run, because the server served no more. */
+static double served_share(const struct confirm_run *run) {
+    return fmax(run->served_share, 1. / (STEP_MAX * STEP_MAX));
+}
+
+/* `inside` is the hardest value that did not overload the server: the most load, or the fewest resources. `outside` is
+ * the nearest value that did. Each is 0 until it is known. */
+struct bracket {
+    double inside;
+    double outside;
+};
+
+/* A run with few commits rarely sees the long queues of its load, so it overestimates the edge. */
+static double reserve(const struct confirm *search, double value) {
+    const struct confirm_run *run = nearest_run(search, value);
+    double commits = fmax(1, run->throughput * run->duration_s);
+    return fmin(fmax(RESERVE_BASE + RESERVE_ERRORS / sqrt(commits), RESERVE), RESERVE_MAX);
+}
+
+/* Returns the value for a check, which keeps a reserve below the edge. */
+static double candidate(const struct confirm *search, struct bracket edge) {
+    if (edge.inside == 0 || step(search, edge.inside, NEIGHBOUR) == edge.inside) {
+        return edge.inside;
+    }
+
+    double middle = step(search, edge.inside, NARROW);
+    if (edge.outside > 0) {
+        middle = sqrt(edge.inside * edge.outside);
+    }
+    double factor = reserve(search, edge.inside);
+    double value = allowed(search, search->goal == GOAL_LEAST ? middle * factor : middle / factor);
+    return is_harder(search, value, edge.inside) ? edge.inside : value;
+}
+
+/* Whether the short runs must stop, to leave time for the checks. */
+static bool is_time_to_check(const struct confirm *search, struct bracket edge) {
+    if (edge.inside == 0) {
+        return false;
+    }
+    if (has_spent(search, SCOUTING)) {
+        return true;
+    }
+
+    bool is_roughly_known =
+        edge.outside > 0 && fmax(edge.inside / edge.outside, edge.outside / edge.inside) < NEIGHBOUR;
+    return is_roughly_known && left_s(search) < 3 * shortest_check_s(search, candidate(search, edge));
+}
+
+/* Narrows the bracket with short runs, starting at `value`. */
+static struct bracket scout(struct confirm *search, struct bracket edge, double value, double factor) {
+    while (goes_on(search) && value != edge.inside && value != edge.outside && !is_time_to_check(search, edge)) {
+        if (overloads_server(search, value)) {
+            edge.outside = value;
+        } else {
+            edge.inside = value;
         }
+        if (!goes_on(search)) {
+            break;
+        }
+
+        const struct confirm_run *latest = &search->runs.items[search->runs.count - 1];
+        double served = allowed(search, NEIGHBOUR * value * served_share(latest));
+        bool is_between = edge.inside > 0 && edge.inside < served && served < value;
+        if (!latest->keeps_up && is_between) {
+            edge.outside = served; /* clearly more than an overloaded server has served needs no run */
+        }
+
+        if (edge.outside == 0) {
+            value = step(search, value, factor);
+        } else if (edge.inside == 0) {
+            value = step(search, value, fmin(1 / factor, served_share(latest)));
+        } else if (fmax(edge.inside / edge.outside, edge.outside / edge.inside) > NARROW) {
+            value = allowed(search, sqrt(edge.inside * edge.outside));
+        }
+        factor = fmin(factor * factor, STEP_MAX);
     }
-    if (*inside == 0 || step(search, *inside, NEIGHBOUR) == *inside) {
-        return *inside;
-    }
-    double edge = outside > 0 ? sqrt(*inside * outside) : step(search, *inside, NARROW);
-    value = allowed(search, search->goal == GOAL_LEAST ? edge * RESERVE : edge / RESERVE);
-    return is_harder(search, value, *inside) ? *inside : value;
+    return edge;
 }
 
 /* Checks that the server cannot carry much more than the accepted value. If it can, returns a harder value to check,
@@ -123,39 +276,75 @@ static double check_neighbour(struct confirm *search) {
     if (next == search->value || next == search->missed) {
         return 0;
     }
-    const struct confirm_run *run = measure(search, next, CHECK_RUN / 2);
-    bool is_nearer = search->missed == 0 || is_harder(search, search->missed, next);
-    if (run == NULL || !run->met) {
-        search->missed = run != NULL && is_nearer ? next : search->missed;
+    const struct confirm_run *run = measure_check(search, next, CHECK_RUN / 2 * search->budget_s);
+    if (run == NULL) {
         return 0;
     }
-    search->is_erratic = !is_nearer;
-    if (search->missed > 0) {
-        return is_nearer ? next : 0;
+
+    if (search->missed > 0 && is_harder(search, next, search->missed)) {
+        search->is_erratic = run->verdict == CONFIRM_MET;
+        return 0;
     }
-    double value = scout(search, step(search, next, RESERVE), NEIGHBOUR, &next);
-    return is_harder(search, value, search->value) ? value : next;
+    if (run->verdict == CONFIRM_MISSED) {
+        search->missed = next;
+        return 0;
+    }
+
+    double promising = run->verdict == CONFIRM_MET ? next : 0;
+    if (search->missed > 0) {
+        return promising;
+    }
+
+    struct bracket edge = scout(search, (struct bracket){.inside = next}, step(search, next, RESERVE), NEIGHBOUR);
+    double value = candidate(search, edge);
+    return is_harder(search, value, step(search, search->value, NARROW)) ? value : promising;
+}
+
+/* Returns an easier value than that of a check which has not passed, or 0 if no such value is worth a check. */
+static double retreat(const struct confirm *search, const struct confirm_run *run, int failures) {
+    double factor = 1 / RESERVE;
+    if (failures > 1) { /* a second overload is no accident, so the next rate lies below what the server has served */
+        factor = served_share(run) / (RESERVE * RESERVE);
+    }
+
+    double value = step(search, run->value, factor);
+    bool gains = search->value == 0 || is_harder(search, value, search->value);
+    bool lacks_time = run->verdict == CONFIRM_UNDECIDED && shortest_check_s(search, value) > left_s(search);
+    if (value == run->value || !gains || lacks_time) {
+        return 0;
+    }
+    return value;
 }
 
 static void search_edge(struct confirm *search, double start) {
-    double inside = 0, retreat = RESERVE;
-    double value = scout(search, start, search->predicted > 0 ? NEIGHBOUR : STEP_MAX, &inside);
-    for (const struct confirm_run *run; value > 0 && (run = measure(search, value, CHECK_RUN)) != NULL;) {
-        if (run->met) {
+    double factor = search->predicted > 0 ? NEIGHBOUR : STEP_MAX;
+    struct bracket edge = scout(search, (struct bracket){0}, start, factor);
+    double value = candidate(search, edge);
+    int failures = 0;
+
+    while (value > 0) {
+        /* A check that is cut short could pass between two stalls. */
+        if (left_s(search) < CHECK_RUN * search->budget_s) {
+            search->is_late = true;
+            return;
+        }
+        const struct confirm_run *run = check(search, value, CHECK_RUN);
+        if (run == NULL) {
+            return;
+        }
+
+        if (run->verdict == CONFIRM_MET) {
             accept_latest(search);
             value = check_neighbour(search);
-        } else if (run->is_beyond && run->keeps_up && search->repeated == 0 && is_harder(search, inside, value)) {
-            search->repeated = value; /* a harder value has passed a short run, so a stall may have caused the miss */
+        } else if (run->verdict == CONFIRM_UNDECIDED) {
+            value = retreat(search, run, ++failures);
         } else if (run->is_beyond) {
             search->missed = value;
-            /* A second overload is no accident, so the next rate lies below what the server has served. */
-            double served = retreat > RESERVE && !search->is_whole ? 1 - run->backlog_per_second / value : 1;
-            value = step(search, value, fmin(1 / retreat, fmax(served, 1. / STEP_MAX) / RESERVE));
-            retreat *= RESERVE;
-            bool gains = search->value == 0 || is_harder(search, value, search->value);
-            value = gains && value != search->missed ? value : 0;
-        } else { /* the safety margin has made the load too low for an objective, so try without the margin */
-            value = search->missed == 0 && is_harder(search, inside, value) ? inside : 0;
+            value = retreat(search, run, ++failures);
+        } else if (failures == 0 && is_harder(search, edge.inside, value)) {
+            value = edge.inside; /* the reserve has made the load too low for an objective */
+        } else {
+            return;
         }
     }
 }
@@ -201,12 +390,18 @@ static struct contender *pick(struct contenders *pools, double enough) {
 static void run_round(struct confirm *search, struct contenders *pools, double enough) {
     for (struct contender *pool = pools->items; pool < pools->items + pools->count; pool++) {
         bool stays = pool->runs < 2 || (is_eligible(pool) && pool->median >= enough);
-        const struct confirm_run *run =
-            stays && !has_spent(search, COMPARING) ? measure(search, pool->size, POOL_RUN) : NULL;
-        if (run != NULL) {
-            pool->throughputs[pool->runs++] = run->throughput;
-            pool->misses += !run->met;
-            pool->median = gsl_stats_median(pool->throughputs, 1, pool->runs);
+        if (!stays || has_spent(search, COMPARING)) {
+            continue;
+        }
+        const struct confirm_run *run = measure_briefly(search, pool->size, POOL_RUN);
+        if (run == NULL) {
+            return;
+        }
+
+        pool->throughputs[pool->runs++] = run->throughput;
+        pool->median = gsl_stats_median(pool->throughputs, 1, pool->runs);
+        if (run->verdict == CONFIRM_MISSED) {
+            pool->misses++;
         }
     }
 }
@@ -234,19 +429,24 @@ static void search_pool(struct confirm *search, double start) {
         add_pool(&pools, allowed(search, ldexp(start, i)));
         add_pool(&pools, allowed(search, ldexp(start, -i)));
     }
+
     const struct contender *best = NULL;
     for (int round = 0; round < ROUNDS; round++) {
         if (round == 2 && best != NULL && !has_spent(search, SCOUTING)) {
             add_pool(&pools, allowed(search, best->size * M_SQRT2));
             add_pool(&pools, allowed(search, best->size / M_SQRT2));
         }
+        if (best != NULL && left_s(search) < 3 * shortest_check_s(search, best->size)) {
+            break;
+        }
         run_round(search, &pools, best != NULL ? CONTENDER * best->median : 0);
         best = pick(&pools, (double)INFINITY);
     }
+
     for (; best != NULL && goes_on(search); best = pick(&pools, (double)INFINITY)) {
         struct contender *pool = pick(&pools, EQUAL * best->median);
-        const struct confirm_run *run = measure(search, pool->size, CHECK_RUN / 2);
-        if (run != NULL && run->met) {
+        const struct confirm_run *run = check(search, pool->size, CHECK_RUN / 2);
+        if (run != NULL && run->verdict == CONFIRM_MET) {
             accept_latest(search);
             find_same(search, &pools, best);
             return;
@@ -255,9 +455,59 @@ static void search_pool(struct confirm *search, double start) {
     }
 }
 
+/* ---- The whole search ---- */
+
+/* Finds the undecided check that needs the least time, and a budget that leaves this time after the short runs. */
+static void estimate_budget(struct confirm *search) {
+    double scouting = search->goal == GOAL_BEST ? COMPARING : SCOUTING;
+    double check_s = (double)INFINITY;
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        bool is_last = i + 1 == search->runs.count;
+        bool ends_check = run->is_check && !is_last && !search->runs.items[i + 1].continues;
+        if (!is_last && !ends_check) {
+            continue;
+        }
+        if (run->verdict == CONFIRM_MISSED && search->goal != GOAL_BEST) {
+            check_s = (double)INFINITY; /* the earlier checks had harder values, so time will not help them */
+        }
+        if (run->verdict != CONFIRM_UNDECIDED) {
+            continue;
+        }
+
+        double shortest_s = fmax(run->least_s, search->cycles_s);
+        double needed_s = fmin(run->judged_s + run->more_s, GROWTH_MAX * fmax(run->judged_s, shortest_s));
+        if (needed_s < check_s) {
+            check_s = needed_s;
+            search->check = i;
+        }
+    }
+
+    if (isfinite(check_s)) {
+        double budget_s = fmax(SPARE * check_s / (1 - scouting - CHECK_MIN), 2 * search->budget_s);
+        search->needed_s = statistics_round(ceil(budget_s), 2);
+    }
+}
+
+static double first_value(const struct confirm *search) {
+    if (search->predicted > 0) {
+        return search->predicted;
+    }
+    if (search->goal == GOAL_LEAST) {
+        return search->least; /* the fewest clients are sought from below, because more clients may commit less */
+    }
+    return search->is_whole ? FIRST_COUNT : FIRST_RATE;
+}
+
 void confirm_search(struct confirm *search) {
-    /* The fewest clients are sought from below, because more clients may commit less. */
-    double first = search->goal == GOAL_LEAST ? search->least : search->is_whole ? FIRST_COUNT : FIRST_RATE;
-    double start = search->predicted > 0 ? search->predicted : first;
-    (search->goal == GOAL_BEST ? search_pool : search_edge)(search, allowed(search, start));
+    double start = allowed(search, first_value(search));
+    if (search->goal == GOAL_BEST) {
+        search_pool(search, start);
+    } else {
+        search_edge(search, start);
+    }
+
+    if (search->value == 0) {
+        estimate_budget(search);
+    }
 }

@@ -5,10 +5,12 @@
  * answer, and another one checks that a quarter more load misses the objectives. The sizes of a pool take turns in
  * several rounds, so that a slow minute hits all alike.
  *
+ * A check is as long as its objectives need. If it still cannot decide, a further run continues it.
+ *
  * Invariants
- *  1. `value` has met the objectives in a check. The runs that chose a value never count as its check.
- *  2. No check with at most the load of `value` has failed, except for the first check of `repeated`.
- *  3. Only the first run may start without enough time left for it. */
+ *  1. `value` has met the objectives in a check that was long enough. Short runs never count as a check.
+ *  2. No check with at most the load of `value` has failed because of too much load.
+ *  3. The runs and their warm-ups take at most `budget_s`. Loading the tables does not count. */
 #ifndef CCSIM_CAPACITY_PLAN_CONFIRM_H
 #define CCSIM_CAPACITY_PLAN_CONFIRM_H
 
@@ -19,16 +21,29 @@
 /* Which of the values that meet the objectives is the answer. GOAL_BEST: the value with the best throughput. */
 enum planner_goal { GOAL_MOST, GOAL_LEAST, GOAL_BEST };
 
+enum confirm_verdict {
+    CONFIRM_MISSED,
+    CONFIRM_UNDECIDED, /* no objective was missed, but the run is too short to confirm the value */
+    CONFIRM_MET
+};
+
 struct confirm_run {
     double value, warmup_s, duration_s;
     bool is_check;
+    bool continues;   /* the run continues the check before it, and its verdict covers both */
+    double judged_s;  /* the time that the verdict covers */
+    double longest_s; /* the longest of the runs that the verdict covers */
     /* The callback `measure` sets the fields from here on. */
-    bool met, keeps_up;
-    /* The run missed an objective because of too much load, or with GOAL_LEAST because of too few resources. */
+    enum confirm_verdict verdict;
+    bool keeps_up; /* false: an overload that is too clear to be chance */
+    /* The run had too much load for the objectives, or with GOAL_LEAST too few resources. */
     bool is_beyond;
+    bool is_cold; /* even the fastest transaction took longer than the warm-up, which looks like an overload */
     double throughput;
-    double backlog_per_second; /* the arrivals that were not served */
-    double took_s;             /* the run's total time, including the set-up of the tables */
+    double served_share; /* the share of the value that the server can serve at most; 1 if that is unknown */
+    double response_s;   /* the median response time; NaN without commits */
+    double least_s;      /* the time in which this value gives enough transactions for a check */
+    double more_s;       /* if undecided: the length of a further run that should decide; may be infinite */
 };
 
 struct confirm {
@@ -36,19 +51,20 @@ struct confirm {
     bool is_whole;
     double least, most, budget_s;
     double predicted; /* 0: there is no prediction */
+    double cycles_s;  /* the shortest check that the clients' think time allows */
     void *context;
     bool (*measure)(void *context, struct confirm_run *run); /* false stops the search */
 
     VECTOR(struct confirm_run) runs; /* the caller frees them */
     double value;                    /* 0: no value has passed a check */
-    size_t check;                    /* the index in `runs` of the check that `value` passed */
+    size_t check;                    /* the index in `runs` of the check that gave `value` or `needed_s` */
     double missed;                   /* the nearest value beyond `value` that failed a check, or 0 */
-    double repeated;                 /* the only value that got a second check after a miss, or 0 */
+    double needed_s;                 /* if only time was lacking for a `value`: the budget to try next. Otherwise 0 */
     double same_from, same_to;       /* the pools that commit as much as the best, within the noise */
     bool is_noisy;                   /* the noise could hide a difference of 10% between two pools */
     bool is_erratic;                 /* one check failed, and a check with more load passed */
     bool is_late, has_failed;        /* the time ran out; `measure` returned false */
-    double spent_s, setup_s;
+    double spent_s;
 };
 
 void confirm_search(struct confirm *search);

@@ -360,6 +360,21 @@ static enum lab_exit search(struct planner *planner) {
     return end;
 }
 
+static enum lab_exit exit_code(const struct planner *planner) {
+    if (planner->broken) {
+        return LAB_BROKEN;
+    }
+    if (planner->refused) {
+        return LAB_USAGE;
+    }
+
+    bool is_met = planner_result(planner) > 0 && planner_broken_at(planner) == 0;
+    if (planner->request->requires_met && !is_met) {
+        return LAB_BROKEN;
+    }
+    return LAB_DONE;
+}
+
 static enum lab_exit tell(const struct planner *planner) {
     struct text out = {0};
     if (planner->request->json) {
@@ -376,8 +391,7 @@ static enum lab_exit tell(const struct planner *planner) {
     if ((planner->request->folder != NULL && !planner_write_folder(planner)) || planner->lost) {
         return LAB_INCOMPLETE;
     }
-    bool is_unmet = planner->request->requires_met && planner_result(planner) == 0 && !planner->refused;
-    return planner->broken || is_unmet ? LAB_BROKEN : planner->refused ? LAB_USAGE : LAB_DONE;
+    return exit_code(planner);
 }
 
 static void free_members(struct planner *planner) {

@@ -58,7 +58,7 @@ struct planner_request {
     bool quiet, json;
     const char *command; /* the start of a `ccsim run` command that replays a run, without --only */
     const char *folder;  /* for the page, the CSV files and the slide; NULL: none */
-    bool requires_met;   /* exit with 1 if no value meets the objectives */
+    bool requires_met;   /* exit with 1 if no value meets the objectives, or if an invariant broke */
 
     /* The real server that confirms the answer; NULL: only simulate, and ignore the fields below. */
     const struct lab_server *server;

@@ -1,6 +1,6 @@
-/* planner_csv.c - the plan as two CSV files: the answer of each point, and the curve around each answer.
+/* planner_csv.c - the plan as CSV files: the answer of each point, the curve around each answer, and the runs on a server.
  *
- * Both begin with the columns of summary.csv. The varied key is the last axis. */
+ * All begin with the columns of summary.csv. The varied key is the last axis. */
 #include <math.h>
 #include <string.h>
 
@@ -47,7 +47,7 @@ struct planner_curve planner_curve_of(const struct planner *planner, const struc
     return curve;
 }
 
-/* --- the columns that both files have --- */
+/* --- the columns that all files have --- */
 
 static bool is_other_axis(const struct planner *planner, size_t axis) {
     return strcmp(experiment_axis(planner->experiment, axis), planner->key) != 0;
@@ -77,7 +77,10 @@ static void add_header(const struct planner *planner, const char *own_columns, s
             rows_cell(out, planner->request->objectives[i].name);
         }
     }
-    text_add(out, ",starvation\n");
+    if (planner->request->server == NULL) {
+        rows_cell(out, "starvation");
+    }
+    text_add(out, "\n");
 }
 
 static void begin_row(const struct planner *planner, size_t number, double value, struct text *out) {
@@ -96,7 +99,8 @@ static void begin_row(const struct planner *planner, size_t number, double value
         }
     }
     rows_cell_number(out, value);
-    rows_cell_number(out, (double)planner->facts->replications);
+    int64_t replications = planner->request->server != NULL ? 1 : planner->facts->replications;
+    rows_cell_number(out, (double)replications);
 
     csv_free(&axes);
     text_free(&line);
@@ -168,5 +172,39 @@ void planner_add_curve_csv(const struct planner *planner, struct text *out) {
             add_truth(planner_rung(planner, point, curve.values[k]).met, out);
             end_row(planner, point, curve.values[k], out);
         }
+    }
+}
+
+static void add_measured_metrics(const struct planner *planner, const double *metrics, struct text *out) {
+    size_t count;
+    metrics_all(&count);
+    for (size_t slot = 0; slot < count; slot++) {
+        rows_cell_number(out, metrics[slot]);
+    }
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        if (has_type_column(planner, i)) {
+            rows_cell_number(out, metrics[planner->request->objectives[i].slot]);
+        }
+    }
+}
+
+void planner_add_server_csv(const struct planner *planner, struct text *out) {
+    const struct confirm *search = &planner->confirm;
+    add_header(planner, "met,verdict,check,confirmed,search_time_needed_s,invariant_broken,seconds,overdue", out);
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        const struct planner_reading *reading = &planner->readings.items[i];
+
+        begin_row(planner, 0, run->value, out);
+        add_truth(run->verdict == CONFIRM_MET, out);
+        rows_cell(out, planner_verdict_of(planner, i));
+        add_truth(run->is_check, out);
+        add_truth(search->value > 0 && i == search->check, out);
+        rows_cell_number(out, search->needed_s > 0 ? search->needed_s : (double)NAN);
+        add_truth(reading->outcome.fails_audit, out);
+        rows_cell_number(out, run->duration_s);
+        rows_cell_number(out, (double)reading->overdue);
+        add_measured_metrics(planner, reading->outcome.metrics, out);
+        text_add(out, "\n");
     }
 }

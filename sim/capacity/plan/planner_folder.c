@@ -77,6 +77,14 @@ static bool write_simulation(const struct planner *planner) {
     return answers_end != LAB_INCOMPLETE && curve_end != LAB_INCOMPLETE;
 }
 
+static bool write_measurements(const struct planner *planner) {
+    struct text runs = {0};
+    planner_add_server_csv(planner, &runs);
+    enum lab_exit end = save(planner, PLANNER_SERVER ".csv", OWNERSHIP_PLAN_TABLE, &runs);
+    text_free(&runs);
+    return end != LAB_INCOMPLETE;
+}
+
 bool planner_write_folder(const struct planner *planner) {
     struct text page = {0};
     planner_add_page(planner, &page);
@@ -86,6 +94,9 @@ bool planner_write_folder(const struct planner *planner) {
         return false;
     }
 
-    /* A server's answer overrides the simulation, and only the page shows it. */
-    return planner->request->server != NULL || write_simulation(planner);
+    /* A server's answer overrides the simulation. */
+    if (planner->request->server != NULL) {
+        return write_measurements(planner);
+    }
+    return write_simulation(planner);
 }

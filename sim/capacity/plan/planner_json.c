@@ -157,19 +157,36 @@ static void add_basis(const struct planner *planner, const struct answer *best, 
 
 static json_t *positive(double value) { return value > 0 ? number(value) : json_null(); }
 
+static json_t *run_of(const struct planner *planner, size_t index) {
+    const struct confirm_run *run = &planner->confirm.runs.items[index];
+    const struct planner_reading *reading = &planner->readings.items[index];
+    json_t *object = json_object();
+    json_object_set_new(object, "value", number(run->value));
+    json_object_set_new(object, "seconds", number(run->duration_s));
+    json_object_set_new(object, "check", json_boolean(run->is_check));
+    json_object_set_new(object, "met", json_boolean(run->verdict == CONFIRM_MET));
+    json_object_set_new(object, "verdict", json_string(planner_verdict_of(planner, index)));
+    json_object_set_new(object, "overdue", json_integer((json_int_t)reading->overdue));
+    json_object_set_new(object, "metrics", metrics_of(planner, reading->outcome.metrics));
+    return object;
+}
+
 static json_t *server_of(const struct planner *planner) {
     const struct confirm *search = &planner->confirm;
     json_t *runs = json_array();
     for (size_t i = 0; i < search->runs.count; i++) {
-        const struct confirm_run *run = &search->runs.items[i];
-        json_array_append_new(runs,
-                              json_pack("{so so sb sb so}", "value", number(run->value), "seconds",
-                                        number(run->duration_s), "check", run->is_check, "met", run->met, "metrics",
-                                        metrics_of(planner, planner->readings.items[i].outcome.metrics)));
+        json_array_append_new(runs, run_of(planner, i));
     }
-    return json_pack("{so so so so sb so}", "name", jsonout_string(planner->request->server->facts.server), "predicted",
-                     positive(search->predicted), "missed_at", positive(search->missed), "seconds",
-                     number(planner->took_s), "cut_short", search->is_late, "runs", runs);
+
+    json_t *object = json_object();
+    json_object_set_new(object, "name", jsonout_string(planner->request->server->facts.server));
+    json_object_set_new(object, "predicted", positive(search->predicted));
+    json_object_set_new(object, "missed_at", positive(search->missed));
+    json_object_set_new(object, "seconds", number(planner->took_s));
+    json_object_set_new(object, "cut_short", json_boolean(search->is_late));
+    json_object_set_new(object, "search_time_needed_s", positive(search->needed_s));
+    json_object_set_new(object, "runs", runs);
+    return object;
 }
 
 void planner_add_json(const struct planner *planner, struct text *out) {
@@ -201,6 +218,7 @@ void planner_add_json(const struct planner *planner, struct text *out) {
     add_basis(planner, planner->request->server == NULL ? best : NULL, object);
     json_object_set_new(object, "value", positive(planner_result(planner)));
     json_object_set_new(object, "confirmed", json_boolean(planner->confirm.value > 0));
+    json_object_set_new(object, "invariant_broken", json_boolean(planner_broken_at(planner) > 0));
     if (planner->request->server != NULL) {
         json_object_set_new(object, "server", server_of(planner));
     }

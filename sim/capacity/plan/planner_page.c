@@ -17,7 +17,7 @@ static const char style[] =
     "svg { width: 100%; font-size: 13px } path { fill: none; stroke: #ddd } text { text-anchor: middle }\n"
     ".y { text-anchor: end } .start { text-anchor: start } .curve { stroke: #0072b2; stroke-width: 2 }\n"
     ".mark { stroke: #111; stroke-dasharray: 5 4 } .met { fill: #007a59 }\n"
-    ".missed { fill: #fff; stroke: #c2410c; stroke-width: 2 }\n";
+    ".short { fill: #aaa } .missed { fill: #fff; stroke: #c2410c; stroke-width: 2 }\n";
 
 struct dot {
     double x, y;
@@ -83,6 +83,8 @@ static void add_axes(const struct sketch *sketch, struct text *out) {
 }
 
 static void add_data(const struct planner *planner, const struct sketch *sketch, size_t slot, struct text *out) {
+    static const char *const classes[] = {
+        [CONFIRM_MISSED] = "missed", [CONFIRM_UNDECIDED] = "short", [CONFIRM_MET] = "met"};
     text_add(out, "<svg y=\"%d\" width=\"820\" height=\"300\" viewBox=\"0 %d 820 300\"><path class=\"curve\" d=\"", TOP,
              TOP);
     for (size_t i = 0; i < sketch->curve.count; i++) {
@@ -93,7 +95,7 @@ static void add_data(const struct planner *planner, const struct sketch *sketch,
     text_add(out, "\"/></svg>\n");
     for (size_t i = 0; i < planner->readings.count; i++) {
         const struct confirm_run *run = &planner->confirm.runs.items[i];
-        text_add(out, "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"%d\"/>\n", run->met ? "met" : "missed",
+        text_add(out, "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"%d\"/>\n", classes[run->verdict],
                  x_of(sketch, run->value), y_of(sketch, planner->readings.items[i].outcome.metrics[slot]),
                  run->is_check ? 7 : 4);
     }
@@ -134,10 +136,15 @@ static void add_figure(const struct planner *planner, const struct planner_objec
     if (answer != NULL) {
         markup_add_html("The blue line is the simulation of ", text_string(&answer->label), ". ", out);
     }
-    text_add(out, "%s</figcaption></figure>\n",
-             planner->readings.count > 0 ? "Each circle is a run on the server. Filled circles met the objectives, and "
-                                           "large ones are the checks. Values above the scale stand at its top."
-                                         : "No point was measured.");
+    if (planner->readings.count > 0) {
+        text_add(out,
+                 "Each circle is a run on the server. Green circles met the objectives, hollow ones missed them, and "
+                 "grey ones were too short to decide. Large circles are the checks. Values above the scale stand "
+                 "at its top.");
+    } else {
+        text_add(out, "No point was measured.");
+    }
+    text_add(out, "</figcaption></figure>\n");
     vector_free(&sketch.curve);
 }
 

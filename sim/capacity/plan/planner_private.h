@@ -9,6 +9,7 @@
 #include "sim/capacity/plan/confirm.h"
 #include "sim/capacity/plan/planner.h"
 #include "sim/experiments/config/short_key.h"
+#include "sim/experiments/stats/latency.h"
 #include "sim/experiments/stats/limit.h"
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/stats/usl.h"
@@ -18,8 +19,9 @@
 #define PLANNER_SIMULATION_S 25  /* the time limit of the simulation, if a search on a real server follows */
 
 /* The names of the files, without their endings. */
-#define PLANNER_NAME  "plan"
-#define PLANNER_CURVE "plan_curve"
+#define PLANNER_NAME   "plan"
+#define PLANNER_SERVER "plan_server"
+#define PLANNER_CURVE  "plan_curve"
 
 enum { PLANNER_METRICS_MAX = 160, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
@@ -45,8 +47,9 @@ struct slow_type {
 /* The result of a probe. A worker is a fork of this process, so it sends the struct as raw bytes. */
 struct probe_outcome {
     enum probe_end end;
-    bool broken;   /* the run violated a promised isolation level or invariant */
-    bool keeps_up; /* the backlog did not grow, and few transactions gave up */
+    bool broken;      /* the run violated a promised isolation level or invariant */
+    bool fails_audit; /* the run violated an invariant, whether the algorithm promises it or not */
+    bool keeps_up;    /* the backlog did not grow, and few transactions gave up */
     /* The metrics of metrics_all, followed by the metrics of single transaction types. */
     double metrics[PLANNER_METRICS_MAX];
     struct hotspots hotspots;
@@ -54,8 +57,7 @@ struct probe_outcome {
     double hot_row_ns;
     char mix[160]; /* the shares of the types in the commits, such as "work 50%, post 50%"; empty for one type */
     struct slow_type slow_type;
-    bool piles_up;         /* the backlog of an open system has clearly grown, even if `keeps_up` tolerates that */
-    double fewest_commits; /* the fewest commits of a type that an objective names; without such a type, all commits */
+    bool piles_up; /* the backlog of an open system has clearly grown, even if `keeps_up` tolerates that */
     /* The highest share of rollbacks, either of all types together, or of a type with its own load or objective. */
     double rollback_share;
 };
@@ -68,9 +70,21 @@ struct probe {
     struct probe_outcome outcome;
 };
 
+/* Why a run cannot confirm its value, although it missed no objective. */
+enum planner_doubt { DOUBT_NONE, DOUBT_FEW, DOUBT_CLOSE, DOUBT_UNFINISHED, DOUBT_THINK_TIME };
+
 /* The result of a run on a server. It is sent as raw bytes too. */
 struct planner_reading {
     struct probe_outcome outcome;
+    uint64_t replication;
+    bool is_served; /* see offer.h */
+    double think_s;
+    double fastest_s;        /* the lowest response time. Without commits, the age of the oldest transaction */
+    double ended_per_second; /* commits and rollbacks */
+    uint64_t unfinished;
+    uint64_t overdue; /* the unfinished transactions that were older than a limit */
+    enum planner_doubt doubt;
+    size_t doubted;       /* the objective to which the doubt applies */
     double blocked_share; /* the share of their time that transactions with a connection were blocked; NaN: unknown */
     char statement[256];  /* the statement with the most waiting time */
     char message[1024];   /* why the run failed, or lines of warnings */
@@ -255,6 +269,18 @@ bool planner_suits_server(const struct planner *planner);
 /* Fills planner->confirm and planner->readings. If the result is not LAB_DONE, a message has been printed. */
 enum lab_exit planner_confirm(struct planner *planner);
 
+/* --- planner_judge.c --- */
+
+/* Returns false if the objective is no upper limit on the response time. */
+bool objective_limits_latency(const struct planner_objective *objective, struct latency_limit *limit);
+/* Gives the verdict on a run that is not yet in planner->readings. `samples` has an entry for each objective, with the
+ * times of all runs of this check. The objectives' metrics in `reading` become those of the whole check. */
+void planner_judge(const struct planner *planner, const struct latency_sample *samples, struct planner_reading *reading,
+                   struct confirm_run *run);
+/* Returns the lowest value at which a run broke an invariant, or 0. Only the server's runs count, or without a server
+ * the runs of the recommended point. */
+double planner_broken_at(const struct planner *planner);
+
 /* --- planner_cost.c --- */
 
 /* Whether the answer lies outside the range in which the costs were measured. */
@@ -350,6 +376,7 @@ struct planner_curve {
 struct planner_curve planner_curve_of(const struct planner *planner, const struct answer *answer);
 void planner_add_answers_csv(const struct planner *planner, struct text *out);
 void planner_add_curve_csv(const struct planner *planner, struct text *out);
+void planner_add_server_csv(const struct planner *planner, struct text *out);
 void planner_add_slide(const struct planner *planner, const char *curve_csv, struct text *script);
 
 /* --- planner_number.c --- */
@@ -385,8 +412,11 @@ void planner_add_objectives(const struct planner *planner, struct text *out);
 /* Adds " (a = 1, b = 2)" for the objectives' metrics. */
 void planner_add_metrics(const struct planner *planner, const double *metrics, struct text *out);
 void planner_add_limit(const struct answer *answer, struct text *out);
+void planner_add_broken_invariant(const struct planner *planner, struct text *out);
 void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
 void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out);
+/* "met", "missed", "overload" or "too short", for the run on the server with this index. */
+const char *planner_verdict_of(const struct planner *planner, size_t number);
 void planner_word_verdict(const struct planner *planner, struct planner_words *words);
 struct planner_words planner_words_new(const struct planner *planner);
 void planner_words_free(struct planner_words *words);

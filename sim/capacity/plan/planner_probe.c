@@ -18,7 +18,7 @@
 #include "sim/system/workers.h"
 #include "workloads/workload.h"
 
-enum { MESSAGES_MOST = 20, PILE_LEAST = 20, ROUGH_ARRIVALS = 10000, ROUGH_SECONDS = 2 };
+enum { MESSAGES_MOST = 20, PILE_LEAST = 20, ROUGH_ARRIVALS = 10000, ROUGH_SECONDS = 2, ROUGH_THINK_TIMES = 5 };
 
 const char *const planner_keys[PLANNER_OTHER] = {"system.arrival_rate", "system.terminals", "system.mpl",
                                                  "system.cpus"};
@@ -164,7 +164,6 @@ static bool has_objective(const struct planner *planner, const char *type) {
 static void judge_types(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
                         struct probe_outcome *outcome) {
     const struct workload_types *types = &spec->workload->types;
-    outcome->fewest_commits = (double)result->commits;
     outcome->rollback_share = (double)result->rollbacks / fmax(1, ended_of(result));
     for (size_t t = 0; t < result->type_count; t++) {
         const struct run_result *own = &result->types[t];
@@ -174,9 +173,6 @@ static void judge_types(const struct planner *planner, const struct run_spec *sp
             double arrivals = load.per_second * result->sim_seconds;
             outcome->keeps_up &= !gives_up(planner, own) && ended_of(own) >= .99 * arrivals - 4 * sqrt(arrivals) - 10;
             outcome->rollback_share = fmax(outcome->rollback_share, (double)own->rollbacks / fmax(1, ended_of(own)));
-        }
-        if (is_named) {
-            outcome->fewest_commits = fmin(outcome->fewest_commits, (double)own->commits);
         }
     }
 }
@@ -262,18 +258,27 @@ static void describe_mix(const struct run_spec *spec, const struct run_result *r
     text_free(&mix);
 }
 
+static enum probe_end end_of(const struct run_result *result) {
+    if (result->status == RUN_OK) {
+        return PROBE_OK;
+    }
+    return result->status == RUN_TOO_MANY_LIVE ? PROBE_SATURATED : PROBE_REFUSED;
+}
+
 void planner_summarize(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
                        struct probe_outcome *outcome) {
     size_t count;
     const struct metric *metrics = metrics_all(&count);
     CHECK(count <= PLANNER_METRICS_MAX);
-    outcome->end = result->status == RUN_OK              ? PROBE_OK
-                   : result->status == RUN_TOO_MANY_LIVE ? PROBE_SATURATED
-                                                         : PROBE_REFUSED;
-    outcome->broken = outcome->end == PROBE_OK &&
-                      ((result->audit == RUN_AUDIT_BROKEN && result->audit_promised) || result->promise_broken);
+
+    outcome->end = end_of(result);
+    if (outcome->end == PROBE_OK) {
+        outcome->fails_audit = result->audit == RUN_AUDIT_BROKEN;
+        outcome->broken = (outcome->fails_audit && result->audit_promised) || result->promise_broken;
+    }
     outcome->keeps_up = keeps_up(planner, spec, result);
     judge_types(planner, spec, result, outcome);
+
     for (size_t i = 0; i < count; i++) {
         outcome->metrics[i] = metrics[i].get(result, metrics[i].argument);
     }
@@ -281,6 +286,7 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
         const struct planner_objective *objective = &planner->request->objectives[i];
         outcome->metrics[objective->slot] = metric_name_value(&objective->of, spec, result);
     }
+
     if (result->hotspots != NULL) {
         outcome->hotspots = *result->hotspots;
     }
@@ -292,11 +298,16 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
 
 /* Shortens the simulated runs. A real server will check the answer, so a rough answer is enough. */
 static void shorten(struct run_spec *spec) {
-    double rate = rate_of(spec);
-    int64_t enough_ns =
-        (int64_t)(1e9 * (demand_of(spec).clients == 0 ? ROUGH_ARRIVALS / fmax(rate, 1) : ROUGH_SECONDS));
-    spec->duration_ns = spec->duration_ns < enough_ns ? spec->duration_ns : enough_ns;
-    spec->warmup_ns = spec->warmup_ns < enough_ns / 4 ? spec->warmup_ns : enough_ns / 4;
+    double enough_ns = 1e9 * ROUGH_ARRIVALS / fmax(rate_of(spec), 1);
+    double settled_ns = 0;
+    if (demand_of(spec).clients > 0) {
+        enough_ns = 1e9 * ROUGH_SECONDS;
+        /* Simulated clients start together, and need a few think times to spread out. */
+        settled_ns = ROUGH_THINK_TIMES * (double)spec->system.think_time.mean_ns;
+    }
+
+    spec->duration_ns = (int64_t)fmax(fmin((double)spec->duration_ns, enough_ns), settled_ns);
+    spec->warmup_ns = (int64_t)fmax(fmin((double)spec->warmup_ns, enough_ns / 4), settled_ns);
 }
 
 /* Runs a probe. The reply is a struct probe_outcome, followed by a message if the run was stopped or broke a

@@ -8,6 +8,7 @@
 #include "sim/capacity/plan/planner_private.h"
 #include "sim/core/base/memory.h"
 #include "sim/core/base/text/terminal.h"
+#include "sim/experiments/results/advice.h"
 #include "sim/experiments/table/grid.h"
 
 enum { LIST_INDENT = 4 };
@@ -175,13 +176,17 @@ static void add_row(const struct planner *planner, const struct answer *answer, 
 static void add_warning(const struct planner *planner, struct text *out) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         const struct answer *answer = &planner->answers.items[i];
-        if (answer->found && !planner_is_whole(planner) && answer->high - answer->low > WIDE * answer->estimate) {
-            text_add(out,
-                     "\nThe interval of %s is wider than %.0f%%: more replications or longer runs narrow it, such as "
-                     "--replications %" PRId64 ".\n",
-                     text_string(&answer->label), 100 * WIDE, 2 * planner->facts->replications);
-            return;
+        if (!answer->found || planner_is_whole(planner) || answer->high - answer->low <= WIDE * answer->estimate) {
+            continue;
         }
+
+        double needed = advice_replications_to_narrow(answer->estimate, answer->high - answer->estimate,
+                                                      (size_t)planner->facts->replications, WIDE / 2);
+        text_add(out,
+                 "\nThe interval of %s is wider than %.0f%%: more replications or longer runs narrow it, such as "
+                 "--replications %.0f.\n",
+                 text_string(&answer->label), 100 * WIDE, needed);
+        return;
     }
 }
 
@@ -363,11 +368,7 @@ static void add_measured(const struct planner *planner, size_t width, struct tex
         for (size_t k = 0; k < request->objective_count; k++) {
             add_figure(planner->readings.items[i].outcome.metrics[request->objectives[k].slot], &table);
         }
-        snprintf(verdict, sizeof verdict, "%s%s",
-                 run->met        ? "met"
-                 : run->keeps_up ? "missed"
-                                 : "overload",
-                 run->is_check ? " (check)" : "");
+        snprintf(verdict, sizeof verdict, "%s%s", planner_verdict_of(planner, i), run->is_check ? " (check)" : "");
         grid_rows_add(&table, verdict);
     }
     text_add(out, "Measured on the server, in this order:\n");

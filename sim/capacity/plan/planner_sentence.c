@@ -324,6 +324,15 @@ void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out
     }
 }
 
+void planner_add_broken_invariant(const struct planner *planner, struct text *out) {
+    double value = planner_broken_at(planner);
+    if (value > 0) {
+        text_add(out, " Warning: a run with ");
+        planner_add_value(planner, value, out);
+        text_add(out, " broke an invariant, so these transactions can leave wrong data.");
+    }
+}
+
 static void add_hidden_delays(const struct planner *planner, const struct answer *best, struct text *out) {
     planner_add_slow_type(planner, &best->slow_type, out);
     planner_add_rollbacks(&planner_find(planner, best->point, 1, best->value)->outcome, out);
@@ -453,11 +462,16 @@ struct planner_words planner_words_new(const struct planner *planner) {
     add_certainty(planner, &words.certainty);
     if (best != NULL) {
         word_recommendation(planner, best, &words);
+        planner_add_broken_invariant(planner, &words.certainty);
         add_hidden_delays(planner, best, &words.certainty);
         add_give_up_limit(planner, best, &words.notes);
         add_near_overload(planner, best->is_near_overload ? &words.certainty : &words.notes);
     } else {
-        (planner_is_complete(planner) ? add_nothing_found : add_failures)(planner, &words.number);
+        if (planner_is_complete(planner)) {
+            add_nothing_found(planner, &words.number);
+        } else {
+            add_failures(planner, &words.number);
+        }
         text_add(&words.limit, "No limit can be named without a value that meets the objective.");
     }
     add_unmeasured(planner, &words.certainty);

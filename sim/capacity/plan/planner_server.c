@@ -3,14 +3,17 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/capacity/plan/offer.h"
 #include "sim/capacity/plan/planner_private.h"
 #include "sim/core/base/assertion.h"
 #include "sim/core/base/text/encoding.h"
-#include "sim/experiments/stats/metrics.h"
+#include "sim/core/exec/spec/demand.h"
 #include "sim/experiments/sweep/sweep.h"
 #include "sim/system/workers.h"
 
 #define RATE_MOST 1e6
+/* A queue of thinking clients reaches 95% of its final length within this many think times. */
+#define THINK_TIMES 3
 
 enum { STATEMENT_BYTES = 60 };
 
@@ -18,6 +21,7 @@ struct planner_visit {
     struct planner *planner;
     const struct confirm_run *run;
     struct planner_reading reading;
+    struct latency_sample *samples; /* for each objective: the response times of the latest check or short run */
     enum lab_exit end;
 };
 
@@ -53,115 +57,191 @@ static void name_statement(const struct run_result *result, struct planner_readi
     }
 }
 
-/* Runs in a worker. Each run draws other transactions. */
-static void run_on_server(void *context, size_t job, struct text *out) {
-    const struct planner_visit *visit = context;
+/* ---- In a worker ---- */
+
+/* Each run draws other transactions. */
+static void prepare_run(const struct planner *planner, const struct confirm_run *run, struct run_spec *spec) {
+    spec->warmup_ns = (int64_t)(run->warmup_s * 1e9);
+    spec->duration_ns = (int64_t)(run->duration_s * 1e9);
+    spec->replication = 1;
+    if (planner->readings.count > 0) {
+        spec->replication += planner->readings.items[planner->readings.count - 1].replication;
+    }
+    offer_choose_arrivals(spec, planner->key, run->is_check);
+}
+
+static void take_reading(struct planner_visit *visit, const struct run_spec *spec) {
     const struct planner *planner = visit->planner;
     const struct lab_server *server = planner->request->server;
-    struct planner_reading reading = {.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
-    struct point point;
-    if (planner_point(planner, job, visit->run->value, &point)) {
-        struct run_result result = {0};
-        struct lab_remarks remarks = {0};
-        point.spec.replication = planner->readings.count + 1;
-        point.spec.warmup_ns = (int64_t)(visit->run->warmup_s * 1e9);
-        point.spec.duration_ns = (int64_t)(visit->run->duration_s * 1e9);
-        server->measure(server->context, &point.spec, &result, &remarks);
-        planner_summarize(planner, &point.spec, &result, &reading.outcome);
-        name_statement(&result, &reading);
-        reading.outcome.end = remarks.is_lost ? PROBE_LOST : reading.outcome.end;
-        planner_copy_name(reading.message, sizeof reading.message,
-                          text_string(result.status == RUN_OK ? &remarks.warnings : &result.message));
-        text_free(&remarks.warnings);
-        run_result_free(&result);
+    struct run_result result = {0};
+    struct lab_remarks remarks = {0};
+    server->measure(server->context, spec, &result, &remarks);
+
+    struct planner_reading *reading = &visit->reading;
+    planner_summarize(planner, spec, &result, &reading->outcome);
+    name_statement(&result, reading);
+    reading->replication = spec->replication;
+    reading->think_s = (double)spec->system.think_time.mean_ns / 1e9;
+    reading->ended_per_second = (double)(result.commits + result.rollbacks) / result.sim_seconds;
+    reading->fastest_s = (double)result.unfinished.max_ns / 1e9;
+    if (result.commits > 0) {
+        reading->fastest_s = (double)histogram_quantile_ns(&result.response, 0) / 1e9;
     }
-    text_add_bytes(out, (const char *)&reading, sizeof reading);
+    reading->unfinished = result.unfinished.count;
+    reading->is_served = reading->outcome.keeps_up && offer_is_served(spec, &result);
+    if (remarks.is_lost) {
+        reading->outcome.end = PROBE_LOST;
+    }
+
+    const struct text *message = result.status == RUN_OK ? &remarks.warnings : &result.message;
+    planner_copy_name(reading->message, sizeof reading->message, text_string(message));
+
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        struct latency_limit limit;
+        if (objective_limits_latency(objective, &limit)) {
+            latency_add_run(&visit->samples[i], limit, metric_name_result(&objective->of, spec, &result));
+        }
+    }
+    text_free(&remarks.warnings);
+    run_result_free(&result);
+}
+
+/* The worker is a fork, so it adds the run to its own copy of the samples. It answers with the reading and that copy. */
+static void run_on_server(void *context, size_t job, struct text *out) {
+    struct planner_visit *visit = context;
+    visit->reading =
+        (struct planner_reading){.outcome.end = PROBE_REFUSED, .message = "the config does not allow this value"};
+    struct point point;
+    if (planner_point(visit->planner, job, visit->run->value, &point)) {
+        prepare_run(visit->planner, visit->run, &point.spec);
+        take_reading(visit, &point.spec);
+    }
     point_free(&point);
+
+    text_add_bytes(out, (const char *)&visit->reading, sizeof visit->reading);
+    for (size_t i = 0; i < visit->planner->request->objective_count; i++) {
+        latency_pack(&visit->samples[i], out);
+    }
+}
+
+/* ---- In the parent process ---- */
+
+static void empty_samples(struct planner_visit *visit) {
+    for (size_t i = 0; i < visit->planner->request->objective_count; i++) {
+        latency_free(&visit->samples[i]);
+    }
 }
 
 static bool done(void *context, size_t job, const char *answer, size_t length) {
     struct planner_visit *visit = context;
-    CHECK(job == 0 && length == sizeof visit->reading);
-    memcpy(&visit->reading, answer, length);
+    CHECK(job == 0 && length >= sizeof visit->reading);
+    memcpy(&visit->reading, answer, sizeof visit->reading);
+
+    empty_samples(visit);
+    const char *rest = answer + sizeof visit->reading;
+    for (size_t i = 0; i < visit->planner->request->objective_count; i++) {
+        rest = latency_unpack(rest, &visit->samples[i]);
+    }
+    CHECK(rest == answer + length);
     return true;
 }
 
 /* Called if the worker dies. There is nothing to do, because a run counts as lost until its result arrives. */
 static void lost(void *context, size_t job, int wait_status) { (void)context, (void)job, (void)wait_status; }
 
-/* Whether the run missed an objective because it had too much load or too few resources. A miss of a throughput
- * objective calls for more load or more resources. Any other miss calls for less load. */
-static bool is_beyond(const struct planner *planner, const struct probe_outcome *outcome) {
-    bool wants_throughput = false, lacks_throughput = false, is_overloaded = !outcome->keeps_up;
-    for (size_t i = 0; i < planner->request->objective_count; i++) {
-        const struct planner_objective *objective = &planner->request->objectives[i];
-        bool is_throughput = objective_needs_throughput(objective);
-        wants_throughput |= is_throughput;
-        *(is_throughput ? &lacks_throughput : &is_overloaded) |=
-            !objective_holds(objective, outcome->metrics[objective->slot]);
+/* Fills visit->reading. If the result is not LAB_DONE, a message has been printed. */
+static enum lab_exit run_worker(struct planner_visit *visit) {
+    const struct probe_outcome *outcome = &visit->reading.outcome;
+    visit->reading =
+        (struct planner_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
+    struct workers_order order = {
+        .jobs = 1, .workers = 1, .context = visit, .run = run_on_server, .done = done, .lost = lost};
+    if (workers_run(&order) == WORKERS_INTERRUPTED) {
+        fputs("ccsim: interrupted before the search had an answer\n", stderr);
+        return LAB_INTERRUPTED;
     }
-    if (planner->request->vary == PLANNER_ARRIVAL_RATE && outcome->keeps_up && outcome->fewest_commits == 0 &&
-        outcome->metrics[metric_number("commits")] > 0) {
-        return false; /* a rare type did not occur, and less load would make it rarer */
+
+    if (outcome->end != PROBE_OK) {
+        fprintf(stderr, "%s\n", visit->reading.message);
+        return outcome->end == PROBE_LOST ? LAB_INCOMPLETE : LAB_USAGE;
     }
-    if (!planner_wants_least(planner)) {
-        return is_overloaded;
-    }
-    return lacks_throughput || (is_overloaded && !(wants_throughput && planner->request->vary != PLANNER_MPL));
+    return LAB_DONE;
 }
 
 static bool measure(void *context, struct confirm_run *run) {
     struct planner_visit *visit = context;
     struct planner *planner = visit->planner;
-    const struct probe_outcome *outcome = &visit->reading.outcome;
-    visit->run = run;
-    visit->reading =
-        (struct planner_reading){.outcome.end = PROBE_LOST, .message = "a worker crashed or could not start"};
+    const char *key = short_key_shown(planner->key);
     progress_start(&planner->progress, 1, planner->request->quiet);
     if (planner->progress.on) {
-        fprintf(stderr, "ccsim: %s %s=%g for %.2g s\n", run->is_check ? "checking" : "trying",
-                short_key_shown(planner->key), run->value, run->duration_s);
+        fprintf(stderr, "ccsim: %s %s=%g for %.1f s\n", run->is_check ? "checking" : "trying", key, run->value,
+                run->duration_s);
     }
-    struct workers_order order = {
-        .jobs = 1, .workers = 1, .context = visit, .run = run_on_server, .done = done, .lost = lost};
-    if (workers_run(&order) == WORKERS_INTERRUPTED) {
-        fputs("ccsim: interrupted before the search had an answer\n", stderr);
-        visit->end = LAB_INTERRUPTED;
-    } else if (outcome->end != PROBE_OK) {
-        fprintf(stderr, "%s\nccsim: the plan has no answer, because the run with %s=%g failed\n",
-                visit->reading.message, short_key_shown(planner->key), run->value);
-        visit->end = outcome->end == PROBE_LOST ? LAB_INCOMPLETE : LAB_USAGE;
-    } else if (!planner_objectives_are_defined(planner, outcome, "on a server")) {
+
+    visit->run = run;
+    if (!run->continues) {
+        empty_samples(visit);
+    }
+    visit->end = run_worker(visit);
+    if (visit->end == LAB_INTERRUPTED) {
+        return false;
+    }
+    if (visit->end != LAB_DONE) {
+        fprintf(stderr, "ccsim: the plan has no answer, because the run with %s=%g failed\n", key, run->value);
+        return false;
+    }
+    if (!planner_objectives_are_defined(planner, &visit->reading.outcome, "on a server")) {
         visit->end = LAB_USAGE;
+        return false;
     }
-    run->took_s = progress_seconds_since(&planner->progress.began);
-    run->met = planner_meets(planner, outcome);
-    run->keeps_up = outcome->keeps_up;
-    run->is_beyond = is_beyond(planner, outcome);
-    run->backlog_per_second = outcome->metrics[metric_number("backlog_growth_tps")];
-    run->throughput = outcome->metrics[metric_number("throughput_tps")];
+
+    planner_judge(planner, visit->samples, &visit->reading, run);
     vector_push(&planner->readings, visit->reading);
-    return visit->end == LAB_DONE;
+    return true;
 }
 
-/* The default range of a rate depends on the length of the simulated runs, so the search on the server gets a wider
- * range. */
+/* Returns the shortest run in which all clients have started, and their queue has settled. */
+static double cycles_s(const struct planner *planner) {
+    struct point point;
+    double cycles_ns = 0;
+    if (planner_point(planner, 0, planner->most, &point) && demand_of(&point.spec).clients > 0) {
+        const struct system_settings *system = &point.spec.system;
+        cycles_ns = THINK_TIMES * fmax((double)system->think_time.mean_ns, (double)system->start_within_ns);
+    }
+    point_free(&point);
+    return cycles_ns / 1e9;
+}
+
 enum lab_exit planner_confirm(struct planner *planner) {
     const struct planner_request *request = planner->request;
     const struct answer *best = planner_best(planner);
     struct planner_visit visit = {.planner = planner};
-    bool is_whole = planner_is_whole(planner);
-    planner->confirm =
-        (struct confirm){.goal = planner->goal,
-                         .is_whole = is_whole,
-                         .least = is_whole || request->from_text != NULL ? planner->least : fmin(planner->least, 1),
-                         .most = is_whole || request->to_text != NULL ? planner->most : fmax(planner->most, RATE_MOST),
-                         .budget_s = request->budget_s,
-                         .predicted = best != NULL ? best->value : 0,
-                         .context = &visit,
-                         .measure = measure};
-    confirm_search(&planner->confirm);
-    planner->confirm.context = NULL;
+    struct confirm *search = &planner->confirm;
+    *search = (struct confirm){.goal = planner->goal,
+                               .is_whole = planner_is_whole(planner),
+                               .least = planner->least,
+                               .most = planner->most,
+                               .budget_s = request->budget_s,
+                               .predicted = best != NULL ? best->value : 0,
+                               .cycles_s = cycles_s(planner),
+                               .context = &visit,
+                               .measure = measure};
+
+    /* The default range of a rate depends on the length of the simulated runs, so the server gets a wider range. */
+    if (!search->is_whole && request->from_text == NULL) {
+        search->least = fmin(search->least, 1);
+    }
+    if (!search->is_whole && request->to_text == NULL) {
+        search->most = fmax(search->most, RATE_MOST);
+    }
+
+    visit.samples = mem_new(request->objective_count, sizeof *visit.samples);
+    confirm_search(search);
+    empty_samples(&visit);
+    mem_free(visit.samples);
+
+    search->context = NULL;
     planner->took_s = progress_seconds_since(&request->began);
     return visit.end;
 }

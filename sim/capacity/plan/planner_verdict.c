@@ -1,14 +1,14 @@
 /* planner_verdict.c - the answer of a real server, in words. */
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
 #include "sim/capacity/plan/planner_private.h"
 #include "sim/experiments/stats/metrics.h"
+#include "sim/experiments/stats/statistics.h"
 
-#define AGREES      1.5 /* the simulation explains the limit only if its answer is within this ratio */
-#define LOCK_BOUND  .25 /* the share of the time in lock waits from which they count as the limit */
-#define PILING      .05 /* a backlog that grows by this share of the throughput gets a warning */
-#define FEW_COMMITS 500
+#define AGREES     1.5 /* the simulation explains the limit only if its answer is within this ratio */
+#define LOCK_BOUND .25 /* the share of the time in lock waits from which they count as the limit */
 
 /* Returns the latest run at this value, or else the latest of all. */
 static size_t run_at(const struct confirm *search, double value) {
@@ -23,7 +23,22 @@ static size_t run_at(const struct confirm *search, double value) {
 /* Returns the run that shows the bottleneck: the nearest run that missed the objectives, or else the run at the
  * answer. */
 static size_t limited_run(const struct confirm *search) {
-    return run_at(search, search->missed > 0 ? search->missed : search->value);
+    if (search->missed > 0) {
+        return run_at(search, search->missed);
+    }
+    if (search->goal != GOAL_MOST || search->value == 0) {
+        return run_at(search, search->value);
+    }
+
+    size_t nearest = search->check;
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        bool is_nearer = nearest == search->check || run->value < search->runs.items[nearest].value;
+        if (run->is_beyond && run->value > search->value && is_nearer) {
+            nearest = i;
+        }
+    }
+    return nearest;
 }
 
 static bool simulation_agrees(const struct planner *planner) {
@@ -73,7 +88,7 @@ static bool is_smallest_pool(const struct planner *planner) {
 static void add_limit(const struct planner *planner, struct text *out) {
     const struct confirm *search = &planner->confirm;
     const struct planner_reading *reading = &planner->readings.items[limited_run(search)];
-    if (search->goal != GOAL_BEST && search->value > 0 && search->missed == 0) {
+    if (search->goal != GOAL_BEST && search->value > 0 && limited_run(search) == search->check) {
         text_add(out, "The search did not reach the limit.");
         return;
     }
@@ -96,30 +111,70 @@ static void add_limit(const struct planner *planner, struct text *out) {
     }
 }
 
-static void add_run(const struct planner *planner, size_t number, struct text *out) {
+const char *planner_verdict_of(const struct planner *planner, size_t number) {
     const struct confirm_run *run = &planner->confirm.runs.items[number];
-    text_add(out, "%g %s in a run of %.3g s", run->value,
-             run->met        ? "met the objective"
-             : run->keeps_up ? "missed the objective"
-                             : "was an overload",
-             run->duration_s);
-    planner_add_metrics(planner, planner->readings.items[number].outcome.metrics, out);
+    if (run->verdict == CONFIRM_MISSED) {
+        return planner->readings.items[number].is_served ? "missed" : "overload";
+    }
+    return run->verdict == CONFIRM_MET ? "met" : "too short";
+}
+
+static void add_run(const struct planner *planner, size_t number, struct text *out) {
+    static const char *const verbs[] = {[CONFIRM_MISSED] = "missed the objective",
+                                        [CONFIRM_UNDECIDED] = "stayed undecided",
+                                        [CONFIRM_MET] = "met the objective"};
+    const struct confirm_run *run = &planner->confirm.runs.items[number];
+    const struct planner_reading *reading = &planner->readings.items[number];
+    bool is_overload = run->verdict == CONFIRM_MISSED && !reading->is_served;
+    const char *verb = is_overload ? "was an overload" : verbs[run->verdict];
+    const char *runs = run->continues ? "runs of altogether" : "a run of";
+    text_add(out, "%g %s in %s %g s", run->value, verb, runs, statistics_round(run->judged_s, 3));
+
+    planner_add_metrics(planner, reading->outcome.metrics, out);
+    if (reading->overdue > 0) {
+        text_add(out, ", counting %" PRIu64 " unfinished transaction%s", reading->overdue,
+                 reading->overdue == 1 ? "" : "s");
+    }
+}
+
+static void add_needed_time(const struct planner *planner, struct text *out) {
+    const struct confirm *search = &planner->confirm;
+    const struct planner_reading *reading = &planner->readings.items[search->check];
+    const char *label = planner->request->objectives[reading->doubted].label;
+    switch (reading->doubt) {
+    case DOUBT_FEW: text_add(out, " The check had too few transactions to judge %s.", label); break;
+    case DOUBT_CLOSE: text_add(out, " So near the limit, the %s of so few transactions may be luck.", label); break;
+    case DOUBT_UNFINISHED: text_add(out, " The check ended before its slowest transactions did."); break;
+    case DOUBT_THINK_TIME: text_add(out, " The check was too short for the clients to settle."); break;
+    case DOUBT_NONE: break;
+    }
+    text_add(out, " Plan again with --search-time %.0fs.", search->needed_s);
 }
 
 static void add_certainty(const struct planner *planner, struct text *out) {
     const struct confirm *search = &planner->confirm;
+    bool has_check = search->value > 0 || search->needed_s > 0;
     text_add(out, "%s on the server: ", search->value > 0 ? "Confirmed" : "Not confirmed");
-    add_run(planner, search->value > 0 ? search->check : search->runs.count - 1, out);
+    add_run(planner, has_check ? search->check : search->runs.count - 1, out);
     if (search->value > 0 && search->missed > 0) {
         text_add(out, ", and ");
         add_run(planner, limited_run(search), out);
     }
-    if (search->predicted > 0) {
-        text_add(out, ". The simulation had predicted %g", search->predicted);
-    } else if (planner->no_prediction.length == 0) {
-        text_add(out, ". The simulation had found no value that meets the objective");
+    text_add(out, ".");
+
+    if (search->needed_s > 0) {
+        add_needed_time(planner, out);
     }
-    text_add(out, ". The plan took %.0f s.", planner->took_s);
+    if (search->needed_s > 0 && search->cycles_s > 0) {
+        text_add(out, " With this think time, a check takes at least %g s.", statistics_round(search->cycles_s, 3));
+    }
+
+    if (search->predicted > 0) {
+        text_add(out, " The simulation had predicted %g.", search->predicted);
+    } else if (planner->no_prediction.length == 0) {
+        text_add(out, " The simulation had found no value that meets the objective.");
+    }
+    text_add(out, " The plan took %.0f s.", planner->took_s);
 }
 
 static void add_warnings(const struct planner *planner, size_t run, struct text *out) {
@@ -133,11 +188,6 @@ static void add_warnings(const struct planner *planner, size_t run, struct text 
 static void add_doubts(const struct planner *planner, struct text *out) {
     const struct confirm *search = &planner->confirm;
     const struct probe_outcome *checked = &planner->readings.items[search->check].outcome;
-    if (search->repeated > 0 &&
-        (planner_wants_least(planner) ? search->repeated >= search->value : search->repeated <= search->value)) {
-        text_add(out, " Warning: %g passed only the second of two checks. The server may stall now and then.",
-                 search->repeated);
-    }
     if (is_smallest_pool(planner)) {
         text_add(out, " This is the smallest pool that passed, so add a few connections as a reserve.");
     }
@@ -147,19 +197,12 @@ static void add_doubts(const struct planner *planner, struct text *out) {
                  "again when the machine is quiet.",
                  search->missed);
     }
-    if (search->value == (planner_wants_least(planner) ? search->least : search->most) && search->value != 1 &&
-        !planner->nothing_beyond) {
+
+    double bound = planner_wants_least(planner) ? search->least : search->most;
+    if (search->value == bound && search->value != 1 && !planner->nothing_beyond) {
         text_add(out, " The range ends there: extend it with %s.", planner_wants_least(planner) ? "--from" : "--to");
     }
-    if (checked->fewest_commits < FEW_COMMITS) {
-        text_add(out, " Warning: the check had only %.0f commits to judge by. Raise --search-time.",
-                 checked->fewest_commits);
-    }
-    const struct confirm_run *check = &search->runs.items[search->check];
-    if (planner_is_rate(planner) && check->backlog_per_second > PILING * check->throughput) {
-        text_add(out, " Warning: the backlog grew by %.3g a second, so this load may not be sustainable.",
-                 check->backlog_per_second);
-    }
+
     planner_add_rollbacks(checked, out);
     planner_add_slow_type(planner, &checked->slow_type, out);
     add_warnings(planner, search->check, out);
@@ -173,7 +216,9 @@ void planner_word_verdict(const struct planner *planner, struct planner_words *w
     add_number(planner, &words->number);
     add_limit(planner, &words->limit);
     add_certainty(planner, &words->certainty);
-    if (search->is_late) {
+    planner_add_broken_invariant(planner, &words->certainty);
+
+    if (search->is_late && search->needed_s == 0) {
         text_add(&words->notes, " The search was cut short to fit into %g s. Raise --search-time.", search->budget_s);
     }
     if (search->value > 0) {

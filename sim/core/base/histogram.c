@@ -69,6 +69,40 @@ static int64_t bin_middle(int block, int bin) {
     return (BINS + (int64_t)bin) * width + (width - 1) / 2;
 }
 
+static int64_t bin_end(int block, int bin) {
+    if (block == 0) {
+        return bin;
+    }
+    return bin_middle(block, bin) + (INT64_C(1) << (block - 1)) / 2;
+}
+
+bool histogram_next_bin(const struct histogram *histogram, int *position, struct histogram_bin *bin) {
+    while (*position < BLOCKS * BINS) {
+        int block = *position / BINS;
+        int index = *position % BINS;
+        if (histogram->counts[block] == NULL) {
+            *position += BINS;
+            continue;
+        }
+
+        ++*position;
+        bin->count = bin_count(histogram, &histogram->counts[block][index]);
+        if (bin->count > 0) {
+            bool is_last = histogram->max_ns <= bin_end(block, index);
+            bin->value_ns = is_last ? histogram->max_ns : bin_middle(block, index);
+            return true;
+        }
+    }
+    return false;
+}
+
+void histogram_add_bin(struct histogram *histogram, struct histogram_bin bin) {
+    CHECK(bin.count > 0);
+    histogram_record(histogram, bin.value_ns);
+    *histogram->owed += bin.count - 1;
+    histogram->count += bin.count - 1;
+}
+
 /* Returns quantile * count, rounded up. An excess that is only a rounding error is ignored. */
 static uint64_t rank_of(double quantile, uint64_t count) {
     double exact = quantile * (double)count;

@@ -3,6 +3,7 @@
 #ifndef CCSIM_CORE_BASE_HISTOGRAM_H
 #define CCSIM_CORE_BASE_HISTOGRAM_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum { HISTOGRAM_BLOCKS = 64, HISTOGRAM_BINS = 1024 };
@@ -21,6 +22,16 @@ void histogram_record(struct histogram *histogram, int64_t value_ns); /* value_n
 /* Returns a quantile (0..1) by the nearest-rank method, or -1 if the histogram is empty. The result is the middle of
  * a bin, but at most the largest value. */
 int64_t histogram_quantile_ns(const struct histogram *histogram, double quantile);
+
+struct histogram_bin {
+    int64_t value_ns; /* the middle of the bin. The last bin has the largest value instead */
+    uint64_t count;
+};
+
+/* Visits the bins that have values, in rising order. Start with *position = 0. Returns false after the last bin. */
+bool histogram_next_bin(const struct histogram *histogram, int *position, struct histogram_bin *bin);
+/* Records the bin's value `count` times. Adding all bins of another histogram merges the two. */
+void histogram_add_bin(struct histogram *histogram, struct histogram_bin bin);
 
 /* Plots use coarser bins, called steps: 16 per power of two, and 1 ns wide up to 32 ns. histogram_below stores the
  * upper edge of `step` (counted from 0) in *edge_ns and returns the number of values below that edge. */

@@ -95,6 +95,7 @@ static void pass_members(struct result_pipe *pipe, struct run_result *result) {
     pass_histogram(pipe, &result->wait);
     pass_histogram(pipe, &result->response);
     pass_histogram(pipe, &result->rollback_response);
+    pass_histogram(pipe, &result->unfinished);
     pass_samples(pipe, &result->samples);
     pass_samples(pipe, &result->batches);
     pass_blames(pipe, &result->blames);

@@ -87,13 +87,22 @@ bool metric_name_check(const struct metric_name *name, const struct run_spec *sp
     return false;
 }
 
-double metric_name_value(const struct metric_name *name, const struct run_spec *spec, const struct run_result *result) {
-    const struct metric *metric = metric_at(name->metric);
+const struct run_result *metric_name_result(const struct metric_name *name, const struct run_spec *spec,
+                                            const struct run_result *result) {
     size_t type = type_of(name, spec);
     if (name->type[0] != '\0' && type == SIZE_MAX) {
+        return NULL;
+    }
+    return type < result->type_count ? &result->types[type] : result;
+}
+
+double metric_name_value(const struct metric_name *name, const struct run_spec *spec, const struct run_result *result) {
+    const struct metric *metric = metric_at(name->metric);
+    const struct run_result *own = metric_name_result(name, spec, result);
+    if (own == NULL) {
         return (double)NAN;
     }
-    return metric->get(type < result->type_count ? &result->types[type] : result, metric->argument);
+    return metric->get(own, metric->argument);
 }
 
 void metric_name_add(const struct metric_name *name, struct text *out) {

@@ -13,6 +13,9 @@ struct metric_name {
 /* Both return false with a message. metric_name_check tests that the run has the type. */
 bool metric_name_parse(const char *words, struct metric_name *name, struct text *error);
 bool metric_name_check(const struct metric_name *name, const struct run_spec *spec, struct text *error);
+/* The counts of the named type, or `result` itself if no type is named. NULL if the run lacks the type. */
+const struct run_result *metric_name_result(const struct metric_name *name, const struct run_spec *spec,
+                                            const struct run_result *result);
 /* The value in a simulated or measured run of `spec`. NaN if it is undefined, or if the run lacks the type. */
 double metric_name_value(const struct metric_name *name, const struct run_spec *spec, const struct run_result *result);
 /* Adds the full name, such as `order.response_p99_ms`. */

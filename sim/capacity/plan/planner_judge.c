@@ -1,0 +1,181 @@
+/* planner_judge.c - decides whether a run on a server has met its objectives, has missed them, or was too short. */
+#include <math.h>
+#include <string.h>
+
+#include "sim/capacity/plan/planner_private.h"
+#include "sim/experiments/stats/metrics.h"
+
+#define COLD_FACTOR 10 /* a run of this many response times has room for a warm-up of one */
+
+bool objective_limits_latency(const struct planner_objective *objective, struct latency_limit *limit) {
+    static const struct {
+        const char *metric;
+        double quantile;
+    } kinds[] = {{"response_mean_ms", LATENCY_MEAN},
+                 {"response_p50_ms", .5},
+                 {"response_p95_ms", .95},
+                 {"response_p99_ms", .99},
+                 {"response_max_ms", 1}};
+
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        if (objective->below && strcmp(metric_at(objective->of.metric)->name, kinds[i].metric) == 0) {
+            *limit = (struct latency_limit){kinds[i].quantile, objective->limit};
+            return true;
+        }
+    }
+    return false;
+}
+
+struct judgement {
+    struct planner_reading *reading;
+    struct confirm_run *run;
+    size_t objective; /* the objective that is being judged */
+    bool wants_throughput;
+    bool lacks_throughput;
+    bool is_overloaded;
+};
+
+/* Keeps the doubt that needs the longest further run. */
+static void doubt(struct judgement *judgement, enum planner_doubt kind, double more_s) {
+    if (more_s > judgement->run->more_s) {
+        judgement->run->more_s = more_s;
+        judgement->reading->doubt = kind;
+        judgement->reading->doubted = judgement->objective;
+    }
+}
+
+/* Returns the objective's metric. */
+static double weigh_latency(struct judgement *judgement, const struct latency_sample *sample,
+                            struct latency_limit limit) {
+    struct latency_estimate estimate = latency_judge(sample, limit);
+    judgement->run->least_s = fmax(judgement->run->least_s, estimate.least_s);
+    if (sample->overdue > judgement->reading->overdue) {
+        judgement->reading->overdue = sample->overdue;
+    }
+
+    doubt(judgement, DOUBT_FEW, estimate.least_s - sample->seconds);
+    doubt(judgement, DOUBT_CLOSE, estimate.needed_s - sample->seconds);
+    if (judgement->run->longest_s < estimate.run_s) {
+        doubt(judgement, DOUBT_UNFINISHED, estimate.run_s);
+    }
+    return estimate.value_ms;
+}
+
+static void judge_objective(struct judgement *judgement, const struct planner_objective *objective,
+                            const struct latency_sample *sample) {
+    double *metric = &judgement->reading->outcome.metrics[objective->slot];
+    struct latency_limit limit;
+    if (objective_limits_latency(objective, &limit)) {
+        *metric = weigh_latency(judgement, sample, limit);
+    }
+
+    if (objective_needs_throughput(objective)) {
+        judgement->wants_throughput = true;
+        judgement->lacks_throughput |= !objective_holds(objective, *metric);
+    } else if (isnan(*metric)) { /* no transaction of a rare type has occurred, and less load would not help */
+        doubt(judgement, DOUBT_FEW, judgement->run->judged_s);
+    } else {
+        judgement->is_overloaded |= !objective_holds(objective, *metric);
+    }
+}
+
+/* Whether the run had too much load or too few resources. A miss of a throughput objective calls for more load or more
+ * resources. Any other miss calls for less load. */
+static bool is_beyond(const struct planner *planner, const struct judgement *judgement) {
+    if (!planner_wants_least(planner)) {
+        return judgement->is_overloaded;
+    }
+
+    bool seeks_fewest_clients = judgement->wants_throughput && planner->request->vary != PLANNER_MPL;
+    return judgement->lacks_throughput || (judgement->is_overloaded && !seeks_fewest_clients);
+}
+
+/* A short run ends before a queue of clients has its final length. But if clients queue, the throughput is at its limit,
+ * and Little's law gives the most clients: throughput x (think time + response time). */
+static double most_clients(const struct planner *planner, const struct planner_reading *reading,
+                           const struct confirm_run *run) {
+    double most = (double)INFINITY;
+    double queued = (double)reading->unfinished - (double)reading->overdue;
+    if (queued <= 1 + sqrt(reading->ended_per_second * run->duration_s)) {
+        return most;
+    }
+
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        struct latency_limit limit;
+        if (objective_limits_latency(objective, &limit) && objective->of.type[0] == '\0') {
+            most = fmin(most, reading->ended_per_second * (reading->think_s + limit.ms / 1e3));
+        }
+    }
+    return most;
+}
+
+static double served_share(const struct planner *planner, const struct planner_reading *reading,
+                           const struct confirm_run *run) {
+    if (planner_is_rate(planner)) {
+        return fmin(1, 1 - reading->outcome.metrics[metric_number("backlog_growth_tps")] / run->value);
+    }
+    if (planner->request->vary == PLANNER_TERMINALS && planner->goal == GOAL_MOST) {
+        return fmin(1, most_clients(planner, reading, run) / run->value);
+    }
+    return 1;
+}
+
+void planner_judge(const struct planner *planner, const struct latency_sample *samples, struct planner_reading *reading,
+                   struct confirm_run *run) {
+    const struct probe_outcome *outcome = &reading->outcome;
+    run->throughput = outcome->metrics[metric_number("throughput_tps")];
+    run->response_s = outcome->metrics[metric_number("response_p50_ms")] / 1e3;
+
+    struct judgement judgement = {.reading = reading, .run = run};
+    if (run->longest_s < planner->confirm.cycles_s) {
+        doubt(&judgement, DOUBT_THINK_TIME, planner->confirm.cycles_s);
+    }
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        judgement.objective = i;
+        judge_objective(&judgement, &planner->request->objectives[i], &samples[i]);
+    }
+
+    bool is_missed = judgement.is_overloaded || judgement.lacks_throughput;
+    run->served_share = served_share(planner, reading, run);
+    bool has_too_many_clients = planner_is_whole(planner) && run->served_share < 1;
+    run->keeps_up = outcome->keeps_up && !has_too_many_clients;
+
+    if (!reading->is_served || has_too_many_clients) {
+        bool gave_up = outcome->metrics[metric_number("gave_up")] > 0;
+        run->is_cold = !is_missed && !gave_up && reading->fastest_s > run->warmup_s;
+        judgement.is_overloaded = true;
+    }
+    if (run->is_cold) {
+        doubt(&judgement, DOUBT_UNFINISHED, COLD_FACTOR * reading->fastest_s);
+    }
+    run->is_beyond = is_beyond(planner, &judgement);
+
+    if (is_missed || (!reading->is_served && !run->is_cold)) {
+        run->verdict = CONFIRM_MISSED;
+    } else if (reading->doubt != DOUBT_NONE) {
+        run->verdict = CONFIRM_UNDECIDED;
+    } else {
+        run->verdict = CONFIRM_MET;
+    }
+}
+
+double planner_broken_at(const struct planner *planner) {
+    double lowest = (double)INFINITY;
+    for (size_t i = 0; i < planner->readings.count; i++) {
+        if (planner->readings.items[i].outcome.fails_audit) {
+            lowest = fmin(lowest, planner->confirm.runs.items[i].value);
+        }
+    }
+
+    const struct answer *best = planner_best(planner);
+    if (planner->request->server == NULL && best != NULL) {
+        for (size_t i = 0; i < planner->probes.count; i++) {
+            const struct probe *probe = &planner->probes.items[i];
+            if (probe->point == best->point && probe->outcome.fails_audit) {
+                lowest = fmin(lowest, probe->value);
+            }
+        }
+    }
+    return isinf(lowest) ? 0 : lowest;
+}
