@@ -172,8 +172,7 @@ void planner_add_page(const struct planner *planner, struct text *out) {
     planner_add_details(planner, DETAILS_WIDTH, &details);
     markup_add_html("<pre>", text_string(&details), "</pre>\n", out);
     if (planner->request->server != NULL) {
-        markup_add_html("<h2>The server's settings</h2>\n<pre>", planner->request->server->facts.settings, "</pre>\n",
-                        out);
+        markup_add_html("<h2>The server's settings</h2>\n<pre>", planner->readings.items[0].settings, "</pre>\n", out);
     }
     text_add(out, "</main>\n</body>\n</html>\n");
     text_free(&details);

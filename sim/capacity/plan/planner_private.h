@@ -87,7 +87,8 @@ struct planner_reading {
     size_t doubted;       /* the objective to which the doubt applies */
     double blocked_share; /* the share of their time that transactions with a connection were blocked; NaN: unknown */
     char statement[256];  /* the statement with the most waiting time */
-    char message[1024];   /* why the run failed, or lines of warnings */
+    char settings[LAB_SETTINGS_SIZE]; /* as in struct lab_remarks */
+    char message[1024];               /* why the run failed, or lines of warnings */
 };
 
 /* A value of the varied key that the search of one replication has tried. */

@@ -95,6 +95,7 @@ static void take_reading(struct planner_visit *visit, const struct run_spec *spe
 
     const struct text *message = result.status == RUN_OK ? &remarks.warnings : &result.message;
     planner_copy_name(reading->message, sizeof reading->message, text_string(message));
+    memcpy(reading->settings, remarks.settings, sizeof reading->settings);
 
     for (size_t i = 0; i < planner->request->objective_count; i++) {
         const struct planner_objective *objective = &planner->request->objectives[i];
