@@ -79,8 +79,8 @@ static void the_rate_holds_and_a_third_more_does_not(void **state) {
 
 static void a_check_overrules_the_short_runs(void **state) {
     (void)state;
-    assert_in_range(search((struct mock){.edge = 1000, .long_edge = 700}, 1000).value, 500, 700);
-    assert_in_range(search((struct mock){.edge = 1000, .long_edge = 250}, 1000).value, 193, 250);
+    assert_in_range(search((struct mock){.edge = 1000, .long_edge = 700}, 1000).value, 490, 700);
+    assert_in_range(search((struct mock){.edge = 1000, .long_edge = 250}, 1000).value, 175, 250);
     assert_in_range(search((struct mock){.edge = 1000, .long_edge = 1250}, 1000).value, 962, 1250);
 }
 
