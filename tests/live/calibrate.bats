@@ -15,6 +15,7 @@ setup_file() { start_server postgres; }
     [ "$status" -eq 0 ]
     grep 'fitted_to = .* 1, 8 and 32 clients' app.ini
     grep ^postgres,hot,32, results/app/calibration/probes.csv
+    grep -x 'transaction_isolation=read committed' results/app/calibration/settings.txt
     grep -q 'your SQL' results/app/calibration/fit.svg
     "$ccsim" run app.ini "${briefly[@]}" -o simulated
     run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]:1}" --calibrate 1 --set system.terminals=1,2

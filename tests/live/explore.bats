@@ -150,7 +150,7 @@ COMMIT;
 -- session writer
 UPDATE t SET n = n + 1 WHERE id = 1;
 SQL
-    run -0 "$ccsim" explore clock.sql --fix --on "$url" --json
+    run -0 --separate-stderr "$ccsim" explore clock.sql --fix --on "$url" --json
     holds 'a["played"][0]["unsafe"] and [c["safe"] for c in a["cures"] if c["title"] == a["played"][0]["cure"]] == [False]'
 }
 

@@ -79,6 +79,7 @@ SQL
     counter app.sql
     sed -i '1i SET synchronous_commit = off;' app.sql
     run -0 "$ccsim" run app.sql --on "$url" -o r "${briefly[@]}" --skip-simulation --set 'algorithm=postgres-rc postgres-ser'
+    [[ $output == *'the clients inherit synchronous_commit'* ]]
     grep '"synchronous_commit": "off"' r/measured/manifest.json
     grep '"transaction_isolation": "read committed, serializable"' r/measured/manifest.json
 }

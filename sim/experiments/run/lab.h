@@ -21,6 +21,7 @@ struct lab_remarks {
     double driver_cpu_share;
     char settings[LAB_SETTINGS_SIZE]; /* a line NAME=VALUE for each recorded setting of the clients */
     struct text warnings;             /* lines. Equal lines of several runs are printed once */
+    size_t notes_length;              /* the warnings begin with this many bytes about the settings of the clients */
 };
 
 /* A real server that takes the simulator's place. */
