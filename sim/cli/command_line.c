@@ -10,6 +10,7 @@
 #include "sim/cli/abbreviation.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/flags.h"
+#include "sim/cli/password.h"
 #include "sim/cli/shipped.h"
 #include "sim/cli/unknown_flag.h"
 #include "sim/experiments/config/short_key.h"
@@ -279,6 +280,8 @@ static error_t deliver(int key, char *text, struct argp_state *state) {
 }
 
 void cli_parse(const struct argp *argp, int argc, char **argv, void *input) {
+    password_refuse(argp, argc, argv);
+
     struct command_line line = {.argp = argp, .command = argv[0], .input = input, .next = argv, .end = argv + argc};
     bool takes_flags = true;
     while (line.next < line.end) {

@@ -12,9 +12,16 @@ bool on_flags_means_only(const char *text) {
     return strchr(text, '=') != NULL && strstr(text, "://") == NULL && !live_url_has_password(text);
 }
 
+static void take_target(struct live_order *order, const char *word) {
+    if (order->word != NULL && strcmp(order->word, word) != 0) {
+        order->has_two_targets = true;
+    }
+    order->word = word;
+}
+
 bool on_flags_take(struct live_order *order, int key, const char *text) {
     switch (key) {
-    case ON_TARGET: order->word = text; return true;
+    case ON_TARGET: take_target(order, text); return true;
     case ON_EXISTING_TABLES: order->existing_tables = true; return true;
     case ON_ALLOW_DROP: order->allows_drop = true; return true;
     case ON_YES: order->yes = true; return true;
@@ -23,6 +30,10 @@ bool on_flags_take(struct live_order *order, int key, const char *text) {
 }
 
 void on_flags_check(const struct live_order *order, const char *command) {
+    if (order->has_two_targets) {
+        cli_bad_usage(command, "--on is given twice, with different targets. Run the command once for each target");
+    }
+
     struct text error = {0};
     if (order->word != NULL && !live_order_check(order, &error)) {
         cli_bad_usage(command, "--on: %s", text_string(&error));

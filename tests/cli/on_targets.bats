@@ -27,10 +27,56 @@ setup() {
 @test "a wrong URL in a variable is not quoted" {
     for DB in "postgresql://ann:s3@cret@/db?host=$PWD" "postgresql://ann:s3/cret@/db?host=$PWD" \
         "postgresql://ann:s3%cret@/db?host=$PWD" "postgresql:///db?host=$PWD&password=s3&cret" \
-        "mysql:///db?socket=$PWD/none&password=s3cret" oracle://ann:s3cret@/db; do
+        "mysql:///db?socket=$PWD/none&password=s3&cret=1" oracle://ann:s3cret@/db; do
         DB=$DB run -2 "$ccsim" play one.sql --on env:DB
         [[ $output == *--on:* && $output != *cret* ]]
     done
+}
+
+@test "no command repeats a misplaced password" {
+    for secret in "postgresql://ann:s3cret@/db?host=$PWD" "host=$PWD password=s3cret" PGPASSWORD=s3cret \
+        "ann:s3cret@unix($PWD/none)/db" ann:s3cret@/db "Server=$PWD;Pwd=s3cret"; do
+        for words in '' 'run app.sql' 'run app.sql --set' 'run app.sql -o' 'trace app.sql --on' play help 'calibrate --schema'; do
+            run -2 "$ccsim" $words "$secret"
+            [[ $output == *"password on the command line"* && $output != *cret* ]]
+        done
+        run -2 "$ccsim" run app.sql "--only=$secret"
+        [[ $output != *cret* ]]
+    done
+}
+
+@test "a variable, a transaction type or a row may be called password" {
+    printf '%s\n' '-- transaction set_password' 'UPDATE t SET n = :password WHERE id = 1;' >>app.sql
+    "$ccsim" run app.sql --dry-run --set variables.password=3 --set weights.set_password=2
+    "$ccsim" play 'w1(password=3) c1' -a 2pl
+}
+
+@test "the message about a wrong URL names the part" {
+    refused() { DB=$2 run -2 "$ccsim" play one.sql --on env:DB && [[ $output == *"$1"* && $output != *cret* ]]; }
+    local postgres="postgresql://ann:s3cret@/db?host=$PWD" mysql="mysql://ann:s3cret@/db?socket=$PWD/none"
+    refused '"prisma+postgresql"' "prisma+$postgres"
+    refused 'text before' "psql '$postgres'"
+    refused '"schema"' "$postgres&schema=sales"
+    refused '"colour"' "$postgres&colour=red"
+    refused 'sslmode in the URL' "$postgres&sslmode=requird"
+    refused 'ssl-mode in the URL' "$mysql&ssl-mode="
+    refused 'ssl-ca in the URL: absent.pem' "$mysql&ssl-ca=absent.pem"
+    refused 'unix(PATH)' "ann:s3cret@unix($PWD/none)/db"
+    refused 'KEY=VALUE' "host=$PWD password=s3cret"
+    refused 'port' "postgresql://ann:s3cret/db?host=$PWD"
+    refused 'another part' "postgresql:///db;password=s3cret?host=$PWD"
+    refused 'another part' "$mysql?password=s3cret"
+    printf '%s\n' '[client]' ssl-mod=REQUIRED >.my.cnf
+    refused "ssl-mod in $PWD/.my.cnf:2" "$mysql"
+}
+
+@test "a second target is refused" {
+    for command in run play explore 'plan --slo p99<1s' calibrate; do
+        run -2 "$ccsim" $command app.sql --on postgres --on sqlite
+        [[ $output == *"--on is given twice"* ]]
+    done
+    "$ccsim" play one.sql --on sqlite --on sqlite
+    "$ccsim" run app.sql --dry-run --on sqlite --on system.terminals=4
 }
 
 @test "wrong targets and flags are usage errors" {
@@ -45,10 +91,10 @@ setup() {
 }
 
 @test "unknown parameters of a URL are refused, and a missing server is named" {
-    run -2 "$ccsim" play one.sql --on "mysql:///db?socket=$PWD/none&sslmode=require"
-    [[ $output == *"only parameter"* ]]
-    run -2 "$ccsim" play one.sql --on "postgresql:///db?host=$PWD&tls=yes"
-    [[ $output == *'"tls"'* ]]
+    run -2 "$ccsim" play one.sql --on "mysql:///db?socket=$PWD/none&colour=red"
+    [[ $output == *'"colour"'* ]]
+    run -2 "$ccsim" play one.sql --on "postgresql:///db?host=$PWD&colour=red"
+    [[ $output == *'"colour"'* ]]
     run -3 "$ccsim" play one.sql --on "mariadb:///db?socket=$PWD/no%20such%20socket"
     [[ $output == *"cannot connect"*"/no such socket"* ]]
 }

@@ -71,7 +71,7 @@ start_server() {
     local at=$server_folder prepare serve first=mysql
     local innodb=(--no-defaults "--datadir=$at/data" "--tmpdir=$at" --innodb-flush-log-at-trx-commit=0 --innodb-flush-method=nosync)
     local listen=("--socket=$at/socket" "--pid-file=$at/pid" --bind-address=127.0.0.1 "--port=$port" --max-connections=40
-        --skip-name-resolve "--ssl-cert=$at/cert.pem" "--ssl-key=$at/key.pem")
+        --skip-name-resolve "--ssl-ca=$at/cert.pem" "--ssl-cert=$at/cert.pem" "--ssl-key=$at/key.pem")
     url="mysql://root@/shop?socket=$at/socket"
     case $product in
     postgres)

@@ -1,7 +1,6 @@
 /* test_live_url.c - the parts of a URL, and passwords in it. */
 #include "sim/servers/driver/live_url.h"
 
-#include "sim/core/base/memory.h"
 #include "tests/support/harness.h"
 
 static void all_parts_are_found_and_decoded(void **state) {
@@ -12,8 +11,8 @@ static void all_parts_are_found_and_decoded(void **state) {
     assert_string_equal(url.host, "::1");
     assert_string_equal(url.port, "3307");
     assert_string_equal(url.database, "my db");
-    assert_string_equal(url.query, "socket=/a%26b");
-    mem_free(url.bytes);
+    assert_string_equal(live_url_parameter(&url, "socket"), "/a&b");
+    live_url_free(&url);
 }
 
 static void parts_may_be_absent(void **state) {
@@ -21,11 +20,11 @@ static void parts_may_be_absent(void **state) {
     struct live_url url = live_url_split("mysql://[::1]/");
     assert_string_equal(url.host, "::1");
     assert_true(url.user == NULL && url.password == NULL && url.port == NULL && url.database == NULL);
-    mem_free(url.bytes);
+    live_url_free(&url);
     url = live_url_split("mysql://root:@");
     assert_string_equal(url.password, ""); /* unlike an absent one, it overrides MYSQL_PWD */
     assert_null(url.host);
-    mem_free(url.bytes);
+    live_url_free(&url);
 }
 
 static void a_port_or_a_file_is_no_password(void **state) {

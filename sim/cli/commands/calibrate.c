@@ -162,13 +162,6 @@ static void take_logs(struct calibrate_arguments *arguments, const char *first, 
     }
 }
 
-/* Whether the argument looks like an address with a password. The message about a missing file would print that
- * password. */
-static bool is_secret(const char *word) {
-    return live_url_has_password(word) && (strstr(word, "://") != NULL || !sweep_sql_is_file(word)) &&
-           access(word, F_OK) != 0;
-}
-
 static error_t parse(int key, char *text, struct argp_state *state) {
     struct calibrate_arguments *arguments = state->input;
     const char *command = arguments->command;
@@ -183,11 +176,8 @@ static error_t parse(int key, char *text, struct argp_state *state) {
     if (key == ON_TARGET && !live_is_target(text) && access(text, F_OK) == 0) {
         key = KEY_ONE; /* --on also abbreviates --one */
     }
-    if (key != ON_TARGET && key != 'D' && is_secret(text)) {
-        cli_bad_usage(command, "a connection string belongs after --on, or after `-- pgbench'");
-    }
     switch (key) {
-    case ON_TARGET: arguments->order.word = text; break;
+    case ON_TARGET: on_flags_take(&arguments->order, key, text); break;
     case KEY_FROM: arguments->stored = cli_named(command, "--from: the folder's", text); break;
     case 'o': arguments->output = strcmp(text, "-") == 0 ? NULL : cli_named(command, "-o: the file's", text); break;
     case 'D': vector_push(&arguments->process.defines, text); break;
@@ -284,7 +274,7 @@ static void parse_arguments(struct calibrate_arguments *arguments, int argc, cha
     } else if (arguments->reports.count + arguments->logs.count > 0 || calibration->level != LEVEL_OWN) {
         cli_bad_usage(argv[0],
                       "--one, --log, --many, --test and --isolation describe saved runs; omit them or `-- pgbench'");
-    } else if (is_secret(argv[own + 1])) {
+    } else if (live_url_has_password(argv[own + 1]) && access(argv[own + 1], F_OK) != 0) {
         cli_bad_usage(argv[0], "write pgbench between `--' and the connection string");
     } else if (!pgbench_process_parse(&arguments->process, argv + own + 1, &calibration->errors)) {
         bool quotes_password = false;

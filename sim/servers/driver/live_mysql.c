@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "sim/servers/driver/live_handshake.h"
 #include "sim/servers/driver/live_link.h"
-#include "sim/servers/driver/live_url.h"
 
 #ifdef LIVE_HEADER_MYSQL
 /* cppcheck-suppress preprocessorErrorDirective */
@@ -21,11 +21,9 @@
 static struct { FUNCTIONS(LIVE_POINTER) } my;
 /* clang-format on */
 
-#define SOCKET "socket="
-
 enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
 enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
-enum { CHARSET_BINARY = 63 };
+enum { CHARSET_BINARY = 63, DEFAULT_PORT = 3306 };
 
 static void expect(struct live_link *link, int waits) {
     link->events =
@@ -56,59 +54,94 @@ static void take_status(struct live_link *link) {
     }
 }
 
-static bool check_url(const char *text, struct text *error) {
-    struct live_url url = live_url_split(text);
-    int64_t port = 1;
-    size_t length = error->length;
-    if (url.query != NULL && (strncmp(url.query, SOCKET, strlen(SOCKET)) != 0 || strchr(url.query, '&') != NULL)) {
-        text_add(error, "the only parameter of this URL is socket=PATH. Put TLS settings into ~/.my.cnf");
-    } else if (url.port != NULL && (!text_parse_integer(url.port, &port) || port < 1 || port > UINT16_MAX)) {
-        text_add(error, "the port of the URL is not a number from 1 to 65535");
-    }
-    mem_free(url.bytes);
-    return error->length == length;
+static bool check_url(const char *url, struct text *error) {
+    struct live_login login;
+    bool good = live_login_read(&login, url, true, error);
+    live_login_free(&login);
+    return good;
 }
 
-static void connect_to(struct live_link *link, const struct live_url *url, const char *database) {
-    const char *path = url->query != NULL ? live_url_decode(url->query + strlen(SOCKET)) : NULL;
-    MYSQL *connected = NULL;
-    int64_t port = 0;
-    if (path != NULL || (url->port != NULL && text_parse_integer(url->port, &port))) {
-        /* Otherwise `localhost` means the default socket, whatever the port. */
-        unsigned protocol = path != NULL ? MYSQL_PROTOCOL_SOCKET : MYSQL_PROTOCOL_TCP;
-        my.mysql_options(link->handle, MYSQL_OPT_PROTOCOL, &protocol);
+/* Chooses between TCP and a socket, and returns the host for the library. */
+static const char *choose_route(MYSQL *handle, const struct live_login *login) {
+    const char *host = login->url.host;
+    if (login->values[LIVE_LOGIN_SOCKET] != NULL) {
+        my.mysql_options(handle, MYSQL_OPT_PROTOCOL, &(unsigned){MYSQL_PROTOCOL_SOCKET});
+        return "localhost";
     }
+    if (login->port == 0) {
+        return host;
+    }
+
+    /* Otherwise `localhost` means the default socket, whatever the port. */
+    my.mysql_options(handle, MYSQL_OPT_PROTOCOL, &(unsigned){MYSQL_PROTOCOL_TCP});
     /* The library misreads `protocol=tcp` in an option file, and then uses the socket for the host "localhost".
      * In capitals, the same host is reached over TCP. */
-    const char *host = port != 0 && url->host != NULL && strcmp(url->host, "localhost") == 0 ? "LOCALHOST" : url->host;
+    bool is_localhost = host != NULL && strcmp(host, "localhost") == 0;
+    return is_localhost ? "LOCALHOST" : host;
+}
+
+static void connect_to(struct live_link *link, const struct live_login *login, const char *database) {
+    if (!live_handshake_begin(link, login)) {
+        return;
+    }
+
+    const char *host = choose_route(link->handle, login);
+    MYSQL *connected = NULL;
     link->stage = QUERY;
-    int waits = my.mysql_real_connect_start(&connected, link->handle, path != NULL ? "localhost" : host, url->user,
-                                            url->password, database, (unsigned)port, path, CLIENT_MULTI_RESULTS);
-    for (; waits != 0; waits = my.mysql_real_connect_cont(&connected, link->handle, ready(link))) {
+    int waits = my.mysql_real_connect_start(&connected, link->handle, host, login->values[LIVE_LOGIN_USER],
+                                            login->values[LIVE_LOGIN_PASSWORD], database, login->port,
+                                            login->values[LIVE_LOGIN_SOCKET], CLIENT_MULTI_RESULTS);
+    while (waits != 0) {
         link->descriptor = my.mysql_get_socket(link->handle);
         expect(link, waits);
         if (!live_link_wait(link)) {
-            return;
+            break;
         }
+        waits = my.mysql_real_connect_cont(&connected, link->handle, ready(link));
     }
-    take_status(link);
+
+    live_handshake_end();
+    if (waits == 0) {
+        take_status(link);
+    }
+}
+
+static void note_server(struct live_link *link) {
+    const MYSQL *handle = link->handle;
+    if (handle->unix_socket != NULL) {
+        link->host = handle->unix_socket;
+        return;
+    }
+    link->host = handle->host;
+    link->port = handle->port == DEFAULT_PORT ? 0 : handle->port;
 }
 
 static void open_link(struct live_link *link, const struct live_address *address) {
-    struct live_url url = live_url_split(address->url);
     link->handle = my.mysql_init(NULL);
     my.mysql_options(link->handle, MYSQL_OPT_NONBLOCK, NULL);
     if (!address->is_temporary) {
         my.mysql_options(link->handle, MYSQL_READ_DEFAULT_GROUP, "client");
     }
-    connect_to(link, &url, address->database != NULL ? address->database : url.database);
-    mem_free(url.bytes);
-    if (link->answer.code[0] == '\0') { /* these settings override the option files, which are read by now */
-        my.mysql_options(link->handle, MYSQL_OPT_RECONNECT, &(my_bool){0});
-        my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
-        link->descriptor = my.mysql_get_socket(link->handle);
-        snprintf(link->id, sizeof link->id, "%lu", my.mysql_thread_id(link->handle));
+
+    struct live_login login;
+    struct text error = {0};
+    if (live_login_read(&login, address->url, !address->is_temporary, &error)) {
+        connect_to(link, &login, address->database != NULL ? address->database : login.url.database);
+    } else {
+        live_lose(&link->answer, "ccsim", error.bytes);
     }
+    text_free(&error);
+    live_login_free(&login);
+    if (link->answer.code[0] != '\0') {
+        return;
+    }
+
+    /* These settings override the option files, which are read by now. */
+    my.mysql_options(link->handle, MYSQL_OPT_RECONNECT, &(my_bool){0});
+    my.mysql_options(link->handle, MYSQL_OPT_LOCAL_INFILE, &(unsigned){0});
+    link->descriptor = my.mysql_get_socket(link->handle);
+    snprintf(link->id, sizeof link->id, "%lu", my.mysql_thread_id(link->handle));
+    note_server(link);
 }
 
 /* The model shows a binary string as a text under the same condition. */

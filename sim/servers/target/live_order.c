@@ -1,80 +1,204 @@
 #include "sim/servers/target/live_order.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/core/base/assertion.h"
 #include "sim/servers/driver/live_url.h"
+
+enum { SCHEMES_MOST = 6 };
+
+static const struct live_product {
+    const struct live_driver *driver;
+    const char *schemes[SCHEMES_MOST]; /* the driver gets the first. ORMs use the others */
+} products[] = {
+    {&live_postgres, {"postgresql", "postgres", "postgis", "pgsql", "psql", "pgx"}},
+    {&live_mysql, {"mysql", "mysql2", "trilogy", "mysqlgis", "mysql-connector"}},
+    {&live_mariadb, {"mariadb"}},
+};
 
 static bool starts(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
-static bool is_url(const char *word) {
-    return starts(word + strspn(word, "abcdefghijklmnopqrstuvwxyz0123456789+"), "://");
+/* ---- The forms of a target ---- */
+
+/* Returns the length of a scheme such as postgresql+psycopg2 or jdbc:mysql, or 0 if the word is no URL. */
+static size_t scheme_length(const char *word) {
+    for (size_t i = 0; word[i] != '\0'; i++) {
+        if (starts(word + i, "://")) {
+            return i;
+        }
+        if (!isalnum((unsigned char)word[i]) && strchr("+-_:", word[i]) == NULL) {
+            break;
+        }
+    }
+    return 0;
+}
+
+static const struct live_product *product_of_url(const char *url) {
+    if (starts(url, "jdbc:")) {
+        url += strlen("jdbc:");
+    }
+    size_t length = strcspn(url, "+:");
+    for (size_t i = 0; i < sizeof products / sizeof *products; i++) {
+        for (size_t k = 0; k < SCHEMES_MOST && products[i].schemes[k] != NULL; k++) {
+            const char *scheme = products[i].schemes[k];
+            if (strlen(scheme) == length && strncasecmp(url, scheme, length) == 0) {
+                return &products[i];
+            }
+        }
+    }
+    return NULL;
 }
 
 static const struct live_driver *driver_of(const char *word) {
     static const struct {
         const char *name;
         const struct live_driver *driver;
-    } names[] = {{"postgres", &live_postgres},
-                 {"postgresql", &live_postgres},
-                 {"mysql", &live_mysql},
-                 {"mariadb", &live_mariadb},
-                 {"sqlite", &live_sqlite}};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        const char *rest = starts(word, names[i].name) ? word + strlen(names[i].name) : "?";
-        if (*rest == '\0' || (starts(rest, "://") && names[i].driver != &live_sqlite)) {
-            return names[i].driver;
+    } temporary[] = {{"postgres", &live_postgres},
+                     {"postgresql", &live_postgres},
+                     {"mysql", &live_mysql},
+                     {"mariadb", &live_mariadb},
+                     {"sqlite", &live_sqlite}};
+    if (scheme_length(word) > 0) {
+        const struct live_product *product = product_of_url(word);
+        return product != NULL ? product->driver : NULL;
+    }
+    for (size_t i = 0; i < sizeof temporary / sizeof *temporary; i++) {
+        if (strcmp(word, temporary[i].name) == 0) {
+            return temporary[i].driver;
         }
     }
     return NULL;
 }
 
-bool live_is_target(const char *word) { return is_url(word) || starts(word, "env:") || driver_of(word) != NULL; }
-
-static const char *resolved(const char *word) { return starts(word, "env:") ? getenv(word + 4) : word; }
-
-enum sql_dialect live_order_dialect(const struct live_order *order) {
-    return driver_of(resolved(order->word))->dialect;
+bool live_is_target(const char *word) {
+    return scheme_length(word) > 0 || starts(word, "env:") || driver_of(word) != NULL;
 }
 
-static bool names_database(const char *text) {
-    struct live_url url = live_url_split(text);
-    bool found = url.database != NULL || (url.query != NULL && strstr(url.query, "dbname=") != NULL);
-    mem_free(url.bytes);
-    return found;
+/* Returns a copy of the target without the blanks and quotes that pasting adds, or NULL if its variable is not set. */
+static char *resolve(const struct live_order *order) {
+    const char *word = order->word;
+    if (starts(word, "env:")) {
+        word = getenv(word + strlen("env:"));
+    }
+    if (word == NULL) {
+        return NULL;
+    }
+
+    size_t length = strlen(word);
+    while (length > 0) {
+        if (isspace((unsigned char)word[length - 1])) {
+            length--;
+        } else if (isspace((unsigned char)word[0])) {
+            word++;
+            length--;
+        } else if (length >= 2 && strchr("'\"`", word[0]) != NULL && word[length - 1] == word[0]) {
+            word++;
+            length -= 2;
+        } else {
+            break;
+        }
+    }
+    char *copy = mem_string(word);
+    copy[length] = '\0';
+    return copy;
+}
+
+/* ---- The check ---- */
+
+static void explain_unknown_target(const char *word, struct text *error) {
+    if (starts(word, "sqlite") || starts(word, "jdbc:sqlite") || starts(word, "file:")) {
+        text_add(error,
+                 "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
+    } else if (scheme_length(word) > 0) {
+        size_t prefix = starts(word, "jdbc:") ? strlen("jdbc:") : 0;
+        size_t length = prefix + strcspn(word + prefix, ":");
+        text_add(error, "the URL's scheme \"%.*s\" is unknown. Write postgresql://... or mysql://...", (int)length,
+                 word);
+    } else if (strstr(word, "://") != NULL) {
+        text_add(error, "remove the text before the URL's scheme, such as psql, DATABASE_URL= or a quote");
+    } else if (word[strcspn(word, "=@?")] == '=') {
+        text_add(error,
+                 "a list of KEY=VALUE is no target. Write a URL: postgresql://USER@HOST:PORT/DATABASE or mysql://...");
+    } else if (strchr(word, '@') != NULL) {
+        text_add(error, "the URL has no scheme. Begin it with postgresql:// or mysql://");
+    } else {
+        text_add(error, "this is no target. Write " LIVE_TARGETS);
+    }
+}
+
+static bool check_target(const char *word, struct text *error) {
+    if (strstr(word, "@tcp(") != NULL) {
+        text_add(error, "Go's tcp(HOST:PORT) is no part of a URL. Write mysql://USER@HOST:PORT/DATABASE");
+        return false;
+    }
+    if (strstr(word, "@unix(") != NULL) {
+        text_add(error, "Go's unix(PATH) is no part of a URL. Write mysql://USER@/DATABASE?socket=PATH");
+        return false;
+    }
+    if (driver_of(word) == NULL) {
+        explain_unknown_target(word, error);
+        return false;
+    }
+    return live_url_check(word, error);
+}
+
+static bool check_existing_tables(const struct live_order *order, const char *word, struct text *error) {
+    if (!order->existing_tables) {
+        return true;
+    }
+
+    struct live_url url = live_url_split(word);
+    bool names_database = url.database != NULL || live_url_parameter(&url, "dbname") != NULL;
+    live_url_free(&url);
+    if (!names_database) {
+        text_add(error, "--existing-tables needs a URL that names a database");
+        return false;
+    }
+    if (!order->yes && !isatty(STDIN_FILENO)) {
+        text_add(error, "with --existing-tables, the changes to your tables stay. Without a terminal, add --yes");
+        return false;
+    }
+    return true;
 }
 
 bool live_order_check(const struct live_order *order, struct text *error) {
-    const char *word = resolved(order->word);
-    size_t length = error->length;
     if (live_url_has_password(order->word)) {
-        text_add(error, "other users can see a password on the command line. Put it into ~/.pgpass or ~/.my.cnf, or "
-                        "put the URL into a variable and write --on env:NAME");
-    } else if (word == NULL) {
-        text_add(error, "the variable %s is not set", order->word + 4);
-    } else if (driver_of(word) == NULL && starts(word, "sqlite")) {
-        text_add(error,
-                 "write sqlite without a file. ccsim uses a temporary file, so that it overwrites none of yours");
-    } else if (driver_of(word) == NULL) {
-        text_add(error, "this is no target. Write " LIVE_TARGETS);
-    } else if (live_url_is_ambiguous(word)) {
-        text_add(error, "the URL is ambiguous. In a name or a password, write @ as %%40, / as %%2F and ? as %%3F");
-    } else if (order->existing_tables && !names_database(word)) {
-        text_add(error, "--existing-tables needs a URL that names a database");
-    } else if (order->existing_tables && !order->yes && !isatty(STDIN_FILENO)) {
-        text_add(error, "with --existing-tables, the changes to your tables stay. Without a terminal, add --yes");
-    }
-    return error->length == length;
-}
-
-const struct live_driver *live_order_driver(const struct live_order *order) { return driver_of(resolved(order->word)); }
-
-bool live_order_url(const struct live_order *order, struct text *url) {
-    const char *word = resolved(order->word);
-    if (!is_url(word)) {
+        text_add(error, LIVE_URL_PASSWORD_ADVICE);
         return false;
     }
-    text_add(url, "%s", word);
-    return true;
+    char *word = resolve(order);
+    if (word == NULL) {
+        text_add(error, "the variable %s is not set", order->word + strlen("env:"));
+        return false;
+    }
+
+    bool good = check_target(word, error) && check_existing_tables(order, word, error);
+    mem_free(word);
+    return good;
+}
+
+/* ---- What a checked order names ---- */
+
+const struct live_driver *live_order_driver(const struct live_order *order) {
+    char *word = resolve(order);
+    CHECK(word != NULL);
+    const struct live_driver *driver = driver_of(word);
+    mem_free(word);
+    return driver;
+}
+
+enum sql_dialect live_order_dialect(const struct live_order *order) { return live_order_driver(order)->dialect; }
+
+bool live_order_url(const struct live_order *order, struct text *url) {
+    char *word = resolve(order);
+    CHECK(word != NULL);
+    size_t length = scheme_length(word);
+    if (length > 0) {
+        text_add(url, "%s%s", product_of_url(word)->schemes[0], word + length);
+    }
+    mem_free(word);
+    return length > 0;
 }

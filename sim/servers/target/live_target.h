@@ -14,6 +14,7 @@
 /* What the command line says. */
 struct live_order {
     const char *word;     /* the value of --on */
+    bool has_two_targets; /* an earlier --on had another value */
     bool existing_tables; /* work in the database of the URL, without a set-up */
     bool yes;             /* the user agrees to each question of live_consent.h */
     bool allows_drop;     /* the SQL may drop and truncate existing objects */

@@ -1,0 +1,68 @@
+#include "sim/cli/password.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/servers/driver/live_url.h"
+
+static bool is_connection_string(const char *text) {
+    static const char *const marks[] = {
+        "://", "@tcp(", "@unix(", "host=", "host =", "server=", "dbname=", "database=", "user="};
+    for (size_t i = 0; i < sizeof marks / sizeof *marks; i++) {
+        if (strcasestr(text, marks[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The user's own variables, rows and titles may have any name, also "password". `flag` may be NULL. */
+static bool takes_own_names(const struct argp_option *flag) {
+    static const char *const flags[] = {"define", "rows", "init", "pred", "title"};
+    for (size_t i = 0; flag != NULL && i < sizeof flags / sizeof *flags; i++) {
+        if (strcmp(flag->name, flags[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the text is nothing but password=VALUE or USER:PASSWORD@HOST. */
+static bool is_bare_password(const char *text) {
+    static const char *const keys[] = {"password=", "pgpassword=", "mysql_pwd="};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if (strncasecmp(text, keys[i], strlen(keys[i])) == 0) {
+            return true;
+        }
+    }
+
+    const char *at = strrchr(text, '@');
+    if (at == NULL || strpbrk(text, " \n") != NULL) {
+        return false;
+    }
+    double weight; /* as in order.sql@3 */
+    return text[strcspn(text, ":([=")] == ':' && !text_parse_number(at + 1, &weight);
+}
+
+static bool is_secret(const struct argp_option *flag, const char *text) {
+    if (!live_url_has_password(text) || access(text, F_OK) == 0) {
+        return false;
+    }
+    return is_connection_string(text) || (is_bare_password(text) && !takes_own_names(flag));
+}
+
+void password_refuse(const struct argp *argp, int argc, char **argv) {
+    const char *command = argv[0];
+    for (int i = 1; i < argc; i++) {
+        const char *word = argv[i];
+        bool found = is_secret(cli_flag_with_value(argp, command, argv[i - 1]), word);
+
+        const char *equals = strchr(word, '=');
+        if (!found && strncmp(word, "--", 2) == 0 && equals != NULL) {
+            found = is_secret(cli_flag_with_value(argp, command, word), equals + 1);
+        }
+        if (found) {
+            cli_bad_usage(command, LIVE_URL_PASSWORD_ADVICE);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+#!/usr/bin/env bats
+# The URLs of ORMs and hosted services for PostgreSQL, and the server that a calibration belongs to.
+# shellcheck disable=SC2154
+
+load common
+
+setup_file() {
+    start_server postgres
+    sql "CREATE USER ann CREATEDB PASSWORD 'sesame'"
+    export tcp="ann:sesame@127.0.0.1:$port/shop"
+}
+
+@test "the URLs of ORMs connect to PostgreSQL" {
+    echo "T1: SELECT 'TLS' || ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid();" >tls.sql
+    for DB in "postgresql+asyncpg://$tcp?ssl=require" \
+        "'postgis://$tcp?schema=public&pgbouncer=true&sslmode=no-verify&channel_binding=require' " \
+        "jdbc:postgresql://127.0.0.1:$port/shop?user=ann&password=sesame&ssl=true&ApplicationName=shop"; do
+        DB=$DB PGSSLMODE=disable run -0 "$ccsim" play tls.sql --on env:DB
+        [[ $output == *TLStrue* ]]
+    done
+}
+
+@test "a later parameter does not weaken a demand for verification" {
+    echo 'T1: SELECT 1;' >one.sql
+    for demand in 'sslmode=verify-full&ssl=true' 'sslaccept=strict&sslmode=require'; do
+        DB="postgres://$tcp?$demand" run -3 "$ccsim" play one.sql --on env:DB
+        [[ $output == *certificate* ]]
+    done
+}
+
+@test "a calibration belongs to the server that PGHOST names" {
+    counter app.sql
+    export PGPORT=$port
+    for seconds in 1 30 120; do # on a busy machine, a very short run may have no commit
+        PGHOST=$server_folder run "$ccsim" calibrate app.sql --on postgresql://postgres@/shop --seconds $seconds
+        [ "$status" -eq 1 ] || break
+    done
+    decision() {
+        rm -f out
+        PGHOST=$1 in_background "$ccsim" run app.sql --on postgresql://postgres@/shop "${briefly[@]}" --calibrate 1
+        eventually grep -qE 'using the calibration|calibrating for' out
+        kill "$job" || true
+        wait "$job" || true
+        grep "$2" out
+    }
+    decision "$server_folder" 'using the calibration'
+    ln -s "$server_folder" "$server_folder/other"
+    decision "$server_folder/other" 'calibrating for'
+}
