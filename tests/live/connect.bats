@@ -105,14 +105,20 @@ start_mock() {
     plain "mysql://root@${server_folder//\//%2F}%2Fsocket/shop"
 }
 
-@test "several clients send and receive large texts over TLS" {
-    counter app.sql "SELECT repeat('x', 1000000) AS big \\gset
-UPDATE counter SET n = if(length(:big) = 1000000, n, -1000000) WHERE id = 1;
--- invariant whole: SELECT n >= 0 FROM counter"
-    DB="$tcp?ssl-mode=REQUIRED" "$ccsim" run app.sql --on env:DB "${briefly[@]}" --skip-simulation --set system.terminals=8
+@test "a client that waits for a lock does not stop the others over TLS" {
+    printf '%s\n' 'CREATE TABLE t (id int PRIMARY KEY);' 'T1: BEGIN;' 'T1: INSERT INTO t VALUES (1);' \
+        'T2: INSERT INTO t VALUES (1);' 'T1: ROLLBACK;' >wait.sql
+    DB="$tcp?ssl-mode=REQUIRED" run -0 "$ccsim" play wait.sql --on env:DB
+    [[ $output == *'waits for T1'* ]]
+}
 
-    printf '%s\n' "T1: SET @big = '$(head -c 6000000 /dev/zero | tr '\0' x)';" 'T1: SELECT @big AS copy \gset' \
-        'T1: SELECT length(:copy) AS n;' >big.sql
-    DB="$tcp?ssl-mode=REQUIRED" "$ccsim" play big.sql --on env:DB >said
-    grep -q 'n = 6000000' said
+@test "a text that is larger than the socket's buffers travels both ways over TLS" {
+    cat >big.sql <<'END'
+CREATE TABLE t (n int);
+SELECT concat(uuid(), repeat('x', 6000000)) AS big \gset
+INSERT INTO t VALUES (length(:big));
+T1: SELECT n FROM t;
+END
+    DB="$tcp?ssl-mode=REQUIRED" run -0 "$ccsim" play big.sql --on env:DB
+    [[ $output == *'n = 6000036'* ]]
 }

@@ -6,6 +6,7 @@
  * only then. The library has read the option files by that time, so they cannot override the decision. */
 #include "sim/servers/driver/live_handshake.h"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -92,6 +93,13 @@ static void set_tls(MYSQL *handle, bool encrypts) {
     bool verifies = encrypts && needs_full_verification(current.login);
     my.mysql_optionsv(handle, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &(my_bool){(my_bool)verifies});
     my.mysql_optionsv(handle, MYSQL_OPT_SSL_ENFORCE, &(my_bool){(my_bool)encrypts});
+
+    /* The library leaves the socket blocking, and relies on a flag of recv that its TLS layer does not pass. One client
+     * that waits for a lock would then stop all others. */
+    if (encrypts) {
+        int descriptor = my.mysql_get_socket(handle);
+        fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK);
+    }
 }
 
 /* The packet is the greeting, or an error such as "Too many connections". */
