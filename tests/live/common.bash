@@ -116,6 +116,20 @@ UPDATE counter SET n = n + 1 WHERE id = 1;
 ${2-}
 END
 }
+
+# floats_are_found TARGET TYPE VALUE...: each value equals its column after \gset has read it.
+floats_are_found() {
+    local value
+    echo "CREATE TABLE t (id int PRIMARY KEY, x $2, hits int); INSERT INTO t VALUES (1, 0, 0);" >floats.sql
+    for value in "${@:3}"; do
+        printf 'T1: %s\n' "UPDATE t SET x = $value;" 'SELECT x FROM t \gset' 'UPDATE t SET hits = hits + 1 WHERE x = :x;'
+    done >>floats.sql
+    echo 'T1: SELECT hits FROM t;' >>floats.sql
+    run "$ccsim" play floats.sql --on "$1"
+    echo "$output"
+    grep -q "SELECT hits FROM t *hits = $(($# - 2))" <<<"$output"
+}
+
 briefly=(--no-plot --calibrate 0 --set 'system.terminals=2' --set experiment.warmup=0 --set experiment.duration=200ms --set experiment.replications=1)
 
 # in_background COMMAND...: sets $job. The output goes to the file `out`.

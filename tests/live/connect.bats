@@ -122,3 +122,11 @@ END
     DB="$tcp?ssl-mode=REQUIRED" run -0 "$ccsim" play big.sql --on env:DB
     [[ $output == *'n = 6000036'* ]]
 }
+
+@test "a variable keeps a floating-point number of MySQL and SQLite" {
+    floats_are_found sqlite real 0.1 'x + 0.2' '-x / 7e30' 'x * 1e300' 1234567890123456.0
+    floats_are_found "$url" double 0.1 'x + 0.2' '-x / 7e30' 'x / 1e30' 'x * 1e150' 'x * 1e200'
+    floats_are_found "$url" 'float(9, 2)' 19.99
+    floats_are_found "$url" float 19.99 0
+    [[ $output == *'CAST(x AS DOUBLE)'* ]]
+}

@@ -47,3 +47,8 @@ setup_file() {
     ln -s "$server_folder" "$server_folder/other"
     decision "$server_folder/other" 'calibrating for'
 }
+
+@test "a variable keeps a floating-point number of PostgreSQL" {
+    floats_are_found "$url" real 0.1 'x + 0.2' '-x / 7e30' "'NaN'"
+    floats_are_found "$url&options=-cextra_float_digits%3D0" float8 0.1 'x + 0.2' '-x / 7e30' 'x * 1e300' "'Infinity'"
+}

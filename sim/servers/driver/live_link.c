@@ -1,7 +1,9 @@
 #include "sim/servers/driver/live_link.h"
 
+#include <math.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { CONNECT_SECONDS = 20 };
@@ -83,6 +85,13 @@ void live_add_cell(struct live_answer *answer, const char *value, bool is_number
     }
 }
 
+void live_add_float(struct live_answer *answer, const char *value, double exact, bool is_rounded) {
+    live_add_cell(answer, value, true);
+    struct live_cell *cell = &answer->cells.items[answer->cells.count - 1];
+    cell->exact = exact;
+    cell->is_rounded = is_rounded;
+}
+
 void live_add_binary(struct live_answer *answer, const unsigned char *bytes, size_t length) {
     static const char digits[] = "0123456789abcdef";
     vector_push(&answer->cells, ((struct live_cell){.at = answer->bytes.length, .is_binary = true}));
@@ -107,6 +116,17 @@ size_t live_rows(const struct live_answer *answer) {
 const char *live_cell(const struct live_answer *answer, size_t row, size_t column) {
     size_t at = answer->cells.items[row * answer->columns + column].at;
     return at == SIZE_MAX ? NULL : answer->bytes.bytes + at;
+}
+
+const char *live_exact_cell(const struct live_answer *answer, size_t row, size_t column,
+                            char digits[LIVE_DIGITS_SIZE]) {
+    const char *text = live_cell(answer, row, column);
+    double exact = answer->cells.items[row * answer->columns + column].exact;
+    if (text == NULL || exact == 0 || !isfinite(exact) || strtod(text, NULL) == exact) {
+        return text;
+    }
+    snprintf(digits, LIVE_DIGITS_SIZE, "%.16e", exact);
+    return digits;
 }
 
 void live_lose(struct live_answer *answer, const char *code, const char *message) {

@@ -1,6 +1,7 @@
 /* live_mysql.c - the driver for MariaDB Connector/C, which also serves MySQL. */
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -24,6 +25,7 @@ static struct { FUNCTIONS(LIVE_POINTER) } my;
 enum { IDLE, QUERY, STORE, NEXT }; /* the call of the library that is under way */
 enum { RECORD_CHANGED = 1020, DEADLOCK = 1213 };
 enum { CHARSET_BINARY = 63, DEFAULT_PORT = 3306 };
+enum { FIXED_DECIMALS_MOST = 30 }; /* of FLOAT(M, D), which the server compares with D decimals */
 
 static void expect(struct live_link *link, int waits) {
     link->events =
@@ -167,6 +169,8 @@ static void take_cell(struct live_answer *answer, const MYSQL_FIELD *field, cons
         char digits[24];
         snprintf(digits, sizeof digits, "%llu", number);
         live_add_cell(answer, digits, true);
+    } else if (value != NULL && field->type == MYSQL_TYPE_FLOAT && field->decimals > FIXED_DECIMALS_MOST) {
+        live_add_float(answer, value, strtof(value, NULL), true);
     } else if (value != NULL && is_binary && !is_readable(bytes, length)) {
         live_add_binary(answer, bytes, length);
     } else {

@@ -24,7 +24,7 @@
     F(sqlite3_prepare_v2) F(sqlite3_step) F(sqlite3_finalize) F(sqlite3_column_count) F(sqlite3_column_name)         \
     F(sqlite3_column_type) F(sqlite3_column_text) F(sqlite3_column_int) F(sqlite3_changes) F(sqlite3_total_changes)  \
     F(sqlite3_extended_errcode) F(sqlite3_errmsg) F(sqlite3_get_autocommit) F(sqlite3_close)                         \
-    F(sqlite3_column_blob) F(sqlite3_column_bytes)
+    F(sqlite3_column_blob) F(sqlite3_column_bytes) F(sqlite3_column_double)
 static struct { FUNCTIONS(LIVE_POINTER) } lite;
 /* clang-format on */
 
@@ -81,9 +81,23 @@ static void take_error(struct live_thread *self) {
     (is_lost ? live_lose : live_fail)(&self->answer, name, lite.sqlite3_errmsg(self->database));
 }
 
+static void take_cell(struct live_answer *answer, sqlite3_stmt *statement, int column) {
+    int type = lite.sqlite3_column_type(statement, column);
+    if (type == SQLITE_BLOB) {
+        const unsigned char *bytes = lite.sqlite3_column_blob(statement, column);
+        live_add_binary(answer, bytes, (size_t)lite.sqlite3_column_bytes(statement, column));
+    } else if (type == SQLITE_FLOAT) { /* its text has only 15 digits */
+        double exact = lite.sqlite3_column_double(statement, column);
+        live_add_float(answer, (const char *)lite.sqlite3_column_text(statement, column), exact, false);
+    } else {
+        live_add_cell(answer, (const char *)lite.sqlite3_column_text(statement, column), type == SQLITE_INTEGER);
+    }
+}
+
 static void run_statement(struct live_thread *self, sqlite3_stmt *statement) {
     struct live_answer *answer = &self->answer;
-    int changes = lite.sqlite3_total_changes(self->database), status = lite.sqlite3_step(statement);
+    int changes = lite.sqlite3_total_changes(self->database);
+    int status = lite.sqlite3_step(statement);
     int columns = lite.sqlite3_column_count(statement);
     answer->columns = (size_t)columns;
     answer->cells.count = 0;
@@ -92,14 +106,7 @@ static void run_statement(struct live_thread *self, sqlite3_stmt *statement) {
     }
     for (; status == SQLITE_ROW; status = lite.sqlite3_step(statement)) {
         for (int i = 0; i < columns; i++) {
-            int type = lite.sqlite3_column_type(statement, i);
-            if (type == SQLITE_BLOB) {
-                const unsigned char *bytes = lite.sqlite3_column_blob(statement, i);
-                live_add_binary(answer, bytes, (size_t)lite.sqlite3_column_bytes(statement, i));
-                continue;
-            }
-            live_add_cell(answer, (const char *)lite.sqlite3_column_text(statement, i),
-                          type == SQLITE_INTEGER || type == SQLITE_FLOAT);
+            take_cell(answer, statement, i);
         }
     }
     if (status != SQLITE_DONE) {

@@ -37,11 +37,17 @@ static struct live_link *prepared(const struct live_target *target, struct live_
 
 /* An option file may have chosen another character set, and the server may start without autocommit. */
 static const char mysql_basics[] = "SET NAMES utf8mb4, autocommit = 1";
+/* Some servers are configured to round floating-point results. A variable would then differ from its column. */
+static const char postgres_basics[] =
+    "SELECT set_config('extra_float_digits', '3', false) WHERE current_setting('extra_float_digits')::int < 1";
 
 struct live_link *live_connect(const struct live_target *target, bool in_scratch, struct text *error) {
     in_scratch = in_scratch && !target->order.existing_tables;
     const char *database = in_scratch && !target->is_schema ? target->scratch : NULL;
     struct live_link *link = open_link(target, database, " client", (struct live_patience){0}, error);
+    if (target->driver == &live_postgres) {
+        link = prepared(target, link, postgres_basics, error);
+    }
     if (in_scratch && target->is_schema) {
         return prepared(target, link, "SET search_path = @", error);
     }
