@@ -28,6 +28,12 @@ SQL
     [[ $output == *'100000/a\b"ü/7MB/"a b", public/5GB/88s/clerk/serializable'* && $output != *note:* ]]
 }
 
+@test "a hint for one statement does not undo a setting of the set-up" {
+    { echo $'SET enable_bitmapscan = off;\nT1: SELECT /*+ SeqScan(t) */ 1;' && shows enable_bitmapscan enable_indexscan; } >app.sql
+    run -0 "$ccsim" play app.sql --on "$url"
+    [[ $output == *off/on* ]]
+}
+
 @test "a setting that only the set-up's role may make reaches the clients" {
     { echo "SET ROLE postgres; SET temp_file_limit = '5GB';" && shows temp_file_limit; } >app.sql
     run -0 "$ccsim" play app.sql --on "${url/postgres@/member@}"

@@ -105,11 +105,23 @@ static void check_sqlite(struct live_plan_check *check, const struct live_answer
     }
 }
 
-void live_plan_follow_hint(struct live_link *link, const char *sql, bool begins) {
-    const char *hint = sql != NULL && link->driver == &live_postgres ? strstr(sql, "/*+") : NULL;
-    if (hint != NULL && strcasestr(hint, "SeqScan") != NULL) { /* after an error, the rollback undoes the SET */
-        (void)live_ask(link, "SET enable_indexscan = @; SET enable_bitmapscan = @", begins ? "off" : "DEFAULT");
+void live_plan_follow_hint(const struct live_script *live, struct live_link *link, const char *sql, bool begins) {
+    static const char *const switches[] = {"enable_indexscan", "enable_bitmapscan"};
+    if (sql == NULL || link->driver != &live_postgres) {
+        return;
     }
+    const char *hint = strstr(sql, "/*+");
+    if (hint == NULL || strcasestr(hint, "SeqScan") == NULL) {
+        return;
+    }
+
+    struct text sets = {0};
+    for (size_t i = 0; i < sizeof switches / sizeof *switches; i++) {
+        const char *value = begins ? "off" : live_state_value(&live->inherited, switches[i]);
+        text_add(&sets, "SET %s = %s;", switches[i], value != NULL ? value : "DEFAULT");
+    }
+    (void)live_run(link, sets.bytes); /* after an error, the rollback undoes the SET */
+    text_free(&sets);
 }
 
 void live_plan_compare(struct live_play *play, struct live_script *live, const struct sql_play *predicted,
@@ -121,7 +133,7 @@ void live_plan_compare(struct live_play *play, struct live_script *live, const s
     for (uint32_t step = 0; step < predicted->statements.count && !live_interrupted(); step++) {
         const struct sql_play_statement *model = sql_words_statement(predicted, step);
         struct live_plan_check check = {.program = model->program};
-        live_plan_follow_hint(live->link, play->sent[step], true);
+        live_plan_follow_hint(live, live->link, play->sent[step], true);
         /* EXPLAIN fails for a statement that needs a table or a variable of its session. Such a step gets no remark. */
         if (model->program != NULL && model->program->loops.count > 0 && play->sent[step] != NULL &&
             (remarks->differences > 0 || sql_notes_plan_matters(predicted, model)) &&
@@ -131,6 +143,6 @@ void live_plan_compare(struct live_play *play, struct live_script *live, const s
                                      : check_innodb)(&check, &live->link->answer);
             live_compare_remark(&play->record, remarks, step, true, &check.words);
         }
-        live_plan_follow_hint(live->link, play->sent[step], false);
+        live_plan_follow_hint(live, live->link, play->sent[step], false);
     }
 }

@@ -11,6 +11,6 @@
 void live_plan_compare(struct live_play *play, struct live_script *live, const struct sql_play *predicted,
                        struct sql_remarks *remarks);
 /* PostgreSQL ignores the hint SeqScan. If `sql` has it, this switches the link's index scans off, or on again. */
-void live_plan_follow_hint(struct live_link *link, const char *sql, bool begins);
+void live_plan_follow_hint(const struct live_script *live, struct live_link *link, const char *sql, bool begins);
 
 #endif

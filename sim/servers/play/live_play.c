@@ -192,7 +192,7 @@ static bool note_answer(struct live_player *player, int session) {
     }
     live_client_store(&client->session, step->statement, &link->answer);
     live_record_answer(player->play, step, &link->answer);
-    live_plan_follow_hint(link, player->sent[number], false);
+    live_plan_follow_hint(player->live, link, player->sent[number], false);
     note_conflict(player, step);
     if (step->outcome == SQL_PLAY_OK) {
         note_timeouts(player, step->statement->text, &client->timeouts);
@@ -246,7 +246,7 @@ static void start(struct live_player *player, uint32_t number) {
         player->sent[number] = sql_arena_string(&play->arena, text_string(&sql), sql.length);
         step->outcome = SQL_PLAY_HANGS;
         client->current = number;
-        live_plan_follow_hint(seat->link, player->sent[number], true);
+        live_plan_follow_hint(player->live, seat->link, player->sent[number], true);
         seat->link->copy_data = step->statement->setting;
         seat->is_running = !live_send(seat->link, player->sent[number]);
     } else {
