@@ -248,7 +248,7 @@ static enum lab_exit calibrate_and_plan(struct planner_request request, const st
         end = live_calibrate(&order, &calibration);
     }
     struct lab_server server = {
-        .context = target, .measure = live_measure, .facts = {.server = text_string(&target->version)}};
+        .context = target, .measure = live_measure_with_retry, .facts = {.server = text_string(&target->version)}};
     request.server = &server;
     request.experiment = &calibration.experiment;
     request.calibration = text_string(&calibration.sentence);

@@ -15,9 +15,16 @@
 
 enum { LAB_SETTINGS_SIZE = 1024 };
 
+enum lab_outage {
+    LAB_OUTAGE_NONE,
+    LAB_OUTAGE_OVER, /* the run lost a connection, and the server accepts new ones */
+    LAB_OUTAGE_LASTS /* the server has not come back, so further runs would fail too */
+};
+
 /* What a measured run reports beside its result. */
 struct lab_remarks {
     bool is_lost; /* the server or a connection failed, and the SQL is not to blame */
+    enum lab_outage outage;
     double driver_cpu_share;
     char settings[LAB_SETTINGS_SIZE]; /* a line NAME=VALUE for each recorded setting of the clients */
     struct text warnings;             /* lines. Equal lines of several runs are printed once */

@@ -10,6 +10,7 @@
 
 struct lab_answer_head {
     bool is_lost;
+    enum lab_outage outage;
     double driver_cpu_share;
     size_t warnings_length;
     char settings[LAB_SETTINGS_SIZE];
@@ -19,7 +20,7 @@ void lab_measure(const struct lab *lab, const struct run_spec *spec, struct run_
     const struct lab_server *server = lab->request->server;
     struct lab_remarks remarks = {0};
     server->measure(server->context, spec, result, &remarks);
-    struct lab_answer_head head = {remarks.is_lost, remarks.driver_cpu_share, remarks.warnings.length, ""};
+    struct lab_answer_head head = {remarks.is_lost, remarks.outage, remarks.driver_cpu_share, remarks.warnings.length, ""};
     memcpy(head.settings, remarks.settings, sizeof head.settings);
     text_add_bytes(answer, (const char *)&head, sizeof head);
     text_add_bytes(answer, text_string(&remarks.warnings), remarks.warnings.length);
@@ -58,6 +59,7 @@ size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *i
     struct lab_answer_head head;
     memcpy(&head, answer, sizeof head);
     *is_lost = head.is_lost;
+    lab->measured.outage = head.outage;
     if (head.driver_cpu_share > lab->measured.driver_cpu_share) {
         lab->measured.driver_cpu_share = head.driver_cpu_share;
     }

@@ -63,6 +63,7 @@ struct lab {
     } round;            /* the part of `todo` that the workers are computing */
     struct {
         VECTOR(struct lab_warning) warnings;
+        enum lab_outage outage;  /* of the latest run */
         double driver_cpu_share; /* the highest value that a run has reported */
         struct text settings;    /* the different lines of all runs */
     } measured;

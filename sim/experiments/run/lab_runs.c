@@ -155,8 +155,8 @@ static bool run_done(void *context, size_t number, const char *bytes, size_t len
     return settle(lab, job, &outcome);
 }
 
-/* A failed server leaves the run missing. A mistake in the SQL of the first run ends the experiment, because the other
- * runs would only repeat it. */
+/* A failed server leaves the run missing. A server that stays away, or a mistake in the SQL of the first run, ends the
+ * experiment, because the other runs would fail too. */
 static bool measurement_done(void *context, size_t number, const char *bytes, size_t length) {
     struct lab *lab = context;
     size_t job = lab->todo.items[lab->round.first + number];
@@ -166,9 +166,13 @@ static bool measurement_done(void *context, size_t number, const char *bytes, si
     CHECK(outcome_read(bytes + remarks, length - remarks, &outcome));
     lab->computed++;
     bool good = settle(lab, job, &outcome);
-    lab->refused -= is_lost;
-    lab->lost |= is_lost;
-    return good && (lab->refused == 0 || lab->results.finished > 0);
+    if (is_lost) {
+        lab->refused--;
+        lab->lost = true;
+    }
+
+    bool is_first_refused = lab->refused > 0 && lab->results.finished == 0;
+    return good && !is_first_refused && lab->measured.outage != LAB_OUTAGE_LASTS;
 }
 
 static void run_lost(void *context, size_t number, int wait_status) {

@@ -1,6 +1,5 @@
 #include "sim/servers/driver/live_error.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 static const struct live_error {
@@ -53,4 +52,46 @@ enum live_verdict live_error_judge(const char *code, const char *message, enum r
     bool is_constraint =
         (strlen(code) == 5 && strncmp(code, "23", 2) == 0) || strstr(code, "SQLITE_CONSTRAINT") == code;
     return is_constraint ? LIVE_REFUSAL : LIVE_MISTAKE;
+}
+
+static const struct live_shortage {
+    const char *code;
+    const char *words; /* the message must contain them */
+} shortages[] = {
+    /* PostgreSQL */
+    {"53000", ""}, /* insufficient resources */
+    {"53100", ""}, /* disk full */
+    {"53200", ""}, /* out of memory */
+    {"53300", ""}, /* too many connections */
+    {"53400", "temp_file_limit"},
+    {"58030", ""}, /* I/O error */
+    {"XX000", "Disk quota exceeded"},
+    /* MySQL and MariaDB */
+    {"3", ""},    /* error writing a file */
+    {"1004", ""}, /* cannot create a file */
+    {"1005", "No more room"},
+    {"1005", "No space left"},
+    {"1006", ""}, /* cannot create a database */
+    {"1021", ""}, /* disk full */
+    {"1026", ""}, /* error writing a file */
+    {"1030", ""}, /* the storage engine has failed */
+    {"1037", ""}, /* out of memory */
+    {"1041", ""}, /* out of memory */
+    {"1114", ""}, /* the table is full */
+    {"1180", "No space left"},
+    {"1206", ""}, /* the lock table is full */
+    {"1598", ""}, /* cannot write the binary log */
+    {"3675", ""}, /* no disk space for a new table */
+    /* SQLite */
+    {"SQLITE_FULL", ""},
+    {"SQLITE_IOERR", ""},
+};
+
+bool live_error_is_shortage(const char *code, const char *message) {
+    for (size_t i = 0; i < sizeof shortages / sizeof *shortages; i++) {
+        if (strcmp(code, shortages[i].code) == 0 && strstr(message, shortages[i].words) != NULL) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/servers/driver/live_error.h"
+
 enum { CONNECT_SECONDS = 20 };
 
 struct live_link *live_link_open(const struct live_driver *driver, const struct live_address *address,
@@ -71,10 +73,12 @@ bool live_ask(struct live_link *link, const char *pattern, const char *word) {
     return good;
 }
 
+bool live_link_has_shortage(const struct live_link *link) {
+    return live_error_is_shortage(link->answer.code, text_string(&link->answer.message));
+}
+
 bool live_link_blames_system(const struct live_link *link) {
-    const char *code = link->answer.code;
-    return link->answer.is_lost ||
-           (link->driver == &live_postgres ? strncmp(code, "53", 2) == 0 : strcmp(code, "1021") == 0);
+    return link->answer.is_lost || live_link_has_shortage(link);
 }
 
 void live_add_cell(struct live_answer *answer, const char *value, bool is_number) {

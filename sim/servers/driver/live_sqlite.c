@@ -77,7 +77,7 @@ static void take_error(struct live_thread *self) {
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) { /* an extended code follows its kind */
         name = names[i].code == code || names[i].code == kind ? names[i].name : name;
     }
-    bool is_lost = kind == SQLITE_IOERR || kind == SQLITE_FULL || kind == SQLITE_CANTOPEN || kind == SQLITE_NOMEM;
+    bool is_lost = kind == SQLITE_CANTOPEN || kind == SQLITE_NOMEM;
     (is_lost ? live_lose : live_fail)(&self->answer, name, lite.sqlite3_errmsg(self->database));
 }
 

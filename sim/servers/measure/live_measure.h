@@ -14,5 +14,8 @@ size_t live_measure_connections(const struct run_spec *spec);
 /* For struct lab_server. `target` is an open struct live_target, and the workload is sql. */
 void live_measure(const void *target, const struct run_spec *spec, struct run_result *result,
                   struct lab_remarks *remarks);
+/* Like live_measure, for a caller that needs every run. It repeats the run once after a lost connection. */
+void live_measure_with_retry(const void *target, const struct run_spec *spec, struct run_result *result,
+                             struct lab_remarks *remarks);
 
 #endif

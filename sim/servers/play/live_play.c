@@ -186,7 +186,7 @@ static bool note_answer(struct live_player *player, int session) {
     uint32_t number = client->current;
     struct sql_play_statement *step = &player->play->statements.items[number];
     client->current = SQL_PLAY_NONE;
-    if (link->answer.is_lost) {
+    if (live_link_blames_system(link)) {
         live_script_take_error(player->live, link, step->statement->place);
         return false;
     }

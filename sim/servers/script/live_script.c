@@ -19,6 +19,7 @@ void live_script_take_error(struct live_script *live, const struct live_link *li
     const char *code = link->answer.code;
     if (code[0] != '\0' && !live->mistake.found) {
         live->is_lost = live_link_blames_system(link);
+        live->has_shortage = live_link_has_shortage(link);
         sql_refuse(&live->mistake, place, "%s: %s %s",
                    link->answer.is_lost ? "the connection is lost" : "the server says", code,
                    text_string(&link->answer.message));

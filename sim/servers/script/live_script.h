@@ -17,7 +17,8 @@ struct live_script {
     int64_t until_ns;      /* a play stops at this time of live_now_ns; 0: never */
 
     struct sql_mistake mistake;
-    bool is_lost; /* the mistake is a failure of the server or the connection (exit code 3), not of the SQL (2) */
+    bool is_lost;      /* the mistake is a failure of the server or the connection (exit code 3), not of the SQL (2) */
+    bool has_shortage; /* with `is_lost`: the failure is a full disk or a lack of memory */
     struct sql_schema schema;
     struct sql_server server;
     struct live_link *link;      /* the connection that runs the set-up and the invariants */

@@ -8,6 +8,7 @@
 
 #include "sim/servers/target/live_claim.h"
 #include "sim/servers/target/live_order.h"
+#include "sim/servers/target/live_outage.h"
 #include "sim/servers/target/live_scratch.h"
 #include "sim/servers/target/live_settings.h"
 #include "sim/sql/host/sql_host.h"
@@ -241,6 +242,7 @@ bool live_open(struct live_target *target, const struct live_order *order, struc
 void live_close(struct live_target *target) {
     bool has_used_server = target->is_created || target->is_admitted;
     if (has_used_server && target->folder.path.length == 0) {
+        (void)live_outage_wait(target, LIVE_OUTAGE_CLOSE_SECONDS);
         live_scratch_drop(target);
     }
     live_disconnect(target->control);
