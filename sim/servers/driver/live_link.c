@@ -133,6 +133,16 @@ const char *live_exact_cell(const struct live_answer *answer, size_t row, size_t
     return digits;
 }
 
+bool live_answer_lists(const struct live_answer *answer, const char *value) {
+    for (size_t row = 1; row <= live_rows(answer); row++) {
+        const char *cell = live_cell(answer, row, 0);
+        if (cell != NULL && strcmp(cell, value) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void live_lose(struct live_answer *answer, const char *code, const char *message) {
     live_fail(answer, code, message);
     answer->is_lost = true;

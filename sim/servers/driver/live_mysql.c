@@ -297,6 +297,7 @@ const struct live_driver live_mysql = {
                 "JOIN owner r ON r.trx = requesting_engine_transaction_id "
                 "JOIN owner b ON b.trx = blocking_engine_transaction_id WHERE r.id = @ "
                 "UNION SELECT 0 " SERVER_WAITS " AND id = @",
+    .is_watched = "SELECT 1 FROM performance_schema.threads WHERE processlist_id = @",
     SHARED};
 
 /* The query for blockers sleeps first, so that InnoDB refreshes its lock tables. It cannot identify transactions by

@@ -1,8 +1,8 @@
 #include "sim/servers/play/live_seats.h"
 
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define MILLISECOND_NS INT64_C(1000000)
 
@@ -12,24 +12,58 @@ static bool goes_on(const struct live_seats *seats) { return live_script_goes_on
 
 /* ---- Connections ---- */
 
-/* Asks the server which connections block the session. Their ids are left in the answer of live->link. */
-static bool list_blockers(struct live_script *live, const struct live_link *waiter) {
+static const char *needed_privilege(enum sql_dialect dialect) {
+    switch (dialect) {
+    case SQL_POSTGRES: return "EXECUTE on pg_blocking_pids";
+    case SQL_MYSQL: return "the privilege PROCESS, or SELECT on performance_schema with performance_schema = ON";
+    default: return "the privilege PROCESS";
+    }
+}
+
+/* Runs a query about the waits of a session. The answer is left in live->link. */
+static bool ask_server(struct live_script *live, const char *query, const struct live_link *waiter) {
     const struct live_answer *answer = &live->link->answer;
-    enum sql_dialect dialect = waiter->driver->dialect;
-    if (live_ask(live->link, waiter->driver->blockers, waiter->id)) {
+    if (live_ask(live->link, query, waiter->id)) {
         return true;
     }
-    if (!answer->is_lost && !live->mistake.found) {
+
+    if (!live_link_blames_system(live->link) && !live->mistake.found) {
         live->is_lost = true;
         sql_refuse(&live->mistake, (struct sql_place){0},
                    "ccsim cannot see which session waits. The user needs %s. The server says: %s %s",
-                   dialect == SQL_POSTGRES ? "EXECUTE on pg_blocking_pids"
-                   : dialect == SQL_MYSQL  ? "SELECT on performance_schema"
-                                           : "the privilege PROCESS",
-                   answer->code, text_string(&answer->message));
+                   needed_privilege(waiter->driver->dialect), answer->code, text_string(&answer->message));
     }
     live_script_take_error(live, live->link, (struct sql_place){0});
     return false;
+}
+
+/* MySQL's performance_schema gives empty answers if it is switched off, or has no room for a connection. */
+static bool watches_all(const struct live_seats *seats) {
+    struct live_link *link = seats->live->link;
+    for (size_t i = 0; i < seats->count; i++) {
+        if (!live_ask(link, link->driver->is_watched, seats->items[i].link->id) || live_rows(&link->answer) == 0) {
+            return false;
+        }
+    }
+    return live_ask(link, link->driver->blockers, link->id);
+}
+
+/* Tries the query for waits, so that a missing privilege shows before the first step. */
+static void choose_query(struct live_seats *seats) {
+    static bool has_noted;
+    struct live_script *live = seats->live;
+    const struct live_driver *driver = live->link->driver;
+    if (driver->is_watched == NULL) {
+        (void)ask_server(live, driver->blockers, live->link);
+        return;
+    }
+
+    seats->hides_blockers = !watches_all(seats);
+    if (seats->hides_blockers && ask_server(live, driver->waiters, live->link) && !has_noted) {
+        has_noted = true;
+        fputs("ccsim: note: waits are shown without their blockers, because performance_schema is off or denied\n",
+              stderr);
+    }
 }
 
 /* Tries to shorten PostgreSQL's deadlock_timeout. Only a superuser may do that. For other users, the play waits for the
@@ -41,34 +75,63 @@ static void shorten_search(struct live_seats *seats, struct live_link *link) {
     }
 }
 
+static void hold_purge_back(struct live_seats *seats) {
+    seats->keeper = live_script_connect_own(seats->live);
+    if (seats->keeper == NULL) {
+        return;
+    }
+
+    if (!live_run(seats->keeper, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ") ||
+        !live_run(seats->keeper, "START TRANSACTION WITH CONSISTENT SNAPSHOT")) {
+        live_script_take_error(seats->live, seats->keeper, (struct sql_place){0});
+    }
+}
+
 void live_seats_open(struct live_seats *seats, struct live_script *live) {
     enum sql_dialect dialect = live->script.values.dialect;
     *seats = (struct live_seats){.live = live};
     while (seats->count < live->script.sessions.count && goes_on(seats)) {
-        struct live_link *link = seats->items[seats->count++].link = live_script_connect(live);
+        struct live_link *link = live_script_connect(live);
+        seats->items[seats->count++].link = link;
         if (link != NULL && dialect == SQL_POSTGRES) {
             shorten_search(seats, link);
         }
     }
-    if (goes_on(seats) && live->link->driver->blockers != NULL) { /* a missing privilege shows before the first step */
-        (void)list_blockers(live, live->link);
+
+    if (goes_on(seats) && live->link->driver->blockers != NULL) {
+        choose_query(seats);
     }
-    if (sql_is_innodb(dialect) && !live->script.purges && (seats->keeper = live_script_connect_own(live)) != NULL &&
-        !(live_run(seats->keeper, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ") &&
-          live_run(seats->keeper, "START TRANSACTION WITH CONSISTENT SNAPSHOT"))) {
-        live_script_take_error(live, seats->keeper, (struct sql_place){0});
+    if (sql_is_innodb(dialect) && !live->script.purges) {
+        hold_purge_back(seats);
     }
 }
 
-/* A running session that blocks no other, if there is such a session. NULL: none is running. */
+static bool blocks_another(const struct live_seats *seats, size_t session) {
+    for (size_t i = 0; i < seats->count; i++) {
+        if (seats->items[i].is_running && (seats->items[i].blockers >> session & 1) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A running session that blocks no other, if there is such a session. NULL: none is running. The blockers may be
+ * unknown, so a statement outside a transaction comes first: it would commit as soon as it had its lock. */
 static struct live_seat *last_waiter(struct live_seats *seats) {
-    uint64_t blockers = 0;
     struct live_seat *last = NULL;
     for (size_t i = 0; i < seats->count; i++) {
-        blockers |= seats->items[i].is_running ? seats->items[i].blockers : 0;
-    }
-    for (size_t i = 0; i < seats->count; i++) {
-        last = seats->items[i].is_running && (last == NULL || (blockers >> i & 1) == 0) ? &seats->items[i] : last;
+        struct live_seat *seat = &seats->items[i];
+        if (!seat->is_running) {
+            continue;
+        }
+
+        bool is_blocker = blocks_another(seats, i);
+        if (!is_blocker && !seat->link->answer.in_block) {
+            return seat;
+        }
+        if (last == NULL || !is_blocker) {
+            last = seat;
+        }
     }
     return last;
 }
@@ -111,18 +174,25 @@ static void ask_blockers(struct live_seats *seats, struct live_seat *seat) {
         seat->is_blocked = link->driver->is_waiting(seat->link) && link->driver->tries(seat->link) > seat->tries + 1;
         return;
     }
-    if (!list_blockers(seats->live, seat->link)) {
+
+    if (seats->hides_blockers) {
+        (void)live_pause((int)(link->driver->sample_ns / MILLISECOND_NS), link->patience);
+        seat->is_blocked = ask_server(seats->live, link->driver->waiters, seat->link) &&
+                           live_answer_lists(&link->answer, seat->link->id);
         return;
     }
-    /* A statement that waits only for other users of the server is merely slow. The id 0 stands for an unknown one. */
-    seat->is_blocked = false;
-    for (size_t row = 1; row <= live_rows(&link->answer); row++) {
-        const char *id = live_cell(&link->answer, row, 0);
-        for (size_t i = 0; i < seats->count && id != NULL; i++) {
-            seat->blockers |= (uint64_t)(&seats->items[i] != seat && strcmp(id, seats->items[i].link->id) == 0) << i;
-        }
-        seat->is_blocked |= seat->blockers != 0 || (id != NULL && strcmp(id, "0") == 0);
+
+    if (!ask_server(seats->live, link->driver->blockers, seat->link)) {
+        return;
     }
+    for (size_t i = 0; i < seats->count; i++) {
+        if (&seats->items[i] != seat && live_answer_lists(&link->answer, seats->items[i].link->id)) {
+            seat->blockers |= UINT64_C(1) << i;
+        }
+    }
+
+    /* A statement that waits only for other users of the server is merely slow. The id 0 stands for an unknown one. */
+    seat->is_blocked = seat->blockers != 0 || live_answer_lists(&link->answer, "0");
 }
 
 /* Removes the sessions that wait for no remaining session. Only cycles and their waiters are left. */

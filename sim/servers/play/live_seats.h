@@ -23,6 +23,7 @@ struct live_seats {
     struct live_script *live;
     struct live_seat items[SQL_SESSIONS_MAX];
     size_t count;
+    bool hides_blockers;      /* the server shows only which sessions wait */
     struct live_link *keeper; /* a connection whose snapshot holds InnoDB's purge back, as the model assumes; or NULL */
     int64_t search_ns;        /* this long after a wait begins, the server has checked it for a deadlock */
     int64_t changed_ns;       /* when a wait last began or changed its blockers */
