@@ -339,6 +339,7 @@ static int plan(const struct plan_arguments *arguments) {
                                                                            : (double)SEARCH_SECONDS,
                                       .command = text_string(&command)};
     experiment.is_live = arguments->order.word != NULL;
+    experiment.default_live_seed = live_measure_default_seed(&arguments->order);
     enum lab_exit end =
         experiment.is_live ? plan_on(&request, &arguments->order, arguments->recalibrates) : planner_run(&request);
     text_free(&command);

@@ -224,7 +224,9 @@ static int by_value(const void *left, const void *right) {
 static void print_narrower(struct lab *lab) {
     double *factors = lab->results.narrower.items;
     size_t count = lab->results.narrower.count;
-    if (count > 0) {
+    const struct lab_server *server = lab->request->server;
+    bool has_same_transactions = server == NULL || !server->facts.has_existing_tables;
+    if (count > 0 && has_same_transactions) {
         qsort(factors, count, sizeof *factors, by_value);
         double median = factors[count / 2];
         struct text out = {0};

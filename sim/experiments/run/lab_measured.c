@@ -16,10 +16,18 @@ struct lab_answer_head {
     char settings[LAB_SETTINGS_SIZE];
 };
 
-void lab_measure(const struct lab *lab, const struct run_spec *spec, struct run_result *result, struct text *answer) {
+void lab_measure(const struct lab *lab, const struct point *point, struct run_result *result, struct text *answer) {
     const struct lab_server *server = lab->request->server;
+
+    /* Points that share their tables must not insert the same keys. The point's number would change with --only. */
+    struct run_spec spec = point->spec;
+    if (server->facts.has_existing_tables) {
+        spec.seed = text_digest(text_digest(spec.seed, point->algorithm), text_string(&point->columns));
+    }
+
     struct lab_remarks remarks = {0};
-    server->measure(server->context, spec, result, &remarks);
+    server->measure(server->context, &spec, result, &remarks);
+
     struct lab_answer_head head = {remarks.is_lost, remarks.outage, remarks.driver_cpu_share, remarks.warnings.length, ""};
     memcpy(head.settings, remarks.settings, sizeof head.settings);
     text_add_bytes(answer, (const char *)&head, sizeof head);

@@ -114,7 +114,7 @@ void lab_add_outcome(const struct point *point, const struct run_result *result,
 /* --- lab_measured.c --- */
 
 /* Measures the run in a worker, and starts its answer with the remarks. */
-void lab_measure(const struct lab *lab, const struct run_spec *spec, struct run_result *result, struct text *answer);
+void lab_measure(const struct lab *lab, const struct point *point, struct run_result *result, struct text *answer);
 /* In the parent process: records the remarks at the start of a worker's answer, and returns their length in bytes. */
 size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *is_lost);
 /* Adds a line for each warning, which begins with `label`. */

@@ -76,7 +76,7 @@ static void run_job(void *context, size_t number, struct text *out) {
     struct lab_history history;
     point.spec.history = lab_history_open(&history, lab->request->history);
     if (lab->request->server != NULL) {
-        lab_measure(lab, &point.spec, &result, out);
+        lab_measure(lab, &point, &result, out);
     } else {
         preload_simulate(&point.spec, &result);
     }

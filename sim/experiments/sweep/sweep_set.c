@@ -306,12 +306,15 @@ void sweep_take_sets(struct experiment *sweep, const struct experiment_request *
 }
 
 void sweep_take_seed(struct experiment *sweep, const struct experiment_request *request) {
-    if (!request->has_seed) {
+    bool takes_default =
+        request->is_live && request->default_live_seed != 0 && sweep_find(sweep, "experiment", "seed") == NULL;
+    if (!request->has_seed && !takes_default) {
         return;
     }
+
     struct text value = {0};
     struct place place = {.source = sweep->sources.count - 1};
-    text_add(&value, "%" PRIu64, request->seed);
+    text_add(&value, "%" PRIu64, request->has_seed ? request->seed : request->default_live_seed);
     sweep_put(sweep, "experiment", "seed", text_string(&value), place);
     text_free(&value);
 }
