@@ -10,6 +10,7 @@
 #include "sim/experiments/report/report_json.h"
 #include "sim/experiments/report/report_types.h"
 #include "sim/experiments/report/report_waits.h"
+#include "sim/experiments/table/percentile.h"
 
 enum { PAPER_CHARACTERS = 63 }; /* a column of 3.33 inches holds about this many characters of 8 points */
 
@@ -139,6 +140,9 @@ static void print_table(const struct report_folder *folder, const struct summary
         report_waits_add_lines(&folder->summary.cells, &folder->waits.cells, summary_width(), &out);
     } else if (format == EXPORT_CSV) {
         fputs(text_string(&folder->caveats), stderr);
+        if (table.lacks_samples) {
+            fputs("ccsim: note: some percentiles rest on too few transactions: " PERCENTILE_RULE "\n", stderr);
+        }
         text_add(&out, "%s", text_string(&table.csv));
     } else if (format == EXPORT_LATEX) {
         markup_add_table(MARKUP_LATEX, &table, text_string(&caption), &out);

@@ -8,6 +8,7 @@
 #include "sim/experiments/csv/rows.h"
 #include "sim/experiments/report/markup.h"
 #include "sim/experiments/results/results.h"
+#include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 
 /* The rows of one type at one point. */
@@ -131,27 +132,38 @@ void report_types_add_html(const struct cells *types, const struct cells *table,
     csv_free(&summary);
 }
 
-bool report_types_append(const struct cells *types, const struct metric_name *name, struct csv *table) {
-    struct text full = {0}, content = {0};
+/* Appends the columns TYPE.METRIC and its half-width. Returns whether the type has any runs. */
+static bool append_metric(const struct cells *types, const char *type, const char *metric, struct csv *table) {
     const struct cells *summary = &table->cells;
-    metric_name_add(name, &full);
-    size_t keys = cells_keys(summary), column = cells_column(types, strrchr(full.bytes, '.') + 1), found = 0;
+    struct text content = {0};
     csv_push_cells(&content, summary, 0, summary->width);
-    push_names(&content, full.bytes);
+
+    struct text name = {0};
+    text_add(&name, "%s.%s", type, metric);
+    push_names(&content, name.bytes);
+    text_free(&name);
+
+    size_t keys = cells_keys(summary);
+    size_t found = 0;
     for (size_t point = 1; point < summary->rows; point++) {
         struct report_runs runs = {0};
         for (size_t row = 1; row < types->rows; row++) {
             if (cells_same_point(types, row, summary, point, keys) &&
-                strcasecmp(cells_named(types, row, "type"), name->type) == 0) {
+                strcasecmp(cells_named(types, row, "type"), type) == 0) {
                 vector_push(&runs, row);
             }
         }
         csv_push_cells(&content, summary, point, summary->width);
-        add_mean(types, &runs, column, &content);
+        add_mean(types, &runs, cells_column(types, metric), &content);
         found += runs.count;
         vector_free(&runs);
     }
     csv_take(table, &content, summary->rows);
-    text_free(&full);
     return found > 0;
+}
+
+/* The type's counts come along, because they tell whether a percentile has enough samples. */
+bool report_types_append(const struct cells *types, const struct metric_name *name, struct csv *table) {
+    return append_metric(types, name->type, metric_at(name->metric)->name, table) &&
+           append_metric(types, name->type, "commits", table) && append_metric(types, name->type, "rollbacks", table);
 }

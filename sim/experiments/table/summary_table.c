@@ -16,6 +16,7 @@
 #include "sim/experiments/stats/starvation.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/experiments/table/grid.h"
+#include "sim/experiments/table/percentile.h"
 
 /* KIND_SPREAD is the half-width of the previous column. A KIND_COUNT column is hidden if all its values are 0. */
 enum kind { KIND_TEXT, KIND_NUMBER, KIND_SPREAD, KIND_PERCENT, KIND_COUNT, KIND_EXACT_PERCENT };
@@ -321,6 +322,30 @@ static void add_starvation_notes(const struct sheet *sheet, size_t width, struct
     text_free(&note);
 }
 
+/* Marks the percentiles from too few transactions, and adds their footnote. Returns whether there are any. */
+static bool percentiles_mark(struct sheet *sheet, struct text *notes) {
+    bool has_any = false;
+    for (size_t c = sheet->grid.keys; c < sheet->grid.columns.count; c++) {
+        for (size_t r = 1; r < sheet->rows; r++) {
+            if (!percentile_lacks_samples(sheet->summary, r, sheet->sources.items[c])) {
+                continue;
+            }
+
+            char **cell = &sheet->grid.columns.items[c].cells[r - 1];
+            struct text marked = {0};
+            text_add(&marked, PERCENTILE_MARK "%s", *cell);
+            mem_free(*cell);
+            *cell = marked.bytes;
+            has_any = true;
+        }
+    }
+
+    if (has_any) {
+        text_add(notes, "\n" PERCENTILE_MARK " Too few transactions: " PERCENTILE_RULE "\n");
+    }
+    return has_any;
+}
+
 size_t summary_width(void) {
     size_t width = terminal_width(stdout);
     return width == TERMINAL_UNLIMITED ? PIPE_WIDTH : width;
@@ -334,10 +359,16 @@ void summary_add(const struct cells *summary, bool is_measured, struct text *out
     metrics_choose(&sheet);
     extras_choose(&sheet);
     rows_group(&sheet);
+
+    struct text note = {0};
+    percentiles_mark(&sheet, &note);
     grid_add(&sheet.grid, width, out);
     if (any_filled(&sheet, sheet.starvation)) {
         add_starvation_notes(&sheet, width, out);
     }
+    terminal_add_wrapped(out, text_string(&note), 2, width);
+
+    text_free(&note);
     grid_free(&sheet.grid);
     vector_free(&sheet.sources);
 }
@@ -412,6 +443,7 @@ struct summary_table summary_table_new(const struct cells *summary, const struct
         add_starvation_notes(&sheet, TERMINAL_UNLIMITED, &table.notes);
         vector_push(&sheet.sources, sheet.starvation);
     }
+    table.lacks_samples = percentiles_mark(&sheet, &table.notes);
     add_csv(&sheet, &table.csv);
     table.grid = sheet.grid;
     vector_free(&sheet.sources);

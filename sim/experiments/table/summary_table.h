@@ -33,9 +33,10 @@ struct summary_columns {
 
 struct summary_table {
     struct grid grid;
-    struct text notes; /* one footnote on each line */
-    struct text csv;   /* the same columns, with the names and the unrounded values of summary.csv */
-    bool has_spread;   /* a column shows half-widths */
+    struct text notes;  /* one footnote on each line */
+    struct text csv;    /* the same columns, with the names and the unrounded values of summary.csv */
+    bool has_spread;    /* a column shows half-widths */
+    bool lacks_samples; /* a percentile is marked in `grid`, because it rests on too few transactions */
 };
 
 /* Makes a table whose headings are words. It shows the axes, `columns`, and any anomalies or broken audits. */
