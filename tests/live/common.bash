@@ -93,6 +93,7 @@ start_server() {
         -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem) &>"$BATS_FILE_TMPDIR/log"
     (cd "$at" && become_plain_user "${prepare[@]}") &>>"$BATS_FILE_TMPDIR/log"
     (cd "$at" && become_plain_user "${serve[@]}") &>>"$BATS_FILE_TMPDIR/log" 3>&- &
+    declare -p serve >"$BATS_FILE_TMPDIR/serve" # for tests that restart the server
     export server_process=$! product server_folder port url
     eventually sql 'CREATE DATABASE shop' $first 2>/dev/null || { cat "$BATS_FILE_TMPDIR/log" && return 1; }
 }

@@ -106,6 +106,9 @@ static void run_setup(struct live_script *live) {
     struct sql_script *script = &live->script;
     struct sql_session session;
     sql_session_init(&session, &live->server, 0);
+    if (live->setup_seed != 0) {
+        stream_open(&session.stream, &(struct stream_key){.seed = live->setup_seed, .purpose = STREAM_PROGRAM});
+    }
     for (size_t i = 0; i < script->setup.count && !live->mistake.found; i++) {
         set_up(live, &session, script->setup.items[i]);
     }

@@ -10,11 +10,12 @@
 struct cc_ops;
 
 struct live_script {
-    /* The caller sets these four. It reads the script verbatim. */
+    /* The caller sets these five. It reads the script verbatim. */
     const struct live_target *target;
     struct sql_script script;
     bool skips_statistics; /* no ANALYZE follows the set-up */
     int64_t until_ns;      /* a play stops at this time of live_now_ns; 0: never */
+    uint64_t setup_seed;   /* for the random values of the set-up; 0: those of the model */
 
     struct sql_mistake mistake;
     bool is_lost;      /* the mistake is a failure of the server or the connection (exit code 3), not of the SQL (2) */

@@ -89,7 +89,7 @@ static const char postgres_limits[] =
     "SELECT 'max_connections', current_setting('max_connections')::int, (SELECT sum(numbackends) FROM pg_stat_database) + "
     "(SELECT coalesce(sum(setting::int), 0) FROM pg_settings WHERE name ~ 'reserved_connections$' AND NOT rolsuper) "
     "FROM pg_roles WHERE rolname = session_user UNION ALL SELECT 'the user''s connection limit', rolconnlimit, "
-    "(SELECT count(*) FROM pg_stat_activity WHERE usename = rolname) FROM pg_roles "
+    "(SELECT count(*) FROM pg_stat_get_backend_idset() b WHERE pg_stat_get_backend_userid(b) = r.oid) FROM pg_roles r "
     "WHERE rolname = session_user AND rolconnlimit >= 0 AND NOT rolsuper "
     "UNION ALL SELECT 'the database''s connection limit', datconnlimit, pg_stat_get_db_numbackends(oid) FROM pg_database "
     "WHERE datname = current_database() AND datconnlimit >= 0 AND current_setting('is_superuser') = 'off' AND @";

@@ -1,0 +1,1 @@
+conditions_postgres.bats
