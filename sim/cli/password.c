@@ -27,15 +27,26 @@ static bool takes_own_names(const struct argp_option *flag) {
     return false;
 }
 
-/* Whether the text is nothing but password=VALUE or USER:PASSWORD@HOST. */
-static bool is_bare_password(const char *text) {
-    static const char *const keys[] = {"password=", "pgpassword=", "mysql_pwd="};
+/* Whether the text is KEY=VALUE, and the key is one such as PGPASSWORD or db.password. */
+static bool sets_password(const char *text) {
+    static const char *const keys[] = {"password=", "passwd=", "pwd=", "pgpassword=", "mysql_pwd=", "db_password="};
+    static const char *const sections[] = {"db.",       "database.", "server.", "connection.",
+                                           "postgres.", "mysql.",    "mariadb."};
+    for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
+        if (strncasecmp(text, sections[i], strlen(sections[i])) == 0) {
+            text += strlen(sections[i]);
+        }
+    }
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (strncasecmp(text, keys[i], strlen(keys[i])) == 0) {
             return true;
         }
     }
+    return false;
+}
 
+/* Whether the text is USER:PASSWORD@HOST. */
+static bool is_url_without_scheme(const char *text) {
     const char *at = strrchr(text, '@');
     if (at == NULL || strpbrk(text, " \n") != NULL) {
         return false;
@@ -48,7 +59,10 @@ static bool is_secret(const struct argp_option *flag, const char *text) {
     if (!live_url_has_password(text) || access(text, F_OK) == 0) {
         return false;
     }
-    return is_connection_string(text) || (is_bare_password(text) && !takes_own_names(flag));
+    if (is_connection_string(text)) {
+        return true;
+    }
+    return !takes_own_names(flag) && (sets_password(text) || is_url_without_scheme(text));
 }
 
 void password_refuse(const struct argp *argp, int argc, char **argv) {
@@ -65,4 +79,22 @@ void password_refuse(const struct argp *argp, int argc, char **argv) {
             cli_bad_usage(command, LIVE_URL_PASSWORD_ADVICE);
         }
     }
+}
+
+void password_hide(struct text *message, const char *argument) {
+    if (!live_url_has_password(argument)) {
+        return;
+    }
+
+    struct text hidden = {0};
+    for (char *rest = message->bytes; rest != NULL;) {
+        const char *piece = strsep(&rest, "\"");
+        bool is_quotation = *piece != '\0' && strstr(argument, piece) != NULL;
+        text_add(&hidden, "%s", is_quotation ? "..." : piece);
+        if (rest != NULL) {
+            text_add(&hidden, "\"");
+        }
+    }
+    text_free(message);
+    *message = hidden;
 }

@@ -9,5 +9,7 @@
 
 /* Ends with a usage error if an argument is a password, or a connection string with one. */
 void password_refuse(const struct argp *argp, int argc, char **argv);
+/* For the messages of pgbench: if the argument has a password, removes each piece of it that stands in double quotes. */
+void password_hide(struct text *message, const char *argument);
 
 #endif

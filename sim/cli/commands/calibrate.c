@@ -10,6 +10,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/commands/calibrate_on.h"
 #include "sim/cli/on_flags.h"
+#include "sim/cli/password.h"
 #include "sim/core/base/text/terminal.h"
 #include "sim/experiments/sweep/sweep_sql.h"
 #include "sim/servers/driver/live_url.h"
@@ -478,7 +479,12 @@ int cli_calibrate(int argc, char **argv) {
     }
     text_free(&config);
     vector_free(&arguments.process.defines);
+
+    for (int i = 1; i < argc; i++) {
+        password_hide(&arguments.calibration.errors, argv[i]);
+    }
     fputs(text_string(&arguments.calibration.errors), stderr);
+
     calibration_free(&arguments.calibration);
     vector_free(&arguments.reports);
     vector_free(&arguments.logs);

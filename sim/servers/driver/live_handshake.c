@@ -94,6 +94,12 @@ static void set_tls(MYSQL *handle, bool encrypts) {
     my.mysql_optionsv(handle, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &(my_bool){(my_bool)verifies});
     my.mysql_optionsv(handle, MYSQL_OPT_SSL_ENFORCE, &(my_bool){(my_bool)encrypts});
 
+    /* Without a named CA, newer libraries accept a self-signed certificate, for example from a local address. */
+    if (verifies && !live_login_has_ca(current.login) && my.mysql_get_client_version() >= LIBRARY_3_4) {
+        my.mysql_optionsv(handle, MYSQL_OPT_SSL_CA, current.system_ca_file);
+        my.mysql_optionsv(handle, MYSQL_OPT_SSL_CAPATH, "/etc/ssl/certs");
+    }
+
     /* The library leaves the socket blocking, and relies on a flag of recv that its TLS layer does not pass. One client
      * that waits for a lock would then stop all others. */
     if (encrypts) {

@@ -10,7 +10,7 @@
 
 enum { SCHEMES_MOST = 6 };
 
-static const struct live_product {
+static const struct live_schemes {
     const struct live_driver *driver;
     const char *schemes[SCHEMES_MOST]; /* the driver gets the first. ORMs use the others */
 } products[] = {
@@ -36,7 +36,7 @@ static size_t scheme_length(const char *word) {
     return 0;
 }
 
-static const struct live_product *product_of_url(const char *url) {
+static const struct live_schemes *product_of_url(const char *url) {
     if (starts(url, "jdbc:")) {
         url += strlen("jdbc:");
     }
@@ -62,7 +62,7 @@ static const struct live_driver *driver_of(const char *word) {
                      {"mariadb", &live_mariadb},
                      {"sqlite", &live_sqlite}};
     if (scheme_length(word) > 0) {
-        const struct live_product *product = product_of_url(word);
+        const struct live_schemes *product = product_of_url(word);
         return product != NULL ? product->driver : NULL;
     }
     for (size_t i = 0; i < sizeof temporary / sizeof *temporary; i++) {
