@@ -156,9 +156,15 @@ static void accept_latest(struct confirm *search) {
 /* Returns the next value to try. A factor above 1 means more load or fewer resources. The result equals `value` only
  * at a bound of the search. */
 static double step(const struct confirm *search, double value, double factor) {
-    factor = search->goal == GOAL_LEAST ? 1 / factor : factor;
+    if (search->goal == GOAL_LEAST) {
+        factor = 1 / factor;
+    }
+
     double next = allowed(search, value * factor);
-    return next == value && search->is_whole ? allowed(search, value + (factor > 1 ? 1 : -1)) : next;
+    if (next == value && search->is_whole) {
+        return allowed(search, factor > 1 ? value + 1 : value - 1);
+    }
+    return next;
 }
 
 static bool is_harder(const struct confirm *search, double value, double than) {

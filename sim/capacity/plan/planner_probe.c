@@ -296,6 +296,28 @@ void planner_summarize(const struct planner *planner, const struct run_spec *spe
         demand_of(spec).is_open && result->live_change >= PILE_LEAST && result->live_change > result->live_before;
 }
 
+/* The metrics cover only commits. If an objective fails once the overdue transactions count too, that value applies. */
+static void count_overdue(const struct planner *planner, const struct run_spec *spec, const struct run_result *result,
+                          struct probe_outcome *outcome) {
+    for (size_t i = 0; i < planner->request->objective_count; i++) {
+        const struct planner_objective *objective = &planner->request->objectives[i];
+        const struct run_result *own = metric_name_result(&objective->of, spec, result);
+        double *metric = &outcome->metrics[objective->slot];
+        struct latency_limit limit;
+        if (!objective_holds(objective, *metric) || !objective_limits_latency(objective, &limit)) {
+            continue;
+        }
+
+        struct latency_sample sample = {0};
+        latency_add_run(&sample, limit, own);
+        double value_ms = latency_judge(&sample, limit).value_ms;
+        if (sample.overdue > 0 && !objective_holds(objective, value_ms)) {
+            *metric = value_ms;
+        }
+        latency_free(&sample);
+    }
+}
+
 /* Shortens the simulated runs. A real server will check the answer, so a rough answer is enough. */
 static void shorten(struct run_spec *spec) {
     double enough_ns = 1e9 * ROUGH_ARRIVALS / fmax(rate_of(spec), 1);
@@ -323,6 +345,7 @@ static void simulate(void *context, size_t job, struct text *out) {
         point_free(&point);
         return;
     }
+
     add_replay(planner, probe, &replay);
     if (planner->request->server != NULL) {
         shorten(&point.spec);
@@ -334,18 +357,22 @@ static void simulate(void *context, size_t job, struct text *out) {
     point.spec.asks_hotspots = true;
     point.spec.live_max = !demand_of(&point.spec).is_open ? 0 : live_max(planner, &point.spec);
     point.spec.warmup_ns = pilot_warmup_ns(&point.spec);
+
     struct run_result result;
     preload_simulate(&point.spec, &result);
     planner_summarize(planner, &point.spec, &result, &outcome);
+    count_overdue(planner, &point.spec, &result, &outcome);
     name_hot_row(&result.blames, &outcome);
     if (probe->raised > 0 && outcome.end == PROBE_REFUSED) {
         outcome.end = PROBE_SATURATED; /* only the test of sensitivity raised this cost, so the answer stays valid */
     }
     text_add_bytes(out, (const char *)&outcome, sizeof outcome);
-    const struct text *sentence = outcome.end == PROBE_REFUSED              ? &result.message
-                                  : outcome.broken && result.promise_broken ? &result.witness
-                                                                            : &result.audit_message;
-    text_add(out, "%s", outcome.broken || outcome.end == PROBE_REFUSED ? text_string(sentence) : "");
+    if (outcome.end == PROBE_REFUSED) {
+        text_add(out, "%s", text_string(&result.message));
+    } else if (outcome.broken) {
+        text_add(out, "%s", text_string(result.promise_broken ? &result.witness : &result.audit_message));
+    }
+
     run_result_free(&result);
     point_free(&point);
     text_free(&replay);

@@ -120,9 +120,9 @@ struct run_result {
     struct blames blames;                /* empty unless the workload watches the run */
     int64_t live_change;                 /* live_after - live_before */
     bool quiescent;                      /* every transaction has ended and left nothing behind (transactions_max) */
-    /* Only a real server's result has these two. It has them, and `live_change`, for each type too. */
-    uint64_t arrivals;           /* the arrivals in the window, whether they got a connection or not */
-    struct histogram unfinished; /* the ages of the transactions that gave up, or were running or queued at the end */
+    /* The ages of the transactions that were running or queued at the end. A real server adds those that gave up. */
+    struct histogram unfinished;
+    uint64_t arrivals; /* only on a real server, which counts them and `live_change` for each type too */
 };
 
 /* `result` is overwritten; free it with run_result_free. Never returns half a result: a bug aborts the process. */

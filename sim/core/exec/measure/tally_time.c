@@ -30,17 +30,25 @@ void tally_time_start(struct world *world) {
     }
 }
 
+static void record_age(const struct world *world, const struct actor *actor) {
+    int64_t age_ns = world->agenda.now_ns - actor->submitted_ns;
+    histogram_record(&world->result->unfinished, age_ns);
+    if (actor->type != NULL) {
+        histogram_record(&actor->type->unfinished, age_ns);
+    }
+}
+
 void tally_time_finish(struct world *world) {
     const struct tally *tally = &world->tally;
     for (size_t i = 0; i < world->actors.count; i++) {
         struct actor *actor = world->actors.items[i];
         if (actor->live) {
-            int64_t age_ns = world->agenda.now_ns - actor->submitted_ns;
-            world->result->oldest_live_ns =
-                age_ns > world->result->oldest_live_ns ? age_ns : world->result->oldest_live_ns;
+            record_age(world, actor);
             tally_time_settle(world, actor);
         }
     }
+    world->result->oldest_live_ns = world->result->unfinished.max_ns;
+
     wide_int sum_ns = wide_of(0);
     for (int cause = 0; cause < TIME_CAUSES; cause++) {
         CHECK(!wide_less(tally->live_area, tally->time_ns[cause]));
