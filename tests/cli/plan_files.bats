@@ -41,7 +41,10 @@ holds() { mlr --icsv --ojson --no-auto-unflatten cat "$1" | jq -e "$2"; }
 }
 
 @test "a rate next to a collapse has a warning, and overloaded runs have no metrics" {
-    plan --workload bank -a 2pl --rows 20 --p99 200ms -T 20 -o out | grep 'a longer run may collapse'
+    plan --workload bank -a 2pl --rows 20 --p99 200ms -T 20 -o out >said
+    grep 'a longer run may collapse' said
+    collapsed=$(sed -n 's/.*the rate \([0-9.]*\) collapsed in a run.*/\1/p' said)
+    holds out/plan.csv ".[0][\"system.arrival_rate\"] | tonumber < $collapsed"
     grep 'may collapse' out/plan.svg
     holds out/plan.csv '.[0].near_overload == "yes"'
     holds out/plan_curve.csv 'last | .met == "no" and .response_p99_ms == ""'

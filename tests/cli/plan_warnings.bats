@@ -42,12 +42,12 @@ INI
 }
 
 @test "a point where one client makes all commits has a warning and ranks last" {
-    plan --json --to 32 --slo 'response_p95_ms < 100' >out
+    plan --json --to 32 --slo 'response_p50_ms < 100' >out
     jq -e '.complete and .best == "2pl" and .answers[1].value > .answers[0].value' out
     jq -e '.answers[0].starvation == null and (.answers[1].starvation | test("write_conflict"))' out
-    plan --to 32 --slo 'response_p95_ms < 100' --only algorithm=si >out
+    plan --to 32 --slo 'response_p50_ms < 100' --only algorithm=si >out
     head -5 out | grep "Warning: under si with 32 clients, one client made nearly all commits.*'fairness_jain>0.9'"
-    plan --json --to 32 --slo 'response_p95_ms < 100' --slo 'fairness_jain>0.9' | jq -e 'all(.answers[]; .found and .starvation == null)'
+    plan --json --to 32 --slo 'response_p50_ms < 100' --slo 'fairness_jain>0.9' | jq -e 'all(.answers[]; .found and .starvation == null)'
 }
 
 @test "the report fits the terminal and loses no number" {

@@ -306,6 +306,22 @@ static enum lab_exit settle_values(struct planner *planner) {
     return end;
 }
 
+/* With a server, the simulation gives only the first rate to try. */
+static enum lab_exit settle_lasting_values(struct planner *planner) {
+    enum lab_exit end = settle_values(planner);
+    if (planner->request->server != NULL || !planner_is_rate(planner) || planner->goal != GOAL_MOST) {
+        return end;
+    }
+
+    for (size_t i = 0; i < planner->answers.count && end == LAB_DONE; i++) {
+        end = planner_avoid_collapse(planner, &planner->answers.items[i]);
+    }
+    if (end != LAB_DONE) {
+        return end;
+    }
+    return settle_values(planner);
+}
+
 /* Runs further values for the figures. The search itself tries few rates that are far from the answer. */
 static enum lab_exit fill_curves(struct planner *planner) {
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -332,7 +348,9 @@ static enum lab_exit search_replications(struct planner *planner, uint64_t first
 
 static enum lab_exit search(struct planner *planner) {
     enum lab_exit end = search_replications(planner, 1, 1);
-    end = end == LAB_DONE ? search_replications(planner, 2, (uint64_t)planner->facts->replications) : end;
+    if (end == LAB_DONE) {
+        end = search_replications(planner, 2, (uint64_t)planner->facts->replications);
+    }
     if (end != LAB_DONE) {
         return end;
     }
@@ -342,7 +360,8 @@ static enum lab_exit search(struct planner *planner) {
     for (size_t i = 0; i < planner->answers.count; i++) {
         planner_estimate(planner, &planner->answers.items[i]);
     }
-    end = settle_values(planner);
+
+    end = settle_lasting_values(planner);
     for (size_t i = 0; i < planner->answers.count && end == LAB_DONE; i++) {
         planner_measure(planner, &planner->answers.items[i]);
     }

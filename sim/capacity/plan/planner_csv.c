@@ -40,8 +40,9 @@ struct planner_curve planner_curve_of(const struct planner *planner, const struc
         return curve;
     }
 
+    double center = answer->collapsed_at > 0 ? answer->estimate : answer->value;
     for (size_t i = 0; i < sizeof shares / sizeof shares[0]; i++) {
-        double value = statistics_round(shares[i] * answer->value, 4);
+        double value = statistics_round(shares[i] * center, 4);
         insert_value(&curve, fmin(fmax(value, planner->least), planner->most));
     }
     return curve;
@@ -196,7 +197,7 @@ void planner_add_server_csv(const struct planner *planner, struct text *out) {
         const struct planner_reading *reading = &planner->readings.items[i];
 
         begin_row(planner, 0, run->value, out);
-        add_truth(run->verdict == CONFIRM_MET, out);
+        add_truth(planner_has_met(planner, i), out);
         rows_cell(out, planner_verdict_of(planner, i));
         add_truth(run->is_check, out);
         add_truth(search->value > 0 && i == search->check, out);

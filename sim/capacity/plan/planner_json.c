@@ -164,7 +164,7 @@ static json_t *run_of(const struct planner *planner, size_t index) {
     json_object_set_new(object, "value", number(run->value));
     json_object_set_new(object, "seconds", number(run->duration_s));
     json_object_set_new(object, "check", json_boolean(run->is_check));
-    json_object_set_new(object, "met", json_boolean(run->verdict == CONFIRM_MET));
+    json_object_set_new(object, "met", json_boolean(planner_has_met(planner, index)));
     json_object_set_new(object, "verdict", json_string(planner_verdict_of(planner, index)));
     json_object_set_new(object, "overdue", json_integer((json_int_t)reading->overdue));
     json_object_set_new(object, "metrics", metrics_of(planner, reading->outcome.metrics));

@@ -82,9 +82,14 @@ static void add_axes(const struct sketch *sketch, struct text *out) {
     }
 }
 
+static const char *class_of(const struct planner *planner, size_t run) {
+    if (planner_has_met(planner, run)) {
+        return "met";
+    }
+    return planner->confirm.runs.items[run].verdict == CONFIRM_MISSED ? "missed" : "short";
+}
+
 static void add_data(const struct planner *planner, const struct sketch *sketch, size_t slot, struct text *out) {
-    static const char *const classes[] = {
-        [CONFIRM_MISSED] = "missed", [CONFIRM_UNDECIDED] = "short", [CONFIRM_MET] = "met"};
     text_add(out, "<svg y=\"%d\" width=\"820\" height=\"300\" viewBox=\"0 %d 820 300\"><path class=\"curve\" d=\"", TOP,
              TOP);
     for (size_t i = 0; i < sketch->curve.count; i++) {
@@ -95,7 +100,7 @@ static void add_data(const struct planner *planner, const struct sketch *sketch,
     text_add(out, "\"/></svg>\n");
     for (size_t i = 0; i < planner->readings.count; i++) {
         const struct confirm_run *run = &planner->confirm.runs.items[i];
-        text_add(out, "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"%d\"/>\n", classes[run->verdict],
+        text_add(out, "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"%d\"/>\n", class_of(planner, i),
                  x_of(sketch, run->value), y_of(sketch, planner->readings.items[i].outcome.metrics[slot]),
                  run->is_check ? 7 : 4);
     }

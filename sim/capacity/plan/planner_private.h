@@ -25,7 +25,7 @@
 
 enum { PLANNER_METRICS_MAX = 160, PLANNER_RUNGS_MAX = 24, PLANNER_POINTS_MAX = 500 };
 
-enum { PLANNER_NAME_SIZE = 128 };
+enum { PLANNER_NAME_SIZE = 128, PLANNER_LONG_FACTOR = 10 };
 
 enum planner_unit { UNIT_NONE, UNIT_WHOLE, UNIT_NUMBER, UNIT_MS, UNIT_RATE };
 
@@ -67,6 +67,7 @@ struct probe {
     uint64_t replication;
     double value;
     size_t raised; /* 1 + the index in `effects` of the cost that is 10% higher; 0: none */
+    bool is_long;  /* the run lasts PLANNER_LONG_FACTOR times the duration */
     struct probe_outcome outcome;
 };
 
@@ -154,6 +155,7 @@ struct answer {
     /* A replication went from meeting the objectives straight into overload. Near such a rate, a burst of arrivals can
      * start thrashing, and the other runs may just have had no such burst. */
     bool is_near_overload;
+    double collapsed_at;         /* the lowest rate that met the objectives, but collapsed in a long run; or 0 */
     bool overload_has_deadlocks; /* such an overloaded run had a deadlock */
 };
 
@@ -262,6 +264,11 @@ bool planner_size_pool(struct planner *planner, struct answer *answer);
 
 /* Whether the throughput at `rung` equals the peak throughput, within the noise. */
 bool rung_equals_peak(const struct rung *rung, const struct rung *peak);
+
+/* --- planner_collapse.c --- */
+
+/* Lowers a rate next to an overload until it survives long runs, and requests the usual probes at that rate. */
+enum lab_exit planner_avoid_collapse(struct planner *planner, struct answer *answer);
 
 /* --- planner_server.c --- */
 
@@ -416,6 +423,8 @@ void planner_add_limit(const struct answer *answer, struct text *out);
 void planner_add_broken_invariant(const struct planner *planner, struct text *out);
 void planner_add_rollbacks(const struct probe_outcome *outcome, struct text *out);
 void planner_add_slow_type(const struct planner *planner, const struct slow_type *slow, struct text *out);
+/* Whether a run on the server met the objectives. Only a check must also be long enough. */
+bool planner_has_met(const struct planner *planner, size_t number);
 /* "met", "missed", "overload" or "too short", for the run on the server with this index. */
 const char *planner_verdict_of(const struct planner *planner, size_t number);
 void planner_word_verdict(const struct planner *planner, struct planner_words *words);

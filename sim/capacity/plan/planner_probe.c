@@ -52,10 +52,12 @@ double planner_value_of(enum planner_variable vary, const struct run_spec *spec)
     return 0;
 }
 
+static bool is_plain(const struct probe *probe) { return probe->raised == 0 && !probe->is_long; }
+
 const struct probe *planner_find(const struct planner *planner, size_t point, uint64_t replication, double value) {
     for (size_t i = planner->probes.count; i-- > 0;) {
         const struct probe *probe = &planner->probes.items[i];
-        if (probe->point == point && probe->replication == replication && probe->value == value && probe->raised == 0) {
+        if (probe->point == point && probe->replication == replication && probe->value == value && is_plain(probe)) {
             return probe;
         }
     }
@@ -76,7 +78,7 @@ void planner_ask_all(struct planner *planner, size_t point, double value) {
 }
 
 bool planner_is_tried(const struct planner *planner, size_t point, const struct probe *probe) {
-    bool all = probe->point == point && probe->replication == 1 && probe->raised == 0;
+    bool all = probe->point == point && probe->replication == 1 && is_plain(probe);
     for (uint64_t r = 2; all && r <= (uint64_t)planner->facts->replications; r++) {
         all = planner_find(planner, point, r, probe->value) != NULL;
     }
@@ -206,6 +208,9 @@ static void add_replay(const struct planner *planner, const struct probe *probe,
     text_free(&set);
     planner_add_selection(planner, probe->point, out);
     text_add(out, " --only replication=%" PRIu64, probe->replication);
+    if (probe->is_long) {
+        text_add(out, " --duration %.9gs", PLANNER_LONG_FACTOR * (double)planner->facts->duration_ns / 1e9);
+    }
     if (planner->facts->price_error > 0 && planner->request->server == NULL) {
         text_add(out, " # and divide all costs by %g", 1 - planner->facts->price_error);
     }
@@ -351,6 +356,9 @@ static void simulate(void *context, size_t job, struct text *out) {
         shorten(&point.spec);
     } else {
         planner_raise_costs(planner, raised_by(planner, probe), &point);
+    }
+    if (probe->is_long) {
+        point.spec.duration_ns *= PLANNER_LONG_FACTOR;
     }
     point.spec.replication = probe->replication;
     point.spec.replay = text_string(&replay);

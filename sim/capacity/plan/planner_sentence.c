@@ -361,6 +361,16 @@ static void add_near_overload(const struct planner *planner, struct text *out) {
     text_free(&points);
 }
 
+static void add_collapses(const struct planner *planner, struct text *out) {
+    for (size_t i = 0; i < planner->answers.count; i++) {
+        const struct answer *answer = &planner->answers.items[i];
+        if (answer->collapsed_at > 0) {
+            text_add(out, " Under %s, the rate %g collapsed in a run that was %d times as long.",
+                     text_string(&answer->label), answer->collapsed_at, PLANNER_LONG_FACTOR);
+        }
+    }
+}
+
 static void add_unmeasured(const struct planner *planner, struct text *out) {
     size_t count = 0;
     for (size_t i = 0; i < planner->answers.count; i++) {
@@ -475,6 +485,7 @@ struct planner_words planner_words_new(const struct planner *planner) {
         text_add(&words.limit, "No limit can be named without a value that meets the objective.");
     }
     add_unmeasured(planner, &words.certainty);
+    add_collapses(planner, &words.notes);
     planner_add_mix(planner, &words.notes);
     add_starvation(planner, &words.notes);
     return words;

@@ -111,12 +111,20 @@ static void add_limit(const struct planner *planner, struct text *out) {
     }
 }
 
+bool planner_has_met(const struct planner *planner, size_t number) {
+    const struct confirm_run *run = &planner->confirm.runs.items[number];
+    if (run->is_check || run->verdict != CONFIRM_UNDECIDED) {
+        return run->verdict == CONFIRM_MET;
+    }
+    return !run->is_beyond && planner_meets(planner, &planner->readings.items[number].outcome);
+}
+
 const char *planner_verdict_of(const struct planner *planner, size_t number) {
     const struct confirm_run *run = &planner->confirm.runs.items[number];
     if (run->verdict == CONFIRM_MISSED) {
         return planner->readings.items[number].is_served ? "missed" : "overload";
     }
-    return run->verdict == CONFIRM_MET ? "met" : "too short";
+    return planner_has_met(planner, number) ? "met" : "too short";
 }
 
 static void add_run(const struct planner *planner, size_t number, struct text *out) {

@@ -1,0 +1,51 @@
+/* planner_collapse.c - tests a rate next to an overload in longer runs.
+ *
+ * A burst of arrivals can start thrashing that never ends. The search finds the rate at which its runs just had no such
+ * burst. The time until a collapse grows steeply as the rate falls, so a few small steps back are enough. */
+#include <math.h>
+
+#include "sim/capacity/plan/planner_private.h"
+#include "sim/experiments/stats/statistics.h"
+
+#define STEP 1.1
+
+static bool has_collapsed(const struct planner *planner, size_t first_probe) {
+    for (size_t i = first_probe; i < planner->probes.count; i++) {
+        if (planner->probes.items[i].outcome.end == PROBE_SATURATED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Without aborts, a queue wastes no work, and so it shrinks again after a burst. */
+static bool may_thrash(const struct planner *planner, const struct answer *answer) {
+    double abort_rate = planner_mean(planner, answer->point, answer->value, metric_number("abort_rate"));
+    return answer->is_near_overload && (answer->overload_has_deadlocks || abort_rate > 0);
+}
+
+enum lab_exit planner_avoid_collapse(struct planner *planner, struct answer *answer) {
+    if (!may_thrash(planner, answer)) {
+        return LAB_DONE;
+    }
+
+    while (answer->found) {
+        size_t first = planner->probes.count;
+        for (uint64_t r = 1; r <= (uint64_t)planner->facts->replications; r++) {
+            struct probe probe = {.point = answer->point, .replication = r, .value = answer->value, .is_long = true};
+            vector_push(&planner->probes, probe);
+        }
+        enum lab_exit end = planner_compute(planner);
+        if (end != LAB_DONE || !has_collapsed(planner, first)) {
+            return end;
+        }
+
+        double lowest = fmax(planner->least, answer->other_end);
+        answer->collapsed_at = answer->value;
+        answer->value = fmax(statistics_round(answer->value / STEP, 3), lowest);
+        answer->found = answer->value < answer->collapsed_at;
+        answer->open_end = false;
+        planner_ask_all(planner, answer->point, answer->value);
+    }
+    return LAB_DONE;
+}
