@@ -103,6 +103,17 @@ END
     holds '$commits == 0 && $rollbacks > 0'
 }
 
+@test "the runs of a plan on existing tables draw other keys" {
+    only postgres
+    sql 'CREATE TABLE visit (id bigint)'
+    printf '%s\n' '-- transaction add' '\set id random(1, 1000000000000000)' 'INSERT INTO visit VALUES (:id);' '\sleep 1 ms' >app.sql
+    for _ in 1 2; do
+        "$ccsim" plan app.sql --on "$url" --existing-tables --yes --skip-simulation --vary clients --to 2 --p99 1s \
+            --search-time 1s --json | jq -e '.sentence | test("with seed [0-9]+")'
+    done
+    [ "$(sql 'SELECT count(*) > 0 AND count(*) = count(DISTINCT id) FROM visit')" = t ]
+}
+
 # ---- Hidden waits ----
 
 # queue URL [SETUP]: four clients queue for one row.

@@ -193,6 +193,7 @@ static bool measure(void *context, struct confirm_run *run) {
         return false;
     }
     if (!planner_objectives_are_defined(planner, &visit->reading.outcome, "on a server")) {
+        fputs(visit->reading.message, stderr); /* the warnings say why a wait time is missing */
         visit->end = LAB_USAGE;
         return false;
     }

@@ -235,6 +235,9 @@ void planner_word_verdict(const struct planner *planner, struct planner_words *w
     if (search->value == 0 || search->missed > 0) {
         add_warnings(planner, limited_run(search), &words->notes);
     }
+    if (planner->request->server->facts.has_existing_tables) {
+        text_add(&words->notes, " The runs used existing tables, with seed %" PRIu64 ".", planner->facts->seed);
+    }
     if (planner->no_prediction.length > 0) {
         text_add(&words->notes, " The whole search ran on the server, because %s.", planner->no_prediction.bytes);
     } else if (planner->request->calibration[0] != '\0') {

@@ -248,7 +248,9 @@ static enum lab_exit calibrate_and_plan(struct planner_request request, const st
         end = live_calibrate(&order, &calibration);
     }
     struct lab_server server = {
-        .context = target, .measure = live_measure_with_retry, .facts = {.server = text_string(&target->version)}};
+        .context = target,
+        .measure = live_measure_with_retry,
+        .facts = {.server = text_string(&target->version), .has_existing_tables = target->order.existing_tables}};
     request.server = &server;
     request.experiment = &calibration.experiment;
     request.calibration = text_string(&calibration.sentence);

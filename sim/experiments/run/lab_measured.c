@@ -28,7 +28,8 @@ void lab_measure(const struct lab *lab, const struct point *point, struct run_re
     struct lab_remarks remarks = {0};
     server->measure(server->context, &spec, result, &remarks);
 
-    struct lab_answer_head head = {remarks.is_lost, remarks.outage, remarks.driver_cpu_share, remarks.warnings.length, ""};
+    struct lab_answer_head head = {remarks.is_lost, remarks.outage, remarks.driver_cpu_share, remarks.warnings.length,
+                                   ""};
     memcpy(head.settings, remarks.settings, sizeof head.settings);
     text_add_bytes(answer, (const char *)&head, sizeof head);
     text_add_bytes(answer, text_string(&remarks.warnings), remarks.warnings.length);

@@ -18,10 +18,8 @@ static const char postgres_empty_partitions[] =
 
 /* VACUUM marks a page as all-visible only if the commit of its rows is on disk. The synchronous commit of ANALYZE
  * ensures that. Without row security, a policy causes an error instead of hiding rows. */
-static const char postgres_settings[] =
-    "SET statement_timeout = 0; SET lock_timeout = 0; SET synchronous_commit = local; SET row_security = off";
-static const char postgres_defaults[] =
-    "RESET statement_timeout; RESET lock_timeout; RESET synchronous_commit; RESET row_security";
+static const char postgres_settings[] = "SET synchronous_commit = local; SET row_security = off";
+static const char postgres_defaults[] = "RESET synchronous_commit; RESET row_security";
 
 static const char mysql_tables[] =
     "SELECT concat('`', replace(table_name, '`', '``'), '`') FROM information_schema.tables "
