@@ -59,7 +59,7 @@ add=('-- transaction add' 'UPDATE c SET n = n + 1, version = version + 1 WHERE i
     app '-- transaction slow' 'SELECT n FROM c;' '\sleep 50 ms'
     measure --set system.terminals=6 --set system.mpl=2 "${burst[@]}"
     holds measured/runs '$commits == 6 && $burst_s >= 0.15 && $active_mean <= 2 && $admission_mean_ms >= 45'
-    measure --set system.terminals=2 --set system.think_time=10s --set experiment.duration=2s
+    measure --set system.terminals=2 --set system.think_time=10s --set system.start_within=1ms --set experiment.duration=2s
     holds measured/runs '$commits == 2'
 }
 
