@@ -13,11 +13,12 @@ setup_file() {
             ALTER ROLE ann SET statement_timeout = '5min'; SET ROLE ann;
             CREATE TABLE item (id serial PRIMARY KEY, n int); INSERT INTO item (n) VALUES (1), (2), (3);
             GRANT SELECT ON item TO web; SELECT lo_from_bytea(77, 'picture');
-            CREATE SCHEMA audit; CREATE TABLE audit.log (n int);
+            CREATE SCHEMA audit; CREATE TABLE audit.log (id serial, msg text);
             CREATE TRIGGER audit BEFORE UPDATE ON audit.log FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
             CREATE PROCEDURE wipe() LANGUAGE plpgsql AS 'BEGIN TRUNCATE item; END'"
     else
-        sql "CREATE SEQUENCE number NOCACHE; CREATE TABLE item (id int DEFAULT nextval(number) PRIMARY KEY, n int, KEY shop (n));
+        sql "CREATE DATABASE audit; CREATE TABLE audit.log (msg text);
+            CREATE SEQUENCE number NOCACHE; CREATE TABLE item (id int DEFAULT nextval(number) PRIMARY KEY, n int, KEY shop (n));
             INSERT INTO item (n) VALUES (1), (2), (3); CREATE USER web; GRANT SELECT ON shop.* TO web;
             CREATE TRIGGER twice BEFORE UPDATE ON item FOR EACH ROW SET NEW.n = 2 * NEW.n;
             CREATE PROCEDURE wipe() TRUNCATE shop.item; ALTER DATABASE shop COLLATE latin1_bin"
@@ -45,7 +46,7 @@ dump_server() {
         "$postgres_bin/pg_dumpall" -d "$url" | grep -Ev '^\\(un)?restrict'
         sql 'SELECT name, setting FROM pg_file_settings'
     else
-        dump_mariadb --databases shop
+        dump_mariadb --databases shop audit
         sql 'SHOW DATABASES; SHOW GLOBAL VARIABLES; SELECT * FROM mysql.global_priv; SELECT * FROM mysql.db'
     fi
 }
@@ -130,6 +131,8 @@ try_ordinary_files() {
 @test "DROP and TRUNCATE of an existing object need --allow-drop" {
     local statements=('TRUNCATE item' 'DROP TABLE IF EXISTS other, item' 'ALTER TABLE item DROP COLUMN n' 'CALL wipe()'
         'ALTER TABLE item RENAME TO old; DROP TABLE old'
+        "$(either 'ALTER TABLE item SET SCHEMA bin; DROP SCHEMA bin CASCADE' 'ALTER TABLE item EXCHANGE PARTITION p WITH TABLE x; DROP TABLE x')"
+        "$(either "DO \$\$ BEGIN EXECUTE 'ALTER TABLE ' || 'item' || ' DROP n'; END \$\$" 'PREPARE s FROM @unknown')"
         "$(either "DO \$\$ BEGIN EXECUTE 'TRUNCATE ' || 'item'; END \$\$" 'CREATE OR REPLACE TABLE item (n int)')")
     for statement in "${statements[@]}"; do
         echo "T1: $statement;" >app.sql

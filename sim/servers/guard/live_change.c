@@ -52,11 +52,30 @@ static void follow_rename(struct live_catalog *catalog, const struct live_words 
     }
 }
 
+/* An existing object or its rows may move into a new schema or table, whose DROP would then destroy them. */
+static void follow_move(struct live_catalog *catalog, const struct live_words *words) {
+    for (size_t at = 0; at < words->count; at++) {
+        size_t length = live_words_match(
+            words, at,
+            LIVE_PHRASES("set schema", "attach partition", "inherit", "with table", "to table", "convert table"));
+        if (length == 0) {
+            continue;
+        }
+
+        size_t other = skip_qualifiers(words, at + length);
+        if (may_exist(catalog, words, altered_name(words)) || may_exist(catalog, words, other)) {
+            vector_push(&catalog->objects, mem_string(live_words_text(words, altered_name(words))));
+            vector_push(&catalog->objects, mem_string(live_words_text(words, other)));
+        }
+    }
+}
+
 void live_change_follow_renames(struct live_catalog *catalog, const struct live_words *statement) {
     struct live_parts parts = live_parts_of(statement);
     for (size_t i = 0; i < parts.count; i++) {
         if (LIVE_HAS(&parts.items[i].words, 0, "alter", "rename")) {
             follow_rename(catalog, &parts.items[i].words);
+            follow_move(catalog, &parts.items[i].words);
         }
     }
 }

@@ -13,7 +13,7 @@ enum live_change {
     LIVE_DROPS     /* it drops or truncates an object that is in the catalog */
 };
 
-/* Adds the new names from RENAME to the catalog, because a renamed object has existed before. */
+/* Adds to the catalog the names under which the statement puts existing objects, as RENAME does. */
 void live_change_follow_renames(struct live_catalog *catalog, const struct live_words *statement);
 /* Includes the stored routines that the statement calls. */
 enum live_change live_change_of(const struct live_catalog *catalog, const struct live_words *statement);

@@ -174,7 +174,8 @@ static bool is_harmless_setting(const struct live_words *words, size_t at) {
 }
 
 static const char *doubt_of_call(const struct live_catalog *catalog, const struct live_words *words, size_t at) {
-    if (live_names_has(&catalog->open_functions, live_words_text(words, at))) {
+    bool concerns_own_session = LIVE_HAS(words, at + 1, "( pg_backend_pid ( ) )");
+    if (!concerns_own_session && live_names_has(&catalog->open_functions, live_words_text(words, at))) {
         return "a function that may act outside the scratch";
     }
     if (!catalog->has_neighbours) {
@@ -182,7 +183,7 @@ static const char *doubt_of_call(const struct live_catalog *catalog, const struc
     }
 
     if (live_words_is_among(words, at, LIVE_PHRASES("nextval", "setval")) && !is_local_sequence(words, at + 2)) {
-        return "an object's name in a string";
+        return "a sequence that may be outside the scratch";
     }
     if (live_words_is_among(words, at, LIVE_PHRASES("set_config")) && !is_harmless_setting(words, at + 2)) {
         return "a setting that may be search_path";

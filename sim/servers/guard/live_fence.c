@@ -174,6 +174,16 @@ static bool changes_search_path(const struct live_words *words, size_t at) {
 
 /* ---- Commands ---- */
 
+/* These forms stay in a scratch database of PostgreSQL, but not in a scratch schema. */
+static bool concerns_database(const struct live_words *words, size_t at) {
+    if (LIVE_HAS(words, at, "create", "alter", "drop") &&
+        LIVE_HAS(words, at + 1, "schema", "publication", "event", "cast", "language")) {
+        return true;
+    }
+    return LIVE_HAS(words, at, "alter extension", "drop extension", "comment on schema", "comment on extension",
+                    "reset all", "discard all");
+}
+
 /* These forms are refused in the bodies of DO blocks and routines too. No expression looks like them. */
 static bool concerns_outer_object(const struct live_target *target, const struct live_words *words, size_t at) {
     size_t verb_length = live_words_match(words, at, LIVE_PHRASES("create or replace", "create", "alter", "drop"));
@@ -184,9 +194,7 @@ static bool concerns_outer_object(const struct live_target *target, const struct
     }
 
     if (target->is_schema) {
-        return LIVE_HAS(words, kind, "schema", "publication", "event", "cast", "language") ||
-               LIVE_HAS(words, at, "alter extension", "drop extension", "comment on schema", "comment on extension",
-                        "reset all", "discard all");
+        return concerns_database(words, at);
     }
     return sql_is_innodb(words->dialect) && LIVE_HAS(words, kind, "schema"); /* a schema is a database there */
 }
@@ -214,6 +222,13 @@ static void refuse_command(const struct live_target *target, const struct live_w
     const char *advice = "Remove it";
     if (LIVE_HAS(words, at, "use", "create database", "drop database")) {
         advice = "Remove it, or make the dump without --create and --databases";
+    }
+
+    if (target->is_schema && concerns_database(words, at)) {
+        sql_refuse(mistake, words->items[at].place,
+                   "`%s' reaches beyond the scratch schema. Remove it, or get the right CREATEDB",
+                   live_words_opening(words, at));
+        return;
     }
     sql_refuse(mistake, words->items[at].place, "`%s' reaches beyond the %s. %s", live_words_opening(words, at),
                target->order.existing_tables ? "database" : "scratch database", advice);

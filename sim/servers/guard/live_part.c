@@ -29,14 +29,14 @@ static void add(const struct live_code *code, enum live_part_kind kind, struct l
     }
 }
 
-static void divide_string(const struct live_code *outer, const struct live_words *words, size_t at) {
-    struct live_code inner = {.division = outer->division,
-                              .words = live_words_in_string(words, at),
-                              .depth = outer->depth + 1,
-                              .is_dynamic = outer->is_dynamic,
-                              .is_template = outer->is_template};
+static void divide_inner(const struct live_code *outer, struct live_words words) {
+    struct live_code inner = *outer;
+    inner.words = words;
+    inner.depth++;
+    inner.is_declaring = false;
+
     if (inner.depth > DEPTH_MAX) {
-        add(&inner, LIVE_PART_UNREADABLE, inner.words);
+        add(&inner, LIVE_PART_UNREADABLE, words);
         return;
     }
     divide(&inner);
@@ -44,24 +44,24 @@ static void divide_string(const struct live_code *outer, const struct live_words
 
 /* ---- Dynamic SQL ---- */
 
-static bool ends_expression(const struct live_words *words, size_t at) {
-    return at == words->count || LIVE_HAS(words, at, ";", "into", "using", "loop");
+static size_t expression_end(const struct live_words *words, size_t at) {
+    return LIVE_FIND(words, at, ";", ")", "into", "using", "loop");
 }
 
-/* Divides the string with which an expression begins. Returns false if it begins with something else. */
-static bool divide_leading_string(const struct live_code *code, const struct live_words *words, size_t at) {
-    size_t string = LIVE_SKIP(words, at, "(", "pg_catalog .", "format (", "concat (");
-    if (!live_words_is_string(words, string)) {
-        return false;
+/* Adds what the file shows of a text that is joined from pieces. A question mark stands for each unknown piece. */
+static void add_pieces(const struct live_words *words, size_t at, struct text *sql) {
+    at = LIVE_SKIP(words, at, "(", "concat (");
+    size_t end = expression_end(words, at);
+    for (; at < end; at = LIVE_FIND(words, at, "||", ",") + 1) {
+        size_t string = LIVE_SKIP(words, at, "pg_catalog .", "format (");
+        if (live_words_is_string(words, string)) {
+            text_add(sql, "%s", live_words_text(words, string));
+        } else if (LIVE_HAS(words, string, "quote_ident (")) {
+            text_add(sql, "%%I");
+        } else {
+            text_add(sql, "?");
+        }
     }
-
-    struct live_code dynamic = *code;
-    dynamic.is_dynamic = true;
-    dynamic.is_template = code->is_template || !ends_expression(words, string + 1);
-
-    size_t count_before = code->division->parts.count;
-    divide_string(&dynamic, words, string);
-    return code->division->parts.count > count_before;
 }
 
 static bool is_variable(const struct live_words *words, size_t at, const struct sql_token *variable) {
@@ -69,32 +69,25 @@ static bool is_variable(const struct live_words *words, size_t at, const struct 
            strncasecmp(words->items[at].start, variable->start, variable->length) == 0;
 }
 
-/* Divides the strings that the body assigns to a variable. Returns false if the variable may get another value. */
-static bool divide_assigned_strings(const struct live_code *code, const struct sql_token *variable) {
-    const struct live_words *words = &code->words;
-    struct live_code assigned = *code;
-    assigned.is_template = true;
-
-    bool is_assigned = false;
-    for (size_t at = 0; at < words->count; at++) {
-        if (!is_variable(words, at, variable)) {
+/* Adds each text that the body assigns to the variable, as a statement of its own. */
+static void add_assigned_texts(const struct live_words *body, const struct sql_token *variable, struct text *sql) {
+    for (size_t at = 0; at < body->count; at++) {
+        if (!is_variable(body, at, variable)) {
             continue;
         }
-        if (LIVE_HAS(words, at - 1, "into", "strict", "for", "foreach")) {
-            return false;
-        }
 
-        size_t sign = LIVE_SKIP(words, at + 1, "text", "varchar");
-        bool appends = is_variable(words, sign + 1, variable);
-        if (!LIVE_HAS(words, sign, ":=", "=", "default") || appends) {
-            continue;
+        size_t sign = LIVE_SKIP(body, at + 1, "text", "varchar");
+        bool is_assigned = LIVE_HAS(body, sign, ":=", "=", "default");
+        bool appends = is_variable(body, sign + 1, variable) && LIVE_HAS(body, sign + 2, "||") && sql->length > 0;
+        if (LIVE_HAS(body, at - 1, "into", "strict", "for", "foreach")) {
+            text_add(sql, ";?");
+        } else if (is_assigned && appends) {
+            add_pieces(body, sign + 3, sql);
+        } else if (is_assigned) {
+            text_add(sql, ";");
+            add_pieces(body, sign + 1, sql);
         }
-        if (!divide_leading_string(&assigned, words, sign + 1)) {
-            return false;
-        }
-        is_assigned = true;
     }
-    return is_assigned;
 }
 
 /* Returns the position of the expression whose text the server runs, or 0. */
@@ -115,16 +108,44 @@ static size_t find_dynamic_sql(const struct live_code *code, const struct live_w
     return execute < words->count ? execute + 1 : 0;
 }
 
+/* Whether a statement begins with an unknown piece. */
+static bool hides_statement(const struct live_words *words) {
+    for (size_t at = 0; at < words->count; at++) {
+        bool begins_statement = at == 0 || LIVE_HAS(words, at - 1, ";");
+        if (begins_statement && LIVE_HAS(words, at, "?", "%s", "%")) {
+            return true;
+        }
+    }
+    return words->count == 0;
+}
+
+/* Returns false if the SQL cannot be read. */
 static bool divide_dynamic_sql(const struct live_code *code, const struct live_words *words, size_t at) {
     code->division->executes++;
     if (code->division->executes > EXECUTES_MAX) {
         return false;
     }
 
-    if (live_words_is_name(words, at) && ends_expression(words, at + 1)) {
-        return divide_assigned_strings(code, &words->items[at]);
+    struct text sql = {0};
+    bool is_one_word = expression_end(words, at) == at + 1;
+    if (is_one_word && live_words_is_name(words, at)) {
+        add_assigned_texts(&code->words, &words->items[at], &sql);
+    } else {
+        add_pieces(words, at, &sql);
     }
-    return divide_leading_string(code, words, at);
+    const char *text = sql_arena_string(words->arena, text_string(&sql), sql.length);
+    text_free(&sql);
+
+    struct live_words inner = live_words_split(words->arena, text, words->items[0].place, words->dialect);
+    if (hides_statement(&inner)) {
+        return false;
+    }
+
+    struct live_code dynamic = *code;
+    dynamic.is_dynamic = true;
+    dynamic.is_template = code->is_template || !is_one_word || !live_words_is_string(words, at);
+    divide_inner(&dynamic, inner);
+    return true;
 }
 
 /* ---- Bodies ---- */
@@ -144,7 +165,7 @@ static void divide_quoted_body(const struct live_code *code, const struct live_w
     for (size_t at = 1; at < words->count; at++) {
         bool is_place_of_body = LIVE_HAS(words, 0, "do") || LIVE_HAS(words, at - 1, "as");
         if (is_place_of_body && at != language && live_words_is_string(words, at)) {
-            divide_string(code, words, at);
+            divide_inner(code, live_words_in_string(words, at));
         }
     }
 }
@@ -162,6 +183,10 @@ static size_t skip_characteristics(const struct live_words *words, size_t at) {
 
 /* Returns the position of a statement that stands inside this one without quotes, or a position behind the end. */
 static size_t find_inner_statement(const struct live_words *words) {
+    if (LIVE_HAS(words, 0, "create schema", "grant")) { /* CREATE SCHEMA may end with several GRANTs */
+        size_t grant = LIVE_FIND(words, 1, "grant");
+        return LIVE_HAS(words, grant, "grant option") ? grant + 2 : grant;
+    }
     if (!sql_is_innodb(words->dialect)) {
         return defines_routine(words) ? LIVE_FIND(words, 0, "begin atomic") : words->count;
     }

@@ -148,8 +148,9 @@ bool live_words_is_among(const struct live_words *words, size_t at, const char *
 const char *live_words_opening(const struct live_words *words, size_t at) {
     struct text text = {0};
     text_add_bytes(&text, words->items[at].start, words->items[at].length);
-    if (has_kind(words, at + 1, SQL_TOKEN_WORD)) {
-        text_add(&text, " %s", live_words_text(words, at + 1));
+    size_t last = LIVE_SKIP(words, at + 1, "or replace", "on");
+    for (size_t i = at + 1; i <= last && has_kind(words, i, SQL_TOKEN_WORD); i++) {
+        text_add(&text, " %s", live_words_text(words, i));
     }
 
     const char *opening = sql_arena_string(words->arena, text.bytes, text.length);
@@ -199,5 +200,6 @@ bool live_words_is_local_right(const struct live_words *words) {
 
     /* Without ON, the statement is about the members of a role. */
     size_t on = LIVE_FIND(words, 1, "on");
-    return on < words->count && !LIVE_HAS(words, on + 1, "database", "tablespace", "parameter");
+    bool shows_object = live_words_is_name(words, on + 1) || LIVE_HAS(words, on + 1, "% i");
+    return shows_object && !LIVE_HAS(words, on + 1, "database", "tablespace", "parameter");
 }

@@ -42,7 +42,7 @@ bool live_words_is_call(const struct live_words *words, size_t at); /* a name be
 const char *live_words_text(const struct live_words *words, size_t at);
 /* Whether the token without its quotes is in the list, in any letter case. */
 bool live_words_is_among(const struct live_words *words, size_t at, const char *const *names);
-/* The first one or two words of the command at this position, for a message. */
+/* The first words of the command at this position, for a message. */
 const char *live_words_opening(const struct live_words *words, size_t at);
 
 /* In CREATE, ALTER or DROP, returns the position of the kind of object, such as TABLE. */

@@ -26,8 +26,9 @@ void live_script_take_error(struct live_script *live, const struct live_link *li
 
         bool misses_type_or_function = strcmp(code, "42704") == 0 || strcmp(code, "42883") == 0;
         if (misses_type_or_function && live->target->is_schema) {
-            text_add(&live->mistake.message, ". A scratch schema does not see the extensions of its database. To use "
-                                             "one of them, get the right CREATEDB");
+            text_add(&live->mistake.message,
+                     ". A scratch schema does not see the extensions and functions of its database. To use "
+                     "one of them, get the right CREATEDB");
         }
     }
 }
