@@ -153,7 +153,7 @@ END
 
 @test "a wide interval from two replications asks for a sensible number of them" {
     simulate hot_row algorithm=2pl system.arrival_rate=2/s experiment.replications=2
-    grep -E 'interval includes 0\. Set --replications [0-9]{1,3}\.$' said
+    grep -E 'interval includes 0\. Set --replications [0-9]{1,3}\. In a config' said
 }
 
 @test "the text table says clients, rate and pool, and gives each time its unit" {
