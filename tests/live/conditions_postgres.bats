@@ -25,7 +25,6 @@ teardown_file() {
     stop_server
 }
 
-only() { [[ " $* " == *" $product "* ]] || skip "only for $*"; }
 long() { [ -n "${CCSIM_LONG-}" ] || skip "set CCSIM_LONG=1"; }
 
 # holds CONDITION: for every run, and there is one.
@@ -144,6 +143,20 @@ queue() {
     run -0 queue "${url/postgres@\/shop/bob@/blind}"
     [[ $output == *"the wait time was not measured"* ]]
     holds 'is_empty($blocked_mean) && is_empty($wait_mean_ms) && is_empty($wait_per_commit_ms)'
+}
+
+@test "a monitor that keeps innodb_trx stale does not make the waits zero" {
+    only mariadb
+    long # a busy machine can delay the monitor
+    in_background sql $'DELIMITER //\nLOOP DO (SELECT count(*) FROM information_schema.innodb_trx), sleep(0.01); END LOOP//'
+    monitor() { sql "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'" | grep .; }
+    id=$(eventually monitor)
+    echo 'T1: SELECT 1;' >one.sql
+    run -3 "$ccsim" play one.sql --on "$url"
+    [[ $output == *"never refreshes"* ]]
+    queue "$url"
+    holds 'is_empty($blocked_mean)'
+    sql "KILL $id"
 }
 
 @test "play sees a wait without performance_schema, or names what it needs" {

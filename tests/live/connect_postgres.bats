@@ -14,7 +14,7 @@ setup_file() {
     echo "T1: SELECT 'TLS' || ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid();" >tls.sql
     for DB in "postgresql+asyncpg://$tcp?ssl=require" \
         "'postgis://$tcp?schema=public&pgbouncer=true&sslmode=no-verify&channel_binding=require' " \
-        "jdbc:postgresql://127.0.0.1:$port/shop?user=ann&password=sesame&ssl=true&ApplicationName=shop"; do
+        "jdbc:postgresql://127.0.0.1:$port/shop?user=ann&password=sesame&ssl=true&sslmode=require&ApplicationName=shop"; do
         DB=$DB PGSSLMODE=disable run -0 "$ccsim" play tls.sql --on env:DB
         [[ $output == *TLStrue* ]]
     done
@@ -26,6 +26,8 @@ setup_file() {
         DB="postgres://$tcp?$demand" run -3 "$ccsim" play one.sql --on env:DB
         [[ $output == *certificate* ]]
     done
+    DB="jdbc:postgresql://$tcp?ssl=true" run -3 "$ccsim" play one.sql --on env:DB
+    [[ $output == *certificate* ]]
 }
 
 @test "a calibration belongs to the server that PGHOST names" {

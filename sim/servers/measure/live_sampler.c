@@ -14,6 +14,13 @@ void live_sampler_open(struct live_bench *bench) {
         return;
     }
 
+    if (bench->live.target->has_stale_waits) {
+        text_add(&bench->remarks->warnings, "the wait time was not measured, because " LIVE_STALE_WAITS ".\n");
+        sampler->works = false;
+        sampler->due_ns = LIVE_NEVER;
+        return;
+    }
+
     sampler->link = live_script_connect_own(&bench->live);
     if (sampler->link == NULL) {
         return;

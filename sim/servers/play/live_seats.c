@@ -23,6 +23,12 @@ static const char *needed_privilege(enum sql_dialect dialect) {
 /* Runs a query about the waits of a session. The answer is left in live->link. */
 static bool ask_server(struct live_script *live, const char *query, const struct live_link *waiter) {
     const struct live_answer *answer = &live->link->answer;
+    if (live->target->has_stale_waits && strstr(query, "innodb_trx") != NULL) {
+        live->is_lost = true;
+        sql_refuse(&live->mistake, (struct sql_place){0}, "cannot see which session waits: " LIVE_STALE_WAITS);
+        return false;
+    }
+
     if (live_ask(live->link, query, waiter->id)) {
         return true;
     }

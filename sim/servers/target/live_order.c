@@ -199,6 +199,11 @@ bool live_order_url(const struct live_order *order, struct text *url) {
     if (length > 0) {
         text_add(url, "%s%s", product_of_url(word)->schemes[0], word + length);
     }
+
+    /* JDBC's driver verifies the server with ssl=true. libpq reads the same words as encryption only. */
+    if (starts(word, "jdbc:postgresql:") && strstr(word, "ssl=true") != NULL && strstr(word, "sslmode=") == NULL) {
+        text_add(url, "&sslmode=verify-full");
+    }
     mem_free(word);
     return length > 0;
 }
