@@ -219,6 +219,15 @@ static void the_advised_time_is_enough(void **state) {
     }
 }
 
+static void a_search_that_runs_out_of_time_asks_for_more(void **state) {
+    (void)state;
+    for (uint64_t seed = 1; seed <= 40; seed++) {
+        struct toy_case toy = {.seed = seed, .server = {.hold_s = .02, .think_s = 2}, .quantile = .99, .limit_s = .3};
+        struct toy_answer answer = plan(&toy, 14);
+        assert_true(answer.value > 0 || answer.needed_s > 14);
+    }
+}
+
 /* The limit is longer than the budget, so no run can see that the slow transactions miss it. */
 static void a_distant_limit_is_confirmed_only_if_nothing_hangs(void **state) {
     (void)state;
@@ -230,5 +239,5 @@ static void a_distant_limit_is_confirmed_only_if_nothing_hangs(void **state) {
 
 TEST_GROUP(confirmed, cmocka_unit_test(confirmed_values_are_true_and_near_the_capacity),
            cmocka_unit_test(a_rate_just_above_the_capacity_is_never_confirmed),
-           cmocka_unit_test(the_advised_time_is_enough),
+           cmocka_unit_test(a_search_that_runs_out_of_time_asks_for_more), cmocka_unit_test(the_advised_time_is_enough),
            cmocka_unit_test(a_distant_limit_is_confirmed_only_if_nothing_hangs))

@@ -463,6 +463,18 @@ static void search_pool(struct confirm *search, double start) {
 
 /* ---- The whole search ---- */
 
+/* Whether a run has borne an easier value than the last run had. */
+static bool has_unchecked_value(const struct confirm *search) {
+    for (size_t i = 0; i < search->runs.count; i++) {
+        const struct confirm_run *run = &search->runs.items[i];
+        if (run->verdict != CONFIRM_MISSED &&
+            is_harder(search, search->runs.items[search->runs.count - 1].value, run->value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Finds the undecided check that needs the least time, and a budget that leaves this time after the short runs. */
 static void estimate_budget(struct confirm *search) {
     double scouting = search->goal == GOAL_BEST ? COMPARING : SCOUTING;
@@ -487,6 +499,12 @@ static void estimate_budget(struct confirm *search) {
             check_s = needed_s;
             search->check = i;
         }
+    }
+
+    /* The time may also have ended before an easier value had its check. Then the next budget has room for two more. */
+    if (!isfinite(check_s) && search->is_late && has_unchecked_value(search)) {
+        search->check = search->runs.count - 1;
+        check_s = 3 * fmax(search->runs.items[search->check].judged_s, search->cycles_s);
     }
 
     if (isfinite(check_s)) {

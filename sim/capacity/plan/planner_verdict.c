@@ -149,12 +149,13 @@ static void add_needed_time(const struct planner *planner, struct text *out) {
     const struct confirm *search = &planner->confirm;
     const struct planner_reading *reading = &planner->readings.items[search->check];
     const char *label = planner->request->objectives[reading->doubted].label;
-    switch (reading->doubt) {
+    bool is_undecided = search->runs.items[search->check].verdict == CONFIRM_UNDECIDED;
+    switch (is_undecided ? reading->doubt : DOUBT_NONE) {
     case DOUBT_FEW: text_add(out, " The check had too few transactions to judge %s.", label); break;
     case DOUBT_CLOSE: text_add(out, " So near the limit, the %s of so few transactions may be luck.", label); break;
     case DOUBT_UNFINISHED: text_add(out, " The check ended before its slowest transactions did."); break;
     case DOUBT_THINK_TIME: text_add(out, " The check was too short for the clients to settle."); break;
-    case DOUBT_NONE: break;
+    case DOUBT_NONE: text_add(out, " No time was left to check another value."); break;
     }
     text_add(out, " Plan again with --search-time %.0fs.", search->needed_s);
 }
