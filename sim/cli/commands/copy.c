@@ -117,6 +117,7 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
         fprintf(stderr, "ccsim: cannot read %s: %s\n", file->path, strerror(errno));
         return LAB_INCOMPLETE;
     }
+
     if (preset->title != NULL) {
         struct text own = {0};
         preset_add_config(preset, content, &own);
@@ -124,6 +125,7 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
         content = mem_string(text_string(&own));
         text_free(&own);
     }
+
     int error = write_new(target, content);
     mem_free(content);
     if (error == EEXIST) {
@@ -136,6 +138,7 @@ static int copy_file(const struct shipped_file *file, const struct preset *prese
         fprintf(stderr, "ccsim: cannot write %s: %s\n", target, strerror(error));
         return LAB_INCOMPLETE;
     }
+
     if (as_json) {
         jsonout_print(json_pack("{s[o]}", "files", jsonout_string(target)));
     } else {

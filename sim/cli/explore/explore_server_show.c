@@ -80,13 +80,17 @@ static void print_limits(const struct explore_server *server, bool lacks_cure) {
 
 int explore_server_print_answer(const struct explore_server *server, const struct explore_arguments *arguments) {
     const struct explore_sample *sample = &server->samples.items[0];
-    const char *level = server->level;
+    const char *verdict = sample->orders > 0 ? "Played" : "No answer";
+    if (sample->is_unsafe) {
+        verdict = "Not safe";
+    }
+
     struct text line = {0};
-    text_add(&line, "%s on %s%s%s: %s.",
-             sample->is_unsafe    ? "Not safe"
-             : sample->orders > 0 ? "Played"
-                                  : "No answer",
-             server->version.bytes, level != NULL ? " at " : "", level != NULL ? level : "", sample->sentence.bytes);
+    text_add(&line, "%s on %s", verdict, server->version.bytes);
+    if (server->level != NULL) {
+        text_add(&line, " at %s", server->level);
+    }
+    text_add(&line, ": %s.", sample->sentence.bytes);
     play_sessions_print_line(stdout, &line, "");
     if (arguments->requires_safe && !sample->is_unsafe) {
         print_line("--require safe fails, ", "because a server alone cannot show that the file is safe.");
@@ -94,6 +98,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
     if (arguments->quiet) {
         return LAB_DONE;
     }
+
     size_t chosen = arguments->example != 0 ? arguments->example : sample->is_unsafe;
     for (size_t i = 0; i < server->replays.count; i++) {
         const struct explore_replay *replay = &server->replays.items[i];
@@ -102,6 +107,7 @@ int explore_server_print_answer(const struct explore_server *server, const struc
                    replay->proof == LIVE_CONFIRMED ? "" : "; not reproduced in this second play", replay->steps.bytes);
         }
     }
+
     print_limits(server, arguments->fixes && server->replays.count > 0);
     if (chosen != EXPLORE_ALL_EXAMPLES && chosen > server->replays.count) {
         fflush(stdout);

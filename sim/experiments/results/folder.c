@@ -134,8 +134,10 @@ bool folder_needs(const char *name, const char *manifest, const char *path) {
         wanted.bytes[--wanted.length] = '\0';
         const char *file = wanted.bytes + place.length;
         json_t *next = json_loads(manifest, 0, NULL);
-        needed = manifest_lists(next, file) || strcmp(file, "set-aside") == 0 || strcmp(file, "interrupted") == 0 ||
-                 (strchr(file, '/') == NULL && (has_ending(file, ".part") || strstr(file, ".ccsim.csv") != NULL));
+        bool is_kept_folder = strcmp(file, "set-aside") == 0 || strcmp(file, "interrupted") == 0;
+        bool is_working_file =
+            strchr(file, '/') == NULL && (has_ending(file, ".part") || strstr(file, ".ccsim.csv") != NULL);
+        needed = manifest_lists(next, file) || is_kept_folder || is_working_file;
         json_decref(next);
     }
     text_free(&place);
