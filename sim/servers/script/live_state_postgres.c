@@ -10,8 +10,8 @@
 
 /* These settings restrict a connection. So they are read first, and a new connection gets them last. */
 static const char restrictions_query[] =
-    SELECT_SETTING "FROM unnest(ARRAY['session_authorization', 'role', 'statement_timeout', 'transaction_timeout']) "
-                   "AS name, current_setting(name, true) AS setting";
+    SELECT_SETTING "FROM unnest(ARRAY['session_authorization', 'role', 'statement_timeout', 'transaction_timeout', "
+                   "'work_mem']) AS name, current_setting(name, true) AS setting";
 
 /* The values arrive in the connection's encoding, so a new connection must get that encoding first. */
 static const char session_query[] =
@@ -83,7 +83,7 @@ static bool read_changes(struct live_link *link, const struct sql_script *script
     struct live_state restrictions = {0};
     struct live_state made = {0};
     bool good = read_rows(link, restrictions_query, "", &restrictions) &&
-                live_run(link, "SET statement_timeout = 0; RESET SESSION AUTHORIZATION; RESET ROLE") &&
+                live_run(link, "SET statement_timeout = 0; RESET work_mem; RESET SESSION AUTHORIZATION; RESET ROLE") &&
                 read_rows(link, session_query, "", &made) && read_custom(link, script, &made);
 
     /* A setting that the user may not make needs the rights of the set-up's role, so it follows the role. */
