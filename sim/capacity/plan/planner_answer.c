@@ -315,7 +315,10 @@ const struct limit *answer_limit(const struct answer *answer) {
 
 bool answer_ends_in_deadlocks(const struct answer *answer) {
     const struct limit *limit = answer_limit(answer);
-    return answer->overload_has_deadlocks && limit != NULL && limit->kind == LIMIT_ROWS;
+    bool waits_for_rows = limit != NULL && limit->kind == LIMIT_ROWS;
+
+    /* A rate that was lowered after a collapse may show no limit of its own. */
+    return answer->overload_has_deadlocks && (waits_for_rows || (answer->collapsed_at > 0 && limit == NULL));
 }
 
 void planner_measure(struct planner *planner, struct answer *answer) {
