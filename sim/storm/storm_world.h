@@ -36,7 +36,7 @@ void storm_world_draw(struct storm_world *world, const struct storm_subject *sub
 void storm_world_free(struct storm_world *world);
 /* The last step of storm_world_draw: the sites, and stale reads. */
 void storm_sites_draw(struct storm_world *world, const struct storm_subject *subject);
-/* Adds features of a loaded server to some drawn worlds: CPU time for messages and wake-ups, system.keeps_cpu, bursts,
+/* Adds features of a loaded server to some drawn worlds: CPU time for messages and wake-ups, time slices, bursts,
  * backoffs and synchronous replicas. It is a separate step, because most of them turn the fast paths off. */
 void storm_load_draw(struct storm_world *world, const struct storm_subject *subject);
 

@@ -104,6 +104,7 @@ refused() {
     [ "$(grep -c 'cannot run' err)" -eq 2 ]
     refused '[sweep]\n2pl.rollback = whole partial' '2pl cannot run at several sites with rollback = partial'
     refused '[system]\nkeeps_cpu = yes' 'cannot run at several sites with system.keeps_cpu'
+    refused '[system]\ntick = 4ms' 'cannot run at several sites with system.tick'
 }
 
 @test "the planner varies the network, and runs no impossible geography" {

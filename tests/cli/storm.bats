@@ -162,7 +162,7 @@ refused() {
 @test "worlds have the features of a loaded server, also with partial rollbacks" {
     "$ccsim" storm --seed 3 --algorithm 2pl --set rollback=partial --worlds 30 -j1
     for world in $(seq 30); do "$ccsim" storm --seed 3 --algorithm postgres --world "$world"; done >told
-    for setting in cpu_wake cpu_crowd cpu_message keeps_cpu=yes burst=yes 'jitter\|decorrelated' sites.release; do
+    for setting in cpu_wake cpu_crowd cpu_message keeps_cpu=yes system.tick cpu_client burst=yes 'jitter\|decorrelated' sites.release; do
         grep -q "$setting" told
     done
 }

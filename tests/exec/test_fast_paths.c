@@ -318,6 +318,7 @@ static void random_job_queues(void **state) {
     (void)state;
     static const char *const costs[] = {
         "", "cost.cpu_hop=exp(20us)", "cost.cpu_statement=exp(50us)",
+        "system.cpus=2 system.tick=1ms cost.cpu_move=30us cost.wake=10us",
         "system.cpus=2 system.keeps_cpu=yes cost.cpu_message=exp(50us) cost.cpu_crowd=5us cost.cpu_wake=exp(30us)"};
     unsigned taken[LEAPERS] = {0};
     for (uint64_t seed = 1; seed <= (test_long() ? 1200 : 48); seed++) {

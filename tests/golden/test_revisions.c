@@ -45,6 +45,7 @@ static const char *const combinations[] = {
     "cost.io_access=exp(1ms) system.disks=2 system.disk_queues=shared",
     "cost.log_force=2ms system.log_devices=1",
     "cost.log_force=2ms system.log_devices=1 system.log_group=yes",
+    "system.tick=4ms system.cpus=2 cost.cpu_client=exp(100us) cost.cpu_move=50us cost.wake=20us cost.cpu_wake=40us",
     "system.mpl=3 restart.keeps_slot=no",
     "cost.cpu_access=uniform(1ms,2ms)",
     "experiment.certify=no",

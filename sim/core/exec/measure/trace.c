@@ -118,7 +118,13 @@ static enum trace_what state_of(const struct world *world, const struct actor *a
     if (to_log) {
         return TRACE_LOG;
     }
-    return actor->job.at == NULL ? TRACE_CLIENT : station_serves(&actor->job) ? TRACE_RUN : TRACE_QUEUE;
+    if (actor->job.at == NULL) {
+        return TRACE_CLIENT;
+    }
+
+    /* A scheduler may interrupt a job that runs. close_span puts all its waits first, and then all its slices. */
+    bool runs_to_end = station_serves(&actor->job) && actor->job.at->scheduler == NULL;
+    return runs_to_end ? TRACE_RUN : TRACE_QUEUE;
 }
 
 /* Returns the name of the table, or NULL. */
