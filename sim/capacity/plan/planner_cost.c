@@ -115,6 +115,14 @@ bool planner_is_unmeasured(const struct planner *planner, const struct answer *a
     return outside;
 }
 
+bool planner_has_busy_innodb_locks(const struct planner *planner, const struct answer *answer) {
+    struct point point;
+    bool is_busy = planner_point(planner, answer->point, answer->value, &point) &&
+                   symptom_busy_innodb_locks(read_answer, answer, &point.spec);
+    point_free(&point);
+    return is_busy;
+}
+
 /* --- the effect of each cost --- */
 
 static void list_effects(struct planner *planner, struct point *point) {

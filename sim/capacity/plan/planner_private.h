@@ -293,6 +293,8 @@ double planner_broken_at(const struct planner *planner);
 
 /* Whether the answer lies outside the range in which the costs were measured. */
 bool planner_is_unmeasured(const struct planner *planner, const struct answer *answer);
+/* Applies symptom_busy_innodb_locks to an answer that was found. */
+bool planner_has_busy_innodb_locks(const struct planner *planner, const struct answer *answer);
 /* Applies experiment.price_error to all costs, and adds 10% to the cost named `raised`, which may be NULL. */
 void planner_raise_costs(const struct planner *planner, const char *raised, struct point *point);
 /* Fills planner->effects. Returns what planner_compute returns. */

@@ -208,6 +208,12 @@ static void add_replay(const struct planner *planner, const struct probe *probe,
     text_free(&set);
     planner_add_selection(planner, probe->point, out);
     text_add(out, " --only replication=%" PRIu64, probe->replication);
+    if (planner->facts->ignores_longer_above) {
+        text_add(out, " --longer-above 0");
+    }
+    if (planner->facts->has_remote_clients) {
+        text_add(out, " --remote-clients yes");
+    }
     if (probe->is_long) {
         text_add(out, " --duration %.9gs", PLANNER_LONG_FACTOR * (double)planner->facts->duration_ns / 1e9);
     }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/capacity/plan/planner_private.h"
+#include "sim/experiments/results/advice.h"
 #include "sim/experiments/stats/metrics.h"
 #include "sim/experiments/stats/statistics.h"
 #include "sim/experiments/stats/symptom.h"
@@ -447,7 +448,7 @@ static void word_recommendation(const struct planner *planner, const struct answ
 
 static void add_certainty(const struct planner *planner, struct text *out) {
     const struct experiment_facts *facts = planner->facts;
-    bool is_calibrated = facts->measured_clients > 0 || facts->measured_cpus > 0;
+    bool is_calibrated = (facts->measured_clients > 0 || facts->measured_cpus > 0) && !facts->has_unfitted_sql;
     text_add(out, "Simulated with %s costs, and not confirmed on a server%s.", is_calibrated ? "calibrated" : "assumed",
              sweep_sql_is_used(planner->experiment) ? " (add --on)" : "");
     if (planner->request->vary == PLANNER_MPL && !is_calibrated && planner_best(planner) != NULL) {
@@ -459,6 +460,12 @@ static void add_certainty(const struct planner *planner, struct text *out) {
     }
     if (facts->price_error >= .5) {
         text_add(out, " Warning: the calibration failed its test, so the costs are too uncertain for planning.");
+    }
+    if (facts->has_unfitted_sql) {
+        text_add(out, " Warning: " ADVICE_UNFITTED_SQL_TEXT);
+    }
+    if (facts->has_remote_clients) {
+        text_add(out, " Note: " ADVICE_REMOTE_CLIENTS_TEXT);
     }
 }
 
@@ -474,6 +481,9 @@ struct planner_words planner_words_new(const struct planner *planner) {
         word_recommendation(planner, best, &words);
         planner_add_broken_invariant(planner, &words.certainty);
         add_hidden_delays(planner, best, &words.certainty);
+        if (planner_has_busy_innodb_locks(planner, best)) {
+            text_add(&words.certainty, " The answer is uncertain: " ADVICE_INNODB_LOCKS_TEXT);
+        }
         add_give_up_limit(planner, best, &words.notes);
         add_near_overload(planner, best->is_near_overload ? &words.certainty : &words.notes);
     } else {

@@ -93,6 +93,11 @@ static void take_reading(struct planner_visit *visit, const struct run_spec *spe
         reading->outcome.end = PROBE_LOST;
     }
 
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        if (remarks.disturbances.has[kind]) {
+            text_add(&remarks.warnings, "%s\n", disturbance_sentence(kind));
+        }
+    }
     const struct text *message = result.status == RUN_OK ? &remarks.warnings : &result.message;
     planner_copy_name(reading->message, sizeof reading->message, text_string(message));
     memcpy(reading->settings, remarks.settings, sizeof reading->settings);

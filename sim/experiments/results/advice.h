@@ -12,18 +12,33 @@
 #include "sim/experiments/sweep/experiment.h"
 
 enum advice_kind {
-    ADVICE_WIDE,        /* a confidence interval misses `precision`, or exceeds +-10% if that is not set */
-    ADVICE_UNSETTLED,   /* a pilot did not find the end of the warm-up; the severity is its length in seconds */
-    ADVICE_DRIFT,       /* the two halves of the measured time differ */
-    ADVICE_CORRELATED,  /* batches are too short to be independent */
-    ADVICE_UNMEASURED,  /* the clients or CPUs are outside the range in which the costs were measured */
-    ADVICE_FREE_ABORTS, /* most attempts were refused at no cost. This kind and the later ones are notes */
-    ADVICE_FREE_POLLS,  /* most transactions sent no statement */
-    ADVICE_SHORTENED,   /* mainly the attempts with a short random pause committed */
-    ADVICE_LATE_START,  /* the run ended before the start time of a transaction type */
-    ADVICE_DELAYS,      /* many attempts abort, and the algorithms have different defaults of restart.delay */
+    ADVICE_WIDE,           /* a confidence interval misses `precision`, or exceeds +-10% if that is not set */
+    ADVICE_UNSETTLED,      /* a pilot did not find the end of the warm-up; the severity is its length in seconds */
+    ADVICE_DRIFT,          /* the two halves of the measured time differ */
+    ADVICE_CORRELATED,     /* batches are too short to be independent */
+    ADVICE_UNMEASURED,     /* the clients or CPUs are outside the range in which the costs were measured */
+    ADVICE_UNFITTED_SQL,   /* the SQL has changed since the calibration */
+    ADVICE_NO_CLIENT_TIME, /* calibrated costs have lost both the driver and the round trip */
+    ADVICE_FREE_ABORTS,    /* most attempts were refused at no cost. This kind and the later ones are notes */
+    ADVICE_FREE_POLLS,     /* most transactions sent no statement */
+    ADVICE_SHORTENED,      /* mainly the attempts with a short random pause committed */
+    ADVICE_LATE_START,     /* the run ended before the start time of a transaction type */
+    ADVICE_DELAYS,         /* many attempts abort, and the algorithms have different defaults of restart.delay */
+    ADVICE_INNODB_LOCKS,   /* see symptom_busy_innodb_locks */
+    ADVICE_COLLAPSE,       /* see symptom_sliced_collapse */
+    ADVICE_REMOTE_CLIENTS, /* clients on other machines replace the calibration's driver */
     ADVICE_KINDS
 };
+
+/* `run` and `plan` give the same advice. */
+#define ADVICE_INNODB_LOCKS_TEXT                                                           \
+    "InnoDB handles many lock waits more slowly than its model. A real server may commit " \
+    "half as much, or a tenth in a queue without SKIP LOCKED."
+#define ADVICE_UNFITTED_SQL_TEXT \
+    "the SQL has changed since the calibration, so the costs are untested for it. Calibrate again."
+#define ADVICE_REMOTE_CLIENTS_TEXT                                                       \
+    "the simulated clients run on other machines, so that no driver limits the server. " \
+    "The network takes no time unless you set --round-trip."
 
 /* The points that have one kind of warning. */
 struct advice_finding {

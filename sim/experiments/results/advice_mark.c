@@ -77,7 +77,14 @@ void advice_add_mark(const struct advice_finding *finding, const struct experime
                  statistics_round(finding->worst, 3));
         break;
     case STARVATION_SOME:
-        text_add(out, ". The metric in_system_ms includes them. A longer --duration may let them finish.");
+        if (starvation->mostly_aborts) {
+            text_add(out, ". Most attempts abort there, and some transactions lose again and again.");
+        } else {
+            text_add(out, ". A longer --duration may let them finish.");
+        }
+        if (!experiment_facts(experiment)->is_live) {
+            text_add(out, " The metric in_system_ms includes them.");
+        }
         break;
     case STARVATION_GAVE_UP:
         text_add(

@@ -128,7 +128,7 @@ static bool commit(struct lab *lab) {
     struct text command = {0}, content = {0}, notes = {0};
     struct manifest_measured measured = server != NULL ? server->facts : (struct manifest_measured){.notes = ""};
     text_add(&notes, "%s", measured.notes);
-    lab_add_warnings(lab, "", &notes);
+    lab_add_warnings(lab, false, &notes);
     measured.notes = text_string(&notes);
     measured.settings = text_string(&lab->measured.settings);
     measured.driver_cpu_share = lab->measured.driver_cpu_share;

@@ -9,6 +9,7 @@
 #include "sim/experiments/report/report_export.h"
 #include "sim/experiments/results/manifest.h"
 #include "sim/experiments/results/shard.h"
+#include "sim/experiments/run/disturbance.h"
 #include "sim/experiments/sweep/experiment.h"
 #include "sim/system/picture/picture.h"
 #include "sim/system/release.h"
@@ -26,6 +27,7 @@ struct lab_remarks {
     bool is_lost; /* the server or a connection failed, and the SQL is not to blame */
     enum lab_outage outage;
     double driver_cpu_share;
+    struct disturbances disturbances;
     char settings[LAB_SETTINGS_SIZE]; /* a line NAME=VALUE for each recorded setting of the clients */
     struct text warnings;             /* lines. Equal lines of several runs are printed once */
     size_t notes_length;              /* the warnings begin with this many bytes about the settings of the clients */

@@ -12,6 +12,7 @@ struct lab_answer_head {
     bool is_lost;
     enum lab_outage outage;
     double driver_cpu_share;
+    struct disturbances disturbances;
     size_t warnings_length;
     char settings[LAB_SETTINGS_SIZE];
 };
@@ -28,15 +29,18 @@ void lab_measure(const struct lab *lab, const struct point *point, struct run_re
     struct lab_remarks remarks = {0};
     server->measure(server->context, &spec, result, &remarks);
 
-    struct lab_answer_head head = {remarks.is_lost, remarks.outage, remarks.driver_cpu_share, remarks.warnings.length,
-                                   ""};
+    struct lab_answer_head head = {.is_lost = remarks.is_lost,
+                                   .outage = remarks.outage,
+                                   .driver_cpu_share = remarks.driver_cpu_share,
+                                   .disturbances = remarks.disturbances,
+                                   .warnings_length = remarks.warnings.length};
     memcpy(head.settings, remarks.settings, sizeof head.settings);
     text_add_bytes(answer, (const char *)&head, sizeof head);
     text_add_bytes(answer, text_string(&remarks.warnings), remarks.warnings.length);
     text_free(&remarks.warnings);
 }
 
-static void count_warning(struct lab *lab, size_t point, const char *sentence, size_t length) {
+static void count_warning(struct lab *lab, size_t point, const char *sentence, size_t length, bool is_note) {
     for (size_t i = 0; i < lab->measured.warnings.count; i++) {
         struct lab_warning *known = &lab->measured.warnings.items[i];
         if (known->sentence.length == length && memcmp(known->sentence.bytes, sentence, length) == 0) {
@@ -44,7 +48,7 @@ static void count_warning(struct lab *lab, size_t point, const char *sentence, s
             return;
         }
     }
-    struct lab_warning warning = {.runs = 1, .first_point = point};
+    struct lab_warning warning = {.runs = 1, .first_point = point, .is_note = is_note};
     text_add_bytes(&warning.sentence, sentence, length);
     vector_push(&lab->measured.warnings, warning);
 }
@@ -77,15 +81,25 @@ size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *i
     const char *end = answer + sizeof head + head.warnings_length;
     for (const char *line = answer + sizeof head, *next; line < end; line = next + 1) {
         next = memchr(line, '\n', (size_t)(end - line));
-        count_warning(lab, lab_point_of(lab, job), line, (size_t)(next - line));
+        count_warning(lab, lab_point_of(lab, job), line, (size_t)(next - line), false);
+    }
+
+    for (enum disturbance kind = 0; kind < DISTURBANCE_KINDS; kind++) {
+        const char *sentence = disturbance_sentence(kind);
+        if (head.disturbances.has[kind]) {
+            count_warning(lab, lab_point_of(lab, job), sentence, strlen(sentence), kind == DISTURBANCE_DRIVER);
+        }
     }
     return (size_t)(end - answer);
 }
 
-void lab_add_warnings(const struct lab *lab, const char *label, struct text *out) {
+void lab_add_warnings(const struct lab *lab, bool is_labelled, struct text *out) {
     for (size_t i = 0; i < lab->measured.warnings.count; i++) {
         const struct lab_warning *warning = &lab->measured.warnings.items[i];
-        text_add(out, "%s%s", label, text_string(&warning->sentence));
+        if (is_labelled) {
+            text_add(out, "ccsim: %s: ", warning->is_note ? "note" : "warning");
+        }
+        text_add(out, "%s", text_string(&warning->sentence));
         if (warning->runs < lab->computed) {
             text_add(out, " This concerns %zu of %zu runs, first at", warning->runs, lab->computed);
             experiment_tell(lab->experiment, warning->first_point, out);
@@ -97,7 +111,7 @@ void lab_add_warnings(const struct lab *lab, const char *label, struct text *out
 
 void lab_print_warnings(const struct lab *lab) {
     struct text lines = {0};
-    lab_add_warnings(lab, "ccsim: warning: ", &lines);
+    lab_add_warnings(lab, true, &lines);
     terminal_print_wrapped(stderr, text_string(&lines), 2);
     text_free(&lines);
 }

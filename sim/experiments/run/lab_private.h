@@ -37,6 +37,7 @@ struct lab_stored {
 struct lab_warning {
     struct text sentence;
     size_t runs, first_point;
+    bool is_note;
 };
 
 struct lab {
@@ -118,7 +119,7 @@ void lab_measure(const struct lab *lab, const struct point *point, struct run_re
 /* In the parent process: records the remarks at the start of a worker's answer, and returns their length in bytes. */
 size_t lab_take_remarks(struct lab *lab, size_t job, const char *answer, bool *is_lost);
 /* Adds a line for each warning, which begins with `label`. */
-void lab_add_warnings(const struct lab *lab, const char *label, struct text *out);
+void lab_add_warnings(const struct lab *lab, bool is_labelled, struct text *out);
 void lab_print_warnings(const struct lab *lab);
 void lab_free_remarks(struct lab *lab);
 

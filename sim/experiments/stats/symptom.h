@@ -25,6 +25,13 @@ const struct option *symptom_random_pause(const struct run_spec *spec);
 /* Whether mainly the attempts that drew a short pause committed, so that retries shortened the work. */
 bool symptom_shortened_work(starvation_reader *read, const void *row, const struct run_spec *spec);
 
+/* Whether SQL on MySQL or MariaDB waits for locks so often that the work of InnoDB's lock manager matters. The model
+ * lacks much of that work: see docs/explanation/accuracy.md. */
+bool symptom_busy_innodb_locks(starvation_reader *read, const void *row, const struct run_spec *spec);
+
+/* Whether failing attempts fill CPUs that are shared in time slices. Details of the scheduler then decide who commits. */
+bool symptom_sliced_collapse(starvation_reader *read, const void *row, const struct run_spec *spec);
+
 /* The clients that a point has at the server. In an open system, these are the transactions that run on average. */
 double symptom_clients(starvation_reader *read, const void *row, const struct run_spec *spec);
 /* Whether a point lies outside the range in which the costs were measured. A bound of 0 is not stated. Costs

@@ -130,6 +130,7 @@ struct experiment {
         size_t count, capacity;
     } candidates;
     struct experiment_settings own; /* [experiment] */
+    bool has_remote_clients;        /* see sweep_calibration.c */
     bool has_seed;                  /* --seed was given */
     struct {
         struct figure *items;
@@ -261,6 +262,19 @@ bool sweep_point(const struct experiment *sweep, const size_t *positions, struct
 /* --- sweep_workload.c --- */
 
 void sweep_check_workload(struct experiment *sweep);
+
+/* --- sweep_calibration.c --- */
+
+/* Whether the points get sweep_move_clients. The candidates must be filled in. `varied` is as in the request. */
+bool sweep_needs_remote_clients(const struct experiment *sweep, const char *varied);
+/* Replaces a driver on the server's CPUs by clients on other machines. */
+void sweep_move_clients(struct cost_settings *cost);
+/* Whether the costs were fitted to other SQL than the experiment has. */
+bool sweep_has_unfitted_sql(const struct experiment *sweep);
+/* A calibration of 0.4.0 keeps its results. It inherits no key from an earlier file that its version lacked. */
+void sweep_keep_old_calibration(struct experiment *sweep);
+/* Returns the user's count of the CPUs, or 0. The count in a calibration may be that of another server. */
+int64_t sweep_stated_cpus(const struct experiment *sweep);
 
 /* --- sweep_shorten.c --- */
 

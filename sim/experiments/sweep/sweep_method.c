@@ -29,6 +29,21 @@ static void check_series(struct experiment *sweep) {
     }
 }
 
+/* A number of replications from the command line or a later file overrides a precision that cannot work with it. */
+static void prefer_later_replications(struct experiment *sweep) {
+    struct experiment_settings *own = &sweep->own;
+    struct place place = place_of(sweep, "replications");
+    size_t source = place_of(sweep, "precision").source;
+    bool is_later =
+        source < sweep->file_count && source < place.source && place_of(sweep, "replications_max").source <= source;
+    bool conflicts = own->replications < 2 || own->replications > own->replications_max;
+
+    if (own->precision > 0 && is_later && conflicts) {
+        own->precision = 0;
+        sweep_put(sweep, "experiment", "precision", "0", place);
+    }
+}
+
 static void check_precision(struct experiment *sweep) {
     const struct experiment_settings *own = &sweep->own;
     if (metric_find(own->precision_of) == NULL) {
@@ -165,6 +180,7 @@ static void check_compare(struct experiment *sweep) {
 
 void sweep_check_method(struct experiment *sweep) {
     check_series(sweep);
+    prefer_later_replications(sweep);
     check_precision(sweep);
     check_batches(sweep);
     check_burst(sweep);

@@ -3,6 +3,7 @@
  * An option takes its value from the first of these: an axis, the variant's section, the algorithm's section, the
  * option's own section, the default. Some algorithms default to restart.delay = adaptive. An algorithm's section
  * must not set a key that is swept for all algorithms, because the two values would conflict. */
+#include <math.h>
 #include <string.h>
 
 #include "sim/core/base/assertion.h"
@@ -276,6 +277,21 @@ static void *copy_options(const void *options, const struct option_table *table)
     return options != NULL ? memcpy(mem_new(1, table->size), options, table->size) : NULL;
 }
 
+/* On a saturated system, the response time grows with the clients. A run must last for several response times. */
+static void lengthen(struct run_spec *spec, int64_t above_clients) {
+    enum { FACTOR_MAX = 100 };
+    const double time_max_ns = 1e18; /* the sum of both times must not overflow */
+    if (above_clients == 0 || spec->system.terminals <= above_clients) {
+        return;
+    }
+
+    double factor = fmin(FACTOR_MAX, (double)spec->system.terminals / (double)above_clients);
+    spec->duration_ns = (int64_t)fmin(time_max_ns, factor * (double)spec->duration_ns);
+    if (spec->warmup_ns != OPTION_AUTO) {
+        spec->warmup_ns = (int64_t)fmin(time_max_ns, factor * (double)spec->warmup_ns);
+    }
+}
+
 bool sweep_point(const struct experiment *sweep, const size_t *positions, struct point *point, struct text *error) {
     const struct candidate *candidate = &sweep->candidates.items[positions[sweep->algorithm_axis]];
     *point = (struct point){.spec = candidate->spec, .algorithm = candidate->name};
@@ -289,6 +305,12 @@ bool sweep_point(const struct experiment *sweep, const size_t *positions, struct
             apply_axis(axis, positions[i], point);
         }
     }
+
+    lengthen(&point->spec, sweep->own.longer_above);
+    if (sweep->has_remote_clients) {
+        sweep_move_clients(&point->spec.cost);
+    }
+
     if (sweep_has_program(sweep) && !sweep_program(sweep, candidate, positions, point->workload_options, error)) {
         return false;
     }

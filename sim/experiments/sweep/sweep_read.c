@@ -375,6 +375,7 @@ void sweep_read(struct experiment *sweep, const struct experiment_request *reque
     sweep->explain_algorithm = request->explain_algorithm;
     name_sources(sweep, request);
     read_files(sweep, request);
+    sweep_keep_old_calibration(sweep);
     find_variants(sweep);
     sweep_take_sets(sweep, request, PASS_WORKLOAD);
     sweep_choose_workload(sweep, workload);

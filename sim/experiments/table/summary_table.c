@@ -473,5 +473,8 @@ void summary_add_method(const struct experiment_facts *facts, double least, doub
     } else {
         text_add(out, "%s s of warm-up", text_number(number, (double)facts->warmup_ns / 1e9));
     }
+    if (facts->longer_above > 0) {
+        text_add(out, " (longer above %" PRId64 " clients)", facts->longer_above);
+    }
     text_add(out, ", seed %" PRIu64, facts->seed);
 }

@@ -1,0 +1,12 @@
+#include "sim/experiments/run/disturbance.h"
+
+const char *disturbance_sentence(enum disturbance kind) {
+    static const char *const sentences[DISTURBANCE_KINDS] = {
+        [DISTURBANCE_HOST] =
+            "the host of this virtual machine stole more than a tenth of its CPU time, so the results may be too slow.",
+        [DISTURBANCE_PROGRAMS] =
+            "other programs used more than a tenth of the available CPU time. Stop them, and measure again.",
+        [DISTURBANCE_DRIVER] =
+            "ccsim's driver shared the server's CPUs, which were all busy. Clients on another machine can get other results."};
+    return sentences[kind];
+}

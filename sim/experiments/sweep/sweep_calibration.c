@@ -1,0 +1,116 @@
+/* sweep_calibration.c - applies calibrated costs to an experiment that differs from the calibration.
+ *
+ * A calibration on one machine includes ccsim's driver, which can use only one CPU. With more CPUs, that driver would
+ * become the limit. So an experiment with another number of CPUs moves its clients to other machines. It does so at
+ * all points, which then differ only in their CPUs. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/core/base/digest.h"
+#include "sim/experiments/sweep/sweep.h"
+#include "sim/experiments/sweep/sweep_sql.h"
+
+static int64_t cpus_on_axis(const struct axis *axis, size_t position) {
+    struct system_settings system = {0};
+    struct text error = {0};
+    option_parse(axis->target.option, axis->values.items[position], &system, &error);
+    text_free(&error);
+    return system.cpus;
+}
+
+/* Ignores --only, so that a point has the same result alone and in its sweep. */
+static bool has_other_cpus(const struct experiment *sweep) {
+    const struct option *option = option_find(&system_options, "cpus");
+    for (size_t i = 0; i < sweep->axes.count; i++) {
+        const struct axis *axis = &sweep->axes.items[i];
+        for (size_t k = 0; axis->target.option == option && k < axis->values.count; k++) {
+            if (cpus_on_axis(axis, k) != sweep->own.measured_cpus) {
+                return true;
+            }
+        }
+    }
+
+    for (size_t i = 0; i < sweep->candidates.count; i++) {
+        const struct candidate *candidate = &sweep->candidates.items[i];
+        if (!sweep_varies(sweep, candidate, option) && candidate->spec.system.cpus != sweep->own.measured_cpus) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_driver(const struct experiment *sweep) {
+    const struct option *option = option_find(&cost_options, "cpu_client");
+    for (size_t i = 0; i < sweep->candidates.count; i++) {
+        const struct candidate *candidate = &sweep->candidates.items[i];
+        if (!distribution_is_zero(&candidate->spec.cost.cpu_client) || sweep_varies(sweep, candidate, option)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sweep_needs_remote_clients(const struct experiment *sweep, const char *varied) {
+    if (!has_driver(sweep) || sweep->own.remote_clients == REMOTE_CLIENTS_NO) {
+        return false;
+    }
+    if (sweep->own.remote_clients == REMOTE_CLIENTS_YES) {
+        return true;
+    }
+
+    bool will_vary_cpus = varied != NULL && strcmp(varied, "system.cpus") == 0;
+    return sweep->own.measured_cpus > 0 && (will_vary_cpus || has_other_cpus(sweep));
+}
+
+void sweep_move_clients(struct cost_settings *cost) {
+    /* A client still needs its time to wake up and to send, but it takes no CPU from the server. */
+    if (distribution_is_zero(&cost->round_trip)) {
+        cost->round_trip = distribution_constant(cost->cpu_client.mean_ns + cost->wake.mean_ns);
+    }
+    cost->cpu_client = distribution_constant(0);
+}
+
+uint64_t experiment_sql_digest(const struct experiment *experiment) {
+    uint64_t digest = 0;
+    if (!sweep_sql_is_used(experiment)) {
+        return digest;
+    }
+
+    /* Other indentation and other ends of lines make no other SQL. */
+    for (const char *at = text_string(&experiment->sql->text); *at != '\0'; at++) {
+        if (strchr(" \t\r\n", *at) == NULL) {
+            digest = digest_add(digest, (unsigned char)*at);
+        }
+    }
+    return digest;
+}
+
+bool sweep_has_unfitted_sql(const struct experiment *sweep) {
+    const char *fitted = sweep->own.fitted_sql;
+    return fitted[0] != '\0' && strtoull(fitted, NULL, 16) != experiment_sql_digest(sweep);
+}
+
+void sweep_keep_old_calibration(struct experiment *sweep) {
+    static const char *const keys[][2] = {
+        {"system", "tick"}, {"cost", "cpu_client"}, {"cost", "cpu_move"}, {"experiment", "longer_above"}};
+    const struct setting *fitted = sweep_find(sweep, "experiment", "fitted_to");
+    const struct setting *keeps_cpu = sweep_find(sweep, "system", "keeps_cpu");
+    if (fitted == NULL || keeps_cpu == NULL || fitted->place.source != keeps_cpu->place.source) {
+        return;
+    }
+
+    size_t calibration = fitted->place.source;
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        struct setting *setting = sweep_find(sweep, keys[i][0], keys[i][1]);
+        if (setting != NULL && setting->place.source < calibration) {
+            sweep_drop(sweep, setting);
+        }
+    }
+}
+
+int64_t sweep_stated_cpus(const struct experiment *sweep) {
+    const struct setting *fitted = sweep_find(sweep, "experiment", "fitted_to");
+    const struct setting *cpus = sweep_find(sweep, "experiment", "measured_cpus");
+    bool is_of_calibration = fitted != NULL && cpus != NULL && fitted->place.source == cpus->place.source;
+    return is_of_calibration ? 0 : sweep->own.measured_cpus;
+}
