@@ -1,10 +1,13 @@
 #include "sim/servers/driver/live_link.h"
 
+#include <arpa/inet.h>
 #include <math.h>
+#include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "sim/servers/driver/live_error.h"
 
@@ -164,4 +167,24 @@ void live_answer_free(struct live_answer *answer) {
     text_free(&answer->context);
     text_free(&answer->bytes);
     vector_free(&answer->cells);
+}
+
+bool live_is_remote(const struct live_link *link) {
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } own = {.v6 = {0}}, peer = {.v6 = {0}};
+    getsockname(link->descriptor, &own.any, &(socklen_t){sizeof own});
+    getpeername(link->descriptor, &peer.any, &(socklen_t){sizeof peer});
+
+    /* A connection to one of this machine's addresses has that address at both ends. */
+    if (peer.any.sa_family == AF_INET) {
+        bool is_loopback = ntohl(peer.v4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+        return !is_loopback && peer.v4.sin_addr.s_addr != own.v4.sin_addr.s_addr;
+    }
+    if (peer.any.sa_family == AF_INET6) {
+        return memcmp(&peer.v6.sin6_addr, &own.v6.sin6_addr, sizeof peer.v6.sin6_addr) != 0;
+    }
+    return false;
 }

@@ -88,6 +88,7 @@ void live_sampler_advance(struct live_bench *bench) {
     sampler->due_ns = LIVE_NEVER;
     sampler->is_busy = !ask(bench);
     if (sampler->is_busy) {
+        live_loop_await(bench, &sampler->source, sampler->link);
         return;
     }
     if (sampler->link != NULL && sampler->link->answer.code[0] != '\0') {

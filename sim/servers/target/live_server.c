@@ -1,4 +1,5 @@
 #include "sim/servers/target/live_server.h"
+#include "sim/system/workers.h"
 
 #include <glob.h>
 #include <grp.h>
@@ -13,7 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { START_SECONDS = 120, WORDS_MAX = 16, CONNECTIONS_MIN = 150 /* enough for a calibration */ };
+enum { START_SECONDS = 120, WORDS_MAX = 20, CONNECTIONS_MIN = 150 /* enough for a calibration */ };
+enum { FEW_CPUS = 4 };
 
 /* In a command, @ stands for the folder and # for the number of connections. */
 #define INNODB         " --no-defaults --datadir=@/data --tmpdir=@ --character-set-server=utf8mb4"
@@ -124,6 +126,12 @@ static bool spawn(struct live_server *server, char *program, const char *command
         text_add(&line,
                  server->driver == &live_postgres ? " -F" : INNODB_NO_SYNC " --sync-binlog=0 --loose-debug-no-sync");
     }
+
+    /* MySQL's log writer threads spin while they wait. On few CPUs, that makes the throughput jump between runs. */
+    if (command == products[SQL_MYSQL].serve && workers_default() <= FEW_CPUS) {
+        text_add(&line, " --loose-innodb-log-writer-threads=OFF");
+    }
+
     char *words[WORDS_MAX] = {program}, *rest = line.bytes;
     for (size_t i = 1; rest != NULL && i < WORDS_MAX - 1; i++) {
         words[i] = strsep(&rest, " ");

@@ -8,8 +8,9 @@ static const char postgres_settings[] =
 static const char innodb_settings[] =
     "SELECT DISTINCT replace(lower(variable_name), 'tx_', 'transaction_'), variable_value FROM @.session_variables "
     "WHERE variable_name IN ('innodb_buffer_pool_size', 'innodb_deadlock_detect', 'innodb_doublewrite', "
-    "'innodb_flush_log_at_trx_commit', 'innodb_flush_method', 'log_bin', 'max_connections', 'sql_log_bin', "
-    "'sync_binlog', 'thread_handling', 'transaction_isolation', 'tx_isolation') ORDER BY 1 LIMIT 100";
+    "'innodb_flush_log_at_trx_commit', 'innodb_flush_method', 'innodb_log_writer_threads', 'log_bin', "
+    "'max_connections', 'sql_log_bin', 'sync_binlog', 'thread_handling', "
+    "'transaction_isolation', 'tx_isolation') ORDER BY 1 LIMIT 100";
 static const char sqlite_settings[] = "SELECT 'synchronous', * FROM pragma_synchronous UNION ALL "
                                       "SELECT 'cache_size', * FROM pragma_cache_size UNION ALL "
                                       "SELECT 'journal_mode', * FROM pragma_journal_mode";

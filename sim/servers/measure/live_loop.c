@@ -1,0 +1,173 @@
+/* live_loop.c - the driver's event loop, which waits for answers and timers with epoll.
+ *
+ * A link stays registered between its statements, so a statement needs no call of epoll_ctl. The timeout of epoll_wait
+ * counts whole milliseconds, and epoll_pwait2 needs glibc 2.35. So a timerfd ends the wait. */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "sim/servers/measure/live_bench.h"
+
+enum { EVENTS_MAX = 256 };
+
+_Static_assert(POLLIN == EPOLLIN && POLLOUT == EPOLLOUT && POLLPRI == EPOLLPRI, "a link's events suit epoll too");
+
+static void fail(struct live_bench *bench) {
+    bench->live.is_lost = true;
+    bench->live.has_shortage = true;
+    sql_refuse(&bench->live.mistake, (struct sql_place){0}, "the driver cannot wait for its connections: %s",
+               strerror(errno));
+}
+
+/* Makes epoll report these events of the descriptor. With no events, it reports nothing, not even a lost connection. */
+static void subscribe(struct live_bench *bench, struct live_source *source, int descriptor, short events) {
+    if (events == source->events) {
+        return;
+    }
+
+    int operation = EPOLL_CTL_MOD;
+    if (source->events == 0) {
+        operation = EPOLL_CTL_ADD;
+    } else if (events == 0) {
+        operation = EPOLL_CTL_DEL;
+    }
+    source->events = events;
+
+    /* A library closes the descriptor of a lost connection, which also removes it. */
+    struct epoll_event event = {.events = (uint32_t)events, .data.ptr = source};
+    if (epoll_ctl(bench->loop.epoll, operation, descriptor, &event) != 0 && operation != EPOLL_CTL_DEL) {
+        fail(bench);
+    }
+}
+
+void live_loop_await(struct live_bench *bench, struct live_source *source, const struct live_link *link) {
+    subscribe(bench, source, link->descriptor, link->events);
+}
+
+void live_loop_open(struct live_bench *bench) {
+    struct live_loop *loop = &bench->loop;
+    *loop = (struct live_loop){.epoll = epoll_create1(EPOLL_CLOEXEC), .alarm_ns = LIVE_NEVER};
+    loop->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    if (loop->epoll < 0 || loop->timer < 0) {
+        fail(bench);
+        return;
+    }
+    subscribe(bench, &loop->timer_source, loop->timer, POLLIN);
+}
+
+void live_loop_close(const struct live_bench *bench) {
+    close(bench->loop.timer);
+    close(bench->loop.epoll);
+}
+
+/* ---- Timers ---- */
+
+static int64_t earlier(int64_t a_ns, int64_t b_ns) { return a_ns < b_ns ? a_ns : b_ns; }
+
+static int64_t next_due_ns(const struct live_bench *bench) {
+    int64_t due_ns = earlier(bench->end_ns, earlier(bench->due_ns, bench->sampler.due_ns));
+    if (bench->free != NULL) {
+        due_ns = earlier(due_ns, bench->arrival_ns);
+    }
+    return due_ns;
+}
+
+/* Setting a timerfd also clears its last expiry, so the loop never reads it. */
+static void set_alarm(struct live_bench *bench, int64_t due_ns) {
+    if (due_ns == bench->loop.alarm_ns) {
+        return;
+    }
+    bench->loop.alarm_ns = due_ns;
+
+    int64_t clock_ns = bench->origin_ns + due_ns;
+    struct itimerspec alarm = {
+        .it_value = {.tv_sec = (time_t)(clock_ns / LIVE_SECOND_NS), .tv_nsec = (long)(clock_ns % LIVE_SECOND_NS)}};
+    if (timerfd_settime(bench->loop.timer, TFD_TIMER_ABSTIME, &alarm, NULL) != 0) {
+        fail(bench);
+    }
+}
+
+static void fire_timers(struct live_bench *bench, int64_t now_ns) {
+    bench->due_ns = LIVE_NEVER;
+    for (size_t i = 0; i < bench->users.count; i++) {
+        struct live_user *user = bench->users.items[i];
+        if (user->due_ns <= now_ns) {
+            if (user->phase != LIVE_RESTING && live_bench_counts(bench, user->due_ns)) {
+                bench->tally.late_ns += (double)(now_ns - user->due_ns);
+            }
+            live_user_advance(bench, user);
+        }
+        bench->due_ns = earlier(bench->due_ns, user->due_ns);
+    }
+}
+
+/* ---- Answers ---- */
+
+static void serve_connection(struct live_bench *bench, struct live_connection *connection) {
+    struct live_link *link = connection->link;
+    if (!connection->is_busy) {
+        /* The server has sent a notice or has closed the connection. The next statement will find that. */
+        subscribe(bench, &connection->source, link->descriptor, 0);
+        return;
+    }
+    if (!link->driver->resume(link)) {
+        live_loop_await(bench, &connection->source, link);
+        return;
+    }
+
+    connection->is_busy = false;
+    connection->latest.user->due_ns = 0;
+    live_user_advance(bench, connection->latest.user);
+}
+
+static void serve(struct live_bench *bench, const struct epoll_event *events, int count) {
+    struct live_sampler *sampler = &bench->sampler;
+    bool has_sample = false;
+    for (int i = 0; i < count; i++) {
+        struct live_source *source = events[i].data.ptr;
+        if (source == &sampler->source) {
+            has_sample = true;
+        } else if (source != &bench->loop.timer_source) {
+            serve_connection(bench, events[i].data.ptr);
+        }
+    }
+
+    int64_t now_ns = live_bench_now_ns(bench);
+    if (bench->due_ns <= now_ns) {
+        fire_timers(bench, now_ns);
+    }
+    live_users_admit(bench);
+
+    if (has_sample && !sampler->is_busy) {
+        subscribe(bench, &sampler->source, sampler->link->descriptor, 0);
+    } else if (has_sample || sampler->due_ns <= now_ns) {
+        live_sampler_advance(bench);
+    }
+}
+
+void live_loop_run(struct live_bench *bench) {
+    while (!bench->live.mistake.found) {
+        int64_t now_ns = live_bench_now_ns(bench);
+        if (now_ns >= bench->end_ns) {
+            return;
+        }
+
+        int timeout_ms = 0;
+        int64_t due_ns = next_due_ns(bench);
+        if (due_ns > now_ns) {
+            set_alarm(bench, due_ns);
+            timeout_ms = bench->live.mistake.found ? 0 : -1;
+        }
+
+        struct epoll_event events[EVENTS_MAX];
+        int count = epoll_wait(bench->loop.epoll, events, EVENTS_MAX, timeout_ms);
+        if (count >= 0) {
+            serve(bench, events, count);
+        } else if (errno != EINTR) {
+            fail(bench);
+        }
+    }
+}
