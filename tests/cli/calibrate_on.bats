@@ -51,6 +51,7 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
     "$ccsim" calibrate --from few "$stored/sql" >points.csv 2>said
     [ "$(within 15)" -eq 4 ]
     grep 'fit puts 4 of 4 points within 15%' said
+    grep 'postgres server has 2 CPUs' said
     grep 'curve puts 2 of 4' said
 }
 
@@ -75,7 +76,7 @@ within() { awk -F, -v most="$1" 'NR > 1 { n += (100 * ($5 / $4 - 1)) ^ 2 <= most
     [[ $output == Run1,5/probes.csv:3:* ]]
     lamp 'SELECT 1;'
     run -2 "$ccsim" calibrate app.sql --on sqlite
-    run -2 "$ccsim" calibrate app.sql --on postgres --cpus 2
+    run -2 "$ccsim" calibrate app.sql --on postgres --rows lamp=2
     run -2 "$ccsim" calibrate app.sql --on postgres -o app.sql
     run -2 "$ccsim" run app.sql --calibrate 5
 }

@@ -17,17 +17,23 @@ setup_file() { start_server postgres; }
     grep ^postgres,hot,32, results/app/calibration/probes.csv
     grep -x 'transaction_isolation=read committed' results/app/calibration/settings.txt
     grep -q 'your SQL' results/app/calibration/fit.svg
-    "$ccsim" run app.ini "${briefly[@]}" -o simulated
+    grep 'fitted_to = .* The server has .* CPU' app.ini
+    [ "$(grep -c ^postgres,burn,8, results/app/calibration/probes.csv)" -ge 3 ]
+    run -0 "$ccsim" run app.ini "${briefly[@]}" -o simulated
+    [[ $output != *'SQL has changed'* ]]
     run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]:1}" --calibrate 1 --set system.terminals=1,2
     [[ $output == *'using the calibration'* ]]
     grep -q 'Costs fitted to' results/app/measured/throughput.svg
 
     # Other SQL is measured anew. It never commits, so the fit fails.
     counter app.sql 'BEGIN; UPDATE counter SET n = 0; ROLLBACK;'
+    run -0 "$ccsim" run app.ini "${briefly[@]}" -o simulated
+    [[ $output == *'SQL has changed'* ]]
     run -0 "$ccsim" run app.sql --on "$url" "${briefly[@]}" --calibrate 1
     [[ $output == *'No calibration: the fit needs'* ]]
     grep ^postgres,own,1,0.0, results/app/calibration/curves.csv
     [ ! -e results/app/calibration/costs.ini ]
+    ls results/app/calibration/set-aside/*/costs.ini
 }
 
 @test "SQL with a trigger gets neither a config nor a prediction" {

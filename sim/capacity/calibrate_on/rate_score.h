@@ -3,9 +3,12 @@
 #ifndef CCSIM_CAPACITY_CALIBRATE_ON_RATE_SCORE_H
 #define CCSIM_CAPACITY_CALIBRATE_ON_RATE_SCORE_H
 
+#include <stdint.h>
+
 #include "sim/system/release.h"
 
-/* Prints the points as CSV, and the score on stderr. `sql_folder` is NULL for FOLDER/sql. */
-enum lab_exit rate_score(const char *folder, const char *sql_folder);
+/* Prints the points as CSV, and the score on stderr. `sql_folder` is NULL for FOLDER/sql. With
+ * `stated_cpus` = 0, the CPUs are counted. */
+enum lab_exit rate_score(const char *folder, const char *sql_folder, int64_t stated_cpus);
 
 #endif

@@ -51,7 +51,8 @@ static const struct argp_option options[] = {
     {"isolation", KEY_ISOLATION, "rc|rr|ser", 0,
      "with --one: the database's default level, rc (default), rr or ser. With --on: the level to measure", 0},
     {"level", KEY_LEVEL, "rc|rr|ser", 0, "the same as --isolation", 0},
-    {"cpus", KEY_CPUS, "N", 0, "the number of the server's CPUs; the config then has CPU times", 0},
+    {"cpus", KEY_CPUS, "N", 0,
+     "the number of the server's CPUs. --on counts them by default. With pgbench, the config then has CPU times", 0},
     {.doc = "Tables and scripts:"},
     {"schema", KEY_SCHEMA, "FILE", 0, "the tables as SQL, such as the output of pg_dump -s; it may also insert rows",
      0},
@@ -226,14 +227,14 @@ static void check_without_pgbench(const struct calibrate_arguments *arguments, b
     const struct calibration *calibration = &arguments->calibration;
     const char *command = arguments->command;
     if (has_pgbench || arguments->reports.count + arguments->logs.count + calibration->rows.count > 0 ||
-        calibration->cpus > 0 || calibration->schema_path != NULL) {
-        cli_bad_usage(command, "--on and --from use no pgbench; omit it, its reports, --cpus, --schema and --rows");
+        calibration->schema_path != NULL) {
+        cli_bad_usage(command, "--on and --from use no pgbench; omit it, its reports, --schema and --rows");
     }
     if (arguments->stored != NULL) {
         if (arguments->order.word != NULL || arguments->output != NULL || arguments->json || arguments->seconds > 0 ||
             arguments->process.defines.count > 0 || calibration->level != LEVEL_OWN ||
             calibration->arguments.count > 1) {
-            cli_bad_usage(command, "--from takes no other flag, and at most one folder with the SQL files");
+            cli_bad_usage(command, "--from takes no other flag than --cpus, and at most one folder with the SQL files");
         }
         return;
     }
@@ -471,8 +472,8 @@ int cli_calibrate(int argc, char **argv) {
     parse_arguments(&arguments, argc, argv);
     struct text config = {0};
     const char *first = arguments.calibration.arguments.count > 0 ? arguments.calibration.arguments.items[0] : NULL;
-    enum lab_exit end =
-        arguments.stored != NULL ? rate_score(arguments.stored, first) : make_config(&arguments, &config);
+    enum lab_exit end = arguments.stored != NULL ? rate_score(arguments.stored, first, arguments.calibration.cpus)
+                                                 : make_config(&arguments, &config);
     if (end == LAB_DONE && arguments.stored == NULL) {
         seal_add(&config, arguments.order.word != NULL ? "ini" : "sql");
         end = deliver(&arguments.calibration, &config, arguments.output, arguments.json);

@@ -1,5 +1,6 @@
 #include "sim/cli/commands/calibrate_on.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
@@ -64,6 +65,9 @@ enum lab_exit calibrate_on(struct calibration *calibration, struct live_order or
     VECTOR(const char *) sets = {0};
     for (size_t i = 0; i < calibration->defines.count; i++) {
         text_add(&lines, "variables.%s%c", calibration->defines.items[i], '\0');
+    }
+    if (calibration->cpus > 0) {
+        text_add(&lines, "experiment.measured_cpus=%" PRId64 "%c", calibration->cpus, '\0');
     }
     if (calibration->level != LEVEL_OWN) {
         text_add(&lines, "level=%s", level_name(calibration->level));
